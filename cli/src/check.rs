@@ -48,15 +48,15 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
                 if !arguments.json {
                     exit::error(&message);
                 }
-                vec![ErrorReport::of_file(message)]
+                vec![ErrorReport::for_file(message)]
             }
             Ok(text) => {
                 let errors = Scenario::check(&text);
                 if !arguments.json {
-                    let shown = errors
+                    let messages = errors
                         .iter()
-                        .map(|error| input::point_at(path, &text, error));
-                    shown.for_each(|message| exit::error(&(message + "\n")));
+                        .map(|error| input::format_parse_error(path, &text, error));
+                    messages.for_each(|message| exit::error(&(message + "\n")));
                 }
                 errors.into_iter().map(ErrorReport::from).collect()
             }
@@ -87,7 +87,7 @@ pub(crate) fn counted(count: usize, noun: &str) -> String {
 }
 
 impl ErrorReport {
-    fn of_file(message: String) -> ErrorReport {
+    fn for_file(message: String) -> ErrorReport {
         ErrorReport {
             line: None,
             column: None,
@@ -104,10 +104,10 @@ impl From<ParseError> for ErrorReport {
         ErrorReport {
             line: Some(error.line),
             column: Some(error.column),
-            message: error.problem(),
+            message: error.message(),
             expected: Some(error.expected.to_string()),
             found: error.found,
-            nearest: error.nearest,
+            nearest: error.suggestion,
         }
     }
 }

@@ -56,13 +56,16 @@ pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> Strin
     let found = error.found.as_deref();
     let expected = format!("expected {}", error.expected);
     // Without a close match, the word may be a known one in the wrong place.
-    let noun = error.nearest.as_ref().and_then(|_| noun(&error.expected));
+    let noun = error
+        .suggestion
+        .as_ref()
+        .and_then(|_| noun(&error.expected));
     let title = match (found, noun) {
         (Some(found), Some(noun)) => format!("unknown {noun} \"{found}\""),
         (Some(found), None) => format!("unexpected \"{found}\""),
         (None, _) => "unexpected end of line".to_owned(),
     };
-    let suggestion = error.nearest.as_ref();
+    let suggestion = error.suggestion.as_ref();
     let suggestion = suggestion.map(|word| format!("did you mean \"{word}\"?"));
     Diagnostic {
         title: &title,

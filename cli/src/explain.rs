@@ -7,30 +7,30 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Time};
-use raftworks_view::broken::{StepView, broken};
+use raftworks_view::broken::{CounterexampleStep, find_counterexample};
 use raftworks_view::i18n;
-use raftworks_view::situation::{Situation, situation};
+use raftworks_view::situation::{ClusterStatus, cluster_status};
 use serde::Serialize;
 
 /// Number of maximum election timeouts after which an outage gets an explanation. A normal election
 /// takes one timeout, or two after a split vote.
-const TIMEOUTS: u64 = 2;
+const OUTAGE_THRESHOLD_TIMEOUTS: u64 = 2;
 
 /// One entry in the timeline.
 #[derive(Serialize)]
-pub(crate) struct Told {
+pub(crate) struct TimelineEntry {
     time_us: u64,
-    kind: Kind,
+    kind: TimelineEntryKind,
     text: String,
     /// Explanation of a prolonged outage or a stalled request. For the step that caused a
     /// violation, the rule that it broke.
     why: Option<String>,
-    help: Vec<Help>,
+    help: Vec<Suggestion>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
-enum Kind {
+enum TimelineEntryKind {
     /// A caption from the scenario.
     Text,
     /// The cluster's status from this time on.
@@ -41,7 +41,7 @@ enum Kind {
 
 /// A suggested action to restore service.
 #[derive(Serialize)]
-struct Help {
+struct Suggestion {
     text: String,
     /// The action, in the scenario language.
     action: String,
@@ -49,22 +49,25 @@ struct Help {
 
 /// Observes a run and builds its timeline.
 #[derive(Default)]
-pub(crate) struct Narrator {
-    captions: u32,
+pub(crate) struct RunExplainer {
+    last_caption_number: u32,
     /// Captions, each with the number of situations that preceded it and its time.
-    texts: Vec<(usize, Time, String)>,
-    situations: Vec<(Time, Situation)>,
+    captions: Vec<(usize, Time, String)>,
+    situations: Vec<(Time, ClusterStatus)>,
 }
 
-impl Narrator {
+impl RunExplainer {
     /// Records the current state. Call this before the first event and after every event.
     pub(crate) fn observe(&mut self, run: &Run) {
-        let (world, now) = (run.world(), situation(run));
-        if let Some(caption) = world.caption().filter(|it| it.number > self.captions) {
-            self.captions = caption.number;
+        let (world, now) = (run.world(), cluster_status(run));
+        if let Some(caption) = world
+            .caption()
+            .filter(|it| it.number > self.last_caption_number)
+        {
+            self.last_caption_number = caption.number;
             let before = self.situations.len();
             let text = caption.text.to_string();
-            self.texts.push((before, world.now(), text));
+            self.captions.push((before, world.now(), text));
         }
         match self.situations.last_mut() {
             // Overwrite the last situation if its headline is unchanged or it lasted no time.
@@ -76,91 +79,95 @@ impl Narrator {
     }
 
     /// Returns the timeline up to `end`, in chronological order.
-    pub(crate) fn tell(self, run: &Run, end: Time) -> Vec<Told> {
-        let most_us = TIMEOUTS * run.world().settings().election_timeout.max_us;
+    pub(crate) fn finish(self, run: &Run, end: Time) -> Vec<TimelineEntry> {
+        let threshold_us =
+            OUTAGE_THRESHOLD_TIMEOUTS * run.world().settings().election_timeout.max_us;
         let next = self.situations.iter().skip(1).map(|(time, _)| *time);
         let ends: Vec<Time> = next.chain([end]).collect();
         let last = ends.len();
-        let mut texts = self.texts.into_iter().peekable();
-        let mut told = Vec::new();
-        for (place, ((time, situation), until)) in (1..).zip(self.situations.into_iter().zip(ends))
+        let mut captions = self.captions.into_iter().peekable();
+        let mut entries = Vec::new();
+        for (position, ((time, situation), until)) in
+            (1..).zip(self.situations.into_iter().zip(ends))
         {
-            while let Some((_, time, text)) = texts.next_if(|(before, ..)| *before < place) {
-                told.push(Told::text(time, text));
+            while let Some((_, time, text)) = captions.next_if(|(before, ..)| *before < position) {
+                entries.push(TimelineEntry::caption(time, text));
             }
-            let lasts = place == last || until.0 - time.0 > most_us;
-            let explains = lasts && !situation.serves;
-            told.push(Told::situation(time, situation, explains));
+            let is_prolonged = position == last || until.0 - time.0 > threshold_us;
+            let needs_explanation = is_prolonged && !situation.is_serving;
+            entries.push(TimelineEntry::situation(time, situation, needs_explanation));
         }
-        told.extend(texts.map(|(_, time, text)| Told::text(time, text)));
-        told.extend(causes(run).into_iter().filter(|it| it.time_us <= end.0));
-        told.sort_by_key(|it| it.time_us);
-        told
+        entries.extend(captions.map(|(_, time, text)| TimelineEntry::caption(time, text)));
+        entries.extend(causes(run).into_iter().filter(|it| it.time_us <= end.0));
+        entries.sort_by_key(|it| it.time_us);
+        entries
     }
 }
 
 /// Returns the steps that led to a violation, as the playground describes them.
-fn causes(run: &Run) -> Vec<Told> {
+fn causes(run: &Run) -> Vec<TimelineEntry> {
     if run.world().violations().is_empty() {
         return Vec::new();
     }
-    let again = Run::replay(
+    let replay = Run::replay(
         Arc::clone(run.scenario()),
         run.seed(),
         run.actions().to_vec(),
     );
-    let mut again = again.with_outline();
-    again.seek(run.moment());
-    let steps = broken(&again).into_iter().flat_map(|it| it.steps);
-    let tell = |step: StepView| Told {
-        kind: Kind::Cause,
-        why: step.says_no,
-        ..Told::text(Time(step.time_us), step.sentence)
+    let mut replay = replay.with_event_index();
+    replay.seek(run.moment());
+    let steps = find_counterexample(&replay)
+        .into_iter()
+        .flat_map(|it| it.steps);
+    let to_entry = |step: CounterexampleStep| TimelineEntry {
+        kind: TimelineEntryKind::Cause,
+        why: step.objection,
+        ..TimelineEntry::caption(Time(step.time_us), step.sentence)
     };
-    steps.map(tell).collect()
+    steps.map(to_entry).collect()
 }
 
-impl Told {
-    fn text(time: Time, text: String) -> Told {
-        Told {
+impl TimelineEntry {
+    fn caption(time: Time, text: String) -> TimelineEntry {
+        TimelineEntry {
             time_us: time.0,
-            kind: Kind::Text,
+            kind: TimelineEntryKind::Text,
             text,
             why: None,
             help: Vec::new(),
         }
     }
 
-    fn situation(time: Time, situation: Situation, explains: bool) -> Told {
-        let help = situation.help.into_iter().filter(|_| explains);
-        let help = help.map(|(text, action)| Help {
+    fn situation(time: Time, situation: ClusterStatus, needs_explanation: bool) -> TimelineEntry {
+        let help = situation.remedies.into_iter().filter(|_| needs_explanation);
+        let help = help.map(|(text, action)| Suggestion {
             text,
             action: action.to_string(),
         });
-        Told {
+        TimelineEntry {
             time_us: time.0,
-            kind: Kind::Situation,
+            kind: TimelineEntryKind::Situation,
             text: situation.headline,
-            why: explains.then_some(situation.more),
+            why: needs_explanation.then_some(situation.details),
             help: help.collect(),
         }
     }
 }
 
 /// Formats the timeline as text.
-pub(crate) fn text(story: &[Told]) -> String {
+pub(crate) fn text(timeline: &[TimelineEntry]) -> String {
     let mut out = String::new();
-    for told in story {
-        let time = i18n::time(told.time_us);
-        let _ = match told.kind {
-            Kind::Text => writeln!(out, "{time:>10}  \u{201c}{}\u{201d}", told.text),
-            Kind::Cause => writeln!(out, "{time:>10}  ! {}", told.text),
-            Kind::Situation => writeln!(out, "{time:>10}  {}", told.text),
+    for entry in timeline {
+        let time = i18n::time(entry.time_us);
+        let _ = match entry.kind {
+            TimelineEntryKind::Text => writeln!(out, "{time:>10}  \u{201c}{}\u{201d}", entry.text),
+            TimelineEntryKind::Cause => writeln!(out, "{time:>10}  ! {}", entry.text),
+            TimelineEntryKind::Situation => writeln!(out, "{time:>10}  {}", entry.text),
         };
-        if let Some(why) = &told.why {
+        if let Some(why) = &entry.why {
             let _ = writeln!(out, "{:12}{why}", "");
         }
-        for help in &told.help {
+        for help in &entry.help {
             let _ = writeln!(out, "{:12}\u{2192} {}: {}", "", help.text, help.action);
         }
     }

@@ -8,7 +8,7 @@ use raftworks_sim::scenario;
 
 use crate::check::counted;
 use crate::exit::{self, ERROR, SUCCESS, print, print_data, verdict};
-use crate::input::{self, STANDARD_INPUT, cannot};
+use crate::input::{self, STANDARD_INPUT, io_error};
 
 #[derive(Args)]
 pub(crate) struct FmtArguments {
@@ -77,13 +77,13 @@ fn format_file(path: &Path, check: bool) -> Result<bool, String> {
         return Ok(false);
     }
     if !check {
-        write_in_place(path, &formatted).map_err(|error| cannot("write", path, &error))?;
+        write_in_place(path, &formatted).map_err(|error| io_error("write", path, &error))?;
     }
     Ok(true)
 }
 
 fn formatted(path: &Path, text: &str) -> Result<String, String> {
-    scenario::format(text).map_err(|error| input::point_at(path, text, &error))
+    scenario::format(text).map_err(|error| input::format_parse_error(path, text, &error))
 }
 
 /// Replaces a file atomically, by writing a temporary file next to it and renaming that.

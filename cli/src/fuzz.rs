@@ -15,16 +15,16 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::fuzz::shrink::ShrinkTarget;
 
 use crate::check::counted;
 use crate::exit::{print, print_json, status, success_if, verdict};
-use crate::input::cannot;
+use crate::input::io_error;
 use crate::lines::LineWriter;
 use crate::shrink;
-use examine::{Failure, Source};
-use record::Sum;
-use seeds::{Seeds, parse_seeds};
+use examine::{FuzzFailure, FuzzSource};
+use record::FuzzTotals;
+use seeds::{SeedRange, parse_seeds};
 
 #[derive(Args)]
 pub(crate) struct FuzzArguments {
@@ -32,9 +32,9 @@ pub(crate) struct FuzzArguments {
     file: Option<PathBuf>,
     /// Seed range, end exclusive, e.g. 0..1000
     #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
-    seeds: Seeds,
+    seeds: SeedRange,
     #[command(flatten)]
-    what: examine::WhatArguments,
+    what: examine::SourceArguments,
     /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
@@ -60,75 +60,75 @@ pub(crate) struct FuzzArguments {
 
 pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let source = Arc::new(arguments.what.source(arguments.file.as_deref())?);
-    let mut sum = Sum::default();
+    let mut totals = FuzzTotals::default();
     let results = arguments.json_lines.as_ref();
     if let Some(path) = results.filter(|path| arguments.resume && path.exists()) {
         for record in record::read(path)? {
-            sum.add(&record, &path.display().to_string())?;
+            totals.add(&record, &path.display().to_string())?;
         }
-        sum.check_source(&source.name())?;
+        totals.check_source(&source.name())?;
     }
-    let known = sum.seeds;
+    let completed = totals.seeds;
     let chunks = arguments
         .seeds
-        .without(&sum.ranges())
+        .without(&totals.ranges())
         .chunks(arguments.chunk);
     let mut lines = match &arguments.json_lines {
         Some(path) => Some(LineWriter::open(path, arguments.resume)?),
         None => None,
     };
-    let stop = stop_at_interrupt();
-    let threads = arguments.threads.map_or_else(cores, usize::from);
-    let bar = bar(arguments.seeds.count(), known);
+    let stop = interrupt_flag();
+    let threads = arguments.threads.map_or_else(cpu_count, usize::from);
+    let bar = bar(arguments.seeds.count(), completed);
     let start = Instant::now();
-    let work = work::Work::new(&source, chunks, &stop);
-    let before = sum.events;
-    work.run(threads, |news| match news {
-        work::News::Progress(seeds) => {
+    let work = work::WorkerPool::new(&source, chunks, &stop);
+    let before = totals.events;
+    work.run(threads, |message| match message {
+        work::WorkerMessage::Progress(seeds) => {
             bar.inc(seeds);
             Ok(())
         }
-        work::News::Done(record) => {
-            bar.set_message(failure_count(sum.failures.len() + record.failures.len()));
+        work::WorkerMessage::Done(record) => {
+            bar.set_message(failure_count(totals.failures.len() + record.failures.len()));
             if let Some(lines) = &mut lines {
                 lines.write(&record.to_json())?;
             }
-            sum.add(&record, "this run")
+            totals.add(&record, "this run")
         }
     })?;
     bar.finish_and_clear();
-    let rate = Rate {
-        seeds: sum.seeds - known,
-        events: sum.events - before,
+    let rate = Throughput {
+        seeds: totals.seeds - completed,
+        events: totals.events - before,
         elapsed: start.elapsed(),
         threads,
     };
     if !arguments.json {
-        print(&(sum.to_text(arguments.seeds, arguments.coverage) + &rate.to_text()))?;
+        print(&(totals.to_text(arguments.seeds, arguments.coverage) + &rate.to_text()))?;
     }
-    if let Some(folder) = &arguments.shrink {
-        shrink_all(&source, &sum.failures, folder, &stop)?;
+    if let Some(dir) = &arguments.shrink {
+        shrink_all(&source, &totals.failures, dir, &stop)?;
     }
-    let passed = sum.failing == 0;
+    let passed = totals.failing == 0;
     if arguments.json {
-        print_json(&sum.to_json(arguments.seeds, passed, arguments.coverage))?;
+        print_json(&totals.to_json(arguments.seeds, passed, arguments.coverage))?;
         return Ok(success_if(passed));
     }
-    verdict(passed, &sum.summary(arguments.seeds))
+    verdict(passed, &totals.summary(arguments.seeds))
 }
 
 /// Returns the number of CPU cores.
-pub(crate) fn cores() -> usize {
+pub(crate) fn cpu_count() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
 /// Returns a flag that the first Ctrl-C sets. A second Ctrl-C exits immediately.
-pub(crate) fn stop_at_interrupt() -> Arc<AtomicBool> {
+pub(crate) fn interrupt_flag() -> Arc<AtomicBool> {
     let stop = Arc::new(AtomicBool::new(false));
-    let seen = Arc::clone(&stop);
+    let handler_flag = Arc::clone(&stop);
     // If the handler cannot be installed, Ctrl-C keeps its default behavior.
     let _ = ctrlc::set_handler(move || {
-        if seen.swap(true, Ordering::Relaxed) {
+        if handler_flag.swap(true, Ordering::Relaxed) {
             std::process::exit(130);
         }
     });
@@ -136,10 +136,10 @@ pub(crate) fn stop_at_interrupt() -> Arc<AtomicBool> {
 }
 
 /// Creates a progress bar, which is hidden unless standard error is a terminal.
-pub(crate) fn bar(runs: u64, known: u64) -> ProgressBar {
+pub(crate) fn bar(runs: u64, completed: u64) -> ProgressBar {
     let style = "{bar:30} {pos}/{len} runs, {per_sec}, {eta} left {msg}";
     let style = ProgressStyle::with_template(style);
-    let bar = ProgressBar::new(runs).with_position(known);
+    let bar = ProgressBar::new(runs).with_position(completed);
     bar.reset_eta();
     bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
 }
@@ -154,12 +154,12 @@ fn failure_count(count: usize) -> String {
 
 /// Shrinks the first failure of each kind and writes the scenarios to `folder`.
 fn shrink_all(
-    source: &Source,
-    failures: &[Failure],
-    folder: &Path,
+    source: &FuzzSource,
+    failures: &[FuzzFailure],
+    dir: &Path,
     stop: &AtomicBool,
 ) -> Result<(), String> {
-    std::fs::create_dir_all(folder).map_err(|error| cannot("write", folder, &error))?;
+    std::fs::create_dir_all(dir).map_err(|error| io_error("write", dir, &error))?;
     let mut kinds: Vec<&str> = Vec::new();
     for failure in failures {
         if kinds.contains(&failure.property.as_str()) || stop.load(Ordering::Relaxed) {
@@ -167,8 +167,8 @@ fn shrink_all(
         }
         kinds.push(&failure.property);
         let scenario = source.scenario(failure.seed);
-        let target = Target::named(&failure.property);
-        let Some(small) = shrink::shrink(&scenario, failure.seed, target, shrink::MAX_RUNS, stop)
+        let target = ShrinkTarget::from_name(&failure.property);
+        let Some(shrunk) = shrink::shrink(&scenario, failure.seed, target, shrink::MAX_RUNS, stop)
         else {
             continue;
         };
@@ -176,23 +176,23 @@ fn shrink_all(
             .property
             .to_lowercase()
             .replace(|c: char| !c.is_alphanumeric(), "-");
-        let path = folder.join(format!("{kind}-{}.raft", failure.seed));
-        std::fs::write(&path, small.text()).map_err(|error| cannot("write", &path, &error))?;
-        let summary = small.summary().replace('\n', "\n    ");
+        let path = dir.join(format!("{kind}-{}.raft", failure.seed));
+        std::fs::write(&path, shrunk.text()).map_err(|error| io_error("write", &path, &error))?;
+        let summary = shrunk.summary().replace('\n', "\n    ");
         status(&format!("wrote {}\n    {summary}", path.display()));
     }
     Ok(())
 }
 
 /// The throughput of this invocation.
-struct Rate {
+struct Throughput {
     seeds: u64,
     events: u64,
     elapsed: Duration,
     threads: usize,
 }
 
-impl Rate {
+impl Throughput {
     fn to_text(&self) -> String {
         let ms = self.elapsed.as_millis().max(1) as u64;
         let per_second = |count: u64| count.saturating_mul(1000) / ms;

@@ -23,7 +23,7 @@ pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), Stri
     let text = scenario_text(path)?;
     match Scenario::parse(&text) {
         Ok(scenario) => Ok((scenario, text)),
-        Err(error) => Err(point_at(path, &text, &error)),
+        Err(error) => Err(format_parse_error(path, &text, &error)),
     }
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn text(path: &Path) -> Result<String, String> {
     if path == Path::new(STANDARD_INPUT) {
         return read_limited(io::stdin().lock(), &name(path));
     }
-    let file = File::open(path).map_err(|error| cannot("read", path, &error))?;
+    let file = File::open(path).map_err(|error| io_error("read", path, &error))?;
     read_limited(file, &name(path))
 }
 
@@ -79,7 +79,8 @@ pub(crate) fn protection() -> impl TypedValueParser<Value = Protection> {
     let names = PossibleValuesParser::new(PROTECTIONS.map(Protection::name));
     names.map(|name| {
         let mut all = PROTECTIONS.into_iter();
-        all.find(|way| way.name() == name).unwrap_or_default()
+        all.find(|protection| protection.name() == name)
+            .unwrap_or_default()
     })
 }
 
@@ -91,11 +92,11 @@ pub(crate) fn fingerprint(text: &str) -> u64 {
 }
 
 /// Formats an I/O error, such as `cannot read a.raft: Permission denied`.
-pub(crate) fn cannot(verb: &str, path: &Path, error: &io::Error) -> String {
+pub(crate) fn io_error(verb: &str, path: &Path, error: &io::Error) -> String {
     format!("cannot {verb} {}: {error}", path.display())
 }
 
 /// Formats a syntax error in the scenario file `path`.
-pub(crate) fn point_at(path: &Path, text: &str, error: &ParseError) -> String {
+pub(crate) fn format_parse_error(path: &Path, text: &str, error: &ParseError) -> String {
     diagnostic::parse_error(&name(path), text, error)
 }

@@ -6,43 +6,43 @@ use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::{Path, PathBuf};
 
 use raftworks_sim::scenario::parse_run_action;
-use raftworks_sim::trace::json::{MAX_LINE_BYTES, Problem, decode};
+use raftworks_sim::trace::json::{MAX_LINE_BYTES, TraceErrorKind, decode};
 use serde_json::Value;
 
 use crate::diagnostic::{Diagnostic, parse_error, with_help};
-use crate::input::{self, STANDARD_INPUT, cannot};
+use crate::input::{self, STANDARD_INPUT, io_error};
 
 const ONE_OBJECT_PER_LINE: &str = "each line must be one JSON object";
 
 /// Reads a file of JSON lines.
-pub(crate) struct Lines {
+pub(crate) struct LineReader {
     name: String,
     file: BufReader<Box<dyn Read>>,
-    number: u64,
+    line_number: u64,
     /// The line that was read last, with its newline if it has one.
-    last: Vec<u8>,
+    last_line: Vec<u8>,
 }
 
-impl Lines {
-    pub(crate) fn open(path: &Path) -> Result<Lines, String> {
+impl LineReader {
+    pub(crate) fn open(path: &Path) -> Result<LineReader, String> {
         let is_standard_input = path == Path::new(STANDARD_INPUT);
         let file: Box<dyn Read> = if is_standard_input {
             Box::new(io::stdin())
         } else {
-            Box::new(File::open(path).map_err(|error| cannot("read", path, &error))?)
+            Box::new(File::open(path).map_err(|error| io_error("read", path, &error))?)
         };
-        Ok(Lines {
+        Ok(LineReader {
             name: input::name(path),
             file: BufReader::new(file),
-            number: 0,
-            last: Vec::new(),
+            line_number: 0,
+            last_line: Vec::new(),
         })
     }
 
     /// Decodes the next line. A truncated last line counts as the end of the file.
-    pub(crate) fn next_or_cut(&mut self) -> Result<Option<Value>, String> {
+    pub(crate) fn next_ignoring_truncation(&mut self) -> Result<Option<Value>, String> {
         let next = self.next();
-        if next.is_err() && self.last.last().is_some_and(|byte| *byte != b'\n') {
+        if next.is_err() && self.last_line.last().is_some_and(|byte| *byte != b'\n') {
             return Ok(None);
         }
         next
@@ -51,8 +51,8 @@ impl Lines {
     /// Decodes the next line that is not blank.
     fn next(&mut self) -> Result<Option<Value>, String> {
         while let Some(bytes) = self.next_bytes()? {
-            let value = decode(&bytes, self.number);
-            let value = value.map_err(|problem| self.explain(&problem))?;
+            let value = decode(&bytes, self.line_number);
+            let value = value.map_err(|problem| self.format_problem(&problem))?;
             if value.is_some() {
                 return Ok(value);
             }
@@ -69,36 +69,41 @@ impl Lines {
         if bytes.is_empty() {
             return Ok(None);
         }
-        self.number += 1;
-        self.last.clone_from(&bytes);
+        self.line_number += 1;
+        self.last_line.clone_from(&bytes);
         Ok(Some(bytes))
     }
 
     /// Formats an error about the line that was read last.
     pub(crate) fn error(&self, title: &str) -> String {
-        self.point_at(0, 1, title, None)
+        self.error_at(0, 1, title, None)
     }
 
     /// Formats a problem with the line that was read last, marking its position where possible.
-    pub(crate) fn explain(&self, problem: &Problem) -> String {
+    pub(crate) fn format_problem(&self, problem: &TraceErrorKind) -> String {
         let title = problem.to_string();
-        let header = || serde_json::from_slice::<Value>(&self.last).unwrap_or_default();
+        let header = || serde_json::from_slice::<Value>(&self.last_line).unwrap_or_default();
         let field = |name: &str, title: &str, help: &str| {
             let key = format!("\"{name}\"");
-            let line = String::from_utf8_lossy(&self.last);
+            let line = String::from_utf8_lossy(&self.last_line);
             let (byte, length) = line.find(&key).map_or((0, 1), |byte| (byte, key.len()));
-            self.point_at(byte, length, title, Some(help))
+            self.error_at(byte, length, title, Some(help))
         };
         match problem {
-            Problem::Empty => with_help(&format!("{}: {title}", self.name), ONE_OBJECT_PER_LINE),
-            Problem::NotJson { column, said } => {
+            TraceErrorKind::Empty => {
+                with_help(&format!("{}: {title}", self.name), ONE_OBJECT_PER_LINE)
+            }
+            TraceErrorKind::InvalidJson {
+                column,
+                message: said,
+            } => {
                 // serde_json appends the position, and reports column 0 after the newline.
                 let (reason, _) = said.rsplit_once(" at line ").unwrap_or((said, ""));
-                let byte = column.checked_sub(1).unwrap_or(self.last.len());
+                let byte = column.checked_sub(1).unwrap_or(self.last_line.len());
                 let title = format!("invalid JSON: {reason}");
-                self.point_at(byte, 1, &title, Some(ONE_OBJECT_PER_LINE))
+                self.error_at(byte, 1, &title, Some(ONE_OBJECT_PER_LINE))
             }
-            Problem::Scenario(error) => {
+            TraceErrorKind::Scenario(error) => {
                 let origin = format!("{} (scenario)", self.name);
                 parse_error(
                     &origin,
@@ -106,7 +111,7 @@ impl Lines {
                     error,
                 )
             }
-            Problem::Action(error) => {
+            TraceErrorKind::Action(error) => {
                 let header = header();
                 let actions = header["actions"].as_array().into_iter().flatten();
                 let mut actions = actions.filter_map(Value::as_str);
@@ -114,16 +119,18 @@ impl Lines {
                 let origin = format!("{} (action)", self.name);
                 parse_error(&origin, action.unwrap_or_default(), error)
             }
-            Problem::Odd { name, .. } => {
+            TraceErrorKind::InvalidField { name, .. } => {
                 field(name, &format!("invalid value for \"{name}\""), &title)
             }
-            Problem::SeedNoDigits => field("seed", "invalid value for \"seed\"", &title),
-            Problem::ActionsNoText => field("actions", "invalid value for \"actions\"", &title),
-            Problem::NoRole(_) => field("role", "invalid value for \"role\"", &title),
-            Problem::NoObject | Problem::LineTooLong => {
-                self.point_at(0, 1, &title, Some(ONE_OBJECT_PER_LINE))
+            TraceErrorKind::InvalidSeed => field("seed", "invalid value for \"seed\"", &title),
+            TraceErrorKind::ActionNotString => {
+                field("actions", "invalid value for \"actions\"", &title)
             }
-            _ => self.point_at(
+            TraceErrorKind::UnknownRole(_) => field("role", "invalid value for \"role\"", &title),
+            TraceErrorKind::NotAnObject | TraceErrorKind::LineTooLong => {
+                self.error_at(0, 1, &title, Some(ONE_OBJECT_PER_LINE))
+            }
+            _ => self.error_at(
                 0,
                 1,
                 &title,
@@ -133,13 +140,13 @@ impl Lines {
     }
 
     /// Formats an error with a marker of `length` characters that starts at `byte`.
-    fn point_at(&self, byte: usize, length: usize, title: &str, help: Option<&str>) -> String {
-        let line = String::from_utf8_lossy(&self.last);
+    fn error_at(&self, byte: usize, length: usize, title: &str, help: Option<&str>) -> String {
+        let line = String::from_utf8_lossy(&self.last_line);
         let source = line.trim_end_matches(['\r', '\n']);
         let diagnostic = Diagnostic {
             title,
             origin: &self.name,
-            line: self.number as usize,
+            line: self.line_number as usize,
             source,
             offset: source
                 .char_indices()
@@ -195,7 +202,7 @@ impl LineWriter {
             }
             Ok(file)
         };
-        let file = open().map_err(|error| cannot("write", path, &error))?;
+        let file = open().map_err(|error| io_error("write", path, &error))?;
         let path = path.to_owned();
         Ok(LineWriter { path, file })
     }
@@ -203,6 +210,6 @@ impl LineWriter {
     /// Writes one line without buffering, so that a killed process keeps its earlier lines.
     pub(crate) fn write(&mut self, line: &Value) -> Result<(), String> {
         let written = self.file.write_all(format!("{line}\n").as_bytes());
-        written.map_err(|error| cannot("write", &self.path, &error))
+        written.map_err(|error| io_error("write", &self.path, &error))
     }
 }

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_sim::Run;
-use raftworks_view::link::{self, Link, Source};
+use raftworks_view::link::{self, ScenarioSource, ShareLink};
 
 use crate::exit::{SUCCESS, print};
 use crate::input;
-use crate::moment::within;
+use crate::moment::resolve_time_option;
 
 #[derive(Args)]
 pub(crate) struct LinkArguments {
@@ -38,9 +38,13 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let mut run = Run::new(Arc::new(scenario), seed);
     let end = run.scenario().until;
-    let at = within(&mut run, end, "at", &arguments.at)?;
+    let at = resolve_time_option(&mut run, end, "at", &arguments.at)?;
     run.seek_time(at);
-    let link = link::encode(&Link::to(&run, Source::of(text), at.0));
+    let link = link::encode(&ShareLink::from_run(
+        &run,
+        ScenarioSource::from_text(text),
+        at.0,
+    ));
     // Links have limits, for example on the number of events before the playhead.
     link::decode(&link).map_err(|error| format!("cannot create a link to this point: {error}"))?;
     let base_url = arguments.base_url.as_deref().unwrap_or_default();

@@ -131,10 +131,10 @@ enum Command {
         "attack replay-heartbeat",
         "attack double-vote --evidence evidence.json",
     ))]
-    Attack(lab::threats::ThreatsArguments),
+    Attack(lab::threats::AttackArguments),
     /// Compare Raft with CRDTs (eventual consistency)
     #[command(after_help = examples!("crdt bank", "crdt likes --compare-sync"))]
-    Crdt(lab::worlds::WorldsArguments),
+    Crdt(lab::worlds::CrdtArguments),
     /// Render a run as a static or animated SVG
     #[command(after_help = examples!(
         "render scenarios/leader-crash.raft --at 1s -o crash.svg",

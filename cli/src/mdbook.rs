@@ -124,7 +124,7 @@ fn process(chapter: &Chapter<'_>, path: &str, player: &str) -> Result<String, St
         output.push_str("<!-- raft -->");
         output.push_str(&figure::html(&block)?);
         copied = block.range.end;
-        has_player |= block.plays();
+        has_player |= block.is_player();
     }
     output.push_str(&chapter.text[copied..]);
     if has_player {

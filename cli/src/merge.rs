@@ -6,8 +6,8 @@ use clap::Args;
 
 use crate::diagnostic::with_help;
 use crate::exit::{print, print_json, success_if, verdict};
-use crate::fuzz::record::{self, Sum};
-use crate::fuzz::seeds::{Seeds, parse_seeds};
+use crate::fuzz::record::{self, FuzzTotals};
+use crate::fuzz::seeds::{SeedRange, parse_seeds};
 
 #[derive(Args)]
 pub(crate) struct MergeArguments {
@@ -16,7 +16,7 @@ pub(crate) struct MergeArguments {
     files: Vec<PathBuf>,
     /// Fail if any seed in this range is missing, e.g. 0..1000
     #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
-    seeds: Option<Seeds>,
+    seeds: Option<SeedRange>,
     /// Print how often each message, fault and check occurred
     #[arg(long)]
     coverage: bool,
@@ -26,25 +26,25 @@ pub(crate) struct MergeArguments {
 }
 
 pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
-    let mut sum = Sum::default();
+    let mut totals = FuzzTotals::default();
     for path in &arguments.files {
         for record in record::read(path)? {
-            sum.add(&record, &path.display().to_string())?;
+            totals.add(&record, &path.display().to_string())?;
         }
     }
-    let Some(span) = sum.span() else {
+    let Some(span) = totals.span() else {
         return Err(with_help(
             "the files contain no fuzz results",
             "write results with raftworks fuzz --json-lines FILE",
         ));
     };
     let range = arguments.seeds.unwrap_or(span);
-    let complete = arguments.seeds.is_none() || sum.missing(range).is_empty();
-    let passed = sum.failing == 0 && complete;
+    let complete = arguments.seeds.is_none() || totals.missing(range).is_empty();
+    let passed = totals.failing == 0 && complete;
     if arguments.json {
-        print_json(&sum.to_json(range, passed, arguments.coverage))?;
+        print_json(&totals.to_json(range, passed, arguments.coverage))?;
         return Ok(success_if(passed));
     }
-    print(&sum.to_text(range, arguments.coverage))?;
-    verdict(passed, &sum.summary(range))
+    print(&totals.to_text(range, arguments.coverage))?;
+    verdict(passed, &totals.summary(range))
 }

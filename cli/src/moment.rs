@@ -5,7 +5,7 @@ use raftworks_sim::{Run, Time};
 use raftworks_view::embedding::seek_caption;
 
 /// Parses a time, or advances the run to the next caption that starts with `words`.
-pub(crate) fn moment(run: &mut Run, words: &str) -> Result<Time, String> {
+pub(crate) fn resolve_time(run: &mut Run, words: &str) -> Result<Time, String> {
     let time = parse_time(words).or_else(|| seek_caption(run, words));
     time.ok_or_else(|| {
         format!(
@@ -15,13 +15,18 @@ pub(crate) fn moment(run: &mut Run, words: &str) -> Result<Time, String> {
 }
 
 /// Like [`moment`], for the option `--name`. Rejects times after `end`.
-pub(crate) fn within(run: &mut Run, end: Time, name: &str, words: &str) -> Result<Time, String> {
-    let found = moment(run, words).map_err(|error| format!("--{name}: {error}"))?;
-    if found > end {
+pub(crate) fn resolve_time_option(
+    run: &mut Run,
+    end: Time,
+    name: &str,
+    words: &str,
+) -> Result<Time, String> {
+    let time = resolve_time(run, words).map_err(|error| format!("--{name}: {error}"))?;
+    if time > end {
         let last = end.0 / 1_000;
         return Err(format!(
             "--{name}: {words} is after the end of the scenario ({last}ms)"
         ));
     }
-    Ok(found)
+    Ok(time)
 }

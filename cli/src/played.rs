@@ -5,16 +5,16 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_sim::{Run, Time};
-use raftworks_view::link::{self, LinkError, Wanted};
+use raftworks_view::link::{self, ExpectedValue, LinkError};
 
 use crate::diagnostic::{Diagnostic, parse_error, with_help};
 use crate::exit::warning;
 use crate::input;
 
-const COPY_AGAIN: &str = "copy the whole link from Share in the playground, and quote it";
+const COPY_AGAIN_HELP: &str = "copy the whole link from Share in the playground, and quote it";
 
 #[derive(Args)]
-pub(crate) struct Played {
+pub(crate) struct RunSourceArguments {
     /// Scenario file, or - for standard input
     #[arg(required_unless_present = "link")]
     file: Option<PathBuf>,
@@ -26,7 +26,7 @@ pub(crate) struct Played {
     link: Option<String>,
 }
 
-impl Played {
+impl RunSourceArguments {
     /// Returns the scenario file, unless the run comes from a link.
     pub(crate) fn file(&self) -> Option<&Path> {
         self.file.as_deref()
@@ -48,12 +48,12 @@ impl Played {
 fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
     let url = url.trim();
     let Some((_, fragment)) = url.split_once('#') else {
-        return Err(with_help("the link has no # fragment", COPY_AGAIN));
+        return Err(with_help("the link has no # fragment", COPY_AGAIN_HELP));
     };
     let explain = |error| link_error(url, fragment, &error);
     let link = link::decode(fragment).map_err(explain)?;
     let run = link.run().map_err(explain)?;
-    if let Some(engine) = link.differs(&run) {
+    if let Some(engine) = link.mismatched_version(&run) {
         warning(&format!(
             "this link was made with Raftworks {engine}, and the replay differs from the original run"
         ));
@@ -93,16 +93,22 @@ fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
         diagnostic.render()
     };
     match error {
-        LinkError::BadText(error) => parse_error("--link (scenario)", &parameter("text", 0), error),
+        LinkError::BadScenario(error) => {
+            parse_error("--link (scenario)", &parameter("text", 0), error)
+        }
         LinkError::BadAction { number, error } => {
             let origin = format!("--link (action {number})");
             parse_error(&origin, &parameter("do", number - 1), error)
         }
-        LinkError::BadPart { name, expected, .. } => {
+        LinkError::BadParameter { name, expected, .. } => {
             let help = match expected {
-                Wanted::Scenario => "expected the name of a built-in scenario".to_owned(),
-                Wanted::NumberBetween(min, max) => format!("expected a number from {min} to {max}"),
-                Wanted::ActionsInOrder => "actions must be ordered by event number".to_owned(),
+                ExpectedValue::Scenario => "expected the name of a built-in scenario".to_owned(),
+                ExpectedValue::NumberBetween(min, max) => {
+                    format!("expected a number from {min} to {max}")
+                }
+                ExpectedValue::ActionsInOrder => {
+                    "actions must be ordered by event number".to_owned()
+                }
                 _ => error.to_string(),
             };
             point_at(name, &format!("invalid link parameter \"{name}\""), &help)
@@ -115,9 +121,9 @@ fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
         LinkError::Missing { name } => point_at(
             name,
             &format!("missing link parameter \"{name}\""),
-            COPY_AGAIN,
+            COPY_AGAIN_HELP,
         ),
-        LinkError::CutOff => point_at("digest", "the link is truncated", COPY_AGAIN),
+        LinkError::Truncated => point_at("digest", "the link is truncated", COPY_AGAIN_HELP),
         LinkError::TooLong { .. } => format!("the link is longer than {} bytes", link::MAX_BYTES),
         LinkError::TooManyActions => {
             format!("the link has more than {} actions", link::MAX_ACTIONS)

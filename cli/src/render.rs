@@ -7,19 +7,19 @@ use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 use raftworks_view::escape;
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::picture::Room;
-use raftworks_view::picture::film::{Cut, Subject, film};
+use raftworks_view::picture::Viewport;
+use raftworks_view::picture::film::{ImageSubject, RecordOptions, record};
 
 use crate::exit::{SUCCESS, print, print_data, status};
-use crate::input::cannot;
-use crate::moment::within;
-use crate::played::Played;
+use crate::input::io_error;
+use crate::moment::resolve_time_option;
+use crate::played::RunSourceArguments;
 
 /// Arguments of `raftworks render`.
 #[derive(Args)]
 pub(crate) struct RenderArguments {
     #[command(flatten)]
-    played: Played,
+    played: RunSourceArguments,
     /// Render a still image at a time (1.2s) or at the caption that starts with this text
     /// [default: the end of the run, or the time in the link]
     #[arg(long, value_name = "WHEN", conflicts_with_all = ["from", "to"])]
@@ -32,8 +32,8 @@ pub(crate) struct RenderArguments {
     #[arg(long, value_name = "WHEN")]
     to: Option<String>,
     /// View to render
-    #[arg(long, value_enum, default_value_t = View::Picture)]
-    view: View,
+    #[arg(long, value_enum, default_value_t = RenderView::Picture)]
+    view: RenderView,
     /// Write the SVG to this file and print a Markdown image link [default: standard output]
     #[arg(short, long, value_name = "FILE.svg", value_parser = svg)]
     output: Option<PathBuf>,
@@ -48,7 +48,7 @@ pub(crate) struct RenderArguments {
     #[arg(long, value_enum, default_value_t = Theme::Auto)]
     theme: Theme,
     /// Language of the labels and captions: en or de
-    #[arg(long, default_value = "en", value_parser = language)]
+    #[arg(long, default_value = "en", value_parser = parse_language)]
     lang: Language,
     /// Omit the captions
     #[arg(long)]
@@ -57,7 +57,7 @@ pub(crate) struct RenderArguments {
 
 /// The names match the element's `views` attribute.
 #[derive(Clone, Copy, ValueEnum)]
-enum View {
+enum RenderView {
     /// The servers and the messages in flight
     Picture,
     /// Each server's log, aligned by index
@@ -66,12 +66,12 @@ enum View {
     Sequence,
 }
 
-impl From<View> for Subject {
-    fn from(view: View) -> Subject {
+impl From<RenderView> for ImageSubject {
+    fn from(view: RenderView) -> ImageSubject {
         match view {
-            View::Picture => Subject::Cluster,
-            View::Logs => Subject::Logs,
-            View::Sequence => Subject::Sequence,
+            RenderView::Picture => ImageSubject::Cluster,
+            RenderView::Logs => ImageSubject::Logs,
+            RenderView::Sequence => ImageSubject::Sequence,
         }
     }
 }
@@ -94,7 +94,7 @@ pub(crate) fn svg(name: &str) -> Result<PathBuf, String> {
         .ok_or_else(|| "the file name must end in .svg".to_owned())
 }
 
-fn language(code: &str) -> Result<Language, String> {
+fn parse_language(code: &str) -> Result<Language, String> {
     Language::from_tag(code).ok_or_else(|| "expected en or de".to_owned())
 }
 
@@ -106,7 +106,7 @@ fn time_range(
 ) -> Result<(Time, Time), String> {
     let end = run.scenario().until.max(link_time.unwrap_or_default());
     let mut find = |option: &str, when: Option<&str>| {
-        let time = when.map(|when| within(run, end, option, when));
+        let time = when.map(|when| resolve_time_option(run, end, option, when));
         time.transpose()
     };
     let (from, to) = (arguments.from.as_deref(), arguments.to.as_deref());
@@ -137,20 +137,20 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
     let (mut run, link_time) = arguments.played.open()?;
     let (from, until) = time_range(&mut run, arguments, link_time)?;
     run.seek_time(from);
-    let cut = Cut {
+    let clip = RecordOptions {
         subject: arguments.view.into(),
-        room: Room {
+        viewport: Viewport {
             width: f64::from(arguments.width),
             height: f64::from(arguments.height),
-            ..Room::default()
+            ..Viewport::default()
         },
         from,
         until,
         has_captions: !arguments.no_text,
-        name: "f",
+        css_prefix: "f",
     };
-    let film = film(run, &cut);
-    let svg = film.to_svg(match arguments.theme {
+    let animation = record(run, &clip);
+    let svg = animation.to_svg(match arguments.theme {
         Theme::Auto => None,
         Theme::Light => Some("light"),
         Theme::Dark => Some("dark"),
@@ -159,16 +159,16 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
         print_data(&svg)?;
         return Ok(SUCCESS);
     };
-    std::fs::write(path, &svg).map_err(|error| cannot("write", path, &error))?;
+    std::fs::write(path, &svg).map_err(|error| io_error("write", path, &error))?;
     let url = path.to_string_lossy().replace(MAIN_SEPARATOR, "/");
     print(&format!(
         "![{}]({})\n",
-        escape::markdown(&film.alt()),
+        escape::markdown(&animation.alt_text()),
         escape::url_path(&url)
     ))?;
     let (name, kilobytes) = (path.display(), svg.len().div_ceil(1_000));
     status(&if from < until {
-        let seconds = film.length_ms / 1_000.0;
+        let seconds = animation.duration_ms / 1_000.0;
         format!("Wrote {name} ({kilobytes} kB, loops every {seconds:.1} s)")
     } else {
         format!("Wrote {name} ({kilobytes} kB)")

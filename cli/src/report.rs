@@ -11,14 +11,14 @@ use raftworks_view::i18n::time;
 use serde::Serialize;
 
 use crate::check::counted;
-use crate::explain::{self, Told};
-use crate::run::Outcome;
+use crate::explain::{self, TimelineEntry};
+use crate::run::RunResult;
 use crate::steps::{self, SkippedStep};
-use crate::why::why;
+use crate::why::failure_causes;
 
 /// The output of `--json`. The fields are documented in `docs/json.md`.
 #[derive(Serialize)]
-struct Report<'a> {
+struct RunReport<'a> {
     scenario: &'a str,
     seed: u64,
     time_us: u64,
@@ -30,8 +30,8 @@ struct Report<'a> {
     violations: Vec<ViolationReport>,
     warnings: Vec<ViolationReport>,
     finding: Option<String>,
-    recovery: Option<Recovered>,
-    expectations: Vec<Expected<'a>>,
+    recovery: Option<RecoveryReport>,
+    expectations: Vec<ExpectationReport<'a>>,
     /// Present only if links are tapped or messages are protected.
     #[serde(skip_serializing_if = "Option::is_none")]
     attack: Option<AttackReport>,
@@ -42,7 +42,7 @@ struct Report<'a> {
     linearizability: LinearizabilityReport,
     history: Vec<OperationReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    story: Option<&'a [Told]>,
+    story: Option<&'a [TimelineEntry]>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reports: Option<Vec<ActionReport<'a>>>,
 }
@@ -60,8 +60,8 @@ struct AttackReport {
 }
 
 impl AttackReport {
-    fn of(world: &World) -> Option<AttackReport> {
-        let [forged, repeated, too_old, too_many] = world.refused();
+    fn from_world(world: &World) -> Option<AttackReport> {
+        let [forged, repeated, too_old, too_many] = world.rejected_message_counts();
         let report = AttackReport {
             commands_read: world.commands_read(),
             commands_hidden: world.commands_hidden(),
@@ -71,7 +71,7 @@ impl AttackReport {
             too_many,
             convicted: world.proofs().iter().map(|it| it.culprit.0).collect(),
         };
-        let is_protected = world.settings().options.protection != Protection::Nothing;
+        let is_protected = world.settings().options.protection != Protection::Off;
         (is_protected || report.commands_read + report.commands_hidden + too_many > 0)
             .then_some(report)
     }
@@ -91,27 +91,27 @@ struct ActionReport<'a> {
     waiting: usize,
 }
 
-impl<'a> From<&'a raftworks_sim::analysis::impact::Report> for ActionReport<'a> {
-    fn from(report: &'a raftworks_sim::analysis::impact::Report) -> ActionReport<'a> {
+impl<'a> From<&'a raftworks_sim::analysis::impact::ImpactReport> for ActionReport<'a> {
+    fn from(report: &'a raftworks_sim::analysis::impact::ImpactReport) -> ActionReport<'a> {
         ActionReport {
             time_us: report.at.0,
             action: &report.action,
-            without_writes_us: report.without_writes_us,
+            without_writes_us: report.downtime_us,
             caught_up_us: report.caught_up_us,
-            servers_agree: report.agree,
+            servers_agree: report.consistent,
             violations: report.violations,
             answered: report.answered,
-            slowest_answer_us: report.slowest_us,
-            waiting: report.waiting,
+            slowest_answer_us: report.max_latency_us,
+            waiting: report.pending,
         }
     }
 }
 
-fn add_reports(out: &mut String, outcome: &Outcome) {
+fn add_reports(out: &mut String, outcome: &RunResult) {
     let ms = |us: u64| us.div_ceil(1_000);
     for report in outcome.reports.iter().flatten() {
         let _ = writeln!(out, "{} ms: {}", ms(report.at.0), report.action);
-        let led = match report.without_writes_us {
+        let downtime = match report.downtime_us {
             0 => "no downtime".to_owned(),
             us => format!("writes unavailable for {} ms", ms(us)),
         };
@@ -119,8 +119,8 @@ fn add_reports(out: &mut String, outcome: &Outcome) {
             || "some servers did not catch up".to_owned(),
             |us| format!("running servers caught up after {} ms", ms(us)),
         );
-        let _ = writeln!(out, "  {led}; {caught_up}");
-        let agree = if report.agree { "agree" } else { "differ" };
+        let _ = writeln!(out, "  {downtime}; {caught_up}");
+        let agree = if report.consistent { "agree" } else { "differ" };
         let violations = match report.violations {
             0 => "no violations".to_owned(),
             count => counted(count, "violation"),
@@ -131,15 +131,15 @@ fn add_reports(out: &mut String, outcome: &Outcome) {
             count => format!(
                 "{} completed, the slowest in {} ms",
                 counted(count, "request"),
-                ms(report.slowest_us)
+                ms(report.max_latency_us)
             ),
         };
-        let _ = writeln!(out, "  {completed}; {} pending\n", report.waiting);
+        let _ = writeln!(out, "  {completed}; {} pending\n", report.pending);
     }
 }
 
 #[derive(Serialize)]
-struct Expected<'a> {
+struct ExpectationReport<'a> {
     line: u32,
     text: &'a str,
     holds: bool,
@@ -148,23 +148,27 @@ struct Expected<'a> {
 
 /// The result of the liveness check.
 #[derive(Serialize)]
-struct Recovered {
+struct RecoveryReport {
     holds: bool,
     detail: String,
 }
 
 /// Returns the result in the shape that `--json` prints.
-pub(crate) fn json(outcome: &Outcome) -> impl Serialize {
+pub(crate) fn json(outcome: &RunResult) -> impl Serialize {
     let world = outcome.run.world();
     let verdicts = outcome.verdicts.iter();
-    Report {
+    RunReport {
         scenario: &world.scenario().title,
         seed: world.seed(),
         time_us: outcome.until.0,
         events: world.events(),
         digest: world.digest().to_string(),
-        ok: outcome.is_good(),
-        rules_off: world.modified().into_iter().map(Rule::name).collect(),
+        ok: outcome.passed(),
+        rules_off: world
+            .ever_disabled_rules()
+            .into_iter()
+            .map(Rule::name)
+            .collect(),
         servers: world.hosts().iter().map(ServerReport::from).collect(),
         violations: world
             .violations()
@@ -172,30 +176,30 @@ pub(crate) fn json(outcome: &Outcome) -> impl Serialize {
             .map(ViolationReport::from)
             .collect(),
         warnings: world.warnings().iter().map(ViolationReport::from).collect(),
-        finding: world.finding().map(ToString::to_string),
-        recovery: outcome.recovery.verdict().map(|verdict| Recovered {
+        finding: world.abort_reason().map(ToString::to_string),
+        recovery: outcome.recovery.verdict().map(|verdict| RecoveryReport {
             holds: verdict.holds(),
             detail: verdict.to_string(),
         }),
         expectations: verdicts
-            .map(|verdict| Expected {
+            .map(|verdict| ExpectationReport {
                 line: verdict.line,
                 text: &verdict.text,
                 holds: verdict.holds,
                 detail: verdict.detail(),
             })
             .collect(),
-        attack: AttackReport::of(world),
-        worlds: outcome.worlds.as_ref().map(crate::lab::worlds::as_json),
+        attack: AttackReport::from_world(world),
+        worlds: outcome.crdt.as_ref().map(crate::lab::worlds::as_json),
         skipped: &outcome.skipped,
-        waiting: steps::waiting(world),
-        linearizability: LinearizabilityReport::of(world),
+        waiting: steps::untriggered_lines(world),
+        linearizability: LinearizabilityReport::new(world),
         history: world
             .history()
             .records()
             .map(OperationReport::from)
             .collect(),
-        story: outcome.story.as_deref(),
+        story: outcome.timeline.as_deref(),
         reports: outcome
             .reports
             .as_ref()
@@ -204,12 +208,12 @@ pub(crate) fn json(outcome: &Outcome) -> impl Serialize {
 }
 
 /// Summarizes the result for the verdict line. A failed run lists only its failures.
-pub(crate) fn summary(outcome: &Outcome) -> String {
+pub(crate) fn summary(outcome: &RunResult) -> String {
     let world = outcome.run.world();
     let total = outcome.verdicts.len();
     let expectations = |count| format!("{count} of {}", counted(total, "expectation"));
     let mut parts = Vec::new();
-    if outcome.is_good() {
+    if outcome.passed() {
         parts.extend((total > 0).then(|| expectations(total)));
         parts.push(match world.violations().len() {
             0 => "no violations".to_owned(),
@@ -219,17 +223,24 @@ pub(crate) fn summary(outcome: &Outcome) -> String {
     }
     let failed = outcome.verdicts.iter().filter(|it| !it.holds).count();
     parts.extend((failed > 0).then(|| expectations(failed)));
-    let violations = world.scenario().unexpected(world.violations()).count();
+    let violations = world
+        .scenario()
+        .unexpected_violations(world.violations())
+        .count();
     parts.extend((violations > 0).then(|| counted(violations, "violation")));
     if outcome.recovery.verdict().is_some_and(|it| !it.holds()) {
         parts.push("the cluster did not recover".to_owned());
     }
-    parts.extend(world.finding().map(|_| "the run was aborted".to_owned()));
+    parts.extend(
+        world
+            .abort_reason()
+            .map(|_| "the run was aborted".to_owned()),
+    );
     parts.join(", ")
 }
 
 /// Formats everything that precedes the verdict line.
-pub(crate) fn text(outcome: &Outcome) -> String {
+pub(crate) fn text(outcome: &RunResult) -> String {
     let world = outcome.run.world();
     let mut out = String::new();
     let title = &world.scenario().title;
@@ -242,19 +253,23 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         "seed {seed}, {events} events in {}\n",
         time(outcome.until.0)
     );
-    if let Some(story) = &outcome.story {
-        out.push_str(&explain::text(story));
+    if let Some(timeline) = &outcome.timeline {
+        out.push_str(&explain::text(timeline));
     }
     add_reports(&mut out, outcome);
     out.extend(
         outcome
-            .worlds
+            .crdt
             .iter()
             .map(|it| crate::lab::worlds::text(it) + "\n"),
     );
-    let modified: Vec<&str> = world.modified().into_iter().map(Rule::name).collect();
-    if !modified.is_empty() {
-        let _ = writeln!(out, "disabled rules: {}\n", modified.join(", "));
+    let disabled_rules: Vec<&str> = world
+        .ever_disabled_rules()
+        .into_iter()
+        .map(Rule::name)
+        .collect();
+    if !disabled_rules.is_empty() {
+        let _ = writeln!(out, "disabled rules: {}\n", disabled_rules.join(", "));
     }
     let _ = writeln!(
         out,
@@ -296,7 +311,7 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         }
     }
     add_recovery(&mut out, outcome);
-    for (index, reason) in why(outcome).iter().enumerate() {
+    for (index, reason) in failure_causes(outcome).iter().enumerate() {
         let lead = if index == 0 { "\ncause: " } else { "       " };
         let _ = writeln!(out, "{lead}{reason}");
     }
@@ -316,7 +331,7 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         let (event, time) = (warning.event, time(warning.time.0));
         let _ = writeln!(out, "warning after event {event} at {time}: {warning}");
     }
-    if let Some(finding) = world.finding() {
+    if let Some(finding) = world.abort_reason() {
         let _ = writeln!(out, "aborted: {finding}");
     }
     add_attack(&mut out, world);
@@ -325,15 +340,15 @@ pub(crate) fn text(outcome: &Outcome) -> String {
 }
 
 /// Adds the result of the liveness check that `settle` starts.
-fn add_recovery(out: &mut String, outcome: &Outcome) {
+fn add_recovery(out: &mut String, outcome: &RunResult) {
     if let Some(verdict) = outcome.recovery.verdict() {
         let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds()));
-    } else if outcome.recovery.is_open() {
+    } else if outcome.recovery.is_pending() {
         let _ = writeln!(
             out,
             "\n? {NAME}: the run ended too early to tell whether the cluster recovers"
         );
-    } else if outcome.run.world().calm().is_some() {
+    } else if outcome.run.world().healed_quorum().is_some() {
         let _ = writeln!(
             out,
             "\n? {NAME}: not checked, because another action followed \"settle\""
@@ -350,14 +365,15 @@ fn add_attack(out: &mut String, world: &World) {
             "an eavesdropper read {read}; {hidden} stayed encrypted"
         );
     }
-    let refused =
-        world
-            .refused()
-            .into_iter()
-            .zip(["forged", "replayed", "too old", "over the rate limit"]);
-    for (count, why) in refused.filter(|(count, _)| *count > 0) {
+    let refused = world.rejected_message_counts().into_iter().zip([
+        "forged",
+        "replayed",
+        "too old",
+        "over the rate limit",
+    ]);
+    for (count, reason) in refused.filter(|(count, _)| *count > 0) {
         let messages = counted(count as usize, "message");
-        let _ = writeln!(out, "{messages} rejected as {why}");
+        let _ = writeln!(out, "{messages} rejected as {reason}");
     }
     for proof in world.proofs() {
         let _ = writeln!(out, "{proof}");
@@ -369,13 +385,13 @@ fn mark(holds: bool) -> &'static str {
 }
 
 /// Lists the steps that were skipped or never triggered.
-fn add_steps(out: &mut String, outcome: &Outcome) {
-    let waiting = steps::waiting(outcome.run.world());
+fn add_steps(out: &mut String, outcome: &RunResult) {
+    let waiting = steps::untriggered_lines(outcome.run.world());
     if !outcome.skipped.is_empty() || !waiting.is_empty() {
         out.push('\n');
     }
     for step in &outcome.skipped {
-        let (time, action, why) = (time(step.time_us), &step.action, &step.why);
+        let (time, action, reason) = (time(step.time_us), &step.action, &step.why);
         let lines = match &step.lines[..] {
             [] => String::new(),
             [line] => format!("line {line}: "),
@@ -384,7 +400,10 @@ fn add_steps(out: &mut String, outcome: &Outcome) {
                 format!("one of lines {}: ", lines.join(", "))
             }
         };
-        let _ = writeln!(out, "skipped at {time}, {lines}{action}\n    reason: {why}");
+        let _ = writeln!(
+            out,
+            "skipped at {time}, {lines}{action}\n    reason: {reason}"
+        );
     }
     for line in waiting {
         let _ = writeln!(out, "line {line} never triggered");

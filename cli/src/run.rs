@@ -6,24 +6,24 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use raftworks_labs::crdt::comparison::{self, App};
-use raftworks_sim::analysis::impact::{Report, Reports};
-use raftworks_sim::check::liveness::{self, Recovery};
-use raftworks_sim::scenario::{Judge, Verdict, parse_time};
-use raftworks_sim::trace::json::{json_line, said_so_far};
+use raftworks_labs::crdt::comparison::{self, ExampleApp};
+use raftworks_sim::analysis::impact::{ImpactRecorder, ImpactReport};
+use raftworks_sim::check::liveness::{self, RecoveryMonitor};
+use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult, parse_time};
+use raftworks_sim::trace::json::{caption_count, json_line};
 use raftworks_sim::{Run, Time, World};
 
 use crate::exit::{print, print_json, success_if, verdict};
-use crate::explain::{Narrator, Told};
-use crate::input::cannot;
-use crate::played::Played;
+use crate::explain::{RunExplainer, TimelineEntry};
+use crate::input::io_error;
+use crate::played::RunSourceArguments;
 use crate::report;
 use crate::steps::SkippedStep;
 
 #[derive(Args)]
 pub(crate) struct RunArguments {
     #[command(flatten)]
-    played: Played,
+    played: RunSourceArguments,
     /// Simulated time to stop at, e.g. 2.5s [default: the scenario's end]
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     until: Option<Time>,
@@ -47,33 +47,36 @@ pub(crate) fn parse_until(text: &str) -> Result<Time, String> {
 }
 
 /// The result of a finished run.
-pub(crate) struct Outcome {
+pub(crate) struct RunResult {
     /// The run, with its playhead at the end.
     pub(crate) run: Run,
     /// The time at which the run ended.
     pub(crate) until: Time,
     /// One verdict for each expectation.
-    pub(crate) verdicts: Vec<Verdict>,
+    pub(crate) verdicts: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
     /// The timeline for `--explain`.
-    pub(crate) story: Option<Vec<Told>>,
+    pub(crate) timeline: Option<Vec<TimelineEntry>>,
     /// The reports for `--reports`.
-    pub(crate) reports: Option<Vec<Report>>,
+    pub(crate) reports: Option<Vec<ImpactReport>>,
     /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.
-    pub(crate) worlds: Option<comparison::Outcome>,
+    pub(crate) crdt: Option<comparison::CrdtComparison>,
     /// The liveness check that `settle` starts.
-    pub(crate) recovery: Recovery,
+    pub(crate) recovery: RecoveryMonitor,
 }
 
-impl Outcome {
+impl RunResult {
     /// Returns whether every check passed.
-    pub(crate) fn is_good(&self) -> bool {
+    pub(crate) fn passed(&self) -> bool {
         let world = self.run.world();
         let met = self.verdicts.iter().all(|verdict| verdict.holds);
-        let mut faults = world.scenario().unexpected(world.violations());
-        let recovered = self.recovery.verdict().is_none_or(liveness::Verdict::holds);
-        met && recovered && faults.next().is_none() && world.finding().is_none()
+        let mut violations = world.scenario().unexpected_violations(world.violations());
+        let recovered = self
+            .recovery
+            .verdict()
+            .is_none_or(liveness::LivenessVerdict::holds);
+        met && recovered && violations.next().is_none() && world.abort_reason().is_none()
     }
 }
 
@@ -81,71 +84,71 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
     let outcome = replay(arguments)?;
     if arguments.json {
         print_json(&report::json(&outcome))?;
-        return Ok(success_if(outcome.is_good()));
+        return Ok(success_if(outcome.passed()));
     }
     print(&report::text(&outcome))?;
-    verdict(outcome.is_good(), &report::summary(&outcome))
+    verdict(outcome.passed(), &report::summary(&outcome))
 }
 
-fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
-    let (mut run, moment) = arguments.played.open()?;
+fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
+    let (mut run, link_time) = arguments.played.open()?;
     let scenario = Arc::clone(run.scenario());
     let mut log = match &arguments.events {
         Some(path) => Some(EventLog::create(path, arguments.played.file())?),
         None => None,
     };
-    let end = scenario.until.max(moment.unwrap_or_default());
+    let end = scenario.until.max(link_time.unwrap_or_default());
     let until = arguments.until.unwrap_or(end);
-    let app = App::of(&scenario).filter(|_| until >= scenario.until);
-    let worlds = app.map(|app| comparison::play(app, run.fork()));
-    let mut judge = Judge::new(Arc::clone(&scenario));
-    judge.observe(run.world());
-    let mut story = arguments.explain.then(Narrator::default);
-    if let Some(story) = &mut story {
-        story.observe(&run);
+    let app = ExampleApp::from_scenario(&scenario).filter(|_| until >= scenario.until);
+    let crdt = app.map(|app| comparison::compare(app, run.fork()));
+    let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
+    checker.observe(run.world());
+    let mut timeline = arguments.explain.then(RunExplainer::default);
+    if let Some(timeline) = &mut timeline {
+        timeline.observe(&run);
     }
-    let mut reports = arguments.reports.then(Reports::default);
-    let mut said = said_so_far(run.world());
+    let mut reports = arguments.reports.then(ImpactRecorder::default);
+    let mut said = caption_count(run.world());
     let mut skipped = Vec::new();
-    let mut recovery = Recovery::default();
+    let mut recovery = RecoveryMonitor::default();
     while run.next_event_by(until).is_some() {
-        judge.observe(run.world());
-        if let Some(story) = &mut story {
-            story.observe(&run);
+        checker.observe(run.world());
+        if let Some(timeline) = &mut timeline {
+            timeline.observe(&run);
         }
         if let Some(reports) = &mut reports {
             reports.observe(run.world());
         }
         recovery.observe(run.world());
         let event = run.world().last_event();
-        skipped.extend(event.and_then(|event| SkippedStep::of(event, &scenario)));
+        skipped.extend(event.and_then(|event| SkippedStep::from_event(event, &scenario)));
         if let Some(log) = &mut log {
-            let before = std::mem::replace(&mut said, said_so_far(run.world()));
+            let before = std::mem::replace(&mut said, caption_count(run.world()));
             log.write(run.world(), before != said)?;
         }
     }
     if let Some(log) = log {
         log.finish()?;
     }
-    let verdicts = judge.finish(run.world());
-    let story = story.map(|story| story.tell(&run, until));
+    let verdicts = checker.finish(run.world());
+    let timeline = timeline.map(|timeline| timeline.finish(&run, until));
     let reports = reports.map(|reports| reports.finish(run.world(), until));
-    Ok(Outcome {
+    Ok(RunResult {
         run,
         until,
         verdicts,
         skipped,
-        story,
+        timeline,
         reports,
-        worlds,
+        crdt,
         recovery,
     })
 }
 
 /// Returns whether both paths refer to the same existing file.
-pub(crate) fn same_place(one: &Path, other: &Path) -> bool {
-    let place = |path: &Path| path.canonicalize().ok();
-    place(one).is_some() && place(one) == place(other)
+pub(crate) fn is_same_file(one: &Path, other: &Path) -> bool {
+    let canonical = |path: &Path| path.canonicalize().ok();
+    canonical(one).is_some() && canonical(one) == canonical(other)
 }
 
 /// The file that `--events` names.
@@ -157,28 +160,28 @@ struct EventLog<'a> {
 impl<'a> EventLog<'a> {
     /// Creates the file, refusing to overwrite the scenario.
     fn create(path: &'a Path, scenario: Option<&Path>) -> Result<EventLog<'a>, String> {
-        if scenario.is_some_and(|scenario| same_place(path, scenario)) {
+        if scenario.is_some_and(|scenario| is_same_file(path, scenario)) {
             let path = path.display();
             return Err(format!("refusing to overwrite the scenario file {path}"));
         }
-        let file = File::create(path).map_err(|error| cannot("write", path, &error))?;
+        let file = File::create(path).map_err(|error| io_error("write", path, &error))?;
         let file = BufWriter::new(file);
         Ok(EventLog { path, file })
     }
 
     /// Appends the latest event.
-    fn write(&mut self, world: &World, says: bool) -> Result<(), String> {
+    fn write(&mut self, world: &World, has_new_caption: bool) -> Result<(), String> {
         let Some(event) = world.last_event() else {
             return Ok(());
         };
-        let caption = world.caption().filter(|_| says);
+        let caption = world.caption().filter(|_| has_new_caption);
         let line = json_line(event, caption.map(|caption| &*caption.text));
         let written = writeln!(self.file, "{line}");
-        written.map_err(|error| cannot("write", self.path, &error))
+        written.map_err(|error| io_error("write", self.path, &error))
     }
 
     fn finish(mut self) -> Result<(), String> {
         let written = self.file.flush();
-        written.map_err(|error| cannot("write", self.path, &error))
+        written.map_err(|error| io_error("write", self.path, &error))
     }
 }

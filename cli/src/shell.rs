@@ -8,7 +8,7 @@ use clap_complete::Shell;
 use raftworks_view::escape;
 
 use crate::exit::{SUCCESS, print};
-use crate::input::cannot;
+use crate::input::io_error;
 
 /// Returns the current command line, quoted so that it can be pasted into a shell.
 pub(crate) fn this_command() -> String {
@@ -59,9 +59,9 @@ fn write_pages(command: &Command, name: &str, folder: &Path) -> Result<(), Strin
         clap_mangen::Man::new(command.clone()).render(&mut text)?;
         std::fs::write(&path, text)
     };
-    page().map_err(|error| cannot("write", &path, &error))?;
-    let mut below = command.get_subcommands().filter(|c| c.get_name() != "help");
-    below.try_for_each(|command| {
+    page().map_err(|error| io_error("write", &path, &error))?;
+    let mut subcommands = command.get_subcommands().filter(|c| c.get_name() != "help");
+    subcommands.try_for_each(|command| {
         let name = format!("{name}-{}", command.get_name());
         write_pages(command, &name, folder)
     })

@@ -7,19 +7,19 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::check::liveness;
-use raftworks_sim::fuzz::shrink::{Found, Shrinker, Target};
+use raftworks_sim::fuzz::shrink::{Reproduction, ShrinkTarget, Shrinker};
 use raftworks_sim::{PROPERTIES, Property, Scenario};
 use raftworks_view::i18n::time;
 
 use crate::check::counted;
 use crate::exit::{FAILURE, SUCCESS, print_data, status};
-use crate::fuzz::stop_at_interrupt;
-use crate::input::{self, cannot};
+use crate::fuzz::interrupt_flag;
+use crate::input::{self, io_error};
 
 /// The default limit on the number of runs.
 pub(crate) const MAX_RUNS: u64 = 100_000;
 /// The number of candidates to try between checks for Ctrl-C and the run limit.
-const CANDIDATES_AT_ONCE: u32 = 16;
+const CANDIDATES_PER_BATCH: u32 = 16;
 
 #[derive(Args)]
 pub(crate) struct ShrinkArguments {
@@ -30,7 +30,7 @@ pub(crate) struct ShrinkArguments {
     seed: Option<u64>,
     /// Property whose violation to preserve [default: the first one violated]
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
-    property: Option<Target>,
+    property: Option<ShrinkTarget>,
     /// Maximum number of simulation runs
     #[arg(long, value_name = "N", default_value_t = MAX_RUNS)]
     max_runs: u64,
@@ -40,19 +40,19 @@ pub(crate) struct ShrinkArguments {
 }
 
 /// Parses a property's number, name or scenario keyword, or `liveness`.
-pub(crate) fn parse_property(text: &str) -> Result<Target, String> {
-    let plain = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
-    if plain(text) == plain(liveness::NAME) {
-        return Ok(Target::DoesNotRecover);
+pub(crate) fn parse_property(text: &str) -> Result<ShrinkTarget, String> {
+    let normalize = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
+    if normalize(text) == normalize(liveness::NAME) {
+        return Ok(ShrinkTarget::DoesNotRecover);
     }
     let known = |property: &Property| {
         let words = [property.number(), property.name(), property.key()];
-        words.iter().any(|word| plain(word) == plain(text))
+        words.iter().any(|word| normalize(word) == normalize(text))
     };
     PROPERTIES
         .into_iter()
         .find(known)
-        .map(Target::Violates)
+        .map(ShrinkTarget::Violates)
         .ok_or_else(|| {
             let keys: Vec<&str> = PROPERTIES.iter().map(|property| property.key()).collect();
             format!("expected one of: {}, liveness", keys.join(", "))
@@ -63,9 +63,9 @@ pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let target = arguments.property;
-    let stop = stop_at_interrupt();
-    let Some(small) = shrink(&scenario, seed, target, arguments.max_runs, &stop) else {
-        let property = target.map_or("any property", Target::name);
+    let stop = interrupt_flag();
+    let Some(shrunk) = shrink(&scenario, seed, target, arguments.max_runs, &stop) else {
+        let property = target.map_or("any property", ShrinkTarget::name);
         status(&format!(
             "FAILED: nothing to shrink, seed {seed} does not violate {property}"
         ));
@@ -73,18 +73,18 @@ pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     };
     match &arguments.output {
         Some(path) => {
-            std::fs::write(path, small.text()).map_err(|error| cannot("write", path, &error))?;
+            std::fs::write(path, shrunk.text()).map_err(|error| io_error("write", path, &error))?;
         }
-        None => print_data(&small.text())?,
+        None => print_data(&shrunk.text())?,
     }
-    status(&small.summary());
+    status(&shrunk.summary());
     Ok(SUCCESS)
 }
 
 /// A minimized scenario.
-pub(crate) struct Small {
+pub(crate) struct ShrunkScenario {
     scenario: Scenario,
-    found: Found,
+    failure: Reproduction,
     runs: u64,
     done: bool,
 }
@@ -94,20 +94,20 @@ pub(crate) struct Small {
 pub(crate) fn shrink(
     scenario: &Scenario,
     seed: u64,
-    target: Option<Target>,
+    target: Option<ShrinkTarget>,
     max_runs: u64,
     stop: &AtomicBool,
-) -> Option<Small> {
+) -> Option<ShrunkScenario> {
     let target = match target {
         Some(target) => target,
-        None => Target::first_in(&Arc::new(scenario.clone()), seed)?,
+        None => ShrinkTarget::first_failure(&Arc::new(scenario.clone()), seed)?,
     };
     let mut shrinker = Shrinker::new(scenario, seed, target)?;
     let bar = ProgressBar::new_spinner();
     let style = ProgressStyle::with_template("{spinner} {pos} runs, {msg}");
     bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
     while shrinker.runs() < max_runs && !stop.load(Ordering::Relaxed) {
-        if shrinker.step(CANDIDATES_AT_ONCE) {
+        if shrinker.step(CANDIDATES_PER_BATCH) {
             break;
         }
         bar.set_position(shrinker.runs());
@@ -116,29 +116,29 @@ pub(crate) fn shrink(
         bar.set_message(format!("{steps} steps, {servers} servers"));
     }
     bar.finish_and_clear();
-    Some(Small {
+    Some(ShrunkScenario {
         scenario: shrinker.as_test(),
-        found: shrinker.found().clone(),
+        failure: shrinker.reproduction().clone(),
         runs: shrinker.runs(),
         done: shrinker.is_done(),
     })
 }
 
-impl Small {
+impl ShrunkScenario {
     /// Describes the failure and the size of the result, on two lines.
     pub(crate) fn summary(&self) -> String {
         let steps = counted(self.scenario.steps.len(), "step");
         let servers = counted(self.scenario.cluster.servers as usize, "server");
         let runs = counted(self.runs as usize, "run");
         let early = if self.done { "" } else { " (stopped early)" };
-        let detail = &self.found.detail;
+        let detail = &self.failure.detail;
         format!("{detail}\nshrunk to {steps} and {servers} in {runs}{early}")
     }
 
     /// Returns the scenario file, which starts with a comment that describes the failure.
     pub(crate) fn text(&self) -> String {
-        let (event, time) = (self.found.event, time(self.found.time.0));
-        let detail = self.found.detail.replace(['\n', '\r'], " ");
+        let (event, time) = (self.failure.event, time(self.failure.time.0));
+        let detail = self.failure.detail.replace(['\n', '\r'], " ");
         format!(
             "# {detail}\n# after event {event} at {time}\n{}",
             self.scenario

@@ -1,7 +1,7 @@
 //! Finds the steps of a scenario that were skipped or never triggered.
 
-use raftworks_sim::scenario::When;
-use raftworks_sim::world::Coming;
+use raftworks_sim::scenario::Schedule;
+use raftworks_sim::world::UpcomingKind;
 use raftworks_sim::{Action, Author, Event, EventKind, Scenario, World};
 use serde::Serialize;
 
@@ -20,11 +20,11 @@ pub(crate) struct SkippedStep {
 
 impl SkippedStep {
     /// Returns the skipped action that the event records, if any.
-    pub(crate) fn of(event: &Event, scenario: &Scenario) -> Option<SkippedStep> {
+    pub(crate) fn from_event(event: &Event, scenario: &Scenario) -> Option<SkippedStep> {
         let EventKind::Acted {
             action,
             author: Author::Scenario,
-            skipped: Some(why),
+            skipped: Some(reason),
             ..
         } = &event.kind
         else {
@@ -34,25 +34,27 @@ impl SkippedStep {
             time_us: event.time.0,
             lines: lines_of(action, scenario),
             action: action.to_string(),
-            why: why.to_string(),
+            why: reason.to_string(),
         })
     }
 }
 
 fn lines_of(wanted: &Action, scenario: &Scenario) -> Vec<u32> {
     let steps = scenario.steps.iter();
-    let lines = steps.filter(|step| step.order.action() == Some(wanted));
+    let lines = steps.filter(|step| step.directive.action() == Some(wanted));
     lines.map(|step| step.line).collect()
 }
 
 /// Returns the sorted lines whose trigger never fired or is due after the end of the run. The
 /// `then` lines that depend on them are not included.
-pub(crate) fn waiting(world: &World) -> Vec<u32> {
+pub(crate) fn untriggered_lines(world: &World) -> Vec<u32> {
     let scenario = world.scenario();
     let upcoming = world.upcoming().into_iter();
     let never = upcoming.filter(|next| next.at.is_none_or(|time| time > scenario.until));
-    let lines = never.filter_map(|next| match next.what {
-        Coming::Step(step) if next.at.is_none() || !repeats(scenario, step.line) => Some(step.line),
+    let lines = never.filter_map(|next| match next.kind {
+        UpcomingKind::Step(step) if next.at.is_none() || !repeats(scenario, step.line) => {
+            Some(step.line)
+        }
         _ => None,
     });
     let mut lines: Vec<u32> = lines.collect();
@@ -65,5 +67,5 @@ fn repeats(scenario: &Scenario, line: u32) -> bool {
     let before = scenario.steps.iter().rev();
     let mut own = before.skip_while(|step| step.line != line);
     let first = own.find(|step| !step.then);
-    first.is_some_and(|step| matches!(step.when, When::Every { .. }))
+    first.is_some_and(|step| matches!(step.when, Schedule::Every { .. }))
 }

@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use raftworks_sim::scenario::parse_run_action;
-use raftworks_sim::trace::json::{MAX_EVENTS, Telling, etcd_line};
+use raftworks_sim::trace::json::{MAX_EVENTS, TraceWriter, etcd_line};
 use raftworks_sim::trace::{EtcdEvent, EtcdTrace, SHIVIZ_HEADER, ShiViz};
 use raftworks_sim::{Run, Time};
 
 use crate::diagnostic::parse_error;
 use crate::exit::{SUCCESS, stream_data};
-use crate::input::{self, cannot};
-use crate::run::{parse_until, same_place};
+use crate::input::{self, io_error};
+use crate::run::{is_same_file, parse_until};
 
 #[derive(Args)]
 pub(crate) struct TraceArguments {
@@ -61,7 +61,7 @@ pub(crate) fn run(arguments: &TraceArguments) -> Result<u8, String> {
         stream_data(|out| write(out, run, &text, until, arguments.format))?;
         return Ok(SUCCESS);
     };
-    if same_place(path, &arguments.file) {
+    if is_same_file(path, &arguments.file) {
         let path = path.display();
         return Err(format!("refusing to overwrite the scenario file {path}"));
     }
@@ -70,15 +70,15 @@ pub(crate) fn run(arguments: &TraceArguments) -> Result<u8, String> {
         write(&mut file, run, &text, until, arguments.format)?;
         file.flush()
     });
-    written.map_err(|error| cannot("write", Path::new(path), &error))?;
+    written.map_err(|error| io_error("write", Path::new(path), &error))?;
     Ok(SUCCESS)
 }
 
-fn write(to: impl Write, run: Run, text: &str, until: Time, format: Format) -> io::Result<()> {
+fn write(out: impl Write, run: Run, text: &str, until: Time, format: Format) -> io::Result<()> {
     match format {
-        Format::Raftworks => write_own(to, run, text, until),
-        Format::EtcdTla => write_etcd(to, run, until),
-        Format::Shiviz => write_shiviz(to, run, until),
+        Format::Raftworks => write_native(out, run, text, until),
+        Format::EtcdTla => write_etcd(out, run, until),
+        Format::Shiviz => write_shiviz(out, run, until),
     }
 }
 
@@ -89,13 +89,13 @@ fn each_event(
     mut emit: impl FnMut(&Run) -> io::Result<()>,
 ) -> io::Result<()> {
     while run.next_event_by(until).is_some() {
-        bounded(&run)?;
+        check_event_limit(&run)?;
         emit(&run)?;
     }
     Ok(())
 }
 
-fn bounded(run: &Run) -> io::Result<()> {
+fn check_event_limit(run: &Run) -> io::Result<()> {
     if run.moment() > MAX_EVENTS {
         let message = format!("a trace is limited to {MAX_EVENTS} events");
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
@@ -103,20 +103,22 @@ fn bounded(run: &Run) -> io::Result<()> {
     Ok(())
 }
 
-fn write_own(mut to: impl Write, run: Run, text: &str, until: Time) -> io::Result<()> {
-    let mut telling = Telling::new(run, until);
-    writeln!(to, "{}", telling.header(text))?;
-    while let Some(line) = telling.event() {
-        bounded(telling.run())?;
-        writeln!(to, "{line}")?;
+fn write_native(mut out: impl Write, run: Run, text: &str, until: Time) -> io::Result<()> {
+    let mut writer = TraceWriter::new(run, until);
+    writeln!(out, "{}", writer.header(text))?;
+    while let Some(line) = writer.next_line() {
+        check_event_limit(writer.run())?;
+        writeln!(out, "{line}")?;
     }
-    telling.end().map_or(Ok(()), |line| writeln!(to, "{line}"))
+    writer
+        .footer()
+        .map_or(Ok(()), |line| writeln!(out, "{line}"))
 }
 
-fn write_etcd(mut to: impl Write, run: Run, until: Time) -> io::Result<()> {
+fn write_etcd(mut out: impl Write, run: Run, until: Time) -> io::Result<()> {
     let mut emit = |time: Time, events: Vec<EtcdEvent>| -> io::Result<()> {
         for event in events {
-            writeln!(to, "{}", etcd_line(time, &event))?;
+            writeln!(out, "{}", etcd_line(time, &event))?;
         }
         Ok(())
     };
@@ -128,11 +130,11 @@ fn write_etcd(mut to: impl Write, run: Run, until: Time) -> io::Result<()> {
     Ok(())
 }
 
-fn write_shiviz(mut to: impl Write, run: Run, until: Time) -> io::Result<()> {
-    write!(to, "{SHIVIZ_HEADER}")?;
+fn write_shiviz(mut out: impl Write, run: Run, until: Time) -> io::Result<()> {
+    write!(out, "{SHIVIZ_HEADER}")?;
     let mut trace = ShiViz::new();
     each_event(run, until, |run| {
-        write!(to, "{}", trace.observe(run.world()))
+        write!(out, "{}", trace.observe(run.world()))
     })?;
     Ok(())
 }

@@ -3,19 +3,19 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::analysis::causes::Question;
+use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::{Client, Run, Time, World};
 use raftworks_view::why::answer;
 
-use crate::run::Outcome;
+use crate::run::RunResult;
 
 /// Returns the causes of the first failed expectation that can be explained, one sentence each. The
 /// list is empty if there is no such expectation.
-pub(crate) fn why(outcome: &Outcome) -> Vec<String> {
+pub(crate) fn failure_causes(outcome: &RunResult) -> Vec<String> {
     let mut failed = outcome.verdicts.iter().filter(|verdict| !verdict.holds);
     let reasons = failed.find_map(|failed| {
         let at = failed.decided_at.unwrap_or(outcome.until);
-        let run = again(&outcome.run, at);
+        let run = replay_with_index(&outcome.run, at);
         let steps = answer(&run, question(run.world())?, 0).steps;
         Some(steps.iter().map(|step| step.sentence().text).collect())
     });
@@ -23,23 +23,23 @@ pub(crate) fn why(outcome: &Outcome) -> Vec<String> {
 }
 
 /// Replays the run up to `until` with the event index that explanations require.
-fn again(run: &Run, until: Time) -> Run {
+fn replay_with_index(run: &Run, until: Time) -> Run {
     let (scenario, actions) = (Arc::clone(run.scenario()), run.actions().to_vec());
-    let mut run = Run::replay(scenario, run.seed(), actions).with_outline();
+    let mut run = Run::replay(scenario, run.seed(), actions).with_event_index();
     run.seek_time(until);
     run
 }
 
 /// Chooses what to explain: the missing leader, else the user's pending request, else the oldest
 /// pending request.
-fn question(world: &World) -> Option<Question> {
+fn question(world: &World) -> Option<CausalQuery> {
     if world.leader().is_none() {
-        return Some(Question::Silence);
+        return Some(CausalQuery::NoProgress);
     }
-    let waits = |client: &&Client| client.current().is_some();
-    let reader = world.clients().first().filter(waits);
-    let others = world.clients().iter().filter(waits);
-    let first = || others.min_by_key(|client| client.current().and_then(|it| it.asked_at));
-    let client = reader.or_else(first)?;
-    Some(Question::Waiting(client.id()))
+    let is_waiting = |client: &&Client| client.current().is_some();
+    let user = world.clients().first().filter(is_waiting);
+    let others = world.clients().iter().filter(is_waiting);
+    let oldest = || others.min_by_key(|client| client.current().and_then(|it| it.first_sent_at));
+    let client = user.or_else(oldest)?;
+    Some(CausalQuery::Waiting(client.id()))
 }

@@ -1,11 +1,11 @@
 //! Tests `raftworks check`, `fmt`, `completions` and `man`.
 
 use crate::common::{
-    file, json, place, raftworks, raftworks_with, scenario, scenarios, stderr, stdout,
+    file, json, raftworks, raftworks_with_stdin, scenario, scenarios, stderr, stdout, temp_path,
 };
 
 #[test]
-fn every_scenario_of_the_project_can_be_read() {
+fn all_built_in_scenarios_parse() {
     let files: Vec<String> = scenarios().iter().map(|name| scenario(name)).collect();
     let mut arguments = vec!["check"];
     arguments.extend(files.iter().map(String::as_str));
@@ -18,12 +18,12 @@ fn every_scenario_of_the_project_can_be_read() {
 }
 
 #[test]
-fn all_errors_are_reported_with_their_places() {
-    let wrong = file(
+fn reports_every_error_with_its_position() {
+    let invalid = file(
         "several.raft",
         b"servrs 3\nat 1s crsh leader\nat 2s crash leader\nexpect leader soon\n",
     );
-    let output = raftworks(&["check", &wrong]);
+    let output = raftworks(&["check", &invalid]);
     assert_eq!(output.status.code(), Some(2));
     let message = stderr(&output);
     for part in [
@@ -42,16 +42,16 @@ fn all_errors_are_reported_with_their_places() {
 
 /// Errors that involve several lines are reported like syntax errors.
 #[test]
-fn lines_that_do_not_fit_together_are_all_reported() {
-    let wrong = file(
+fn reports_every_semantic_error() {
+    let invalid = file(
         "misfits.raft",
         b"servers 3\nuntil 2s\nat 1s crash 7\nat 1s crash ghost\nexpect leader by 5s\n",
     );
-    let found = json(&["check", &wrong, "--json"]);
-    let errors = found[0]["errors"].as_array().expect("errors");
+    let reports = json(&["check", &invalid, "--json"]);
+    let errors = reports[0]["errors"].as_array().expect("errors");
     let lines: Vec<u64> = errors.iter().filter_map(|e| e["line"].as_u64()).collect();
     assert_eq!(lines, [3, 4, 5]);
-    assert_eq!(found[0]["ok"], false);
+    assert_eq!(reports[0]["ok"], false);
     assert_eq!(errors[0]["found"], "7");
     assert_eq!(errors[0]["expected"], "a server from 1 to 3");
 }
@@ -59,16 +59,16 @@ fn lines_that_do_not_fit_together_are_all_reported() {
 #[test]
 fn one_bad_file_does_not_hide_the_others() {
     let good = file("good.raft", b"servers 3\n");
-    let found = json(&["check", "no-such-file.raft", &good, "--json"]);
-    assert_eq!(found[0]["errors"][0]["line"], serde_json::Value::Null);
-    assert_eq!(found[1]["ok"], true);
+    let reports = json(&["check", "no-such-file.raft", &good, "--json"]);
+    assert_eq!(reports[0]["errors"][0]["line"], serde_json::Value::Null);
+    assert_eq!(reports[1]["ok"], true);
     let output = raftworks(&["check", "no-such-file.raft", &good]);
     assert_eq!(output.status.code(), Some(2));
     assert!(stderr(&output).contains("cannot read no-such-file.raft"));
 }
 
 #[test]
-fn shells_and_manuals_know_every_command() {
+fn completions_and_man_pages_cover_every_command() {
     let help = stdout(&raftworks(&["--help"]));
     let commands: Vec<&str> = help
         .lines()
@@ -89,7 +89,7 @@ fn shells_and_manuals_know_every_command() {
             );
         }
     }
-    let folder = place("man");
+    let folder = temp_path("man");
     std::fs::create_dir_all(&folder).expect("a folder");
     let output = raftworks(&["man", &folder]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
@@ -101,23 +101,23 @@ fn shells_and_manuals_know_every_command() {
     assert_eq!(output.status.code(), Some(2));
 }
 
-const UNTIDY: &str = "# a comment\nservers   3\n\n\n\nat 1000ms   crash leader # why\n";
+const UNFORMATTED: &str = "# a comment\nservers   3\n\n\n\nat 1000ms   crash leader # why\n";
 
 #[test]
-fn files_are_tidied_in_place_and_keep_their_comments() {
-    let path = file("untidy.raft", UNTIDY.as_bytes());
-    let looked = raftworks(&["fmt", "--check", &path]);
-    assert_eq!(looked.status.code(), Some(1), "{}", stderr(&looked));
+fn fmt_formats_in_place_and_keeps_comments() {
+    let path = file("untidy.raft", UNFORMATTED.as_bytes());
+    let checked = raftworks(&["fmt", "--check", &path]);
+    assert_eq!(checked.status.code(), Some(1), "{}", stderr(&checked));
     assert!(
-        stdout(&looked).starts_with("would reformat "),
+        stdout(&checked).starts_with("would reformat "),
         "{}",
-        stdout(&looked)
+        stdout(&checked)
     );
     let read = || std::fs::read_to_string(&path).expect("the file");
-    assert_eq!(read(), UNTIDY, "looking changes nothing");
+    assert_eq!(read(), UNFORMATTED, "looking changes nothing");
 
-    let tidied = raftworks(&["fmt", &path]);
-    assert_eq!(tidied.status.code(), Some(0), "{}", stderr(&tidied));
+    let formatted = raftworks(&["fmt", &path]);
+    assert_eq!(formatted.status.code(), Some(0), "{}", stderr(&formatted));
     let text = read();
     assert!(
         text.contains("# a comment") && text.contains("# why"),
@@ -133,16 +133,16 @@ fn files_are_tidied_in_place_and_keep_their_comments() {
         "PASSED: 1 file already formatted\n"
     );
 
-    let piped = raftworks_with(&["fmt", "--stdin"], UNTIDY);
+    let piped = raftworks_with_stdin(&["fmt", "--stdin"], UNFORMATTED);
     assert_eq!(stdout(&piped), text, "a pipe gets the same");
     assert_eq!(
-        raftworks_with(&["fmt", "--stdin", "--check"], UNTIDY)
+        raftworks_with_stdin(&["fmt", "--stdin", "--check"], UNFORMATTED)
             .status
             .code(),
         Some(1)
     );
     assert_eq!(
-        raftworks_with(&["fmt", "--stdin", "--check"], &text)
+        raftworks_with_stdin(&["fmt", "--stdin", "--check"], &text)
             .status
             .code(),
         Some(0)
@@ -150,9 +150,9 @@ fn files_are_tidied_in_place_and_keep_their_comments() {
 }
 
 #[test]
-fn what_cannot_be_read_is_left_as_it_is() {
-    let wrong = file("untidy-wrong.raft", b"servers   many\n");
-    let output = raftworks(&["fmt", &wrong]);
+fn fmt_leaves_invalid_files_unchanged() {
+    let invalid = file("untidy-wrong.raft", b"servers   many\n");
+    let output = raftworks(&["fmt", &invalid]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
         stderr(&output).contains("untidy-wrong.raft:1:11\n"),
@@ -160,11 +160,11 @@ fn what_cannot_be_read_is_left_as_it_is() {
         stderr(&output)
     );
     assert_eq!(
-        std::fs::read(&wrong).expect("the file"),
+        std::fs::read(&invalid).expect("the file"),
         b"servers   many\n"
     );
     assert_eq!(
-        raftworks_with(&["fmt", "--stdin"], "servers many")
+        raftworks_with_stdin(&["fmt", "--stdin"], "servers many")
             .status
             .code(),
         Some(2)
@@ -177,7 +177,7 @@ fn what_cannot_be_read_is_left_as_it_is() {
 }
 
 #[test]
-fn the_scenarios_of_the_project_are_tidy() {
+fn built_in_scenarios_are_formatted() {
     let files: Vec<String> = scenarios().iter().map(|name| scenario(name)).collect();
     let mut arguments = vec!["fmt", "--check"];
     arguments.extend(files.iter().map(String::as_str));

@@ -56,7 +56,7 @@ fn examples(document: &str) -> Vec<Example> {
 }
 
 /// Returns whether `line` matches `shown`, in which an ellipsis matches any text.
-fn fits(shown: &str, line: &str) -> bool {
+fn line_matches(shown: &str, line: &str) -> bool {
     let mut parts = shown.split('\u{2026}');
     let first = parts.next().unwrap_or_default();
     let Some(mut rest) = line.strip_prefix(first) else {
@@ -70,10 +70,10 @@ fn fits(shown: &str, line: &str) -> bool {
         if parts.peek().is_none() {
             return rest.ends_with(part);
         }
-        let Some(place) = rest.find(part) else {
+        let Some(index) = rest.find(part) else {
             return false;
         };
-        rest = &rest[place + part.len()..];
+        rest = &rest[index + part.len()..];
     }
     true
 }
@@ -87,7 +87,7 @@ fn matches(shown: &[String], printed: &[&str]) -> bool {
         }
         Some((line, rest)) => printed
             .split_first()
-            .is_some_and(|(first, others)| fits(line, first) && matches(rest, others)),
+            .is_some_and(|(first, others)| line_matches(line, first) && matches(rest, others)),
     }
 }
 
@@ -148,8 +148,8 @@ fn the_examples_print_what_is_shown() {
 /// Splits a command into words. Text in double quotes is one word.
 fn words(command: &str) -> Vec<&str> {
     let parts = command.split('"').enumerate();
-    let words = parts.flat_map(|(place, part)| {
-        let is_quoted = place % 2 == 1;
+    let words = parts.flat_map(|(index, part)| {
+        let is_quoted = index % 2 == 1;
         let quoted = is_quoted.then_some(part).into_iter();
         quoted.chain(part.split_whitespace().filter(move |_| !is_quoted))
     });

@@ -2,21 +2,21 @@
 
 use std::fs;
 
-use crate::common::{file, json, json_lines, place, raftworks, scenario, stderr, stdout};
+use crate::common::{file, json, json_lines, raftworks, scenario, stderr, stdout, temp_path};
 use raftworks_view::i18n;
 use serde_json::Value;
 
 /// Arguments that let servers vote twice per term, so that some seeds fail.
-const BROKEN: [&str; 4] = ["--seeds", "0..40", "--disable-rule", "one-vote"];
+const DOUBLE_VOTE_ARGUMENTS: [&str; 4] = ["--seeds", "0..40", "--disable-rule", "one-vote"];
 
-fn fuzz(more: &[&str]) -> Value {
+fn fuzz(extra_arguments: &[&str]) -> Value {
     let mut arguments = vec!["fuzz", "--json"];
-    arguments.extend(more);
+    arguments.extend(extra_arguments);
     json(&arguments)
 }
 
 #[test]
-fn what_comes_out_does_not_depend_on_threads_or_chunks() {
+fn results_are_independent_of_threads_and_chunk_size() {
     let one = fuzz(&[
         "--seeds",
         "3..43",
@@ -59,8 +59,8 @@ fn what_comes_out_does_not_depend_on_threads_or_chunks() {
 }
 
 #[test]
-fn what_goes_wrong_is_reported_with_its_seed() {
-    let output = raftworks(&[&["fuzz"], &BROKEN[..]].concat());
+fn failures_are_reported_with_their_seed() {
+    let output = raftworks(&[&["fuzz"], &DOUBLE_VOTE_ARGUMENTS[..]].concat());
     assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
     let text = stdout(&output);
     assert!(
@@ -68,7 +68,7 @@ fn what_goes_wrong_is_reported_with_its_seed() {
         "{text}"
     );
     assert!(text.contains(" events/s on "), "{text}");
-    let outcome = fuzz(&BROKEN);
+    let outcome = fuzz(&DOUBLE_VOTE_ARGUMENTS);
     let failures = outcome["failures"].as_array().expect("failures");
     let first = &failures[0];
     assert_eq!(first["property"], "One Vote per Term", "{first}");
@@ -84,7 +84,7 @@ fn what_goes_wrong_is_reported_with_its_seed() {
 }
 
 #[test]
-fn messages_are_protected_in_every_cluster() {
+fn protection_option_applies_to_generated_scenarios() {
     let signed = ["--seeds", "0..20", "--protection", "signatures"];
     let outcome = fuzz(&signed);
     assert_eq!(outcome["ok"], true, "{outcome:#}");
@@ -94,11 +94,11 @@ fn messages_are_protected_in_every_cluster() {
 
 /// Merging the ranges from several machines gives the same result as one run over all seeds.
 #[test]
-fn ranges_that_several_machines_explored_are_added_up() {
+fn merge_combines_disjoint_ranges() {
     let parts = ["0..13", "13..30", "30..40"];
     let mut files = Vec::new();
     for (number, seeds) in parts.iter().enumerate() {
-        let path = place(&format!("part-{number}.jsonl"));
+        let path = temp_path(&format!("part-{number}.jsonl"));
         let arguments = [
             "--seeds",
             seeds,
@@ -110,10 +110,10 @@ fn ranges_that_several_machines_explored_are_added_up() {
         fuzz(&[&arguments[..], &["--json-lines", &path]].concat());
         files.push(path);
     }
-    let merge = |files: &[&String], more: &[&str]| {
+    let merge = |files: &[&String], extra_arguments: &[&str]| {
         let mut arguments = vec!["merge"];
         arguments.extend(files.iter().map(|path| path.as_str()));
-        arguments.extend(more);
+        arguments.extend(extra_arguments);
         raftworks(&arguments)
     };
     let read = |output: &std::process::Output| -> Value {
@@ -122,7 +122,7 @@ fn ranges_that_several_machines_explored_are_added_up() {
     let all: Vec<&String> = files.iter().collect();
     let merged = merge(&all, &["--json"]);
     assert_eq!(merged.status.code(), Some(1), "some seeds failed");
-    let (merged, whole) = (read(&merged), fuzz(&BROKEN));
+    let (merged, whole) = (read(&merged), fuzz(&DOUBLE_VOTE_ARGUMENTS));
     assert_eq!(merged, whole, "whatever the order of the files");
     assert_eq!(read(&merge(&[all[2], all[0], all[1]], &["--json"])), whole);
 
@@ -137,7 +137,7 @@ fn ranges_that_several_machines_explored_are_added_up() {
     assert_eq!(read(&twice)["digest"], whole["digest"]);
 
     // Overlapping ranges and results from a different source cannot be merged.
-    let overlap = place("overlap.jsonl");
+    let overlap = temp_path("overlap.jsonl");
     fuzz(&[
         "--seeds",
         "10..20",
@@ -153,7 +153,7 @@ fn ranges_that_several_machines_explored_are_added_up() {
         "{}",
         stderr(&output)
     );
-    let other = place("other-kind.jsonl");
+    let other = temp_path("other-kind.jsonl");
     fuzz(&["--seeds", "50..52", "--json-lines", &other]);
     let output = merge(&[all[0], &other], &[]);
     assert_eq!(output.status.code(), Some(2));
@@ -165,8 +165,8 @@ fn ranges_that_several_machines_explored_are_added_up() {
 }
 
 #[test]
-fn what_must_be_there_and_is_not_makes_the_exit_code_1() {
-    let path = place("some.jsonl");
+fn merge_fails_on_missing_seeds_and_invalid_files() {
+    let path = temp_path("some.jsonl");
     fuzz(&["--seeds", "0..10", "--json-lines", &path]);
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
     let exact = raftworks(&["merge", &path, "--seeds", "2..10"]);
@@ -184,8 +184,8 @@ fn what_must_be_there_and_is_not_makes_the_exit_code_1() {
     );
     let empty = file("empty.jsonl", b"");
     assert_eq!(raftworks(&["merge", &empty]).status.code(), Some(2));
-    let wrong = file("not-lines.jsonl", b"{\"fuzz\": 7}\n");
-    let output = raftworks(&["merge", &wrong]);
+    let invalid = file("not-lines.jsonl", b"{\"fuzz\": 7}\n");
+    let output = raftworks(&["merge", &invalid]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
         stderr(&output).contains("(format version 1)"),
@@ -196,8 +196,8 @@ fn what_must_be_there_and_is_not_makes_the_exit_code_1() {
 
 /// `--resume` completes a file that has missing chunks and a truncated last line.
 #[test]
-fn an_exploration_goes_on_where_it_was_interrupted() {
-    let path = place("resumed.jsonl");
+fn resume_runs_only_the_missing_seeds() {
+    let path = temp_path("resumed.jsonl");
     let arguments = [
         "--seeds",
         "0..30",
@@ -212,8 +212,8 @@ fn an_exploration_goes_on_where_it_was_interrupted() {
     let text = fs::read_to_string(&path).expect("the lines");
     let lines: Vec<&str> = text.lines().collect();
     assert_eq!(lines.len(), 6);
-    let cut = format!("{}\n{}\n{}", lines[4], lines[1], &lines[2][..40]);
-    fs::write(&path, cut).expect("a file");
+    let truncated = format!("{}\n{}\n{}", lines[4], lines[1], &lines[2][..40]);
+    fs::write(&path, truncated).expect("a file");
     let resumed = fuzz(&[&arguments[..], &["--resume"]].concat());
     assert_eq!(resumed, whole);
     let lines = json_lines(&path);
@@ -246,9 +246,9 @@ fn an_exploration_goes_on_where_it_was_interrupted() {
 /// After Ctrl-C, the summary and the result file cover exactly the finished seeds.
 #[cfg(unix)]
 #[test]
-fn an_interrupt_ends_it_cleanly() {
+fn sigint_stops_cleanly() {
     use std::process::{Command, Stdio};
-    let path = place("interrupted.jsonl");
+    let path = temp_path("interrupted.jsonl");
     let _ = fs::remove_file(&path);
     let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args([
@@ -294,7 +294,7 @@ fn an_interrupt_ends_it_cleanly() {
 }
 
 #[test]
-fn a_scenario_is_explored_with_its_expectations() {
+fn fuzzing_a_scenario_checks_its_expectations() {
     let good = raftworks(&["fuzz", &scenario("leader-crash"), "--seeds", "0..20"]);
     assert_eq!(good.status.code(), Some(0), "{}", stdout(&good));
     let text = b"servers 3\nuntil 1s\nexpect leader 1 by 1s\n";
@@ -313,10 +313,15 @@ fn a_scenario_is_explored_with_its_expectations() {
 
 /// Each shrunk scenario reproduces its violation.
 #[test]
-fn failures_become_small_scenarios_that_show_them() {
-    let folder = place("small");
+fn shrunk_failures_reproduce_the_violation() {
+    let folder = temp_path("small");
     let _ = fs::remove_dir_all(&folder);
-    let arguments = [&["fuzz"], &BROKEN[..], &["--shrink", &folder]].concat();
+    let arguments = [
+        &["fuzz"],
+        &DOUBLE_VOTE_ARGUMENTS[..],
+        &["--shrink", &folder],
+    ]
+    .concat();
     assert_eq!(raftworks(&arguments).status.code(), Some(1));
     let files: Vec<String> = fs::read_dir(&folder)
         .expect("the folder")
@@ -341,7 +346,7 @@ fn failures_become_small_scenarios_that_show_them() {
 }
 
 #[test]
-fn a_scenario_of_ones_own_is_made_small() {
+fn shrink_minimizes_a_scenario_file() {
     let text = "title \"Two logs\"\nservers 5\nseed 99\nuntil 5s\nloss 3%\nlog 1: 1 2\nlog 2: 2 2\n\
                 client pause 10ms..20ms timeout 200ms\nat 1s crash leader\nat 2s restart down\n";
     let path = file("two-logs.raft", text.as_bytes());
@@ -352,19 +357,19 @@ fn a_scenario_of_ones_own_is_made_small() {
         "{}",
         stderr(&output)
     );
-    let small = stdout(&output);
+    let shrunk = stdout(&output);
     assert!(
-        small.contains("\nservers 2\n") && small.contains("\nlog 1: 1 2\n"),
-        "{small}"
+        shrunk.contains("\nservers 2\n") && shrunk.contains("\nlog 1: 1 2\n"),
+        "{shrunk}"
     );
     assert!(
-        small.contains("\nexpect violates log-matching by "),
-        "{small}"
+        shrunk.contains("\nexpect violates log-matching by "),
+        "{shrunk}"
     );
 
-    let to = place("two-logs-small.raft");
+    let to = temp_path("two-logs-small.raft");
     raftworks(&["shrink", &path, "-o", &to, "--property", "I8"]);
-    assert_eq!(fs::read_to_string(&to).expect("the file"), small);
+    assert_eq!(fs::read_to_string(&to).expect("the file"), shrunk);
     assert_eq!(raftworks(&["run", &to]).status.code(), Some(0));
 
     let first = raftworks(&["shrink", &path, "--max-runs", "3"]);
@@ -391,7 +396,7 @@ fn a_scenario_of_ones_own_is_made_small() {
 }
 
 #[test]
-fn what_makes_no_sense_is_refused() {
+fn rejects_invalid_arguments() {
     for arguments in [
         &["fuzz"][..],
         &[

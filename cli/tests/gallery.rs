@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use raftworks_view::link::{self, Source};
-use raftworks_view::page::Room;
+use raftworks_view::link::{self, ScenarioSource};
+use raftworks_view::page::Tab;
 use raftworks_view::scenarios;
 
 const GALLERY: &str = include_str!("../../docs/gallery.md");
@@ -49,8 +49,8 @@ fn lists_every_built_in_scenario_once() {
 fn links_open_the_named_scenario() {
     for Entry { name, fragment, .. } in entries() {
         let source = link::decode(fragment).map(|link| link.source);
-        assert_eq!(source, Ok(Source::Shipped(name)));
-        let opens_learn_tab = link::room(fragment, &[]) == Some(Room::Learn);
+        assert_eq!(source, Ok(ScenarioSource::BuiltIn(name)));
+        let opens_learn_tab = link::tab(fragment, &[]) == Some(Tab::Learn);
         let is_chapter = scenarios::chapter(name).is_some();
         assert_eq!(opens_learn_tab, is_chapter, "{name}");
     }
@@ -61,6 +61,10 @@ fn files_contain_the_named_scenario() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
     for Entry { name, file, .. } in entries() {
         let text = std::fs::read_to_string(folder.join(&file)).expect(&file);
-        assert_eq!(Source::of(text), Source::Shipped(name), "{file}");
+        assert_eq!(
+            ScenarioSource::from_text(text),
+            ScenarioSource::BuiltIn(name),
+            "{file}"
+        );
     }
 }

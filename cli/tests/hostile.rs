@@ -11,7 +11,7 @@ use raftworks_sim::{Run, Scenario};
 use raftworks_view::escape;
 use serde_json::{Value, json};
 
-use crate::common::{file, place, raftworks, stderr, stdout};
+use crate::common::{file, raftworks, stderr, stdout, temp_path};
 
 /// A scenario for tests that pass the hostile string as an option.
 const PLAIN: &[u8] = b"servers 3\nuntil 600ms\nclient pause 50ms\n";
@@ -53,7 +53,7 @@ fn controls_terminal(c: char) -> bool {
 fn in_terminal(command: &str, variables: &[(&str, &str)]) -> String {
     let output = Command::new("script")
         .args(["-qc", &format!("stty -onlcr; {command}"), "/dev/null"])
-        .current_dir(place(""))
+        .current_dir(temp_path(""))
         // A dumb terminal gets no progress bars, which use escape sequences of their own.
         .envs([("SHELL", "/bin/sh"), ("TERM", "dumb")])
         .env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"))
@@ -133,7 +133,7 @@ fn no_command_passes_control_characters_to_a_terminal() {
             "observed.jsonl",
             format!("{}\n{}\n", leaders[0], leaders[1]).as_bytes(),
         );
-        let _ = std::fs::remove_file(place("results.jsonl"));
+        let _ = std::fs::remove_file(temp_path("results.jsonl"));
         let link = stdout(&raftworks(&["link", &path]));
         let setting = format!("title {}", quoted(&argument.replace(';', "")));
         let variables = [
@@ -204,7 +204,7 @@ fn charts_are_well_formed_and_csv_has_one_field_for_the_text() {
     for text in strings() {
         // A semicolon separates settings.
         let setting = format!("title {}", quoted(&text.replace(['\0', ';'], "")));
-        let (path, chart) = (file("a.raft", PLAIN), place("a.svg"));
+        let (path, chart) = (file("a.raft", PLAIN), temp_path("a.svg"));
         let bench = ["bench", &path, "--seeds", "0..2", "--compare", &setting];
         let output = raftworks(&[&bench[..], &["--csv", "-o", &chart]].concat());
         assert!(output.status.success(), "{}", stderr(&output));
@@ -241,7 +241,7 @@ fn csv_fields_are_never_formulas() {
 fn the_printed_markdown_is_exactly_one_image() {
     for text in strings() {
         let path = file("a.raft", scenario_with(&text).as_bytes());
-        let image = place(&format!("{}.svg", text.replace(['\0', '/'], "")));
+        let image = temp_path(&format!("{}.svg", text.replace(['\0', '/'], "")));
         let line = stdout(&raftworks(&["render", &path, "--at", "5ms", "-o", &image]));
         let events: Vec<Event<'_>> =
             Parser::new_ext(&line, Options::ENABLE_STRIKETHROUGH | Options::ENABLE_MATH).collect();
@@ -311,7 +311,7 @@ fn rustc_reads_back_the_scenario_of_a_saved_test() {
         expected += &scenario.to_string();
     }
     let source = file("saved.rs", format!("fn main() {{ {program} }}").as_bytes());
-    let binary = place("saved.exe");
+    let binary = temp_path("saved.exe");
     let built = Command::new("rustc")
         .args([&source, "-o", &binary])
         .output();

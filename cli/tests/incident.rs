@@ -2,7 +2,7 @@
 
 use crate::common::{raftworks, stdout};
 
-fn reported(name: &str) -> String {
+fn incident_scenario(name: &str) -> String {
     format!(
         "{}/../sim/tests/reported/{name}.raft",
         env!("CARGO_MANIFEST_DIR")
@@ -11,21 +11,24 @@ fn reported(name: &str) -> String {
 
 #[test]
 fn two_leaders_are_explained_by_both_votes_and_the_crash() {
-    let told = stdout(&raftworks(&[
+    let output = stdout(&raftworks(&[
         "run",
-        &reported("power-cut"),
+        &incident_scenario("power-cut"),
         "--seed=3",
         "--explain",
     ]));
-    let steps: Vec<&str> = told.lines().filter(|line| line.contains(" ! ")).collect();
+    let steps: Vec<&str> = output.lines().filter(|line| line.contains(" ! ")).collect();
     let steps = steps.concat().to_lowercase();
-    let (before, after) = steps.split_once("crash").expect(&told);
-    assert!(before.contains("vote") && after.contains("vote"), "{told}");
+    let (before, after) = steps.split_once("crash").expect(&output);
+    assert!(
+        before.contains("vote") && after.contains("vote"),
+        "{output}"
+    );
 }
 
 #[test]
-fn liveness_is_searched_for_like_any_property() {
-    let file = reported("settle-is-judged");
+fn fuzz_accepts_liveness_as_a_property() {
+    let file = incident_scenario("settle-is-judged");
     let code = |name| {
         raftworks(&["fuzz", &file, "--seeds=1..3", "--property", name])
             .status

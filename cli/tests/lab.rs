@@ -6,15 +6,15 @@ use raftworks_sim::PROTECTIONS;
 
 #[test]
 fn plan_quorum_reports_fault_tolerance() {
-    let answer = json(&[
+    let result = json(&[
         "plan", "quorum", "--voters", "1..5", "--down", "2", "--json",
     ]);
-    assert_eq!(answer["fault_tolerance"], 2);
-    assert_eq!(answer["remaining_fault_tolerance"], 1);
-    assert_eq!(answer["minimal_quorums"][0], serde_json::json!([1, 2, 3]));
+    assert_eq!(result["fault_tolerance"], 2);
+    assert_eq!(result["remaining_fault_tolerance"], 1);
+    assert_eq!(result["minimal_quorums"][0], serde_json::json!([1, 2, 3]));
     let (now, more) = (
-        &answer["availability"],
-        &answer["availability_with_extra_voter"],
+        &result["availability"],
+        &result["availability_with_extra_voter"],
     );
     assert!(now.as_f64() > more.as_f64(), "a sixth server does not help");
 }
@@ -68,10 +68,10 @@ fn bench_reproduces_figure_16() {
 #[test]
 fn bench_measures_failover_time() {
     let file = crate::common::scenario("leader-crash");
-    let answer = json(&["bench", &file, "--seeds", "0..20", "--json"]);
-    assert_eq!(answer["samples"], 20);
-    assert!(answer["p50"].as_f64() < answer["p99"].as_f64());
-    let command = answer["command"].as_str().unwrap();
+    let result = json(&["bench", &file, "--seeds", "0..20", "--json"]);
+    assert_eq!(result["samples"], 20);
+    assert!(result["p50"].as_f64() < result["p99"].as_f64());
+    let command = result["command"].as_str().unwrap();
     assert!(command.starts_with("raftworks bench ") && command.contains("--seeds 0..20"));
 }
 
@@ -129,7 +129,7 @@ fn bench_rejects_invalid_arguments() {
 
 #[test]
 fn bench_needs_requests_to_measure_latency() {
-    let file = folder("silent").join("silent.raft");
+    let file = empty_temp_dir("silent").join("silent.raft");
     std::fs::write(&file, "servers 3\n").unwrap();
     let output = raftworks(&["bench", file.to_str().unwrap(), "--metric", "latency"]);
     assert_eq!(output.status.code(), Some(2));
@@ -137,18 +137,21 @@ fn bench_needs_requests_to_measure_latency() {
 }
 
 /// Creates an empty directory for one test.
-fn folder(name: &str) -> std::path::PathBuf {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
-    folder
+fn empty_temp_dir(name: &str) -> std::path::PathBuf {
+    let dir = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = std::fs::remove_dir_all(&dir);
+    std::fs::create_dir_all(&dir).unwrap();
+    dir
 }
 
 #[test]
 fn bench_draws_charts() {
-    let (file, folder) = (crate::common::scenario("leader-crash"), folder("charts"));
+    let (file, dir) = (
+        crate::common::scenario("leader-crash"),
+        empty_temp_dir("charts"),
+    );
     let bench = |more: &[&str], name: &str| {
-        let path = folder.join(name);
+        let path = dir.join(name);
         let first = [
             "bench",
             &file,
@@ -175,11 +178,14 @@ fn bench_draws_charts() {
 
 #[test]
 fn bench_merges_and_validates_cache_files() {
-    let (file, folder) = (crate::common::scenario("leader-crash"), folder("shared"));
-    let path = |name: &str| folder.join(name).to_str().unwrap().to_owned();
+    let (file, dir) = (
+        crate::common::scenario("leader-crash"),
+        empty_temp_dir("shared"),
+    );
+    let path = |name: &str| dir.join(name).to_str().unwrap().to_owned();
     let bench = |seeds: &str, cache: &str| {
-        let answer = json(&["bench", &file, "--seeds", seeds, "--cache", cache, "--json"]);
-        (answer["p50"].clone(), answer["mean"].clone())
+        let result = json(&["bench", &file, "--seeds", seeds, "--cache", cache, "--json"]);
+        (result["p50"].clone(), result["mean"].clone())
     };
     let (one, other, all) = (path("1.jsonl"), path("2.jsonl"), path("all.jsonl"));
     bench("0..10", &one);
@@ -199,45 +205,45 @@ fn bench_merges_and_validates_cache_files() {
     assert_eq!(bench("0..30", &all), bench("0..30", &path("alone.jsonl")));
     assert_eq!(read(&all), both);
     std::fs::write(&all, "{}\n").unwrap();
-    let wrong = raftworks(&["bench", &file, "--cache", &all]);
-    assert!(stderr(&wrong).contains("invalid cache entry"));
+    let invalid = raftworks(&["bench", &file, "--cache", &all]);
+    assert!(stderr(&invalid).contains("invalid cache entry"));
     // An edited value.
     let changed = read(&one).replacen("\"values\":[", "\"values\":[1", 1);
     std::fs::write(&all, changed).unwrap();
-    let wrong = raftworks(&["bench", &file, "--cache", &all]);
-    assert!(stderr(&wrong).contains("invalid cache entry"));
+    let invalid = raftworks(&["bench", &file, "--cache", &all]);
+    assert!(stderr(&invalid).contains("invalid cache entry"));
 }
 
 #[test]
 fn tune_finds_better_settings() {
     let file = crate::common::scenario("leader-crash");
-    let dials = [
+    let parameters = [
         "--try",
         "election-timeout 150ms..300ms,100ms..200ms",
         "--try",
         "loss 0%,1%",
     ];
     let tune = ["tune", &file, "--seeds", "0..60", "--json"];
-    let answer = json(&[&tune[..], &dials].concat());
+    let result = json(&[&tune[..], &parameters].concat());
     assert_eq!(
-        answer["best"],
+        result["best"],
         serde_json::json!(["election-timeout 100ms..200ms"])
     );
-    let wrong = raftworks(&["tune", &file, "--try", "loss 1%,x"]);
-    assert!(stderr(&wrong).contains("--try:1:6"));
+    let invalid = raftworks(&["tune", &file, "--try", "loss 1%,x"]);
+    assert!(stderr(&invalid).contains("--try:1:6"));
 }
 
 #[test]
 fn load_test_finds_the_saturation_point() {
     // Applying an entry takes 10 ms, which allows 100 requests per second.
-    let file = folder("load").join("slow.raft");
+    let file = empty_temp_dir("load").join("slow.raft");
     std::fs::write(&file, "servers 3\nuntil 4s\noption apply 10ms\n").unwrap();
     let file = file.to_str().unwrap();
-    let answer = json(&["load-test", file, "--seeds", "0..3", "--json"]);
-    let rate = answer["max_requests_per_second"].as_u64().unwrap();
+    let result = json(&["load-test", file, "--seeds", "0..3", "--json"]);
+    let rate = result["max_requests_per_second"].as_u64().unwrap();
     assert!((60..=110).contains(&rate), "{rate}");
-    assert_eq!(answer["saturates"], true);
-    let dead = folder("dead").join("dead.raft");
+    assert_eq!(result["saturates"], true);
+    let dead = empty_temp_dir("dead").join("dead.raft");
     std::fs::write(&dead, "servers 3\nuntil 2s\nat 0s crash all\n").unwrap();
     let dead = raftworks(&["load-test", dead.to_str().unwrap()]);
     assert!(stderr(&dead).contains("does not complete any requests"));
@@ -245,16 +251,16 @@ fn load_test_finds_the_saturation_point() {
 
 #[test]
 fn bench_names_the_bottleneck() {
-    let file = folder("limits").join("slow.raft");
+    let file = empty_temp_dir("limits").join("slow.raft");
     let text = "servers 3\nuntil 2s\nlatency 1ms\ndisk 30ms\nclient pause 5ms\n";
     std::fs::write(&file, text).unwrap();
     let file = file.to_str().unwrap();
     let bench = |measure| ["bench", file, "--seeds", "0..5", "--metric", measure];
-    let answer = json(&[&bench("latency")[..], &["--json"]].concat());
-    assert_eq!(answer["bottleneck"], "disks");
-    assert!(answer["bottleneck_share"].as_f64() > Some(0.5));
-    let said = stdout(&raftworks(&bench("throughput")));
-    assert!(said.contains("Bottleneck: Disk writes take"), "{said}");
+    let result = json(&[&bench("latency")[..], &["--json"]].concat());
+    assert_eq!(result["bottleneck"], "disks");
+    assert!(result["bottleneck_share"].as_f64() > Some(0.5));
+    let output = stdout(&raftworks(&bench("throughput")));
+    assert!(output.contains("Bottleneck: Disk writes take"), "{output}");
     // Only latency and throughput have a bottleneck.
     let elections = stdout(&raftworks(&bench("elections")));
     assert!(!elections.contains("Bottleneck"), "{elections}");
@@ -264,7 +270,7 @@ fn bench_names_the_bottleneck() {
 fn plan_timeouts_adapts_to_the_network() {
     let near = json(&["plan", "timeouts", "--round-trip", "1ms", "--json"]);
     let far = json(&["plan", "timeouts", "--round-trip", "80ms", "--json"]);
-    let shortest = |answer: &serde_json::Value| answer["election_timeout_us"][0].as_u64();
+    let shortest = |result: &serde_json::Value| result["election_timeout_us"][0].as_u64();
     assert!(shortest(&near) >= Some(100_000) && shortest(&far) > shortest(&near));
     let own = [
         "plan",
@@ -273,26 +279,26 @@ fn plan_timeouts_adapts_to_the_network() {
         "1ms",
         "--election-timeout",
     ];
-    let judged = json(&[&own[..], &["150ms..300ms", "--json"]].concat());
+    let evaluated = json(&[&own[..], &["150ms..300ms", "--json"]].concat());
     assert_eq!(
-        judged["election_timeout_us"],
+        evaluated["election_timeout_us"],
         serde_json::json!([150_000, 300_000])
     );
-    for (wrong, reason) in [
+    for (invalid, reason) in [
         ("300ms..150ms", "a range of durations"),
         ("20ms..50ms", "longer than --heartbeat"),
     ] {
-        let output = raftworks(&[&own[..], &[wrong]].concat());
+        let output = raftworks(&[&own[..], &[invalid]].concat());
         assert!(stderr(&output).contains(reason), "{}", stderr(&output));
     }
-    let wrong = raftworks(&["plan", "timeouts", "--round-trip", "1ms", "--loss", "1"]);
-    assert!(stderr(&wrong).contains("no timeout is long enough"));
+    let invalid = raftworks(&["plan", "timeouts", "--round-trip", "1ms", "--loss", "1"]);
+    assert!(stderr(&invalid).contains("no timeout is long enough"));
 }
 
 #[test]
 fn plan_quorum_finds_critical_sites() {
     let sites = ["--site", "1,2:0.001", "--site", "3,4,5:0.001"];
-    let answer = json(
+    let result = json(
         &[
             &["plan", "quorum", "--voters", "1..5", "--json"],
             &sites[..],
@@ -300,31 +306,31 @@ fn plan_quorum_finds_critical_sites() {
         .concat(),
     );
     assert_eq!(
-        answer["survives_site_failure"],
+        result["survives_site_failure"],
         serde_json::json!([true, false])
     );
 }
 
 #[test]
 fn plan_quorum_plans_a_membership_change() {
-    let answer = json(&[
+    let result = json(&[
         "plan", "quorum", "--voters", "1..3", "--to", "4..6", "--json",
     ]);
     let actions = |way: &str| -> Vec<String> {
-        let steps = answer[way].as_array().unwrap().iter();
+        let steps = result[way].as_array().unwrap().iter();
         steps.map(|step| step["action"].to_string()).collect()
     };
     assert_eq!(actions("one_at_a_time").len(), 7);
     assert_eq!(actions("joint_consensus")[1], "\"reconfigure 4 5 6\"");
-    let second = &answer["one_at_a_time"][1];
+    let second = &result["one_at_a_time"][1];
     assert_eq!(second["voters"], 4);
     assert_eq!(second["fault_tolerance"], 1);
     assert!(second["warning"].is_string());
     // The actions are valid scenario lines, and the cluster completes all of them.
     let actions = actions("one_at_a_time").into_iter().enumerate();
-    let lines = actions.map(|(place, action)| {
+    let lines = actions.map(|(index, action)| {
         let action = action.trim_matches('"');
-        format!("at {}ms {action}\n", 1000 + place * 300)
+        format!("at {}ms {action}\n", 1000 + index * 300)
     });
     let head = "servers 6\nmembers 1 2 3\nuntil 5s\nexpect voters 4 5 6 by 5s\n";
     let text = head.to_owned() + &lines.collect::<String>();
@@ -351,9 +357,9 @@ fn plan_quorum_reports_disjoint_quorums() {
         let arguments = [&["plan", "quorum", "--voters", "1..5", "--json"], more].concat();
         let output = raftworks(&arguments);
         assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
-        let answer: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
-        assert_eq!(answer["disjoint_quorums"], serde_json::json!(quorums));
-        assert_eq!(answer["rule"], rule);
+        let result: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
+        assert_eq!(result["disjoint_quorums"], serde_json::json!(quorums));
+        assert_eq!(result["rule"], rule);
         assert!(std::path::Path::new(&crate::common::scenario(&format!("rules/{rule}"))).exists());
     }
 }
@@ -361,14 +367,14 @@ fn plan_quorum_reports_disjoint_quorums() {
 #[test]
 fn plan_quorum_supports_weighted_votes() {
     let voters = ["plan", "quorum", "--voters", "1..4", "--weights"];
-    let answer = json(&[&voters[..], &["1=3", "--json"]].concat());
-    assert_eq!(answer["voting_power"], serde_json::json!([7, 1, 1, 1]));
+    let result = json(&[&voters[..], &["1=3", "--json"]].concat());
+    assert_eq!(result["voting_power"], serde_json::json!([7, 1, 1, 1]));
     assert_eq!(
-        answer["minimal_quorums"],
+        result["minimal_quorums"],
         serde_json::json!([[1, 2], [1, 3], [1, 4]])
     );
-    let wrong = raftworks(&[&voters[..], &["9=3"]].concat());
-    assert!(stderr(&wrong).contains("server 9 is not a voter"));
+    let invalid = raftworks(&[&voters[..], &["9=3"]].concat());
+    assert!(stderr(&invalid).contains("server 9 is not a voter"));
 }
 
 #[test]
@@ -389,10 +395,10 @@ fn crdt_prints_a_scenario_that_reproduces_the_result() {
     let ask = |how| ["crdt", "cart", "--cluster", &cluster, how];
     let file = crate::common::file("cart.raft", &raftworks(&ask("--print-scenario")).stdout);
     let link = stdout(&raftworks(&["link", &file]));
-    let again = json(&["run", "--link", &link, "--json"]);
-    assert_eq!(again["worlds"], json(&ask("--json")));
-    assert_eq!(again["digest"], again["worlds"]["raft"]["digest"]);
-    assert_eq!(again["worlds"]["sides"][1]["servers"][3], 7);
+    let replayed = json(&["run", "--link", &link, "--json"]);
+    assert_eq!(replayed["worlds"], json(&ask("--json")));
+    assert_eq!(replayed["digest"], replayed["worlds"]["raft"]["digest"]);
+    assert_eq!(replayed["worlds"]["sides"][1]["servers"][3], 7);
 }
 
 #[test]
@@ -401,11 +407,13 @@ fn crdt_needs_a_scenario_with_clients() {
         let file = crate::common::file(name, text.as_bytes());
         raftworks(&["crdt", "likes", "--scenario", &file])
     };
-    let asked = own(
+    let with_clients = own(
         "asked.raft",
         "servers 3\nclient near 2 pause 100ms\nuntil 1s\n",
     );
-    assert!(asked.status.success() && !stdout(&asked).contains("Requests in partition"));
+    assert!(
+        with_clients.status.success() && !stdout(&with_clients).contains("Requests in partition")
+    );
     let silent = own("silent.raft", "servers 3\n");
     assert_eq!(silent.status.code(), Some(2));
     assert!(stderr(&silent).contains("has no clients"));
@@ -419,8 +427,8 @@ fn attacks_have_their_expected_outcomes() {
         let line: serde_json::Value = serde_json::from_str(line).unwrap();
         assert_eq!(line["outcome"], line["expected"], "{line}");
     }
-    let nobody = raftworks(&["attack", "silent", "--evidence", "none.json"]);
-    assert_eq!(nobody.status.code(), Some(2));
+    let no_culprit = raftworks(&["attack", "silent", "--evidence", "none.json"]);
+    assert_eq!(no_culprit.status.code(), Some(2));
 }
 
 #[test]

@@ -2,10 +2,10 @@
 //! attack table in the book matches the simulator.
 
 use raftworks_labs::security;
-use raftworks_labs::security::view::{Outcome, THREATS};
+use raftworks_labs::security::view::{AttackOutcome, THREATS};
 use raftworks_sim::PROTECTIONS;
 
-use crate::common::{file, place, raftworks, stderr, stdout};
+use crate::common::{file, raftworks, stderr, stdout, temp_path};
 
 /// Runs a command and asserts its exit code and the verdict on its last line.
 fn assert_verdict(arguments: &[&str], passes: bool) {
@@ -69,7 +69,7 @@ fn bench_overrides_a_title_that_has_a_translation() {
 
 #[test]
 fn verifying_evidence_ends_with_a_verdict() {
-    let path = place("evidence.json");
+    let path = temp_path("evidence.json");
     assert!(
         raftworks(&["attack", "double-vote", "--evidence", &path])
             .status
@@ -90,11 +90,12 @@ fn the_book_lists_every_attack_with_its_outcome() {
     for threat in THREATS {
         // `attacks_have_their_expected_outcomes` checks these against the simulator.
         let outcomes = threat.expected();
-        let is_safe = |it: &Outcome| matches!(it, Outcome::Stopped | Outcome::Harmless);
+        let is_safe =
+            |it: &AttackOutcome| matches!(it, AttackOutcome::Stopped | AttackOutcome::Harmless);
         let defense = match outcomes.iter().position(is_safe) {
             Some(0) => "Not needed",
             Some(level) => security::words::protection_name(PROTECTIONS[level]),
-            None if outcomes.contains(&Outcome::Caught) => "None, but caught",
+            None if outcomes.contains(&AttackOutcome::Caught) => "None, but caught",
             None => "None",
         };
         let start = format!("| **{}**", threat.name());

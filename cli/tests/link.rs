@@ -4,7 +4,7 @@ use crate::common::{raftworks, scenario, stderr, stdout};
 
 /// Returns a link from an older version, in which the user crashed server 2 at 400 ms. The playhead
 /// is at 600 ms.
-fn shared(digest: &str) -> String {
+fn shared_link(digest: &str) -> String {
     format!(
         "https://example.org/raft/#v=2&scenario=leader-crash&seed=11&at=120&time=600000\
          &do=110+at+400000us+crash+2&engine=0.0.1&digest={digest}"
@@ -12,7 +12,7 @@ fn shared(digest: &str) -> String {
 }
 
 #[test]
-fn a_link_leads_back_to_the_same_run() {
+fn link_replays_the_same_run() {
     let file = scenario("leader-crash");
     let link = stdout(&raftworks(&[
         "link",
@@ -34,8 +34,8 @@ fn a_link_leads_back_to_the_same_run() {
 }
 
 #[test]
-fn what_a_reader_did_happens_again_and_another_engine_is_told() {
-    let output = raftworks(&["run", "--explain", "--link", &shared(&"0".repeat(16))]);
+fn link_replays_user_actions_and_warns_about_version_mismatch() {
+    let output = raftworks(&["run", "--explain", "--link", &shared_link(&"0".repeat(16))]);
     assert!(
         stdout(&output).contains("Server 2 is down."),
         "{}",
@@ -49,7 +49,7 @@ fn what_a_reader_did_happens_again_and_another_engine_is_told() {
 }
 
 #[test]
-fn a_wrong_link_is_refused_with_its_reason() {
+fn invalid_link_is_rejected_with_a_reason() {
     let table = [
         ("https://example.org/", "no # fragment"),
         ("#v=9&scenario=welcome", "version"),
@@ -59,10 +59,10 @@ fn a_wrong_link_is_refused_with_its_reason() {
             "link is truncated",
         ),
     ];
-    for (link, says) in table {
+    for (link, expected) in table {
         let output = raftworks(&["run", "--link", link]);
         assert_eq!(output.status.code(), Some(2), "{link}");
-        assert!(stderr(&output).contains(says), "{}", stderr(&output));
+        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
     }
     let late = raftworks(&["link", &scenario("welcome"), "--at", "1000s"]);
     assert!(stderr(&late).contains("after the end of the scenario"));

@@ -5,7 +5,7 @@ use std::process::Output;
 use pulldown_cmark::{Event, Options, Parser};
 use serde_json::{Value, json};
 
-use crate::common::{file, place, raftworks, raftworks_with, stderr, stdout};
+use crate::common::{file, raftworks, raftworks_with_stdin, stderr, stdout, temp_path};
 use crate::hostile;
 
 const SCENARIO: &str = "title \"It crashes\"\nservers 3\n\nwhen leader after 1ms say \"It leads.\"\nthen crash leader\n";
@@ -13,13 +13,13 @@ const SCENARIO: &str = "title \"It crashes\"\nservers 3\n\nwhen leader after 1ms
 /// Preprocesses a book whose nested chapter `a/b.md` has this source and content. The two
 /// differ if mdBook has expanded an include.
 fn preprocess(source: &str, content: &str) -> Output {
-    std::fs::create_dir_all(place("src/a")).expect("a directory");
+    std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
     file("src/a/b.md", source.as_bytes());
     let inner = json!({"Chapter": {"path": "a/b.md", "content": content, "sub_items": []}});
     let outer = json!({"Chapter": {"path": "a.md", "content": "# Out", "sub_items": [inner]}});
     let config = json!({"preprocessor": {"raftworks": {"player": "../"}}});
-    let input = json!([{"root": place(""), "config": config}, {"items": [outer, "Separator"]}]);
-    raftworks_with(&["mdbook"], &input.to_string())
+    let input = json!([{"root": temp_path(""), "config": config}, {"items": [outer, "Separator"]}]);
+    raftworks_with_stdin(&["mdbook"], &input.to_string())
 }
 
 /// Returns the chapter's Markdown after preprocessing.
@@ -32,7 +32,7 @@ fn processed(chapter: &str) -> String {
     content.as_str().expect("Markdown").to_owned()
 }
 
-/// Returns the structure of a document, such as `List Item text /Item /List`, without the
+/// Returns the structure of a document, such as `ListHandle Item text /Item /ListHandle`, without the
 /// script at its end.
 fn outline(markdown: &str) -> String {
     let (markdown, _) = markdown.rsplit_once("<script").expect("a script");
@@ -106,7 +106,7 @@ fn a_player_stays_inside_its_container() {
 
 #[test]
 fn a_hostile_file_adds_nothing_but_a_player() {
-    std::fs::create_dir_all(place("src")).expect("a directory");
+    std::fs::create_dir_all(temp_path("src")).expect("a directory");
     for text in hostile::strings() {
         file("src/lesson.raft", hostile::scenario_with(&text).as_bytes());
         let content = processed("- ```raft play file=../lesson.raft text start=150ms\n  ```\n");
@@ -138,7 +138,7 @@ fn an_include_is_rejected_because_it_can_close_the_block() {
 
 #[test]
 fn errors_point_at_the_block_or_the_file() {
-    std::fs::create_dir_all(place("src/a")).expect("a directory");
+    std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
     file("src/a/bad.raft", b"servers 3\nat 1s crsh 1\n");
     for (options, body, position, message) in [
         ("play", "servers 3\nat 1s crsh 1\n", "b.md:5:9", "crsh"),

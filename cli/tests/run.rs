@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use crate::common::{file, json, raftworks, raftworks_with, scenario, stderr, stdout};
+use crate::common::{file, json, raftworks, raftworks_with_stdin, scenario, stderr, stdout};
 
 #[test]
-fn a_scenario_that_comes_out_exits_with_0_and_prints_its_digest() {
+fn passing_scenario_exits_with_0_and_prints_its_digest() {
     let output = raftworks(&["run", &scenario("clean-election")]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);
@@ -17,7 +17,7 @@ fn a_scenario_that_comes_out_exits_with_0_and_prints_its_digest() {
 }
 
 #[test]
-fn json_has_the_documented_names() {
+fn json_has_the_documented_fields() {
     let outcome = json(&["run", &scenario("clean-election"), "--json"]);
     assert_eq!(outcome["ok"], true);
     assert_eq!(outcome["seed"], 3);
@@ -44,21 +44,21 @@ fn json_has_the_documented_names() {
 }
 
 #[test]
-fn what_the_scenario_asked_for_in_vain_is_told() {
+fn reports_skipped_and_untriggered_steps() {
     let text = "servers 4\nmembers 1 2 3\nuntil 3s\n\nat 1s add voter 4\n\
                 when fall-back crash 1\nthen restart 1\nat 2s crash 3\nat 2500ms crash 3\nat 4s heal\n";
     let path = file("in-vain.raft", text.as_bytes());
     let output = raftworks(&["run", &path]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);
-    let told = [
+    let expected = [
         "skipped at 1.000 s, line 5: add voter 4\n    reason: server 4 must be a learner first",
         "skipped at 2.500 s, one of lines 8, 9: crash 3\n    reason: the action would change nothing\n",
         "\nline 6 never triggered\n",
         "\nline 10 never triggered\n",
     ];
-    for told in told {
-        assert!(text.contains(told), "{told:?} in {text}");
+    for expected in expected {
+        assert!(text.contains(expected), "{expected:?} in {text}");
     }
     let outcome = json(&["run", &path, "--json"]);
     assert_eq!(outcome["waiting"], serde_json::json!([6, 10]));
@@ -74,7 +74,7 @@ fn what_the_scenario_asked_for_in_vain_is_told() {
 }
 
 #[test]
-fn the_digest_follows_from_file_and_seed() {
+fn digest_is_determined_by_file_and_seed() {
     let file = scenario("leader-crash");
     let digest = |arguments: &[&str]| json(arguments)["digest"].clone();
     let own = digest(&["run", &file, "--json"]);
@@ -85,7 +85,7 @@ fn the_digest_follows_from_file_and_seed() {
 }
 
 #[test]
-fn an_expectation_that_does_not_come_out_exits_with_1() {
+fn failed_expectation_exits_with_1() {
     let file = file("wrong.raft", b"servers 3\nexpect term 9 by 1s\n");
     let output = raftworks(&["run", &file, "--until", "1.5s"]);
     assert_eq!(output.status.code(), Some(1));
@@ -99,7 +99,7 @@ fn an_expectation_that_does_not_come_out_exits_with_1() {
 
 /// Two logs share an entry but differ in the preceding one, which violates Log Matching.
 #[test]
-fn a_violation_that_is_expected_exits_with_0() {
+fn expected_violation_exits_with_0() {
     let unsound = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
     let wanted = format!("{unsound}expect violates log-matching by 1ms\n");
     let path = file("unsound.raft", wanted.as_bytes());
@@ -119,7 +119,7 @@ fn a_violation_that_is_expected_exits_with_0() {
 }
 
 #[test]
-fn what_cannot_be_read_exits_with_2_and_says_where() {
+fn invalid_input_exits_with_2_and_reports_the_position() {
     let wrong = file("typo.raft", b"servers 3\nat 1s crsh leader\n");
     let output = raftworks(&["run", &wrong]);
     assert_eq!(output.status.code(), Some(2));
@@ -129,14 +129,14 @@ fn what_cannot_be_read_exits_with_2_and_says_where() {
 
     let binary = file("binary.raft", &[0xFF, 0xFE, 0x00]);
     let large = file("large.raft", &vec![b'#'; 100_000]);
-    for (path, why) in [
+    for (path, expected) in [
         (binary.as_str(), "not UTF-8"),
         (large.as_str(), "limit of 65536"),
         ("no-such-file.raft", "cannot read no-such-file.raft"),
     ] {
         let output = raftworks(&["run", path]);
         assert_eq!(output.status.code(), Some(2), "{path}");
-        assert!(stderr(&output).contains(why), "{}", stderr(&output));
+        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
     }
     let output = raftworks(&["run", &wrong, "--until", "soon"]);
     assert_eq!(output.status.code(), Some(2));
@@ -144,7 +144,7 @@ fn what_cannot_be_read_exits_with_2_and_says_where() {
 }
 
 #[test]
-fn events_are_written_one_a_line() {
+fn events_are_written_as_json_lines() {
     let path = file("events.jsonl", b"");
     let outcome = json(&["run", &scenario("welcome"), "--json", "--events", &path]);
     let text = std::fs::read_to_string(&path).expect("the events");
@@ -164,14 +164,14 @@ fn events_are_written_one_a_line() {
 }
 
 /// Collects every JSON key and enum value that must be documented.
-fn names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
+fn collect_names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
     match value {
         serde_json::Value::Object(fields) => {
             for (name, value) in fields {
                 into.insert(name.clone());
                 // The keys of the state machine are user data.
                 if name != "state" {
-                    names(value, into);
+                    collect_names(value, into);
                 }
                 let words = [
                     "kind", "note", "effect", "role", "reason", "mode", "end", "outcome", "verdict",
@@ -181,13 +181,15 @@ fn names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
                 }
             }
         }
-        serde_json::Value::Array(values) => values.iter().for_each(|value| names(value, into)),
+        serde_json::Value::Array(values) => {
+            values.iter().for_each(|value| collect_names(value, into))
+        }
         _ => {}
     }
 }
 
 #[test]
-fn every_name_is_documented() {
+fn every_json_name_is_documented() {
     let document = include_str!("../../docs/json.md");
     let mut found = BTreeSet::new();
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
@@ -201,12 +203,12 @@ fn every_name_is_documented() {
             .into_owned();
         let path = crate::common::file(&format!("{name}.jsonl"), b"");
         let file = file.to_string_lossy().into_owned();
-        names(
+        collect_names(
             &json(&["run", &file, "--json", "--events", &path]),
             &mut found,
         );
         for line in std::fs::read_to_string(&path).expect("the events").lines() {
-            names(&serde_json::from_str(line).expect("JSON"), &mut found);
+            collect_names(&serde_json::from_str(line).expect("JSON"), &mut found);
         }
     }
     let wrong = file(
@@ -216,7 +218,7 @@ fn every_name_is_documented() {
     let outcome = json(&["run", &wrong, "--json"]);
     assert_eq!(outcome["violations"][0]["property"], "Log Matching");
     assert_eq!(outcome["ok"], false);
-    names(&outcome, &mut found);
+    collect_names(&outcome, &mut found);
     assert!(found.len() > 50, "{found:?}");
     for name in found {
         assert!(
@@ -227,7 +229,7 @@ fn every_name_is_documented() {
 }
 
 #[test]
-fn captions_and_sentences_are_among_the_events() {
+fn events_include_captions_and_descriptions() {
     let path = file("said.jsonl", b"");
     raftworks(&["run", &scenario("clean-election"), "--events", &path]);
     let text = std::fs::read_to_string(&path).expect("the events");
@@ -237,7 +239,7 @@ fn captions_and_sentences_are_among_the_events() {
 }
 
 #[test]
-fn a_scenario_is_never_overwritten_and_a_file_without_end_is_refused() {
+fn refuses_to_overwrite_the_scenario_or_read_endless_input() {
     let precious = file("precious.raft", b"servers 3\n");
     let output = raftworks(&["run", &precious, "--events", &precious]);
     assert_eq!(output.status.code(), Some(2));
@@ -253,7 +255,7 @@ fn a_scenario_is_never_overwritten_and_a_file_without_end_is_refused() {
 
 /// The source line is truncated, control characters are replaced, and the marker stays aligned.
 #[test]
-fn an_error_shows_only_the_plain_part_of_a_line() {
+fn error_truncates_and_sanitizes_the_source_line() {
     let long = format!("title \"{}\" \u{1b}[31m", "\u{fc}".repeat(400));
     let path = file("odd.raft", long.as_bytes());
     let message = stderr(&raftworks(&["run", &path]));
@@ -267,7 +269,7 @@ fn an_error_shows_only_the_plain_part_of_a_line() {
 
 #[cfg(unix)]
 #[test]
-fn a_closed_pipe_is_no_panic() {
+fn closed_pipe_does_not_panic() {
     let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args(["run", &scenario("welcome"), "--json"])
         .stdout(std::process::Stdio::piped())
@@ -281,11 +283,11 @@ fn a_closed_pipe_is_no_panic() {
 }
 
 #[test]
-fn a_run_is_told_with_what_would_help() {
+fn explain_prints_a_timeline_with_suggestions() {
     let text = "servers 5\nuntil 3s\n\nat 1s say \"Three will go.\"\nthen crash 1\nthen crash 3\n\
                 then crash 4\nthen write x = 9\n";
     let path = file("told.raft", text.as_bytes());
-    let told = stdout(&raftworks(&["run", "--explain", &path]));
+    let output = stdout(&raftworks(&["run", "--explain", &path]));
     let parts = [
         "   0.000 s  There is no leader. An election will follow.\n",
         "   1.000 s  \u{201c}Three will go.\u{201d}\n",
@@ -294,21 +296,21 @@ fn a_run_is_told_with_what_would_help() {
         "\u{2192} Restart server 1: restart 1\n",
     ];
     for part in parts {
-        assert!(told.contains(part), "{part:?} in {told}");
+        assert!(output.contains(part), "{part:?} in {output}");
     }
     let outcome = json(&["run", "--explain", "--json", &path]);
-    let story = outcome["story"].as_array().expect("a story");
+    let timeline = outcome["story"].as_array().expect("a story");
     assert!(
-        story
+        timeline
             .iter()
-            .any(|told| told["kind"] == "text" && told["text"] == "Three will go.")
+            .any(|output| output["kind"] == "text" && output["text"] == "Three will go.")
     );
-    let last = story.last().expect("something is told");
+    let last = timeline.last().expect("something is told");
     assert_eq!(last["kind"], "situation");
     assert!(
         last["why"]
             .as_str()
-            .is_some_and(|why| why.contains("x = 9"))
+            .is_some_and(|expected| expected.contains("x = 9"))
     );
     assert_eq!(last["help"][0]["action"], "restart 1");
     assert_eq!(
@@ -345,15 +347,15 @@ fn output_that_cannot_be_written_is_an_error() {
 }
 
 #[test]
-fn a_scenario_comes_from_standard_input_too() {
+fn reads_a_scenario_from_stdin() {
     let text = "title \"From here\"\nservers 1\nuntil 1s\n";
-    let output = raftworks_with(&["run", "-"], text);
+    let output = raftworks_with_stdin(&["run", "-"], text);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     assert!(stdout(&output).starts_with("From here\n"));
 }
 
 #[test]
-fn a_file_without_a_scenario_is_no_success() {
+fn empty_scenario_file_is_an_error() {
     for text in ["", "\n  \n", "# nothing yet\n"] {
         let path = file("empty.raft", text.as_bytes());
         for command in ["run", "check"] {
@@ -370,7 +372,7 @@ fn a_file_without_a_scenario_is_no_success() {
 
 /// The quorum that `settle` heals must recover, under both `run` and `fuzz`.
 #[test]
-fn a_core_that_does_not_recover_is_no_success() {
+fn healed_quorum_that_does_not_recover_fails() {
     let text = "servers 3\nrule timer-after-append off\nuntil 30s\nat 1s settle\n";
     let path = file("no-calm.raft", text.as_bytes());
     let output = raftworks(&["run", &path]);
@@ -385,18 +387,18 @@ fn a_core_that_does_not_recover_is_no_success() {
 }
 
 #[test]
-fn why_nobody_leads_is_said() {
+fn explains_a_missing_leader() {
     let text = "servers 3\nuntil 3s\nat 1s crash 2\nat 1s crash 3\nat 2s write x=1\n\
                 expect leader by 900ms\nexpect always leader from 2500ms to 3s\n";
     let path = file("nobody-leads.raft", text.replace("option", "").as_bytes());
-    let told = stdout(&raftworks(&["run", &path]));
-    assert!(told.contains("cause: "), "{told}");
+    let output = stdout(&raftworks(&["run", &path]));
+    assert!(output.contains("cause: "), "{output}");
 }
 
 #[test]
-fn what_is_done_is_reported() {
-    let answer = json(&["run", &scenario("leader-crash"), "--reports", "--json"]);
-    let reports = answer["reports"].as_array().unwrap();
+fn reports_downtime_for_each_action() {
+    let result = json(&["run", &scenario("leader-crash"), "--reports", "--json"]);
+    let reports = result["reports"].as_array().unwrap();
     assert_eq!(reports.len(), 2);
     assert!(reports[0]["without_writes_us"].as_u64() > Some(50_000));
     assert_eq!(reports[1]["without_writes_us"], 0);
@@ -404,7 +406,7 @@ fn what_is_done_is_reported() {
 }
 
 #[test]
-fn an_attack_is_summed_up() {
+fn summarizes_an_attack() {
     let text = "servers 3\nclient pause 50ms\noption protection keys\nuntil 2s\n\n\
                 when leader tap all -> all\nthen after 100ms forge timeout-now from 1 to 2\n";
     let scenario = file("tapped.raft", text.as_bytes());

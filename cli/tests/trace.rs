@@ -4,25 +4,25 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use crate::common::{
-    file, json, json_lines, place, raftworks, scenario, scenarios, stderr, stdout,
+    file, json, json_lines, raftworks, scenario, scenarios, stderr, stdout, temp_path,
 };
-use raftworks_sim::trace::CLAIMS;
+use raftworks_sim::trace::INVARIANTS;
 use serde_json::Value;
 
 /// Writes the trace of a built-in scenario to a new file and returns its path.
 fn trace(name: &str, format: &str) -> String {
     static COUNT: AtomicU32 = AtomicU32::new(0);
     let number = COUNT.fetch_add(1, Ordering::Relaxed);
-    let path = place(&format!("{name}.{number}.{format}"));
+    let path = temp_path(&format!("{name}.{number}.{format}"));
     let output = raftworks(&["trace", &scenario(name), "--format", format, "-o", &path]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     path
 }
 
 fn verdicts(outcome: &Value) -> BTreeMap<String, String> {
-    let claims = outcome["properties"].as_array().expect("claims").iter();
+    let properties = outcome["properties"].as_array().expect("claims").iter();
     let text = |value: &Value| value.as_str().expect("text").to_owned();
-    claims
+    properties
         .map(|c| (text(&c["property"]), text(&c["verdict"])))
         .collect()
 }
@@ -34,8 +34,8 @@ fn every_scenario_is_traced_and_replays_to_the_same_events() {
         let outcome = json(&["check-trace", &path, "--json"]);
         // This scenario permanently loses its quorum, and with it committed entries, which the
         // checker must detect.
-        let keeps_all = name != "quorum-gone";
-        assert_eq!(outcome["ok"], keeps_all, "{name}: {outcome:#}");
+        let should_pass = name != "quorum-gone";
+        assert_eq!(outcome["ok"], should_pass, "{name}: {outcome:#}");
         assert_eq!(outcome["format"], "raftworks");
         assert_eq!(outcome["replay"]["same"], true);
         assert_eq!(outcome["replay"]["same_engine"], true);
@@ -50,10 +50,10 @@ fn every_scenario_is_traced_and_replays_to_the_same_events() {
 }
 
 #[test]
-fn a_run_of_ours_says_enough_for_every_claim() {
+fn native_trace_has_enough_data_to_check_every_property() {
     let outcome = json(&["check-trace", &trace("leader-crash", "raftworks"), "--json"]);
     let verdicts = verdicts(&outcome);
-    assert_eq!(verdicts.len(), CLAIMS.len());
+    assert_eq!(verdicts.len(), INVARIANTS.len());
     assert!(
         verdicts.values().all(|verdict| verdict == "passed"),
         "{verdicts:?}"
@@ -61,8 +61,8 @@ fn a_run_of_ours_says_enough_for_every_claim() {
 }
 
 #[test]
-fn what_a_reader_does_is_in_the_trace() {
-    let path = place("acted.jsonl");
+fn trace_includes_user_actions() {
+    let path = temp_path("acted.jsonl");
     let action = "40 at 200ms crash 2";
     let file = scenario("clean-election");
     raftworks(&[
@@ -104,26 +104,26 @@ fn the_first_line_that_differs_is_reported() {
         let text: Vec<String> = lines.iter().map(Value::to_string).collect();
         file(name, (text.join("\n") + "\n").as_bytes())
     };
-    let place = lines
+    let index = lines
         .iter()
         .position(|line| line["kind"] == "delivered")
         .expect("one");
     let mut changed = lines.clone();
-    changed[place]["to"] = serde_json::json!({ "server": 99 });
+    changed[index]["to"] = serde_json::json!({ "server": 99 });
     let output = raftworks(&["check-trace", &write("changed.jsonl", &changed)]);
     assert_eq!(output.status.code(), Some(1));
     let text = stdout(&output);
     let expected = format!(
         "line {} differs after {} matching events: to.server is 99, expected ",
-        place + 1,
-        place - 1
+        index + 1,
+        index - 1
     );
     assert!(text.contains(&expected), "{text}");
 
     let mut missing = lines.clone();
-    missing.remove(place);
+    missing.remove(index);
     let outcome = json(&["check-trace", &write("missing.jsonl", &missing), "--json"]);
-    assert_eq!(outcome["replay"]["line"], place + 1);
+    assert_eq!(outcome["replay"]["line"], index + 1);
     assert_eq!(outcome["ok"], false);
 
     let short = &lines[..lines.len() - 1];
@@ -138,7 +138,7 @@ fn the_first_line_that_differs_is_reported() {
 
     let mut other = lines;
     other[0]["engine"] = serde_json::json!("0123456789abcdef");
-    other[place]["time_us"] = serde_json::json!(1);
+    other[index]["time_us"] = serde_json::json!(1);
     let text = stdout(&raftworks(&["check-trace", &write("other.jsonl", &other)]));
     assert!(text.contains("a different simulator version"), "{text}");
     assert!(
@@ -148,7 +148,7 @@ fn the_first_line_that_differs_is_reported() {
 }
 
 #[test]
-fn what_cannot_be_read_is_refused_with_its_line() {
+fn invalid_trace_is_rejected_with_its_line_number() {
     let header = trace("clean-election", "raftworks");
     let header = std::fs::read_to_string(header).expect("the trace");
     let header = header.lines().next().expect("a header");
@@ -157,7 +157,7 @@ fn what_cannot_be_read_is_refused_with_its_line() {
     let newer = header.replace("\"version\":1", "\"version\":2");
     let wrong = header.replace("\"seed\":\"3\"", "\"seed\":\"many\"");
     let typo = header.replace("servers 5", "srvers 5");
-    for (text, why) in [
+    for (text, expected) in [
         ("", "the trace is empty"),
         ("not json\n", "invalid JSON"),
         (deep.as_str(), "nested too deeply"),
@@ -185,16 +185,21 @@ fn what_cannot_be_read_is_refused_with_its_line() {
     ] {
         let path = file("unreadable.jsonl", text.as_bytes());
         let output = raftworks(&["check-trace", &path]);
-        assert_eq!(output.status.code(), Some(2), "{why}: {}", stdout(&output));
+        assert_eq!(
+            output.status.code(),
+            Some(2),
+            "{expected}: {}",
+            stdout(&output)
+        );
         let message = stderr(&output);
-        assert!(message.contains(why), "{why}: {message}");
+        assert!(message.contains(expected), "{expected}: {message}");
         // The error is always in the last line, and long lines are not printed in full.
         let position = format!("unreadable.jsonl:{}:", text.lines().count());
         assert!(
             text.is_empty() || text == typo || message.contains(&position),
             "{message}"
         );
-        assert!(message.len() < 1000, "{why}");
+        assert!(message.len() < 1000, "{expected}");
     }
     if cfg!(unix) {
         let output = raftworks(&["check-trace", "/dev/zero"]);
@@ -215,13 +220,13 @@ fn traces_of_version_1_stay_readable() {
     );
     assert_eq!(replay["seed"], "7");
     let verdicts = verdicts(&outcome);
-    for claim in [
+    for property in [
         "Election Safety",
         "One Vote per Term",
         "Log Matching",
         "Commits Agree",
     ] {
-        assert_eq!(verdicts[claim], "passed", "{outcome:#}");
+        assert_eq!(verdicts[property], "passed", "{outcome:#}");
     }
     assert!(
         outcome["observations"]
@@ -240,22 +245,22 @@ fn example(number: usize) -> (&'static str, &'static str) {
 }
 
 #[test]
-fn the_example_with_a_bug_is_judged_as_the_document_says() {
+fn documented_buggy_example_prints_the_documented_result() {
     let (example, after) = example(2);
     let verdict = after.split("```text\n").nth(1);
     let verdict = verdict.and_then(|rest| rest.split("```").next());
     let path = file("example-bug.jsonl", example.as_bytes());
     let output = raftworks(&["check-trace", &path]);
     assert_eq!(output.status.code(), Some(1));
-    let told = stdout(&output);
-    let told: Vec<&str> = told.lines().collect();
+    let text = stdout(&output);
+    let text: Vec<&str> = text.lines().collect();
     for line in verdict.expect("a verdict").lines() {
-        assert!(told.contains(&line), "{line} is not in {told:#?}");
+        assert!(text.contains(&line), "{line} is not in {text:#?}");
     }
 }
 
 #[test]
-fn the_example_of_the_document_is_read_and_judged() {
+fn documented_example_is_parsed_and_checked() {
     let (example, _) = example(1);
     let path = file("example.jsonl", example.as_bytes());
     let outcome = json(&["check-trace", &path, "--json"]);
@@ -277,24 +282,24 @@ fn the_example_of_the_document_is_read_and_judged() {
 }
 
 #[test]
-fn a_trace_of_which_nothing_is_judged_is_no_success() {
+fn trace_with_no_checkable_property_fails() {
     let path = file("silent.jsonl", b"{\"server\": \"a\", \"term\": 1}\n");
     let output = raftworks(&["check-trace", &path]);
     assert_eq!(output.status.code(), Some(1));
-    let told = stdout(&output);
+    let text = stdout(&output);
     assert!(
-        told.starts_with("1 observation, format: observations\n"),
-        "{told}"
+        text.starts_with("1 observation, format: observations\n"),
+        "{text}"
     );
     assert!(
-        told.ends_with("FAILED: the trace has too little data to check any property\n"),
-        "{told}"
+        text.ends_with("FAILED: the trace has too little data to check any property\n"),
+        "{text}"
     );
 }
 
 /// Every JSON key and every checked property appears in the trace documentation.
 #[test]
-fn every_name_is_documented() {
+fn every_key_and_property_is_documented() {
     let document = include_str!("../../docs/trace.md");
     let path = trace("snapshot", "raftworks");
     let outcome = json(&["check-trace", &path, "--json"]);
@@ -305,8 +310,8 @@ fn every_name_is_documented() {
     let lines = json_lines(&path);
     names.extend(lines[0].as_object().expect("a header").keys().cloned());
     for line in &lines {
-        for seen in line["observed"].as_array().into_iter().flatten() {
-            names.extend(seen.as_object().expect("an object").keys().cloned());
+        for observation in line["observed"].as_array().into_iter().flatten() {
+            names.extend(observation.as_object().expect("an object").keys().cloned());
         }
     }
     names.sort();
@@ -318,10 +323,10 @@ fn every_name_is_documented() {
             "{name} is not in docs/trace.md"
         );
     }
-    for claim in verdicts(&outcome).keys() {
+    for property in verdicts(&outcome).keys() {
         assert!(
-            document.contains(&format!("| {claim}")),
-            "{claim} is not in docs/trace.md"
+            document.contains(&format!("| {property}")),
+            "{property} is not in docs/trace.md"
         );
     }
 }

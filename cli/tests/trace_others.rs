@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::common::{file, json, json_lines, place, raftworks, scenario, scenarios, stdout};
+use crate::common::{file, json, json_lines, raftworks, scenario, scenarios, stdout, temp_path};
 use serde_json::Value;
 
 const EVENTS: [&str; 19] = [
@@ -27,8 +27,8 @@ const EVENTS: [&str; 19] = [
     "ReceiveSnapshot",
 ];
 
-fn etcd(name: &str) -> Vec<Value> {
-    let path = place(&format!("{name}.etcd"));
+fn export_etcd_trace(name: &str) -> Vec<Value> {
+    let path = temp_path(&format!("{name}.etcd"));
     raftworks(&[
         "trace",
         &scenario(name),
@@ -48,7 +48,7 @@ fn message_of(event: &Value) -> String {
 /// Asserts the invariants of an etcd trace: known event names, monotonic time, terms and commit
 /// indexes, valid role transitions, and no receive without a send. Counts each event name in
 /// `seen`.
-fn check(name: &str, lines: &[Value], seen: &mut BTreeMap<String, u64>) {
+fn assert_well_formed(name: &str, lines: &[Value], seen: &mut BTreeMap<String, u64>) {
     let mut state: BTreeMap<String, Value> = BTreeMap::new();
     let mut sent: BTreeMap<String, u64> = BTreeMap::new();
     let mut time = 0;
@@ -119,22 +119,22 @@ fn check(name: &str, lines: &[Value], seen: &mut BTreeMap<String, u64>) {
 }
 
 /// Asserts that the exported trace passes `check-trace`, unless the scenario disables a rule.
-fn judge(name: &str) {
+fn assert_passes_check(name: &str) {
     let text = std::fs::read_to_string(scenario(name)).expect("a scenario");
     if !text.contains("rule ") {
-        let outcome = json(&["check-trace", &place(&format!("{name}.etcd")), "--json"]);
+        let outcome = json(&["check-trace", &temp_path(&format!("{name}.etcd")), "--json"]);
         assert_eq!(outcome["ok"], true, "{name}: {:#}", outcome["properties"]);
     }
 }
 
 #[test]
-fn every_scenario_is_told_in_order_in_etcd_rafts_words() {
+fn every_scenario_exports_a_well_formed_etcd_trace() {
     let mut seen = BTreeMap::new();
     for name in scenarios() {
         // Wiping a disk makes the server's term decrease.
         if name != "wiped-disk" {
-            check(&name, &etcd(&name), &mut seen);
-            judge(&name);
+            assert_well_formed(&name, &export_etcd_trace(&name), &mut seen);
+            assert_passes_check(&name);
         }
     }
     for name in EVENTS {
@@ -147,28 +147,31 @@ fn every_scenario_is_told_in_order_in_etcd_rafts_words() {
 
 /// The etcd format has enough data to check only some properties, and those pass.
 #[test]
-fn a_trace_in_etcd_rafts_words_can_be_judged() {
-    etcd("leader-crash");
-    let outcome = json(&["check-trace", &place("leader-crash.etcd"), "--json"]);
+fn exported_etcd_trace_can_be_checked() {
+    export_etcd_trace("leader-crash");
+    let outcome = json(&["check-trace", &temp_path("leader-crash.etcd"), "--json"]);
     assert_eq!(outcome["format"], "etcd-tla");
     assert_eq!(outcome["ok"], true, "{outcome:#}");
-    let held: Vec<&str> = outcome["properties"]
+    let passed: Vec<&str> = outcome["properties"]
         .as_array()
         .expect("claims")
         .iter()
-        .filter(|claim| claim["verdict"] == "passed")
-        .filter_map(|claim| claim["property"].as_str())
+        .filter(|property| property["verdict"] == "passed")
+        .filter_map(|property| property["property"].as_str())
         .collect();
-    for claim in [
+    for property in [
         "Election Safety",
         "One Vote per Term",
         "Leader Append-Only",
         "Indices in Order",
     ] {
-        assert!(held.contains(&claim), "{claim} is not among {held:?}");
+        assert!(
+            passed.contains(&property),
+            "{property} is not among {passed:?}"
+        );
     }
     assert!(
-        !held.contains(&"Log Matching"),
+        !passed.contains(&"Log Matching"),
         "this format does not say enough"
     );
 }
@@ -176,7 +179,7 @@ fn a_trace_in_etcd_rafts_words_can_be_judged() {
 /// Uses the format of etcd/raft's own logger, with unrelated lines in between. The second half adds
 /// violations.
 #[test]
-fn a_log_of_etcd_raft_is_read_as_it_is() {
+fn reads_unmodified_etcd_raft_logs() {
     let line = |nid: &str, name: &str, role: &str, state: (u64, &str, u64), log: u64| {
         let (term, vote, commit) = state;
         format!(
@@ -218,7 +221,7 @@ fn a_log_of_etcd_raft_is_read_as_it_is() {
 /// Each host counts its events from 1, no clock refers to a future event, and messages propagate
 /// clocks.
 #[test]
-fn a_log_for_shiviz_has_clocks_that_make_sense() {
+fn shiviz_log_has_valid_vector_clocks() {
     for name in ["welcome", "partial-connectivity"] {
         let arguments = ["trace", &scenario(name), "--format", "shiviz"];
         let text = stdout(&raftworks(&arguments));
@@ -231,14 +234,14 @@ fn a_log_for_shiviz_has_clocks_that_make_sense() {
         let lines: Vec<&str> = lines.collect();
         assert!(lines.len() > 200 && lines.len().is_multiple_of(2), "{name}");
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
-        let mut learnt = 0;
+        let mut remote_components = 0;
         for record in lines.chunks(2) {
             let (host, clock) = record[1].split_once(' ').expect("a host and a clock");
             let clock: BTreeMap<String, u64> = serde_json::from_str(clock).expect("JSON");
             let count = counts.entry(host.to_owned()).or_default();
             *count += 1;
             assert_eq!(clock.get(host), Some(&*count), "{name}: {record:?}");
-            learnt += clock.len() - 1;
+            remote_components += clock.len() - 1;
             for (other, known) in &clock {
                 assert!(
                     Some(known) <= counts.get(other),
@@ -247,8 +250,8 @@ fn a_log_for_shiviz_has_clocks_that_make_sense() {
             }
         }
         assert!(
-            learnt > 200,
-            "messages carry what their senders knew: {learnt}"
+            remote_components > 200,
+            "messages carry what their senders knew: {remote_components}"
         );
     }
 }

@@ -3,7 +3,7 @@
 //! The validator implements only the JSON Schema keywords that this schema uses, and panics on any
 //! other.
 
-use crate::common::{json_lines, place, raftworks, scenario};
+use crate::common::{json_lines, raftworks, scenario, temp_path};
 use serde_json::{Value, json};
 
 fn schema() -> Value {
@@ -12,25 +12,25 @@ fn schema() -> Value {
 
 /// Validates `value` against `schema`, resolving references in `root`. Returns the first mismatch
 /// as an error.
-fn check(root: &Value, schema: &Value, value: &Value) -> Result<(), String> {
-    for (word, rule) in schema.as_object().expect("a schema") {
-        let holds = match word.as_str() {
+fn validate(root: &Value, schema: &Value, value: &Value) -> Result<(), String> {
+    for (keyword, rule) in schema.as_object().expect("a schema") {
+        let holds = match keyword.as_str() {
             "$schema" | "$defs" | "title" | "description" => true,
             "$ref" => {
                 let path = rule.as_str().and_then(|path| path.strip_prefix('#'));
                 let target = path
                     .and_then(|path| root.pointer(path))
                     .expect("a definition");
-                check(root, target, value)?;
+                validate(root, target, value)?;
                 true
             }
             "oneOf" => {
                 let all = rule.as_array().expect("schemas").iter();
-                all.filter(|one| check(root, one, value).is_ok()).count() == 1
+                all.filter(|one| validate(root, one, value).is_ok()).count() == 1
             }
             "type" => match rule {
-                Value::Array(types) => types.iter().any(|one| is_a(one, value)),
-                one => is_a(one, value),
+                Value::Array(types) => types.iter().any(|one| has_type(one, value)),
+                one => has_type(one, value),
             },
             "const" => value == rule,
             "enum" => rule.as_array().expect("values").contains(value),
@@ -41,16 +41,17 @@ fn check(root: &Value, schema: &Value, value: &Value) -> Result<(), String> {
                     .all(|name| value.get(name).is_some())
             }
             "properties" => {
-                for (name, below) in rule.as_object().expect("properties") {
+                for (name, subschema) in rule.as_object().expect("properties") {
                     if let Some(value) = value.get(name) {
-                        check(root, below, value).map_err(|error| format!("{name}.{error}"))?;
+                        validate(root, subschema, value)
+                            .map_err(|error| format!("{name}.{error}"))?;
                     }
                 }
                 true
             }
             "items" => {
                 for value in value.as_array().into_iter().flatten() {
-                    check(root, rule, value)?;
+                    validate(root, rule, value)?;
                 }
                 true
             }
@@ -63,17 +64,17 @@ fn check(root: &Value, schema: &Value, value: &Value) -> Result<(), String> {
             "minLength" => {
                 value.as_str().map_or(1, |s| s.chars().count()) as u64 >= rule.as_u64().expect("n")
             }
-            "pattern" => fits(rule.as_str().expect("a pattern"), value),
+            "pattern" => matches_pattern(rule.as_str().expect("a pattern"), value),
             other => panic!("this checker does not know {other}"),
         };
         if !holds {
-            return Err(format!("{word} {rule}: {value}"));
+            return Err(format!("{keyword} {rule}: {value}"));
         }
     }
     Ok(())
 }
 
-fn is_a(kind: &Value, value: &Value) -> bool {
+fn has_type(kind: &Value, value: &Value) -> bool {
     match kind.as_str().expect("a type") {
         "object" => value.is_object(),
         "array" => value.is_array(),
@@ -85,7 +86,7 @@ fn is_a(kind: &Value, value: &Value) -> bool {
     }
 }
 
-fn fits(pattern: &str, value: &Value) -> bool {
+fn matches_pattern(pattern: &str, value: &Value) -> bool {
     let text = value.as_str().unwrap_or_default();
     match pattern {
         "^[0-9a-f]{16}$" => {
@@ -100,51 +101,55 @@ fn fits(pattern: &str, value: &Value) -> bool {
 }
 
 #[test]
-fn every_line_is_what_the_schema_says() {
+fn every_trace_line_matches_the_schema() {
     let schema = schema();
     let defs = |name: &str| schema["$defs"][name].clone();
     for name in ["welcome", "snapshot", "wiped-disk", "read-index", "witness"] {
-        let path = place(&format!("{name}.schema.jsonl"));
+        let path = temp_path(&format!("{name}.schema.jsonl"));
         raftworks(&["trace", &scenario(name), "-o", &path]);
         let lines = json_lines(&path);
         let last = lines.len() - 1;
-        for (place, line) in lines.iter().enumerate() {
-            let kind = match place {
+        for (index, line) in lines.iter().enumerate() {
+            let kind = match index {
                 0 => "header",
-                place if place == last => "footer",
+                index if index == last => "footer",
                 _ => "event",
             };
-            let fits =
-                check(&schema, &schema, line).and_then(|()| check(&schema, &defs(kind), line));
-            assert_eq!(fits, Ok(()), "{name}, line {}", place + 1);
+            let result = validate(&schema, &schema, line)
+                .and_then(|()| validate(&schema, &defs(kind), line));
+            assert_eq!(result, Ok(()), "{name}, line {}", index + 1);
         }
     }
 }
 
 /// Ensures that the validator can fail.
 #[test]
-fn what_is_not_a_line_does_not_fit() {
+fn invalid_lines_are_rejected() {
     let schema = schema();
-    let seen = |seen: Value| {
+    let observed = |observed: Value| {
         let mut line = json!({
             "event": 1, "time_us": 2, "kind": "written", "notes": [], "effects": [], "sent": [],
             "caption": null, "observed": [], "digest": "0123456789abcdef"
         });
-        line["observed"] = json!([seen]);
+        line["observed"] = json!([observed]);
         line
     };
     assert_eq!(
-        check(&schema, &schema, &seen(json!({ "server": 1, "term": 3 }))),
+        validate(
+            &schema,
+            &schema,
+            &observed(json!({ "server": 1, "term": 3 }))
+        ),
         Ok(())
     );
-    for wrong in [
+    for invalid in [
         json!({}),
         json!({ "end": {} }),
-        seen(json!({ "term": 3 })),
-        seen(json!({ "server": 1, "role": "king" })),
-        seen(json!({ "server": 1, "has": [[1, 2, 3]] })),
-        seen(json!({ "server": 1, "term": -3 })),
+        observed(json!({ "term": 3 })),
+        observed(json!({ "server": 1, "role": "king" })),
+        observed(json!({ "server": 1, "has": [[1, 2, 3]] })),
+        observed(json!({ "server": 1, "term": -3 })),
     ] {
-        assert!(check(&schema, &schema, &wrong).is_err(), "{wrong}");
+        assert!(validate(&schema, &schema, &invalid).is_err(), "{invalid}");
     }
 }

@@ -14,8 +14,8 @@ fn violations(path: &str) -> Vec<String> {
     let text = stdout(&output);
     let lines: Vec<&str> = text.lines().collect();
     let violated = lines.windows(2).filter_map(|pair| {
-        let claim = pair[0].strip_suffix(": violated")?;
-        Some(format!("{claim}, {}", pair[1].trim()))
+        let property = pair[0].strip_suffix(": violated")?;
+        Some(format!("{property}, {}", pair[1].trim()))
     });
     let violated: Vec<String> = violated.collect();
     assert_eq!(
@@ -27,7 +27,7 @@ fn violations(path: &str) -> Vec<String> {
 }
 
 #[test]
-fn who_leads_or_commits_alone_is_found() {
+fn detects_election_or_commit_without_a_majority() {
     let elected = "Elected by a Majority, line 5: server";
     assert_eq!(
         violations(&trace("commit-alone.jsonl")),
@@ -54,10 +54,10 @@ fn who_leads_or_commits_alone_is_found() {
 /// The lines of server `b` come last in the file, but their timestamps show that the commit was
 /// valid.
 #[test]
-fn observations_that_arrive_late_count_where_they_belong() {
+fn late_observations_are_ordered_by_timestamp() {
     let text = std::fs::read_to_string(trace("commit-alone.jsonl")).expect("a trace");
-    let well = text.replace("\"time_us\": 220000", "\"time_us\": 200500");
-    let (of_b, others): (Vec<&str>, Vec<&str>) = well
+    let valid = text.replace("\"time_us\": 220000", "\"time_us\": 200500");
+    let (of_b, others): (Vec<&str>, Vec<&str>) = valid
         .lines()
         .partition(|line| line.contains("\"server\": \"b\""));
     let late = file("late.jsonl", [others, of_b].concat().join("\n").as_bytes());
@@ -67,9 +67,9 @@ fn observations_that_arrive_late_count_where_they_belong() {
 /// Mimics etcd/raft's logger: the bootstrap entries have no elected leader, a vote is logged only
 /// once persisted, and a commit appears with the next event.
 #[test]
-fn a_healthy_run_of_etcd_raft_raises_no_alarm() {
+fn healthy_etcd_raft_run_has_no_violations() {
     let mut lines = Vec::new();
-    let mut tell = |nid: u64, name: &str, role: &str, state: (u64, u64, u64), log: u64| {
+    let mut log_event = |nid: u64, name: &str, role: &str, state: (u64, u64, u64), log: u64| {
         let (term, vote, commit) = state;
         let voters = if log == 0 {
             json!([])
@@ -86,16 +86,16 @@ fn a_healthy_run_of_etcd_raft_raises_no_alarm() {
         }));
     };
     for server in 1..=3 {
-        tell(server, "InitState", "Follower", (0, 0, 0), 0);
-        tell(server, "Bootstrap", "Follower", (1, 0, 3), 3);
+        log_event(server, "InitState", "Follower", (0, 0, 0), 0);
+        log_event(server, "Bootstrap", "Follower", (1, 0, 3), 3);
     }
-    tell(2, "BecomeCandidate", "Candidate", (2, 2, 3), 3);
-    tell(1, "SendRequestVoteResponse", "Follower", (2, 0, 3), 3);
-    tell(1, "Ready", "Follower", (2, 2, 3), 3);
-    tell(2, "BecomeLeader", "Leader", (2, 2, 3), 3);
-    tell(2, "Ready", "Leader", (2, 2, 3), 4);
-    tell(1, "SendAppendEntriesResponse", "Follower", (2, 2, 3), 4);
-    tell(2, "Commit", "Leader", (2, 2, 4), 4);
+    log_event(2, "BecomeCandidate", "Candidate", (2, 2, 3), 3);
+    log_event(1, "SendRequestVoteResponse", "Follower", (2, 0, 3), 3);
+    log_event(1, "Ready", "Follower", (2, 2, 3), 3);
+    log_event(2, "BecomeLeader", "Leader", (2, 2, 3), 3);
+    log_event(2, "Ready", "Leader", (2, 2, 3), 4);
+    log_event(1, "SendAppendEntriesResponse", "Follower", (2, 2, 3), 4);
+    log_event(2, "Commit", "Leader", (2, 2, 4), 4);
     let text = |lines: &[Value]| {
         let lines: Vec<_> = lines.iter().map(Value::to_string).collect();
         lines.join("\n")
@@ -103,16 +103,16 @@ fn a_healthy_run_of_etcd_raft_raises_no_alarm() {
     let healthy = file("healthy.ndjson", text(&lines).as_bytes());
     assert_eq!(violations(&healthy), [""; 0]);
     let outcome = json(&["check-trace", &healthy, "--json"]);
-    let claims = outcome["properties"].as_array().expect("claims");
+    let properties = outcome["properties"].as_array().expect("claims");
     for name in ["Elected by a Majority", "Committed by a Majority"] {
-        let claim = claims
+        let property = properties
             .iter()
-            .find(|claim| claim["property"] == name)
+            .find(|property| property["property"] == name)
             .expect("a claim");
         assert_eq!(
-            (&claim["verdict"], &claim["checks"]),
+            (&property["verdict"], &property["checks"]),
             (&json!("passed"), &json!(1)),
-            "{claim}"
+            "{property}"
         );
     }
     // Without the acknowledgement, the commit lacks a majority.
@@ -123,7 +123,7 @@ fn a_healthy_run_of_etcd_raft_raises_no_alarm() {
 }
 
 #[test]
-fn names_that_mean_nothing_are_told_once() {
+fn warns_once_per_unknown_field() {
     let text = "{\"server\": 1, \"state\": \"leader\", \"commitIndex\": 3, \"colour\": 1}\n\
                 {\"server\": 1, \"state\": \"leader\", \"rolle\": 7}\n";
     let path = file("names.jsonl", text.as_bytes());
@@ -140,7 +140,7 @@ fn names_that_mean_nothing_are_told_once() {
 }
 
 #[test]
-fn what_may_stand_under_a_name_is_said() {
+fn invalid_field_error_lists_the_expected_values() {
     for (field, expected) in [
         (
             "\"role\": \"Leader\"",
@@ -161,13 +161,13 @@ fn what_may_stand_under_a_name_is_said() {
         );
         let output = raftworks(&["check-trace", &path]);
         assert_eq!(output.status.code(), Some(2));
-        let told = crate::common::stderr(&output);
-        assert!(told.contains(expected), "{told}");
+        let text = crate::common::stderr(&output);
+        assert!(text.contains(expected), "{text}");
     }
 }
 
 #[test]
-fn a_log_of_an_earlier_term_does_not_count_for_being_long_enough() {
+fn long_log_from_an_earlier_term_does_not_count_toward_a_commit() {
     let found = violations(&trace("lengths-only.jsonl")).concat();
     assert!(
         found.ends_with("missing on b, c (2 of 3 voters)"),
@@ -176,12 +176,12 @@ fn a_log_of_an_earlier_term_does_not_count_for_being_long_enough() {
 }
 
 #[test]
-fn a_group_without_voters_decides_nothing() {
+fn empty_voter_set_is_inconclusive() {
     assert_eq!(violations(&trace("empty-group.jsonl")), [""; 0]);
     let line = br#"{"server": "a", "role": "leader", "term": 1, "members": []}"#;
-    let told = stdout(&raftworks(&["check-trace", &file("nobody.jsonl", line)]));
+    let text = stdout(&raftworks(&["check-trace", &file("nobody.jsonl", line)]));
     assert!(
-        told.contains("the trace does not list the voters"),
-        "{told}"
+        text.contains("the trace does not list the voters"),
+        "{text}"
     );
 }

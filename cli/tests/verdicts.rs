@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use crate::common::{file, place, raftworks, raftworks_with, stderr, stdout};
+use crate::common::{file, raftworks, raftworks_with_stdin, stderr, stdout, temp_path};
 
 const PASSING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\n";
 const FAILING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n";
@@ -84,7 +84,7 @@ fn check_and_fmt_count_files() {
 
 #[test]
 fn fuzz_and_merge_count_seeds() {
-    let results = place("results.jsonl");
+    let results = temp_path("results.jsonl");
     for (text, code, verdict) in [
         (FAILING, 1, "FAILED: 3 of 3 seeds"),
         (PASSING, 0, "PASSED: 3 seeds, no failures"),
@@ -106,7 +106,7 @@ fn fuzz_and_merge_count_seeds() {
 
 #[test]
 fn coverage_is_printed_only_on_request() {
-    let (scenario, results) = (file("a.raft", PASSING), place("results.jsonl"));
+    let (scenario, results) = (file("a.raft", PASSING), temp_path("results.jsonl"));
     let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines", &results];
     for command in [&fuzz[..], &["merge", &results]] {
         for format in [&[][..], &["--json"]] {
@@ -124,7 +124,7 @@ fn coverage_is_printed_only_on_request() {
 
 #[test]
 fn check_trace_counts_properties() {
-    let trace = place("run.jsonl");
+    let trace = temp_path("run.jsonl");
     raftworks(&[
         "trace",
         &crate::common::scenario("leader-crash"),
@@ -152,13 +152,13 @@ fn check_trace_counts_properties() {
         1,
         violated,
     );
-    let piped = raftworks_with(&["check-trace", "-"], TWO_LEADERS);
+    let piped = raftworks_with_stdin(&["check-trace", "-"], TWO_LEADERS);
     assert_eq!(stdout(&piped).lines().last(), Some(violated));
 }
 
 #[test]
 fn syntax_errors_look_like_those_of_rustc() {
-    let output = raftworks_with(&["run", "-"], "servers 3\nat 1s crsh leader\n");
+    let output = raftworks_with_stdin(&["run", "-"], "servers 3\nat 1s crsh leader\n");
     let expected = "\
 error: unknown action \"crsh\"
  --> <stdin>:2:7

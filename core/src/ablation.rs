@@ -13,7 +13,7 @@ use crate::note::Observer;
 use crate::output::HardState;
 #[cfg(feature = "ablation")]
 use crate::role::RoleState;
-use crate::role::Vote;
+use crate::role::VoteReply;
 use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Index, Position, Term};
@@ -21,12 +21,12 @@ use crate::types::{Index, Position, Term};
 impl<C: Command, O: Observer> Server<C, O> {
     /// Returns the term and vote to persist (Figure 2, "persistent state"), omitting any part whose
     /// rule is disabled.
-    pub(crate) fn state_to_save(&self) -> HardState {
+    pub(crate) fn hard_state_to_persist(&self) -> HardState {
         let mut state = self.hard_state;
-        if !self.config.keeps(Rule::SaveVote) {
+        if !self.config.rule_enabled(Rule::SaveVote) {
             state.voted_for = None;
         }
-        if !self.config.keeps(Rule::SaveTerm) {
+        if !self.config.rule_enabled(Rule::SaveTerm) {
             state = HardState {
                 term: self.log.last().term,
                 voted_for: None,
@@ -36,44 +36,44 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Returns whether a disabled rule lets a reply from an earlier term count.
-    pub(crate) fn counts_late(&self, term: Term, body: &Body<C>) -> bool {
+    pub(crate) fn accepts_stale_reply(&self, term: Term, body: &Body<C>) -> bool {
         let rule = match body {
             Body::RequestVoteReply { .. } => Rule::VotesOfThisTerm,
             Body::AppendEntriesAccepted { .. } => Rule::AcksOfThisTerm,
             _ => return false,
         };
-        term < self.hard_state.term && !self.config.keeps(rule)
+        term < self.hard_state.term && !self.config.rule_enabled(rule)
     }
 
     /// Simulates incorrect truncation before `entries` are stored: deletes matching entries or
     /// keeps a conflicting tail, depending on which rules are disabled.
-    pub(crate) fn break_rules_of_storing(&mut self, previous: Index, entries: &mut Vec<Entry<C>>) {
+    pub(crate) fn ablate_truncation(&mut self, previous: Index, entries: &mut Vec<Entry<C>>) {
         let (base, last) = (self.log.base().index, self.log.last().index);
         // Compacted entries cannot be affected.
         entries.retain(|entry| entry.index > base);
         let end = entries.last().map_or(previous, |entry| entry.index);
         let rest = previous.max(base).next();
-        if !self.config.keeps(Rule::KeepMatching) && rest <= last {
-            self.remove_from(rest, last);
+        if !self.config.rule_enabled(Rule::KeepMatching) && rest <= last {
+            self.truncate_log(rest, last);
         }
-        if !self.config.keeps(Rule::RemoveTail) && end < last && !entries.is_empty() {
+        if !self.config.rule_enabled(Rule::RemoveTail) && end < last && !entries.is_empty() {
             entries.extend(self.log.range(end.next(), last).cloned());
         }
     }
 
     /// Returns whether a disabled rule skips the term comparison for `previous`.
-    pub(crate) fn trusts_blindly(&self, previous: Position) -> bool {
-        let counts_from_0 = previous.index == Index(1) && !self.config.keeps(Rule::MatchFirst);
-        counts_from_0 || !self.config.keeps(Rule::MatchPrevious)
+    pub(crate) fn skips_consistency_check(&self, previous: Position) -> bool {
+        let off_by_one = previous.index == Index(1) && !self.config.rule_enabled(Rule::MatchFirst);
+        off_by_one || !self.config.rule_enabled(Rule::MatchPrevious)
     }
 
     /// If `Rule::SnapshotMatches` is disabled, treats a compacted `previous` entry as a conflict
     /// and deletes the remaining log.
-    pub(crate) fn distrust_snapshot(&mut self, previous: Position) {
+    pub(crate) fn ablate_snapshot_match(&mut self, previous: Position) {
         let (base, last) = (self.log.base().index, self.log.last().index);
-        let trusts = self.config.keeps(Rule::SnapshotMatches) || previous.index >= base;
+        let trusts = self.config.rule_enabled(Rule::SnapshotMatches) || previous.index >= base;
         if !trusts && base < last {
-            self.remove_from(base.next(), last);
+            self.truncate_log(base.next(), last);
         }
     }
 }
@@ -86,21 +86,21 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// Returns `false` and does nothing unless this server is the leader and `first` is an
     /// uncommitted entry from its current term. Requires the `ablation` feature.
-    pub fn take_back(&mut self, first: Index) -> bool {
+    pub fn retract_from(&mut self, first: Index) -> bool {
         let last = self.log.last().index;
         let RoleState::Leader(leader) = &mut self.role else {
             return false;
         };
-        if first < leader.first || first <= self.commit || first > last {
+        if first < leader.first_index || first <= self.commit || first > last {
             return false;
         }
         for follower in &mut leader.followers {
-            follower.take_back(first);
+            follower.retract_from(first);
         }
         let taken = self.log.range(first, last);
         let bytes = taken.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()));
         leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
-        self.remove_from(first, last);
+        self.truncate_log(first, last);
         true
     }
 }
@@ -109,9 +109,9 @@ impl<C: Command, O: Observer> Server<C, O> {
 pub(crate) fn wins_without_majority(
     config: &Config,
     configuration: &Configuration,
-    votes: &[Vote],
+    votes: &[VoteReply],
 ) -> bool {
-    if config.is_raft() || configuration.voters().is_empty() {
+    if config.raft_guarantees_hold() || configuration.voters().is_empty() {
         return false;
     }
     let all = configuration.all().into_iter();
@@ -119,7 +119,7 @@ pub(crate) fn wins_without_majority(
     let granted = votes.iter().filter(|vote| vote.granted).count();
     let majority = granted > voters / 2;
     let half = granted.saturating_mul(2) >= voters;
-    (half && !config.keeps(Rule::StrictMajority))
-        || (majority && !config.keeps(Rule::CountVotersOnce))
-        || (majority && !config.keeps(Rule::BothMajorities))
+    (half && !config.rule_enabled(Rule::StrictMajority))
+        || (majority && !config.rule_enabled(Rule::CountVotersOnce))
+        || (majority && !config.rule_enabled(Rule::BothMajorities))
 }

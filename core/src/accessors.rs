@@ -127,7 +127,7 @@ impl<C, O> Server<C, O> {
     /// Until that entry is committed, the leader's commit index may be out of date.
     pub fn first_index_of_term(&self) -> Option<Index> {
         match &self.role {
-            RoleState::Leader(leader) => Some(leader.first),
+            RoleState::Leader(leader) => Some(leader.first_index),
             _ => None,
         }
     }

@@ -19,13 +19,17 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Rejects messages that no correct server could have sent. Runs before any state changes.
     pub(crate) fn check_message(&self, message: &Message<C>) -> Result<(), ReceiveError> {
         let (from, term) = (message.from, message.term);
-        let leads = message.body.is_from_leader();
-        if term == Term(0) && (leads || matches!(message.body, Body::RequestVote { .. })) {
+        let from_leader = message.body.is_from_leader();
+        if term == Term(0) && (from_leader || matches!(message.body, Body::RequestVote { .. })) {
             return Err(ReceiveError::ImpossibleTerm { term });
         }
         let same_term = term == self.hard_state.term;
-        let one_leader = self.config.is_raft();
-        if one_leader && leads && same_term && self.leader().is_some_and(|leader| leader != from) {
+        let one_leader = self.config.raft_guarantees_hold();
+        if one_leader
+            && from_leader
+            && same_term
+            && self.leader().is_some_and(|leader| leader != from)
+        {
             return Err(ReceiveError::SecondLeader { from });
         }
         match &message.body {
@@ -38,20 +42,20 @@ impl<C: Command, O: Observer> Server<C, O> {
                 data,
                 done,
                 ..
-            } => self.check_part(term, snapshot, *offset, data.len() as u64, *done),
+            } => self.check_chunk(term, snapshot, *offset, data.len() as u64, *done),
             Body::AppendEntriesAccepted { match_index, .. } if same_term && self.is_leader() => {
-                self.check_match(*match_index)
+                self.check_match_index(*match_index)
             }
             Body::InstallSnapshotReply {
                 last,
                 installed: true,
                 ..
-            } if same_term && self.is_leader() => self.check_match(last.index),
+            } if same_term && self.is_leader() => self.check_match_index(last.index),
             _ => Ok(()),
         }
     }
 
-    fn check_match(&self, match_index: Index) -> Result<(), ReceiveError> {
+    fn check_match_index(&self, match_index: Index) -> Result<(), ReceiveError> {
         if match_index > self.log.last().index {
             return Err(ReceiveError::MatchBeyondLog { match_index });
         }
@@ -76,7 +80,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 && entry.term > Term(0)
                 && entry
                     .configuration()
-                    .is_none_or(|who| who.members().is_some());
+                    .is_none_or(|configuration| configuration.members().is_some());
             if !follows {
                 return Err(ReceiveError::BadEntries { at: entry.index });
             }
@@ -92,7 +96,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             // are already compacted.
             Some(first)
                 if self.log.contains(previous)
-                    && (self.config.is_raft() || first.index <= self.log.base().index) =>
+                    && (self.config.raft_guarantees_hold()
+                        || first.index <= self.log.base().index) =>
             {
                 Err(ReceiveError::ConflictsWithCommitted { at: first.index })
             }
@@ -110,14 +115,14 @@ impl<C: Command, O: Observer> Server<C, O> {
     ) {
         let mut round = round;
         if term == self.hard_state.term {
-            self.heard_from_leader(leader);
+            self.on_leader_contact(leader);
         } else {
             // Do not echo a round from an earlier term. The reply carries our current term and
             // rounds restart in each term, so a re-elected leader could mistake it for an
             // acknowledgement of a newer round.
             round = Round(0);
         }
-        self.distrust_snapshot(previous);
+        self.ablate_snapshot_match(previous);
         if let Some(reason) = self.append_refusal(term, previous) {
             self.note(Note::AppendRefused { leader, reason });
             // No entry after the hint can match the leader's log.
@@ -131,9 +136,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             return self.send(leader, body);
         }
         let verified = entries.last().map_or(previous.index, |entry| entry.index);
-        self.store(previous.index, entries);
+        self.store_entries(previous.index, entries);
         // §5.3: commit only entries that this request has verified.
-        let commit = if self.config.keeps(Rule::CommitVerified) {
+        let commit = if self.config.rule_enabled(Rule::CommitVerified) {
             leader_commit.min(verified)
         } else {
             leader_commit
@@ -145,17 +150,17 @@ impl<C: Command, O: Observer> Server<C, O> {
                 index: commit,
                 reason,
             });
-            self.configuration_settled();
+            self.check_configuration_committed();
         }
         // The acknowledgement promises that the entries are durable, so hold it until they are.
-        let early = !self.config.keeps(Rule::AckAfterWrite);
+        let early = !self.config.rule_enabled(Rule::AckAfterWrite);
         let after = if early || verified <= self.durability.stable() {
             self.durability.hard_state_barrier()
         } else {
             self.durability.barrier()
         };
         let body = Body::AppendEntriesAccepted {
-            match_index: if self.config.keeps(Rule::AckVerified) {
+            match_index: if self.config.rule_enabled(Rule::AckVerified) {
                 verified
             } else {
                 self.log.last().index
@@ -167,27 +172,27 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     #[inline(always)]
-    pub(crate) fn heard_from_leader(&mut self, leader: ServerId) {
+    pub(crate) fn on_leader_contact(&mut self, leader: ServerId) {
         if self.leader() != Some(leader) {
             let term = self.hard_state.term;
             self.note(Note::LeaderRecognized { leader, term });
             self.become_follower(Some(leader), StepDownReason::LeaderExists { leader });
         }
-        if !self.config.keeps(Rule::KeepVote) {
+        if !self.config.rule_enabled(Rule::KeepVote) {
             self.hard_state.voted_for = None;
             self.durability.hard_state_changed();
         }
-        self.leader_heard = self.now;
-        self.had_its_turn = false;
-        self.somebody_leads();
-        if self.config.keeps(Rule::TimerAfterAppend) {
+        self.last_leader_contact = self.now;
+        self.has_campaigned = false;
+        self.stop_campaigning_as_learner();
+        if self.config.rule_enabled(Rule::TimerAfterAppend) {
             self.reset_election_timer(TimerReason::HeardFromLeader);
         }
     }
 
     /// Returns the reason to reject an AppendEntries, if any (Figure 2, receiver steps 1 and 2).
     fn append_refusal(&self, term: Term, previous: Position) -> Option<AppendRefusal> {
-        if term < self.hard_state.term && self.config.keeps(Rule::RefuseOldTerms) {
+        if term < self.hard_state.term && self.config.rule_enabled(Rule::RefuseOldTerms) {
             return Some(AppendRefusal::StaleTerm {
                 current: self.hard_state.term,
             });
@@ -195,7 +200,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         match self.log.term_at(previous.index) {
             // A compacted entry is committed, so it matches every leader's log.
             None if previous.index < self.log.base().index => None,
-            Some(follower) if follower == previous.term || self.trusts_blindly(previous) => None,
+            Some(follower)
+                if follower == previous.term || self.skips_consistency_check(previous) =>
+            {
+                None
+            }
             Some(follower) => Some(AppendRefusal::TermMismatch {
                 leader: previous,
                 follower,
@@ -211,17 +220,17 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// Matching entries are left in place, so that a duplicated or delayed request cannot delete
     /// entries that arrived after it.
-    fn store(&mut self, previous: Index, mut entries: Vec<Entry<C>>) {
-        if !self.config.is_raft() {
-            self.break_rules_of_storing(previous, &mut entries);
+    fn store_entries(&mut self, previous: Index, mut entries: Vec<Entry<C>>) {
+        if !self.config.raft_guarantees_hold() {
+            self.ablate_truncation(previous, &mut entries);
         }
         self.lacks_commands |= entries.iter().any(Entry::is_omitted);
-        let news = |entry: &Entry<C>| !self.log.contains(entry.position());
-        let Some(place) = entries.iter().position(news) else {
+        let is_new = |entry: &Entry<C>| !self.log.contains(entry.position());
+        let Some(first_new) = entries.iter().position(is_new) else {
             return;
         };
-        if place > 0 {
-            entries.drain(..place);
+        if first_new > 0 {
+            entries.drain(..first_new);
         }
         let Some(first) = entries.first().map(|entry| entry.index) else {
             return;
@@ -230,10 +239,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         if first <= last {
             let committed = first <= self.commit;
             debug_assert!(
-                !committed || !self.config.is_raft(),
+                !committed || !self.config.raft_guarantees_hold(),
                 "committed entries stay"
             );
-            self.remove_from(first, last);
+            self.truncate_log(first, last);
         }
         self.durability.log_changed(first);
         let configurations = entries.iter().filter_map(|entry| {
@@ -251,9 +260,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         });
     }
 
-    pub(crate) fn remove_from(&mut self, first: Index, last: Index) {
+    pub(crate) fn truncate_log(&mut self, first: Index, last: Index) {
         self.log.truncate_from(first);
-        self.durability.log_removed(first);
+        self.durability.log_truncated(first);
         self.note(Note::EntriesRemoved { first, last });
         // Dissertation 4.1: fall back to the previous configuration if the latest was truncated.
         if self.configurations.truncate_from(first) {

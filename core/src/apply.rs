@@ -99,9 +99,9 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Returns the next snapshot or entries within the apply limit and advances the applied index.
     #[inline]
-    pub(crate) fn hand_out(&mut self) -> Option<Output<C>> {
+    pub(crate) fn poll_apply(&mut self) -> Option<Output<C>> {
         if self.restoring.is_some() {
-            return self.hand_out_snapshot();
+            return self.poll_restore();
         }
         let first = self.applied.next();
         let last = self.last_to_apply().min(self.apply_limit);
@@ -113,7 +113,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     #[cold]
-    fn hand_out_snapshot(&mut self) -> Option<Output<C>> {
+    fn poll_restore(&mut self) -> Option<Output<C>> {
         let Some(Output::Restore(snapshot)) = self.next_to_apply() else {
             return None;
         };
@@ -128,7 +128,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Returns the highest index that may be applied: the last entry that is both committed and
     /// locally durable.
     fn last_to_apply(&self) -> Index {
-        if self.is_leader() && !self.config.keeps(Rule::ApplyCommitted) {
+        if self.is_leader() && !self.config.rule_enabled(Rule::ApplyCommitted) {
             self.log.last().index
         } else {
             self.commit.min(self.durability.stable())

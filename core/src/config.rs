@@ -181,7 +181,7 @@ pub struct Config {
     pub max_snapshot_bytes: u64,
     /// Raft rules that are disabled on this server. Requires the `ablation` feature.
     #[cfg(feature = "ablation")]
-    pub broken: crate::rule::Rules,
+    pub disabled_rules: crate::rule::Rules,
 }
 
 /// Strategy for choosing a candidate's election timeout, which determines how soon it retries.
@@ -225,7 +225,7 @@ impl Backoff {
     }
 
     /// Returns whether lost elections double the timeout.
-    pub(crate) fn doubles(self) -> bool {
+    pub(crate) fn is_exponential(self) -> bool {
         matches!(self, Backoff::Exponential | Backoff::Both { .. })
     }
 }
@@ -268,7 +268,7 @@ impl Config {
             max_snapshots_in_flight: 2,
             max_snapshot_bytes: 1 << 30,
             #[cfg(feature = "ablation")]
-            broken: crate::rule::Rules::NONE,
+            disabled_rules: crate::rule::Rules::NONE,
         }
     }
 
@@ -302,8 +302,8 @@ impl Config {
         if self.heartbeat_interval_us == 0 {
             return Err(ConfigError::HeartbeatIsZero);
         }
-        let candidates_at_once = self.backoff.range().is_some_and(|(min, _)| min == 0);
-        if self.heartbeat_interval_us >= self.election_timeout_min_us || candidates_at_once {
+        let candidate_timeout_is_zero = self.backoff.range().is_some_and(|(min, _)| min == 0);
+        if self.heartbeat_interval_us >= self.election_timeout_min_us || candidate_timeout_is_zero {
             return Err(ConfigError::HeartbeatTooSlow);
         }
         if self.lease_reads && !self.leader_stickiness {
@@ -357,12 +357,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         if config.id != self.config.id {
             return Err(ConfigError::IdChanges);
         }
-        let had = if self.config.lease_reads {
+        let old_lease_us = if self.config.lease_reads {
             self.config.lease_us()
         } else {
             0
         };
-        if config.lease_reads && config.lease_us() > had {
+        if config.lease_reads && config.lease_us() > old_lease_us {
             // Earlier acknowledgements promised a shorter lease, and an expired lease must not be
             // revived. Count only rounds that start from now on.
             if let RoleState::Leader(leader) = &mut self.role {

@@ -71,7 +71,7 @@ impl Members {
     ///
     /// Returns an error if `voters` is empty or contains a zero or duplicate ID.
     pub fn new(voters: Vec<ServerId>) -> Result<Members, ConfigurationError> {
-        let voters = ascending(voters)?;
+        let voters = sorted_ids(voters)?;
         if voters.is_empty() {
             return Err(ConfigurationError::NoVoters);
         }
@@ -91,7 +91,7 @@ impl Members {
     ///
     /// Returns an error if an ID is zero, is duplicated or belongs to a voter.
     pub fn with_learners(mut self, learners: Vec<ServerId>) -> Result<Members, ConfigurationError> {
-        self.learners = ascending(learners)?;
+        self.learners = sorted_ids(learners)?;
         if self.learners.iter().any(|id| self.voters.contains(id)) {
             return Err(ConfigurationError::Twice);
         }
@@ -111,7 +111,7 @@ impl Members {
         mut self,
         witnesses: Vec<ServerId>,
     ) -> Result<Members, ConfigurationError> {
-        self.witnesses = ascending(witnesses)?;
+        self.witnesses = sorted_ids(witnesses)?;
         if !self.witnesses.iter().all(|id| self.voters.contains(id)) {
             return Err(ConfigurationError::WitnessWithoutVote);
         }
@@ -148,8 +148,8 @@ impl Members {
     #[must_use]
     pub fn with_address(mut self, id: ServerId, address: Arc<str>) -> Members {
         self.addresses.retain(|(other, _)| *other != id);
-        let place = self.addresses.partition_point(|(other, _)| *other < id);
-        self.addresses.insert(place, (id, address));
+        let slot = self.addresses.partition_point(|(other, _)| *other < id);
+        self.addresses.insert(slot, (id, address));
         self
     }
 
@@ -192,11 +192,11 @@ impl Members {
 
     /// Carries over the locked-out servers from `before`, and the addresses of all servers that are
     /// not being removed.
-    pub(crate) fn after(mut self, before: &Members) -> Result<Members, ConfigurationError> {
+    pub(crate) fn inherit_from(mut self, before: &Members) -> Result<Members, ConfigurationError> {
         self.locked_out.clone_from(&before.locked_out);
         for (id, address) in &before.addresses {
-            let goes = before.contains(*id) && !self.contains(*id);
-            if !goes && self.address(*id).is_none() {
+            let is_removed = before.contains(*id) && !self.contains(*id);
+            if !is_removed && self.address(*id).is_none() {
                 self = self.with_address(*id, Arc::clone(address));
             }
         }
@@ -249,19 +249,19 @@ impl Members {
         self.voters.iter().filter(|&&id| has(id)).count()
     }
 
-    fn reached(&self, value: &impl Fn(ServerId) -> u64) -> u64 {
+    fn quorum_value(&self, value: &impl Fn(ServerId) -> u64) -> u64 {
         if let (&[a, b, c], 2) = (&self.voters[..], self.quorums.commit) {
             let (a, b) = (value(a), value(b));
             return value(c).max(a.min(b)).min(a.max(b)); // Median of three.
         }
         // Keep the top values in descending order, one for each voter in a quorum.
-        let mut highest = [0_u64; FEW];
+        let mut highest = [0_u64; SMALL_QUORUM];
         if let Some(highest) = highest.get_mut(..self.quorums.commit) {
             for &id in &self.voters {
                 let mut next = value(id);
-                for place in &mut *highest {
-                    if next > *place {
-                        core::mem::swap(&mut next, place);
+                for slot in &mut *highest {
+                    if next > *slot {
+                        core::mem::swap(&mut next, slot);
                     }
                 }
             }
@@ -277,7 +277,7 @@ impl Members {
 }
 
 /// Largest quorum size that `Members::quorum_value` handles with a stack buffer.
-const FEW: usize = 8;
+const SMALL_QUORUM: usize = 8;
 
 /// Two quorums that have no server in common.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -302,7 +302,7 @@ fn disjoint(
     (left.len() == a && right.len() == b).then_some(DisjointQuorums(left, right))
 }
 
-fn ascending(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
+fn sorted_ids(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
     let mut sorted: Vec<ServerId> = Vec::with_capacity(ids.len());
     for id in ids {
         if id.0 == 0 {
@@ -310,7 +310,7 @@ fn ascending(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
         }
         match sorted.binary_search(&id) {
             Ok(_) => return Err(ConfigurationError::Twice),
-            Err(place) => sorted.insert(place, id),
+            Err(slot) => sorted.insert(slot, id),
         }
     }
     Ok(sorted)
@@ -478,8 +478,8 @@ impl Configuration {
     pub(crate) fn add_all_to(&self, all: &mut Vec<ServerId>) {
         for members in self.sets() {
             for &id in members.voters.iter().chain(&members.learners) {
-                if let Err(place) = all.binary_search(&id) {
-                    all.insert(place, id);
+                if let Err(slot) = all.binary_search(&id) {
+                    all.insert(slot, id);
                 }
             }
         }
@@ -497,17 +497,17 @@ impl Configuration {
         };
         let votes = self.all().into_iter().filter(|&id| has(id)).count();
         let (now, before) = (self.members.as_ref(), self.outgoing.as_ref());
-        let (here, there) = (now.map_or(1, lacks), before.map_or(0, lacks));
+        let (new_missing, old_missing) = (now.map_or(1, lacks), before.map_or(0, lacks));
         let in_both = |&&id: &&ServerId| {
             let outgoing = before.is_some_and(|members| members.voters.contains(&id));
             outgoing && !has(id)
         };
         let shared = now.map_or(0, |members| members.voters.iter().filter(in_both).count());
-        let twice = shared.min(here).min(there);
+        let overlap = shared.min(new_missing).min(old_missing);
         votes
-            .saturating_add(here)
-            .saturating_add(there)
-            .saturating_sub(twice)
+            .saturating_add(new_missing)
+            .saturating_add(old_missing)
+            .saturating_sub(overlap)
     }
 
     /// Returns whether the servers for which `has` returns `true` form an election quorum.
@@ -526,13 +526,13 @@ impl Configuration {
 
     /// Returns a lower bound on the size of a commit quorum. A joint configuration may need more
     /// servers.
-    pub(crate) fn fewest_to_commit(&self) -> usize {
+    pub(crate) fn min_commit_quorum(&self) -> usize {
         let members = self.members.as_ref();
         members.map_or(0, |members| members.quorums.commit)
     }
 
     /// Returns a copy with each commit quorum reduced by one, to simulate a disabled rule.
-    pub(crate) fn one_less(&self) -> Configuration {
+    pub(crate) fn with_smaller_commit_quorum(&self) -> Configuration {
         let mut fewer = self.clone();
         for members in fewer.members.iter_mut().chain(&mut fewer.outgoing) {
             let enough = members.quorums.commit.saturating_sub(1);
@@ -543,7 +543,7 @@ impl Configuration {
 
     /// Returns the highest value that a commit quorum has reached.
     pub(crate) fn quorum_value(&self, value: impl Fn(ServerId) -> u64) -> u64 {
-        let reached = |members: &Members| members.reached(&value);
+        let reached = |members: &Members| members.quorum_value(&value);
         let new = self.members.as_ref().map_or(0, reached);
         (self.outgoing.as_ref()).map_or(new, |old| new.min(reached(old)))
     }
@@ -569,8 +569,9 @@ impl Configuration {
     }
 
     /// Returns whether either set of members satisfies `predicate`. Called for every message.
-    fn any(&self, is_so: impl Fn(&Members) -> bool) -> bool {
-        self.members.as_ref().is_some_and(&is_so) || self.outgoing.as_ref().is_some_and(is_so)
+    fn any(&self, predicate: impl Fn(&Members) -> bool) -> bool {
+        self.members.as_ref().is_some_and(&predicate)
+            || self.outgoing.as_ref().is_some_and(predicate)
     }
 
     /// Iterates over the one or two sets of members.

@@ -21,18 +21,18 @@ use crate::snapshot::SnapshotWrite;
 use crate::types::{Index, Time, WriteId};
 
 /// Maximum number of pending writes. Further changes accumulate until a write completes.
-const MAX_WRITES: usize = 256;
+const MAX_PENDING_WRITES: usize = 256;
 
 /// Maximum number of queued snapshot changes, each of which needs its own write.
 const MAX_SNAPSHOT_WRITES: usize = 64;
 
 #[derive(Clone, Copy, Debug)]
-struct Pending {
+struct PendingWrite {
     /// Time at which the write was issued.
-    since: Time,
+    issued_at: Time,
     /// Last log index that this write makes durable. Lowered if the log is truncated in the
     /// meantime.
-    log: Index,
+    last_index: Index,
     /// Last index of the snapshot that this write installs, or zero.
     installs: Index,
     done: bool,
@@ -52,7 +52,7 @@ pub(crate) struct Durability {
     issued: WriteId,
     durable: WriteId,
     /// Writes issued after `durable`, in ID order.
-    pending: VecDeque<Pending>,
+    pending: VecDeque<PendingWrite>,
     /// The latest write that included the term and vote.
     hard_state_write: WriteId,
     hard_state_changed: bool,
@@ -65,7 +65,7 @@ pub(crate) struct Durability {
     /// They are deleted first, so that no new entry is ever appended after them.
     leftover: Option<Index>,
     /// Whether there is anything to write. Cached because every poll checks it.
-    has_changed: bool,
+    dirty: bool,
 }
 
 impl Durability {
@@ -81,35 +81,35 @@ impl Durability {
             snapshots: VecDeque::new(),
             stable: last,
             leftover: None,
-            has_changed: false,
+            dirty: false,
         }
     }
 
     /// Schedules the deletion of stale entries on disk, from `first` onwards.
-    pub(crate) fn log_left_over(&mut self, first: Index) {
+    pub(crate) fn discard_stale_entries(&mut self, first: Index) {
         self.leftover = Some(first);
-        self.has_changed = true;
+        self.dirty = true;
     }
 
     pub(crate) fn hard_state_changed(&mut self) {
         self.hard_state_changed = true;
-        self.has_changed = true;
+        self.dirty = true;
     }
 
     /// Records that entries were appended, starting at `first`.
     pub(crate) fn log_changed(&mut self, first: Index) {
         self.unwritten = Some(self.unwritten.map_or(first, |other| other.min(first)));
-        self.has_changed = true;
+        self.dirty = true;
     }
 
     /// Records that the log was truncated from `first` onwards. Completed and pending writes of the
     /// old entries must not count for their replacements.
-    pub(crate) fn log_removed(&mut self, first: Index) {
+    pub(crate) fn log_truncated(&mut self, first: Index) {
         self.log_changed(first);
         let kept = first.previous();
         self.stable = self.stable.min(kept);
         for pending in &mut self.pending {
-            pending.log = pending.log.min(kept);
+            pending.last_index = pending.last_index.min(kept);
         }
     }
 
@@ -133,7 +133,7 @@ impl Durability {
             compact,
             installs: None,
         });
-        self.has_changed = true;
+        self.dirty = true;
         Some(self.barrier())
     }
 
@@ -150,14 +150,14 @@ impl Durability {
             self.unwritten = None;
             self.stable = Index::ZERO;
             for pending in &mut self.pending {
-                pending.log = Index::ZERO;
+                pending.last_index = Index::ZERO;
             }
         }
     }
 
     /// Returns whether there are changes to write and room for another pending write.
     pub(crate) fn is_due(&self) -> bool {
-        self.has_changed && self.pending.len() < MAX_WRITES
+        self.dirty && self.pending.len() < MAX_PENDING_WRITES
     }
 
     /// Issues a write that batches the accumulated changes, including at most one snapshot change.
@@ -184,11 +184,11 @@ impl Durability {
             self.hard_state_write = self.issued;
             self.hard_state_changed = false;
         }
-        self.has_changed = self.unwritten.is_some() || !self.snapshots.is_empty();
+        self.dirty = self.unwritten.is_some() || !self.snapshots.is_empty();
         let installs = change.as_ref().and_then(|change| change.installs);
-        self.pending.push_back(Pending {
-            since: now,
-            log: log.map_or(Index::ZERO, |log| log.last),
+        self.pending.push_back(PendingWrite {
+            issued_at: now,
+            last_index: log.map_or(Index::ZERO, |log| log.last),
             installs: installs.unwrap_or_default(),
             done: false,
         });
@@ -203,12 +203,12 @@ impl Durability {
     }
 
     /// Returns the position of write `id` in `pending`, or `None` if it is already durable.
-    fn place_of(&self, id: WriteId) -> Result<Option<usize>, WriteError> {
+    fn pending_position(&self, id: WriteId) -> Result<Option<usize>, WriteError> {
         if id == WriteId(0) || id > self.issued {
             return Err(WriteError::NeverIssued { id });
         }
-        let place = id.0.checked_sub(self.durable.next().0);
-        Ok(place.map(|place| place as usize))
+        let position = id.0.checked_sub(self.durable.next().0);
+        Ok(position.map(|position| position as usize))
     }
 
     /// Marks a write as complete and advances the durable state as far as possible.
@@ -218,39 +218,42 @@ impl Durability {
             && let Some(oldest) = self.pending.pop_front()
         {
             self.mark_durable(oldest);
-        } else if let Some(pending) = self.place_of(id)?.and_then(|at| self.pending.get_mut(at)) {
+        } else if let Some(pending) = self
+            .pending_position(id)?
+            .and_then(|at| self.pending.get_mut(at))
+        {
             pending.done = true;
         }
-        self.move_forward();
+        self.advance_durable();
         Ok(())
     }
 
     /// Marks a write and all earlier writes as complete.
     pub(crate) fn complete_up_to(&mut self, id: WriteId) -> Result<(), WriteError> {
-        let place = self.place_of(id)?;
-        let done = place.map_or(0, |place| place.saturating_add(1));
+        let position = self.pending_position(id)?;
+        let done = position.map_or(0, |position| position.saturating_add(1));
         for pending in self.pending.iter_mut().take(done) {
             pending.done = true;
         }
-        self.move_forward();
+        self.advance_durable();
         Ok(())
     }
 
-    fn move_forward(&mut self) {
+    fn advance_durable(&mut self) {
         while let Some(&oldest) = self.pending.front().filter(|pending| pending.done) {
             self.pending.pop_front();
             self.mark_durable(oldest);
         }
     }
 
-    fn mark_durable(&mut self, oldest: Pending) {
-        self.stable = self.stable.max(oldest.log).max(oldest.installs);
+    fn mark_durable(&mut self, oldest: PendingWrite) {
+        self.stable = self.stable.max(oldest.last_index).max(oldest.installs);
         self.durable = self.durable.next();
     }
 
     /// Returns the time at which the oldest pending write was issued.
-    pub(crate) fn writes_since(&self) -> Option<Time> {
-        self.pending.front().map(|pending| pending.since)
+    pub(crate) fn oldest_pending_time(&self) -> Option<Time> {
+        self.pending.front().map(|pending| pending.issued_at)
     }
 
     /// Returns the last index up to which the log on disk matches the log in memory.
@@ -333,7 +336,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Returns the outbox position of the first message whose barrier is durable.
-    pub(crate) fn ready_message(&self) -> Option<usize> {
+    pub(crate) fn first_ready_message(&self) -> Option<usize> {
         let durable = self.durability.durable();
         if self.outbox.front()?.0 <= durable {
             return Some(0);
@@ -341,13 +344,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.outbox.iter().position(|(after, _)| *after <= durable)
     }
 
-    pub(crate) fn take_message(&mut self, place: usize) -> Option<Output<C>> {
+    pub(crate) fn take_message(&mut self, position: usize) -> Option<Output<C>> {
         // Fast path that moves the message only once.
-        if place == 0 && !matches!(self.outbox.front()?.1.body, Body::InstallSnapshot { .. }) {
+        if position == 0 && !matches!(self.outbox.front()?.1.body, Body::InstallSnapshot { .. }) {
             return Some(Output::Send(self.outbox.pop_front()?.1));
         }
-        let (_, message) = self.outbox.remove(place)?;
-        Some(self.output_of(message))
+        let (_, message) = self.outbox.remove(position)?;
+        Some(self.output_for(message))
     }
 }
 
@@ -361,12 +364,12 @@ mod tests {
     };
 
     fn write(durability: &mut Durability, first: u64, last: u64) -> WriteId {
-        durability.log_removed(Index(first));
+        durability.log_truncated(Index(first));
         durability.issue(STATE, Index(last), Time(0)).id
     }
 
     #[test]
-    fn what_queued_up_travels_together() {
+    fn queued_changes_are_batched_into_one_write() {
         let mut durability = Durability::new(Index(0));
         durability.hard_state_changed();
         durability.log_changed(Index(1));
@@ -379,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn completions_out_of_order_count_in_order() {
+    fn write_is_durable_only_after_earlier_writes_complete() {
         let mut durability = Durability::new(Index(0));
         let first = write(&mut durability, 1, 1);
         let second = write(&mut durability, 2, 2);
@@ -394,13 +397,13 @@ mod tests {
     /// Regression test for an ABA race: completing a write must not mark the entries that replaced
     /// its contents as durable.
     #[test]
-    fn an_old_write_does_not_vouch_for_a_newer_entry() {
+    fn old_write_does_not_make_replacement_entries_durable() {
         let mut durability = Durability::new(Index(0));
         let old = write(&mut durability, 1, 3);
         let new = write(&mut durability, 2, 3);
         durability.complete(old).expect("issued");
         assert_eq!(durability.stable(), Index(1));
-        durability.log_removed(Index(1));
+        durability.log_truncated(Index(1));
         durability.complete(new).expect("issued");
         assert_eq!(durability.stable(), Index(0));
     }

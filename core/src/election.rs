@@ -12,7 +12,7 @@ use crate::entry::{Command, Payload};
 use crate::message::{Body, Message};
 use crate::note::{ElectionReason, Note, Observer, TimerReason, VoteRefusal};
 use crate::progress::Progress;
-use crate::role::{Leader, RoleState, Vote};
+use crate::role::{Leader, RoleState, VoteReply};
 use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Position, ServerId, Term};
@@ -30,7 +30,7 @@ pub(crate) struct Credentials {
 /// Campaigning.
 impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn election_timed_out(&mut self) {
-        self.had_its_turn = true;
+        self.has_campaigned = true;
         let reason = match self.role {
             RoleState::Candidate { .. } => ElectionReason::NoWinner,
             _ => ElectionReason::TimedOut,
@@ -76,7 +76,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.note(Note::ElectionStarted { term, reason });
         self.leave_role();
         self.enter_term(term);
-        if self.config.keeps(Rule::VoteForSelf) {
+        if self.config.rule_enabled(Rule::VoteForSelf) {
             self.hard_state.voted_for = Some(self.config.id);
         }
         self.role = RoleState::Candidate { votes: Vec::new() };
@@ -106,32 +106,32 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Counts the candidate's own vote once it is durable, as is required of every vote.
     pub(crate) fn count_own_vote(&mut self) {
         let me = self.config.id;
-        let heard = self.votes().any(|(voter, _)| voter == me);
+        let already_counted = self.votes().any(|(voter, _)| voter == me);
         let durable = self.durability.hard_state_barrier() <= self.durability.durable();
-        if durable && !heard {
+        if durable && !already_counted {
             self.count_vote(me, true);
         }
     }
 
     #[inline(never)]
     pub(crate) fn on_pre_vote_reply(&mut self, voter: ServerId, term: Term, granted: bool) {
-        let asked = self.hard_state.term.checked_next() == Some(term);
-        if matches!(self.role, RoleState::PreCandidate { .. }) && asked {
-            self.on_answer(voter, granted);
+        let is_for_next_term = self.hard_state.term.checked_next() == Some(term);
+        if matches!(self.role, RoleState::PreCandidate { .. }) && is_for_next_term {
+            self.record_vote_reply(voter, granted);
         }
     }
 
     pub(crate) fn on_vote_reply(&mut self, voter: ServerId, granted: bool) {
         if matches!(self.role, RoleState::Candidate { .. }) {
-            self.on_answer(voter, granted);
+            self.record_vote_reply(voter, granted);
         }
     }
 
-    fn on_answer(&mut self, voter: ServerId, granted: bool) {
+    fn record_vote_reply(&mut self, voter: ServerId, granted: bool) {
         // Ignore duplicate replies and replies from non-voters.
-        let heard = self.config.keeps(Rule::CountVotersOnce)
+        let already_counted = self.config.rule_enabled(Rule::CountVotersOnce)
             && self.votes().any(|(other, _)| other == voter);
-        if !heard && self.configuration().is_voter(voter) {
+        if !already_counted && self.configuration().is_voter(voter) {
             self.count_vote(voter, granted);
         }
     }
@@ -142,7 +142,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             RoleState::Candidate { votes } => (votes, false),
             _ => return,
         };
-        votes.push(Vote { voter, granted });
+        votes.push(VoteReply { voter, granted });
         let has_vote = |id| votes.iter().any(|v| v.voter == id && v.granted);
         let configuration = &self.configurations.latest().1;
         let won = configuration.is_quorum(has_vote)
@@ -150,7 +150,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let needed = configuration.votes_needed(has_vote) as u64;
         let voters = configuration.voters().len();
         // A candidate that is being removed votes for itself, but that vote does not count.
-        let counts = |vote: &&Vote| vote.granted && configuration.is_voter(vote.voter);
+        let counts = |vote: &&VoteReply| vote.granted && configuration.is_voter(vote.voter);
         let refusals = votes.iter().filter(|vote| !vote.granted).count();
         let votes = votes.iter().filter(counts).count() as u64;
         self.note(if pre {
@@ -174,7 +174,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.become_leader();
         } else if !pre && refusals.saturating_mul(2) >= voters && !self.refused_by_half {
             self.refused_by_half = true;
-            self.doublings = self.doublings.saturating_add(1).min(MAX_DOUBLINGS);
+            self.backoff_exponent = self.backoff_exponent.saturating_add(1).min(MAX_DOUBLINGS);
         }
     }
 
@@ -186,12 +186,12 @@ impl<C: Command, O: Observer> Server<C, O> {
             term: self.hard_state.term,
             last,
         });
-        self.doublings = 0;
-        self.had_its_turn = false;
-        self.somebody_leads();
+        self.backoff_exponent = 0;
+        self.has_campaigned = false;
+        self.stop_campaigning_as_learner();
         let uncommitted = self.log.range(self.commit.next(), last.index);
         let bytes = uncommitted.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()));
-        if !self.config.keeps(Rule::LatestConfiguration) {
+        if !self.config.rule_enabled(Rule::LatestConfiguration) {
             self.configurations.truncate_from(self.commit.next());
         }
         let (me, now) = (self.config.id, self.now);
@@ -200,18 +200,18 @@ impl<C: Command, O: Observer> Server<C, O> {
             #[allow(unused_mut, reason = "only with `ablation` is it changed")]
             let mut follower = Progress::new(id, last.index, now);
             #[cfg(feature = "ablation")]
-            if !self.config.keeps(Rule::ForgetMatch)
+            if !self.config.rule_enabled(Rule::ForgetMatch)
                 && let Some((_, known)) = self.past_match.iter().find(|(past, _)| *past == id)
             {
-                follower.accepted(*known, crate::types::Round(0));
+                follower.on_accepted(*known, crate::types::Round(0));
             }
             follower
         });
         let followers = followers.collect();
         let leader = Leader::new(followers, last.index.next(), bytes);
         self.role = RoleState::Leader(leader);
-        if self.config.keeps(Rule::Noop) {
-            self.append_own(Payload::Noop);
+        if self.config.rule_enabled(Rule::Noop) {
+            self.append_as_leader(Payload::Noop);
         }
         self.send_heartbeats();
     }
@@ -228,8 +228,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             return followers;
         }
         let (min, max) = config.backoff.range().unwrap_or(followers);
-        let factor = if config.backoff.doubles() {
-            1_u64 << self.doublings.min(MAX_DOUBLINGS)
+        let factor = if config.backoff.is_exponential() {
+            1_u64 << self.backoff_exponent.min(MAX_DOUBLINGS)
         } else {
             1
         };
@@ -251,7 +251,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// A request that is refused here changes no state, not even the term. Elections started by a
     /// leadership transfer are exempt.
-    pub(crate) fn protection(&self, message: &Message<C>) -> Option<VoteRefusal> {
+    pub(crate) fn stickiness_refusal(&self, message: &Message<C>) -> Option<VoteRefusal> {
         let applies = match message.body {
             Body::RequestPreVote { .. } => true,
             Body::RequestVote { transfer, .. } => self.config.leader_stickiness && !transfer,
@@ -260,36 +260,41 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !applies || message.term < self.hard_state.term {
             return None;
         }
-        let patience = self.config.election_timeout_min_us;
+        let timeout_us = self.config.election_timeout_min_us;
         // The leader's lease depends on our promise not to vote. Keep that promise even if we have
         // since restarted, or seen a higher term and forgotten the leader.
-        let since = self.leader().map_or(self.leader_heard, |_| self.started);
-        let promised = since.after_us(patience);
-        let promises = self.config.lease_reads && self.config.keeps(Rule::LeaseOutlivesRestart);
-        if promises && self.now < promised {
-            return Some(VoteRefusal::LeasePromised { until: promised });
+        let since = self
+            .leader()
+            .map_or(self.last_leader_contact, |_| self.started_at);
+        let promised_until = since.after_us(timeout_us);
+        let honors_leases =
+            self.config.lease_reads && self.config.rule_enabled(Rule::LeaseOutlivesRestart);
+        if honors_leases && self.now < promised_until {
+            return Some(VoteRefusal::LeasePromised {
+                until: promised_until,
+            });
         }
-        let (leader, heard) = match &self.role {
+        let (leader, last_contact) = match &self.role {
             // If our own leader is requesting votes, it has already stepped down.
             RoleState::Follower {
                 leader: Some(leader),
-            } if *leader != message.from => (*leader, self.leader_heard),
-            RoleState::Leader(_) => (self.config.id, self.quorum_heard()),
+            } if *leader != message.from => (*leader, self.last_leader_contact),
+            RoleState::Leader(_) => (self.config.id, self.last_quorum_contact()),
             _ => return None,
         };
-        let until = heard.after_us(patience);
+        let until = last_contact.after_us(timeout_us);
         (self.now < until).then_some(VoteRefusal::LeaderAlive { leader, until })
     }
 
     /// Refuses a vote or pre-vote request without processing it.
     #[inline(never)]
-    pub(crate) fn refuse_protected(&mut self, message: &Message<C>, reason: VoteRefusal) {
+    pub(crate) fn refuse_vote_request(&mut self, message: &Message<C>, reason: VoteRefusal) {
         let candidate = message.from;
         match message.body {
             Body::RequestPreVote { term, .. } => {
-                self.answer_pre_vote(candidate, term, Some(reason));
+                self.reply_to_pre_vote(candidate, term, Some(reason));
             }
-            _ => self.answer_vote(candidate, message.term, Some(reason)),
+            _ => self.reply_to_vote(candidate, message.term, Some(reason)),
         }
     }
 
@@ -309,11 +314,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             self.log_refusal(credentials)
         };
-        self.answer_pre_vote(candidate, term, refusal);
+        self.reply_to_pre_vote(candidate, term, refusal);
         self.consider_campaigning(refusal);
     }
 
-    fn answer_pre_vote(&mut self, candidate: ServerId, term: Term, refusal: Option<VoteRefusal>) {
+    fn reply_to_pre_vote(&mut self, candidate: ServerId, term: Term, refusal: Option<VoteRefusal>) {
         let granted = refusal.is_none();
         // A pre-vote is not binding, so it does not reset the election timer.
         self.note(match refusal {
@@ -338,8 +343,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.hard_state.voted_for = Some(candidate);
             self.durability.hard_state_changed();
         }
-        self.answer_vote(candidate, term, refusal);
-        self.give_way(refusal, credentials);
+        self.reply_to_vote(candidate, term, refusal);
+        self.yield_to_rival(refusal, credentials);
         self.consider_campaigning(refusal);
     }
 
@@ -348,16 +353,18 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// A candidate that is not a voter may be unable to reach a quorum. By voting for itself term
     /// after term, it could block the only server that can win.
-    fn give_way(&mut self, refusal: Option<VoteRefusal>, credentials: Credentials) {
+    fn yield_to_rival(&mut self, refusal: Option<VoteRefusal>, credentials: Credentials) {
         let me = self.config.id;
-        let held_up = refusal == Some(VoteRefusal::AlreadyVoted { for_candidate: me });
-        if held_up && !self.configuration().is_voter(me) && self.log_refusal(credentials).is_none()
+        let blocked_rival = refusal == Some(VoteRefusal::AlreadyVoted { for_candidate: me });
+        if blocked_rival
+            && !self.configuration().is_voter(me)
+            && self.log_refusal(credentials).is_none()
         {
             self.reset_election_timer(TimerReason::GaveWay);
         }
     }
 
-    fn answer_vote(&mut self, candidate: ServerId, term: Term, refusal: Option<VoteRefusal>) {
+    fn reply_to_vote(&mut self, candidate: ServerId, term: Term, refusal: Option<VoteRefusal>) {
         let granted = refusal.is_none();
         match refusal {
             None => {
@@ -372,7 +379,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                     reason,
                 });
                 #[cfg(feature = "ablation")]
-                if !self.config.keeps(Rule::TimerAfterGrant) && !self.is_leader() {
+                if !self.config.rule_enabled(Rule::TimerAfterGrant) && !self.is_leader() {
                     self.reset_election_timer(TimerReason::VoteRefused);
                 }
             }
@@ -397,7 +404,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             return Some(VoteRefusal::Leading);
         }
         let voted_for = self.hard_state.voted_for.filter(|&id| id != candidate);
-        if let Some(other) = voted_for.filter(|_| self.config.keeps(Rule::OneVote)) {
+        if let Some(other) = voted_for.filter(|_| self.config.rule_enabled(Rule::OneVote)) {
             return Some(VoteRefusal::AlreadyVoted {
                 for_candidate: other,
             });
@@ -409,12 +416,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         // §5.4.1: the log with the later last term is more up to date. If the terms are equal, the
         // longer log is.
         let own = self.log.last();
-        let behind = if self.config.keeps(Rule::VoteByLastTerm) {
+        let behind = if self.config.rule_enabled(Rule::VoteByLastTerm) {
             candidate.last < own
         } else {
             candidate.last.index < own.index
         };
-        if behind && self.config.keeps(Rule::VoteUpToDate) {
+        if behind && self.config.rule_enabled(Rule::VoteUpToDate) {
             return Some(VoteRefusal::LogBehind {
                 candidate: candidate.last,
                 voter: own,
@@ -424,8 +431,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         // Refuse a lower priority only if we could win instead: our log is equally up to date and
         // we may campaign. Once we have campaigned without success, we may be unable to win, so we
         // stop blocking others.
-        let waits = self.may_campaign && !self.had_its_turn;
-        if theirs < ours && candidate.last == own && waits {
+        let could_win_instead = self.may_campaign && !self.has_campaigned;
+        if theirs < ours && candidate.last == own && could_win_instead {
             return Some(VoteRefusal::LowerPriority {
                 candidate: theirs,
                 voter: ours,

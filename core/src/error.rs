@@ -225,8 +225,8 @@ impl fmt::Display for ConfigurationError {
 impl fmt::Display for DisjointQuorums {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let list = |f: &mut fmt::Formatter<'_>, ids: &[ServerId]| {
-            for (place, id) in ids.iter().enumerate() {
-                write!(f, "{}{id}", if place == 0 { "" } else { ", " })?;
+            for (i, id) in ids.iter().enumerate() {
+                write!(f, "{}{id}", if i == 0 { "" } else { ", " })?;
             }
             Ok(())
         };

@@ -11,7 +11,7 @@ use crate::types::{Position, ServerId, Term, WriteId};
 
 /// Number of terms that a forced entry skips. Other servers may have entries from the next few
 /// terms, and reusing one of their index and term pairs would violate Log Matching.
-const TERMS_LEFT_OUT: u64 = 1000;
+const SKIPPED_TERMS: u64 = 1000;
 
 impl<C> Saved<C> {
     /// Returns the position of the last entry, taking the snapshot into account.
@@ -72,7 +72,7 @@ impl<C> Saved<C> {
     /// ```
     pub fn force_members(
         &self,
-        founders: &Configuration,
+        initial_configuration: &Configuration,
         members: Members,
     ) -> Result<(Write, Entry<C>), ConfigurationError> {
         let snapshot = self.snapshot.as_ref();
@@ -80,23 +80,23 @@ impl<C> Saved<C> {
         if snapshot.is_some_and(|it| it.omitted) || self.entries.iter().any(lacks) {
             return Err(ConfigurationError::OnlyWitnesses);
         }
-        let first = snapshot.map_or(founders, |snapshot| &*snapshot.configuration);
+        let first = snapshot.map_or(initial_configuration, |snapshot| &*snapshot.configuration);
         let later = self.entries.iter().filter_map(Entry::configuration);
         let known = || core::iter::once(first).chain(later.clone().map(|known| &**known));
         let former = known().flat_map(Configuration::all);
         let locked_out = known().flat_map(Configuration::locked_out);
         let members = match known().last().and_then(Configuration::members) {
-            Some(latest) => members.after(latest)?,
+            Some(latest) => members.inherit_from(latest)?,
             None => members,
         };
-        let gone: Vec<ServerId> = former.filter(|&id| !members.contains(id)).collect();
-        let members = members.with_locked_out(locked_out.chain(gone).collect())?;
+        let removed: Vec<ServerId> = former.filter(|&id| !members.contains(id)).collect();
+        let members = members.with_locked_out(locked_out.chain(removed).collect())?;
 
         let last = self.last();
         let term = self.hard_state.term.max(last.term);
         let entry = Entry {
             index: last.index.next(),
-            term: Term(term.0.saturating_add(TERMS_LEFT_OUT)),
+            term: Term(term.0.saturating_add(SKIPPED_TERMS)),
             payload: Payload::Configuration(Arc::new(Configuration::from(members))),
         };
         let write = Write {

@@ -25,7 +25,7 @@ pub struct Log<C> {
     chunks: Vec<Arc<Vec<Entry<C>>>>,
     /// Entries after the last full chunk, at most `CHUNK_ENTRIES`. The tail is not shared, so
     /// appending needs no reference count check.
-    rest: Vec<Entry<C>>,
+    tail: Vec<Entry<C>>,
     /// Index before the first stored entry. It can be lower than `base`, because compaction frees
     /// only whole chunks.
     origin: Index,
@@ -45,7 +45,7 @@ impl<C> Log<C> {
     pub(crate) fn starting_after(base: Position) -> Log<C> {
         Log {
             chunks: Vec::new(),
-            rest: Vec::new(),
+            tail: Vec::new(),
             origin: base.index,
             base,
             last: base,
@@ -80,14 +80,14 @@ impl<C> Log<C> {
         if index <= self.base.index || index > self.last.index {
             return None;
         }
-        let (chunk, place) = self.locate_after(index.previous());
-        self.chunk(chunk).get(place)
+        let (chunk, offset) = self.locate_after(index.previous());
+        self.chunk(chunk).get(offset)
     }
 
     /// Returns the given chunk, or the tail if `chunk` is past the last full one.
     #[inline]
     fn chunk(&self, chunk: usize) -> &[Entry<C>] {
-        self.chunks.get(chunk).map_or(&self.rest, |whole| &**whole)
+        self.chunks.get(chunk).map_or(&self.tail, |whole| &**whole)
     }
 
     /// Returns the chunk number and the offset within it of the entry that follows `before`.
@@ -122,14 +122,14 @@ impl<C> Log<C> {
     pub fn range(&self, first: Index, last: Index) -> Range<'_, C> {
         let before = first.previous().max(self.base.index);
         let last = last.min(self.last.index);
-        let (chunk, place) = self.locate_after(before);
+        let (chunk, offset) = self.locate_after(before);
         let later = self.chunks.get(chunk.saturating_add(1)..);
-        let in_rest = chunk >= self.chunks.len();
+        let in_tail = chunk >= self.chunks.len();
         Range {
-            entries: self.chunk(chunk).get(place..).unwrap_or_default().iter(),
+            entries: self.chunk(chunk).get(offset..).unwrap_or_default().iter(),
             chunks: later.unwrap_or_default().iter(),
-            rest: if in_rest { &[] } else { &self.rest },
-            left: last.0.saturating_sub(before.0),
+            tail: if in_tail { &[] } else { &self.tail },
+            remaining: last.0.saturating_sub(before.0),
         }
     }
 
@@ -171,8 +171,8 @@ impl<C> Log<C> {
 pub struct Range<'a, C> {
     entries: core::slice::Iter<'a, Entry<C>>,
     chunks: core::slice::Iter<'a, Arc<Vec<Entry<C>>>>,
-    rest: &'a [Entry<C>],
-    left: u64,
+    tail: &'a [Entry<C>],
+    remaining: u64,
 }
 
 impl<'a, C> Iterator for Range<'a, C> {
@@ -180,15 +180,15 @@ impl<'a, C> Iterator for Range<'a, C> {
 
     #[inline]
     fn next(&mut self) -> Option<&'a Entry<C>> {
-        self.left = self.left.checked_sub(1)?;
+        self.remaining = self.remaining.checked_sub(1)?;
         loop {
             if let Some(entry) = self.entries.next() {
                 return Some(entry);
             }
             self.entries = match self.chunks.next() {
                 Some(chunk) => chunk.iter(),
-                None if self.rest.is_empty() => return None,
-                None => core::mem::take(&mut self.rest).iter(),
+                None if self.tail.is_empty() => return None,
+                None => core::mem::take(&mut self.tail).iter(),
             };
         }
     }
@@ -196,8 +196,8 @@ impl<'a, C> Iterator for Range<'a, C> {
     /// Returns the exact length, so that collecting allocates only once.
     #[inline]
     fn size_hint(&self) -> (usize, Option<usize>) {
-        let left = usize::try_from(self.left).unwrap_or(usize::MAX);
-        (left, Some(left))
+        let remaining = usize::try_from(self.remaining).unwrap_or(usize::MAX);
+        (remaining, Some(remaining))
     }
 }
 
@@ -209,7 +209,7 @@ impl<C: Clone> Log<C> {
     pub(crate) fn restore(
         snapshot: Option<&Snapshot>,
         entries: Vec<Entry<C>>,
-        is_raft: bool,
+        raft_guarantees_hold: bool,
     ) -> Result<Log<C>, RestoreError> {
         let covered = snapshot.map_or(Position::default(), |snapshot| snapshot.last);
         let first = entries.first().map_or(covered.index.next(), |e| e.index);
@@ -232,7 +232,7 @@ impl<C: Clone> Log<C> {
             if entry.index != log.last.index.next() {
                 return Err(RestoreError::Gap { at: entry.index });
             }
-            if (entry.term < log.last.term && is_raft) || entry.term == Term(0) {
+            if (entry.term < log.last.term && raft_guarantees_hold) || entry.term == Term(0) {
                 return Err(RestoreError::TermDecreases { at: entry.index });
             }
             log.push(entry);
@@ -264,7 +264,7 @@ impl<C: Clone> Log<C> {
         let dropped = chunks.saturating_mul(CHUNK_ENTRIES);
         self.origin = self.origin.plus(dropped as u64);
         if to == self.last.index {
-            self.rest.clear();
+            self.tail.clear();
             self.origin = to;
         }
     }
@@ -277,9 +277,9 @@ impl<C: Clone> Log<C> {
             if entries.len() == 0 {
                 return;
             }
-            let room = CHUNK_ENTRIES.saturating_sub(self.rest.len());
-            self.rest.extend(entries.by_ref().take(room));
-            if let Some(last) = self.rest.last() {
+            let room = CHUNK_ENTRIES.saturating_sub(self.tail.len());
+            self.tail.extend(entries.by_ref().take(room));
+            if let Some(last) = self.tail.last() {
                 self.last = last.position();
             }
         }
@@ -290,16 +290,16 @@ impl<C: Clone> Log<C> {
     pub(crate) fn push(&mut self, entry: Entry<C>) {
         debug_assert_eq!(entry.index, self.last.index.next(), "the log has no gaps");
         self.last = entry.position();
-        if self.rest.len() == CHUNK_ENTRIES {
-            self.share_rest();
+        if self.tail.len() == CHUNK_ENTRIES {
+            self.seal_tail();
         }
-        self.rest.push(entry);
+        self.tail.push(entry);
     }
 
     /// Turns the full tail into a shared chunk.
     #[cold]
-    fn share_rest(&mut self) {
-        let whole = core::mem::replace(&mut self.rest, Vec::with_capacity(CHUNK_ENTRIES));
+    fn seal_tail(&mut self) {
+        let whole = core::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK_ENTRIES));
         self.chunks.push(Arc::new(whole));
     }
 
@@ -308,10 +308,10 @@ impl<C: Clone> Log<C> {
         if index <= self.base.index {
             return None;
         }
-        let (chunk, place) = self.locate_after(index.previous());
+        let (chunk, offset) = self.locate_after(index.previous());
         let entry = match self.chunks.get_mut(chunk) {
-            Some(shared) => Arc::make_mut(shared).get_mut(place),
-            None => self.rest.get_mut(place),
+            Some(shared) => Arc::make_mut(shared).get_mut(offset),
+            None => self.tail.get_mut(offset),
         };
         match &mut entry?.payload {
             Payload::Command(command) => Some(command),
@@ -324,13 +324,13 @@ impl<C: Clone> Log<C> {
         if first > self.last.index || first <= self.base.index {
             return;
         }
-        let (chunk, place) = self.locate_after(first.previous());
+        let (chunk, offset) = self.locate_after(first.previous());
         if chunk >= self.chunks.len() {
-            self.rest.truncate(place);
+            self.tail.truncate(offset);
         } else {
-            self.rest.clear();
-            let kept = self.chunks.get(chunk).and_then(|cut| cut.get(..place));
-            self.rest.extend_from_slice(kept.unwrap_or_default());
+            self.tail.clear();
+            let kept = self.chunks.get(chunk).and_then(|cut| cut.get(..offset));
+            self.tail.extend_from_slice(kept.unwrap_or_default());
             self.chunks.truncate(chunk);
         }
         let index = first.previous();
@@ -362,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn clones_share_chunks_and_do_not_disturb_each_other() {
+    fn modifying_a_log_does_not_affect_its_clone() {
         let mut log = log_of(&[1; 100]);
         let copy = log.clone();
         log.truncate_from(Index(70));
@@ -378,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn truncation_at_every_place_leaves_the_prefix() {
+    fn truncation_at_any_index_keeps_the_prefix() {
         for length in [0, 1, 63, 64, 65, 128, 130] {
             for first in 1..=length + 2 {
                 let all: Vec<u64> = (0..length).map(|i| 1 + i / 10).collect();
@@ -393,7 +393,7 @@ mod tests {
     }
 
     #[test]
-    fn compaction_at_every_place_leaves_the_suffix() {
+    fn compaction_at_any_index_keeps_the_suffix() {
         for length in [1_u64, 63, 64, 65, 130, 200] {
             for to in 0..=length {
                 let all: Vec<u64> = (0..length).map(|i| 1 + i / 10).collect();
@@ -422,7 +422,7 @@ mod tests {
     }
 
     #[test]
-    fn last_at_most_agrees_with_a_scan() {
+    fn last_at_most_matches_a_linear_scan() {
         let log = log_of(&[1, 1, 2, 4, 4, 4, 7]);
         for index in 0..10 {
             for term in 0..9 {
@@ -437,7 +437,7 @@ mod tests {
     }
 
     #[test]
-    fn restore_refuses_what_no_server_could_have_written() {
+    fn restore_rejects_gaps_and_invalid_terms() {
         let entry = |index, term| Entry::<Vec<u8>> {
             index: Index(index),
             term: Term(term),

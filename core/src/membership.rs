@@ -21,21 +21,21 @@ use crate::types::{Index, Position, ServerId};
 
 /// The configurations in a log, with their indexes, in log order.
 #[derive(Clone, Debug)]
-pub(crate) struct Configurations {
+pub(crate) struct LogConfigurations {
     /// The configuration in effect before `entries`, and the index from which it applies.
     base: (Index, Arc<Configuration>),
     entries: Vec<(Index, Arc<Configuration>)>,
 }
 
-impl Configurations {
-    pub(crate) fn new<C>(base: (Index, Arc<Configuration>), log: &Log<C>) -> Configurations {
+impl LogConfigurations {
+    pub(crate) fn new<C>(base: (Index, Arc<Configuration>), log: &Log<C>) -> LogConfigurations {
         let mut entries = Vec::new();
         for entry in log.range(base.0.next(), log.last().index) {
             if let Some(configuration) = entry.configuration() {
                 entries.push((entry.index, Arc::clone(configuration)));
             }
         }
-        Configurations { base, entries }
+        LogConfigurations { base, entries }
     }
 
     pub(crate) fn latest(&self) -> &(Index, Arc<Configuration>) {
@@ -49,13 +49,13 @@ impl Configurations {
     }
 
     /// Iterates over the active configurations: the last committed one and all later ones.
-    pub(crate) fn governing(&self, commit: Index) -> impl Iterator<Item = &Arc<Configuration>> {
+    pub(crate) fn active(&self, commit: Index) -> impl Iterator<Item = &Arc<Configuration>> {
         let later = self.entries.iter().filter(move |(at, _)| *at > commit);
         core::iter::once(self.at(commit)).chain(later.map(|(_, configuration)| configuration))
     }
 
     /// Returns whether any known configuration includes the server.
-    fn ever_had(&self, id: ServerId) -> bool {
+    fn ever_contained(&self, id: ServerId) -> bool {
         let entries = self.entries.iter().map(|(_, configuration)| configuration);
         let mut all = core::iter::once(&self.base.1).chain(entries);
         all.any(|configuration| configuration.contains(id))
@@ -66,7 +66,7 @@ impl Configurations {
     /// A witness that is being removed still votes until its removal is committed, so its log must
     /// not get ahead of every server that can lead.
     pub(crate) fn is_witness(&self, commit: Index, id: ServerId) -> bool {
-        self.governing(commit)
+        self.active(commit)
             .any(|configuration| configuration.is_witness(id))
     }
 
@@ -74,12 +74,12 @@ impl Configurations {
     #[inline]
     pub(crate) fn has_witnesses(&self, commit: Index) -> bool {
         let never = self.entries.is_empty() && !self.base.1.has_witnesses();
-        !never && self.look_for_witnesses(commit)
+        !never && self.scan_for_witnesses(commit)
     }
 
     #[inline(never)]
-    fn look_for_witnesses(&self, commit: Index) -> bool {
-        self.governing(commit).any(|it| it.has_witnesses())
+    fn scan_for_witnesses(&self, commit: Index) -> bool {
+        self.active(commit).any(|it| it.has_witnesses())
     }
 
     /// Returns the members of all active configurations in ascending order, excluding `me` and
@@ -87,7 +87,7 @@ impl Configurations {
     pub(crate) fn others(&self, commit: Index, me: ServerId) -> Vec<ServerId> {
         let latest = &self.latest().1;
         let mut others = Vec::new();
-        for configuration in self.governing(commit) {
+        for configuration in self.active(commit) {
             configuration.add_all_to(&mut others);
         }
         others.retain(|&id| id != me && !latest.locks_out(id));
@@ -163,7 +163,7 @@ pub enum Change {
 
 /// Computes the configuration that results from `change`, with the checks that do not depend on
 /// server state.
-pub(crate) fn changed(
+pub(crate) fn apply_change(
     current: &Configuration,
     change: Change,
 ) -> Result<Configuration, ChangeRefusal> {
@@ -185,10 +185,12 @@ pub(crate) fn changed(
             members: next,
             leave,
         } => {
-            let next = next.after(members).map_err(ChangeRefusal::Configuration)?;
+            let next = next
+                .inherit_from(members)
+                .map_err(ChangeRefusal::Configuration)?;
             (next, Some(leave))
         }
-        one => (one_step(members, &one)?, None),
+        one => (apply_simple_change(members, &one)?, None),
     };
     if next == *members {
         return Err(ChangeRefusal::NoEffect);
@@ -199,11 +201,11 @@ pub(crate) fn changed(
     };
     let (full_before, full_after) = (voters(members), voters(&next));
     for &id in next.voters().iter().chain(members.voters()) {
-        let was = members.witnesses().contains(&id);
-        let will = next.witnesses().contains(&id);
-        let keeps = full_after.contains(&id) || next.learners().contains(&id);
-        let kept = full_before.contains(&id) || members.learners().contains(&id);
-        if (was && keeps) || (will && kept) {
+        let was_witness = members.witnesses().contains(&id);
+        let will_be_witness = next.witnesses().contains(&id);
+        let will_store_commands = full_after.contains(&id) || next.learners().contains(&id);
+        let stored_commands = full_before.contains(&id) || members.learners().contains(&id);
+        if (was_witness && will_store_commands) || (will_be_witness && stored_commands) {
             return Err(ChangeRefusal::WitnessStays { server: id });
         }
     }
@@ -217,7 +219,7 @@ pub(crate) fn changed(
 }
 
 /// Computes the members after a change that does not use joint consensus (dissertation 4.1).
-fn one_step(members: &Members, change: &Change) -> Result<Members, ChangeRefusal> {
+fn apply_simple_change(members: &Members, change: &Change) -> Result<Members, ChangeRefusal> {
     let without = |list: &[ServerId], id: ServerId| -> Vec<ServerId> {
         list.iter().copied().filter(|&other| other != id).collect()
     };
@@ -241,8 +243,8 @@ fn one_step(members: &Members, change: &Change) -> Result<Members, ChangeRefusal
             without(witnesses, id),
         ),
         Change::SetQuorums(quorums) => {
-            let changed = members.clone().with_quorums(quorums);
-            return changed.map_err(ChangeRefusal::Configuration);
+            let updated = members.clone().with_quorums(quorums);
+            return updated.map_err(ChangeRefusal::Configuration);
         }
         Change::SetAddress(id, ref address) => {
             return Ok(members.clone().with_address(id, Arc::clone(address)));
@@ -258,7 +260,7 @@ fn one_step(members: &Members, change: &Change) -> Result<Members, ChangeRefusal
     let next = Members::new(voters)
         .and_then(|next| next.with_learners(learners))
         .and_then(|next| next.with_witnesses(witnesses));
-    next.and_then(|next| next.after(members))
+    next.and_then(|next| next.inherit_from(members))
         .map_err(ChangeRefusal::Configuration)
 }
 
@@ -279,15 +281,15 @@ impl<C: Command, O: Observer> Server<C, O> {
     ) -> Result<Position, ChangeRefusal> {
         self.set_now(now);
         self.change_refusal(&change).map_or(Ok(()), Err)?;
-        let next = changed(self.configuration(), change)?;
+        let next = apply_change(self.configuration(), change)?;
         let members = next.members();
-        if members.is_none_or(|members| !self.somebody_can_lead(members)) {
+        if members.is_none_or(|members| !self.has_eligible_leader(members)) {
             return Err(ChangeRefusal::NobodyCouldLead);
         }
-        let at_once = next.is_joint() && !self.config.keeps(Rule::LeaveCommitted);
-        let position = self.append_own(Payload::Configuration(Arc::new(next)));
-        if at_once && let Ok(next) = changed(self.configuration(), Change::Leave) {
-            self.append_own(Payload::Configuration(Arc::new(next)));
+        let leave_immediately = next.is_joint() && !self.config.rule_enabled(Rule::LeaveCommitted);
+        let position = self.append_as_leader(Payload::Configuration(Arc::new(next)));
+        if leave_immediately && let Ok(next) = apply_change(self.configuration(), Change::Leave) {
+            self.append_as_leader(Payload::Configuration(Arc::new(next)));
         }
         Ok(position)
     }
@@ -300,13 +302,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         // Ongaro's correction of July 2015: until the leader has committed an entry from its own
         // term, it may be unaware of a change that an earlier leader started.
-        if self.commit < leader.first && self.config.keeps(Rule::ChangeInOwnTerm) {
+        if self.commit < leader.first_index && self.config.rule_enabled(Rule::ChangeInOwnTerm) {
             return Some(ChangeRefusal::NothingCommittedYet {
-                first: leader.first,
+                first: leader.first_index,
             });
         }
         let (index, _) = self.configurations.latest();
-        if *index > self.commit && self.config.keeps(Rule::OneChange) {
+        if *index > self.commit && self.config.rule_enabled(Rule::OneChange) {
             return Some(ChangeRefusal::AnotherUnderWay { index: *index });
         }
         if leader.transfer.is_some() {
@@ -320,18 +322,18 @@ impl<C: Command, O: Observer> Server<C, O> {
             Change::Replace { members, .. } => members.voters(),
             _ => &[],
         };
-        let is_late = |id: ServerId| {
-            let keeps = !matches!(change, Change::Replace { members, .. }
+        let is_behind = |id: ServerId| {
+            let will_store_commands = !matches!(change, Change::Replace { members, .. }
                 if members.witnesses().contains(&id));
-            keeps
+            will_store_commands
                 && id != self.config.id
                 && !self.configuration().is_voter(id)
                 && !self.progress_of(id).is_some_and(|p| p.catch_up().done)
         };
-        let late = new_voters.iter().copied().find(|&id| is_late(id))?;
+        let lagging = new_voters.iter().copied().find(|&id| is_behind(id))?;
         Some(ChangeRefusal::NotCaughtUp {
-            server: late,
-            round: self.progress_of(late).map(|p| p.catch_up().round),
+            server: lagging,
+            round: self.progress_of(lagging).map(|p| p.catch_up().round),
         })
     }
 
@@ -339,7 +341,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// Former witnesses report their missing commands in replies. A server that has not replied yet
     /// is assumed to have all commands.
-    fn somebody_can_lead(&self, members: &Members) -> bool {
+    fn has_eligible_leader(&self, members: &Members) -> bool {
         let lacks = |id| self.progress_of(id).is_some_and(Progress::lacks_commands);
         let mut voters = members.voters().iter();
         voters.any(|id| !members.witnesses().contains(id) && !lacks(*id))
@@ -360,21 +362,21 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         // A server that is being removed still campaigns, because it may be the only one that can
         // win until the change is committed (dissertation 4.2.2).
-        let has_vote = if self.config.keeps(Rule::RemovedCampaigns) {
-            let elsewhere = self.counted_as_voter && !self.lacks_commands;
-            elsewhere || self.configurations.governing(self.commit).any(votes)
+        let has_vote = if self.config.rule_enabled(Rule::RemovedCampaigns) {
+            let voter_elsewhere = self.counted_as_voter && !self.lacks_commands;
+            voter_elsewhere || self.configurations.active(self.commit).any(votes)
         } else {
             votes(&self.configurations.latest().1)
         };
         self.may_campaign = has_vote && self.config.campaigns;
-        self.belonged |= self.configurations.ever_had(me);
+        self.was_member |= self.configurations.ever_contained(me);
         let others = self.configurations.others(self.commit, me);
         let (last, now) = (self.log.last().index, self.now);
         if let RoleState::Leader(leader) = &mut self.role {
             leader.followers.retain(|f| others.contains(&f.id()));
-            for (place, id) in others.into_iter().enumerate() {
-                if leader.followers.get(place).is_none_or(|f| f.id() != id) {
-                    leader.followers.insert(place, Progress::new(id, last, now));
+            for (slot, id) in others.into_iter().enumerate() {
+                if leader.followers.get(slot).is_none_or(|f| f.id() != id) {
+                    leader.followers.insert(slot, Progress::new(id, last, now));
                 }
             }
             self.replication_due = true;
@@ -392,9 +394,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
         let (me, configuration) = (self.config.id, self.configuration());
-        let is_late = self.log.contains(candidate);
-        let learns = configuration.contains(me) && !configuration.is_voter(me) && !is_late;
-        if learns && !self.may_campaign && !self.counted_as_voter {
+        let is_behind = self.log.contains(candidate);
+        let is_learner = configuration.contains(me) && !configuration.is_voter(me) && !is_behind;
+        if is_learner && !self.may_campaign && !self.counted_as_voter {
             self.counted_as_voter = true;
             self.configuration_changed();
             if self.may_campaign {
@@ -404,7 +406,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Stops a learner from campaigning once there is a leader.
-    pub(crate) fn somebody_leads(&mut self) {
+    pub(crate) fn stop_campaigning_as_learner(&mut self) {
         if self.counted_as_voter {
             self.counted_as_voter = false;
             self.configuration_changed();
@@ -413,14 +415,14 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Returns whether this leader is ineligible under `latest` and has committed the entry that
     /// the others need in order to take over.
-    fn may_stop_leading(&self, latest: &Configuration) -> bool {
-        matches!(&self.role, RoleState::Leader(leader) if self.commit >= leader.first)
-            && !self.leads_in(latest)
+    fn should_step_down(&self, latest: &Configuration) -> bool {
+        matches!(&self.role, RoleState::Leader(leader) if self.commit >= leader.first_index)
+            && !self.can_lead_in(latest)
     }
 
     /// Returns whether this server is eligible to lead under `configuration`: a voter but not a
     /// witness.
-    fn leads_in(&self, configuration: &Configuration) -> bool {
+    fn can_lead_in(&self, configuration: &Configuration) -> bool {
         let me = self.config.id;
         configuration.is_voter(me) && !configuration.is_witness(me)
     }
@@ -428,19 +430,21 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Runs any actions that were waiting for the latest configuration to be committed. Called when
     /// the commit index advances or a leadership transfer ends.
     #[inline(always)]
-    pub(crate) fn configuration_settled(&mut self) {
+    pub(crate) fn check_configuration_committed(&mut self) {
         let (index, latest) = self.configurations.latest();
-        let done = *index <= self.settled && !latest.is_joint() && !self.may_stop_leading(latest);
+        let done = *index <= self.committed_configuration_index
+            && !latest.is_joint()
+            && !self.should_step_down(latest);
         if *index <= self.commit && !done {
             let (index, latest) = (*index, Arc::clone(latest));
-            self.settle_configuration(index, &latest);
+            self.on_configuration_committed(index, &latest);
         }
     }
 
-    fn settle_configuration(&mut self, index: Index, latest: &Configuration) {
-        let is_new = index > self.settled;
+    fn on_configuration_committed(&mut self, index: Index, latest: &Configuration) {
+        let is_new = index > self.committed_configuration_index;
         if is_new {
-            self.settled = index;
+            self.committed_configuration_index = index;
             self.note(Note::ConfigurationCommitted { index });
             // Send the commit index to removed servers before dropping them as followers.
             if self.is_leader() {
@@ -452,12 +456,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         let RoleState::Leader(leader) = &self.role else {
             return;
         };
-        let free = leader.transfer.is_none() && self.commit >= leader.first;
+        let free = leader.transfer.is_none() && self.commit >= leader.first_index;
         if latest.is_joint() && latest.leave() == Leave::Automatic && free {
-            if let Ok(next) = changed(latest, Change::Leave) {
-                self.append_own(Payload::Configuration(Arc::new(next)));
+            if let Ok(next) = apply_change(latest, Change::Leave) {
+                self.append_as_leader(Payload::Configuration(Arc::new(next)));
             }
-        } else if !self.leads_in(latest) {
+        } else if !self.can_lead_in(latest) {
             // Dissertation 4.2.2: a removed leader steps down once the change is committed.
             self.become_follower(
                 None,
@@ -490,7 +494,7 @@ impl<C, O> Server<C, O> {
     ///   persist the result if you need it later.
     pub fn was_removed(&self) -> bool {
         let (index, latest) = self.configurations.latest();
-        self.belonged && *index <= self.commit && !latest.contains(self.config.id)
+        self.was_member && *index <= self.commit && !latest.contains(self.config.id)
     }
 
     /// Returns the log index of [`Server::configuration`].
@@ -507,13 +511,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_snapshot_covers_is_forgotten() {
+    fn compaction_keeps_the_last_covered_configuration_as_base() {
         let of = |voters: u64| {
             let voters = (1..=voters).map(ServerId).collect();
             Arc::new(Configuration::new(voters).expect("voters"))
         };
         let log = Log::<Vec<u8>>::default();
-        let mut configurations = Configurations::new((Index(0), of(1)), &log);
+        let mut configurations = LogConfigurations::new((Index(0), of(1)), &log);
         for index in 2..6 {
             configurations.push(Index(index), of(index));
         }

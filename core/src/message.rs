@@ -31,9 +31,9 @@ impl<C> Message<C> {
     /// [`Output::SendSnapshot`](crate::Output::SendSnapshot). Messages other than InstallSnapshot
     /// are returned unchanged.
     #[must_use]
-    pub fn with_data(mut self, part: Vec<u8>) -> Message<C> {
+    pub fn with_data(mut self, chunk: Vec<u8>) -> Message<C> {
         if let Body::InstallSnapshot { data, .. } = &mut self.body {
-            *data = part;
+            *data = chunk;
         }
         self
     }
@@ -172,7 +172,7 @@ impl<C> Body<C> {
     }
 
     /// Returns whether this is a reply.
-    pub(crate) fn is_answer(&self) -> bool {
+    pub(crate) fn is_reply(&self) -> bool {
         matches!(
             self,
             Body::RequestPreVoteReply { .. }

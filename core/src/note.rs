@@ -496,7 +496,7 @@ impl Display for Note {
             | Note::LeaderRecognized { .. }
             | Note::TermAdopted { .. }
             | Note::SteppedDown { .. }
-            | Note::TimerReset { .. } => election(self, f),
+            | Note::TimerReset { .. } => fmt_election(self, f),
             Note::EntriesAppended { .. }
             | Note::EntriesRemoved { .. }
             | Note::AppendRefused { .. }
@@ -504,7 +504,7 @@ impl Display for Note {
             | Note::NextMovedBack { .. }
             | Note::CommitAdvanced { .. }
             | Note::CommitWithheld { .. }
-            | Note::FollowerRegressed { .. } => replication(self, f),
+            | Note::FollowerRegressed { .. } => fmt_replication(self, f),
             Note::ConfigurationAppended { .. }
             | Note::ConfigurationFellBack { .. }
             | Note::ConfigurationCommitted { .. }
@@ -518,13 +518,13 @@ impl Display for Note {
             | Note::SnapshotInstalled { .. }
             | Note::ReadWaits { .. }
             | Note::ReadConfirmed { .. }
-            | Note::ReadRefused { .. } => administration(self, f),
+            | Note::ReadRefused { .. } => fmt_other(self, f),
         }
     }
 }
 
 /// Formats notes about elections, terms and roles.
-fn election(note: &Note, f: &mut Formatter<'_>) -> Result {
+fn fmt_election(note: &Note, f: &mut Formatter<'_>) -> Result {
     match note {
         Note::ElectionStarted { term, reason } => {
             write!(f, "starts an election in term {term}: {reason}")
@@ -570,7 +570,7 @@ fn election(note: &Note, f: &mut Formatter<'_>) -> Result {
             write!(f, "hears {answer} from server {voter}: {votes} of {needed}")
         }
         Note::LeaderElected { term, last } => {
-            write!(f, "leads term {term}, after {}", At(*last))
+            write!(f, "leads term {term}, after {}", DisplayPosition(*last))
         }
         Note::LeaderRecognized { leader, term } => {
             write!(f, "follows server {leader} in term {term}")
@@ -587,7 +587,7 @@ fn election(note: &Note, f: &mut Formatter<'_>) -> Result {
 }
 
 /// Formats notes about replication and commitment.
-fn replication(note: &Note, f: &mut Formatter<'_>) -> Result {
+fn fmt_replication(note: &Note, f: &mut Formatter<'_>) -> Result {
     match note {
         Note::EntriesAppended { first, last } => write!(f, "appends entries {first} to {last}"),
         Note::EntriesRemoved { first, last } => write!(
@@ -619,14 +619,14 @@ fn replication(note: &Note, f: &mut Formatter<'_>) -> Result {
         } => write!(
             f,
             "counts server {follower} no more: it had entry {match_index}, and now it ends at {}",
-            At(*hint)
+            DisplayPosition(*hint)
         ),
         _ => Ok(()),
     }
 }
 
 /// Formats notes about membership, leadership transfers, snapshots and reads.
-fn administration(note: &Note, f: &mut Formatter<'_>) -> Result {
+fn fmt_other(note: &Note, f: &mut Formatter<'_>) -> Result {
     match note {
         Note::ConfigurationAppended { index } => {
             write!(f, "goes by the configuration in entry {index}")
@@ -654,21 +654,29 @@ fn administration(note: &Note, f: &mut Formatter<'_>) -> Result {
         Note::SnapshotTaken { last, compacted_to } => write!(
             f,
             "has a snapshot to {}, and forgets entries to {compacted_to}",
-            At(*last)
+            DisplayPosition(*last)
         ),
         Note::SnapshotStarted { follower, last } => {
-            write!(f, "sends server {follower} the snapshot to {}", At(*last))
+            write!(
+                f,
+                "sends server {follower} the snapshot to {}",
+                DisplayPosition(*last)
+            )
         }
         Note::SnapshotSent { follower, last } => {
             write!(
                 f,
                 "knows that server {follower} has the snapshot to {}",
-                At(*last)
+                DisplayPosition(*last)
             )
         }
         Note::SnapshotInstalled { last, kept_log } => {
             let log = if *kept_log { "goes on" } else { "is dropped" };
-            write!(f, "installs the snapshot to {}; its log {log}", At(*last))
+            write!(
+                f,
+                "installs the snapshot to {}; its log {log}",
+                DisplayPosition(*last)
+            )
         }
         Note::ReadWaits { index, .. } => write!(
             f,
@@ -687,9 +695,9 @@ fn administration(note: &Note, f: &mut Formatter<'_>) -> Result {
 }
 
 /// Displays a position as "entry 5 of term 2".
-struct At(Position);
+struct DisplayPosition(Position);
 
-impl Display for At {
+impl Display for DisplayPosition {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "entry {} of term {}", self.0.index, self.0.term)
     }
@@ -737,8 +745,8 @@ impl Display for VoteRefusal {
             VoteRefusal::LogBehind { candidate, voter } => write!(
                 f,
                 "that log ends at {}, its own at {}",
-                At(*candidate),
-                At(*voter)
+                DisplayPosition(*candidate),
+                DisplayPosition(*voter)
             ),
             VoteRefusal::Leading => f.write_str("it leads itself"),
             VoteRefusal::LeaderAlive { leader, .. } => {
@@ -762,11 +770,11 @@ impl Display for AppendRefusal {
                 write!(
                     f,
                     "entry {probed} is missing, the log ends at {}",
-                    At(*last)
+                    DisplayPosition(*last)
                 )
             }
             AppendRefusal::TermMismatch { leader, follower } => {
-                write!(f, "{} is of term {follower} here", At(*leader))
+                write!(f, "{} is of term {follower} here", DisplayPosition(*leader))
             }
         }
     }

@@ -187,8 +187,8 @@ impl<C> Saved<C> {
             None => {}
         }
         if let Some(to) = write.compact {
-            let forgotten = self.entries.partition_point(|entry| entry.index <= to);
-            self.entries.drain(..forgotten);
+            let compacted = self.entries.partition_point(|entry| entry.index <= to);
+            self.entries.drain(..compacted);
         }
         if let Some(log) = write.log {
             let kept = self

@@ -10,7 +10,7 @@ use alloc::sync::Arc;
 
 use crate::config::Config;
 use crate::snapshot::Snapshot;
-use crate::snapshot_transfer::{Outgoing, PartWindow};
+use crate::snapshot_transfer::{ChunkWindow, OutgoingSnapshot};
 use crate::types::{Index, Round, ServerId, Time};
 
 /// The way in which the leader replicates to a follower.
@@ -30,18 +30,18 @@ pub enum Mode {
 
 /// Limits on unacknowledged data per follower.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Window {
+pub(crate) struct InFlightLimits {
     pub(crate) messages: u32,
     pub(crate) bytes: u64,
-    pub(crate) snapshot: PartWindow,
+    pub(crate) snapshot: ChunkWindow,
 }
 
-impl Window {
-    pub(crate) fn of(config: &Config) -> Window {
-        Window {
+impl InFlightLimits {
+    pub(crate) fn of(config: &Config) -> InFlightLimits {
+        InFlightLimits {
             messages: config.max_messages_in_flight,
             bytes: config.max_bytes_in_flight,
-            snapshot: PartWindow::of(config),
+            snapshot: ChunkWindow::of(config),
         }
     }
 }
@@ -57,14 +57,14 @@ pub struct Progress {
     next_index: Index,
     mode: Mode,
     /// Whether a probe is awaiting its reply. Used in `Probe` mode.
-    waiting: bool,
+    probe_in_flight: bool,
     /// Whether a heartbeat is due.
-    heartbeat: bool,
+    heartbeat_pending: bool,
     /// Whether the follower is waiting for a snapshot slot, in `Probe` mode. Its heartbeat replies
     /// then say nothing about its log.
     queued: bool,
     /// Time at which the follower started waiting for a snapshot slot.
-    in_line_since: Option<Time>,
+    queued_since: Option<Time>,
     /// Last index and size in bytes of each unacknowledged request that carried entries.
     in_flight: VecDeque<(Index, u64)>,
     bytes_in_flight: u64,
@@ -74,22 +74,22 @@ pub struct Progress {
     acked_round: Round,
     /// First round since the pipeline was last reset. Rejections from earlier rounds refer to
     /// abandoned requests.
-    since: Round,
-    snapshot: Option<Outgoing>,
+    reset_round: Round,
+    snapshot: Option<OutgoingSnapshot>,
     lacks_commands: bool,
     catch_up: CatchUp,
 }
 
 /// The effect of a rejected AppendEntries on a follower's progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Retreat {
+pub(crate) enum RejectionEffect {
     /// The rejection is outdated and was ignored.
     Stale,
     /// The next probe uses an earlier index.
-    ProbesBefore,
+    ProbeEarlier,
     /// The in-flight requests were abandoned. The leader must start a new round, so that it can
     /// tell replies to them from replies to later requests.
-    StartsOver,
+    PipelineReset,
 }
 
 /// A new server's progress in catching up with the leader (dissertation 4.2.1).
@@ -119,15 +119,15 @@ impl Progress {
             match_round: Round(0),
             next_index: last.next(),
             mode: Mode::Probe,
-            waiting: false,
-            heartbeat: false,
+            probe_in_flight: false,
+            heartbeat_pending: false,
             queued: false,
-            in_line_since: None,
+            queued_since: None,
             in_flight: VecDeque::new(),
             bytes_in_flight: 0,
             last_heard: now,
             acked_round: Round(0),
-            since: Round(0),
+            reset_round: Round(0),
             snapshot: None,
             lacks_commands: false,
             catch_up: CatchUp {
@@ -192,7 +192,7 @@ impl Progress {
         self.lacks_commands
     }
 
-    pub(crate) fn says_what_it_lacks(&mut self, lacks_commands: bool) {
+    pub(crate) fn set_lacks_commands(&mut self, lacks_commands: bool) {
         self.lacks_commands = lacks_commands;
     }
 
@@ -203,30 +203,30 @@ impl Progress {
 
     /// Records a reply to a request from `round` and returns whether the acknowledged round
     /// advanced.
-    pub(crate) fn heard(&mut self, now: Time, round: Round) -> bool {
+    pub(crate) fn on_reply(&mut self, now: Time, round: Round) -> bool {
         self.last_heard = now;
-        let news = round > self.acked_round;
+        let advanced = round > self.acked_round;
         self.acked_round = self.acked_round.max(round);
-        news
+        advanced
     }
 
     /// Allows one message to be sent regardless of flow control. If all in-flight requests were
     /// lost, the reply to this one reveals it.
-    pub(crate) fn heartbeat_due(&mut self) {
-        self.heartbeat = true;
-        self.waiting = false;
+    pub(crate) fn schedule_heartbeat(&mut self) {
+        self.heartbeat_pending = true;
+        self.probe_in_flight = false;
         self.queued = false;
     }
 
     /// Returns whether a message should be sent now, given the leader's last index.
-    pub(crate) fn wants_message(&self, last: Index, window: Window) -> bool {
-        self.heartbeat || self.may_carry(last, window)
+    pub(crate) fn wants_message(&self, last: Index, window: InFlightLimits) -> bool {
+        self.heartbeat_pending || self.can_send_data(last, window)
     }
 
     /// Returns whether there are entries or snapshot chunks to send and flow control allows it.
-    pub(crate) fn may_carry(&self, last: Index, window: Window) -> bool {
+    pub(crate) fn can_send_data(&self, last: Index, window: InFlightLimits) -> bool {
         match self.mode {
-            Mode::Probe => !self.waiting && self.next_index <= last,
+            Mode::Probe => !self.probe_in_flight && self.next_index <= last,
             Mode::Replicate => {
                 self.next_index <= last
                     && self.in_flight.len() < window.messages as usize
@@ -242,10 +242,10 @@ impl Progress {
 
     /// Records a sent request that ends at index `end`. `carried` is the size of its commands, or
     /// `None` if it had no entries.
-    pub(crate) fn sent(&mut self, end: Index, carried: Option<u64>) {
-        self.heartbeat = false;
+    pub(crate) fn on_sent(&mut self, end: Index, carried: Option<u64>) {
+        self.heartbeat_pending = false;
         match (self.mode, carried) {
-            (Mode::Probe, _) => self.waiting = true,
+            (Mode::Probe, _) => self.probe_in_flight = true,
             (Mode::Replicate, Some(bytes)) => {
                 self.next_index = end.next();
                 self.in_flight.push_back((end, bytes));
@@ -257,38 +257,38 @@ impl Progress {
 
     /// Selects a snapshot chunk to send and returns the snapshot, the chunk's offset and whether it
     /// is the last. If a heartbeat is due, this is the oldest unacknowledged chunk.
-    pub(crate) fn send_part(
+    pub(crate) fn next_chunk(
         &mut self,
-        part_bytes: u64,
+        chunk_bytes: u64,
         round: Round,
     ) -> Option<(Arc<Snapshot>, u64, bool)> {
-        let again = core::mem::take(&mut self.heartbeat).then_some(round);
+        let retransmit_round = core::mem::take(&mut self.heartbeat_pending).then_some(round);
         let sent = self.snapshot.as_mut()?;
-        let (offset, done) = sent.send_part(part_bytes, again);
+        let (offset, done) = sent.next_chunk(chunk_bytes, retransmit_round);
         Some((Arc::clone(&sent.snapshot), offset, done))
     }
 
     /// Handles an acknowledgement up to `index` and returns whether the match index advanced.
-    pub(crate) fn accepted(&mut self, index: Index, round: Round) -> bool {
+    pub(crate) fn on_accepted(&mut self, index: Index, round: Round) -> bool {
         if self.mode == Mode::Regressed {
             return false;
         }
-        let news = index > self.match_index;
+        let advanced = index > self.match_index;
         // Acknowledgements can arrive out of order, so never lower the match index.
-        if news {
+        if advanced {
             self.match_index = index;
             self.match_round = self.match_round.max(round);
         }
         // A stale reply or a reply to a bare heartbeat does not end the probe or the snapshot
         // transfer.
-        let open = match self.mode {
+        let unresolved = match self.mode {
             Mode::Probe => self.queued || index < self.next_index.previous(),
             Mode::Snapshot => !self.snapshot_is_superfluous(),
             Mode::Replicate | Mode::Regressed => false,
         };
-        if open {
+        if unresolved {
             self.next_index = self.next_index.max(self.match_index.next());
-            return news;
+            return advanced;
         }
         self.next_index = self.next_index.max(self.match_index.next());
         while let Some(&(end, bytes)) = self.in_flight.front() {
@@ -299,15 +299,15 @@ impl Progress {
             self.in_flight.pop_front();
         }
         self.mode = Mode::Replicate;
-        self.waiting = false;
-        self.in_line_since = None;
+        self.probe_in_flight = false;
+        self.queued_since = None;
         self.snapshot = None;
         debug_assert!(self.next_index > self.match_index, "next is beyond match");
-        news
+        advanced
     }
 
     fn snapshot_is_superfluous(&self) -> bool {
-        let last = self.snapshot().map(|(what, _)| what.last.index);
+        let last = self.snapshot().map(|(snapshot, _)| snapshot.last.index);
         last.is_none_or(|last| last <= self.match_index)
     }
 
@@ -317,40 +317,40 @@ impl Progress {
     /// If one pipelined request is lost, all later ones are rejected. Only the first rejection may
     /// reset the pipeline, or each of the others would resend a full window. Later rejections from
     /// rounds up to `current`, the leader's current round, are therefore ignored.
-    pub(crate) fn rejected(
+    pub(crate) fn on_rejected(
         &mut self,
         probed: Index,
         agreement: Index,
         (round, current): (Round, Round),
-    ) -> Retreat {
+    ) -> RejectionEffect {
         let next = match self.mode {
             Mode::Probe if probed == self.next_index.previous() => probed.min(agreement.next()),
             // The logs match up to `match_index`, so a later request must have been lost.
-            Mode::Replicate if probed > self.match_index && round >= self.since => {
-                self.since = current.next();
+            Mode::Replicate if probed > self.match_index && round >= self.reset_round => {
+                self.reset_round = current.next();
                 self.match_index.next()
             }
-            _ => return Retreat::Stale,
+            _ => return RejectionEffect::Stale,
         };
         let was = self.mode;
         self.next_index = next.max(self.match_index.next());
-        self.start_over(Mode::Probe);
+        self.reset(Mode::Probe);
         if was == Mode::Replicate {
-            Retreat::StartsOver
+            RejectionEffect::PipelineReset
         } else {
-            Retreat::ProbesBefore
+            RejectionEffect::ProbeEarlier
         }
     }
 
     /// Sets the next index, even below the match index. Used only when a rule is disabled.
     pub(crate) fn rewind(&mut self, next: Index) {
         self.next_index = next;
-        self.start_over(Mode::Probe);
+        self.reset(Mode::Probe);
     }
 
     /// Forgets that the entries from `first` onwards were sent. Used only when a rule is disabled.
     #[cfg(feature = "ablation")]
-    pub(crate) fn take_back(&mut self, first: Index) {
+    pub(crate) fn retract_from(&mut self, first: Index) {
         self.match_index = self.match_index.min(first.previous());
         if self.next_index > first && self.mode != Mode::Regressed {
             self.rewind(first);
@@ -366,7 +366,7 @@ impl Progress {
     /// Stops counting the follower's acknowledgements.
     pub(crate) fn regress(&mut self) {
         self.match_index = Index::ZERO;
-        self.start_over(Mode::Regressed);
+        self.reset(Mode::Regressed);
     }
 
     /// Starts counting a regressed follower again, from a match index of zero.
@@ -375,34 +375,34 @@ impl Progress {
         // Ignore rejections from before the readmission when checking for data loss.
         self.match_round = round;
         self.next_index = last.next();
-        self.start_over(Mode::Probe);
+        self.reset(Mode::Probe);
     }
 
     /// Switches to sending `snapshot`.
     pub(crate) fn send_snapshot(&mut self, snapshot: Arc<Snapshot>) {
         self.next_index = snapshot.last.index.next();
-        self.start_over(Mode::Snapshot);
-        self.snapshot = Some(Outgoing::new(snapshot));
+        self.reset(Mode::Snapshot);
+        self.snapshot = Some(OutgoingSnapshot::new(snapshot));
     }
 
     /// Queues the follower for a snapshot slot, keeping its position if it is already queued. The
     /// leader checks again at the next heartbeat.
-    pub(crate) fn wait_for_turn(&mut self, now: Time) {
-        let since = self.in_line_since.unwrap_or(now);
-        self.start_over(Mode::Probe);
+    pub(crate) fn queue_for_snapshot(&mut self, now: Time) {
+        let since = self.queued_since.unwrap_or(now);
+        self.reset(Mode::Probe);
         self.queued = true;
-        self.in_line_since = Some(since);
+        self.queued_since = Some(since);
     }
 
     /// Returns the time at which the follower started waiting for a snapshot slot, if it is
     /// waiting.
-    pub(crate) fn in_line_since(&self) -> Option<Time> {
-        self.in_line_since
+    pub(crate) fn queued_since(&self) -> Option<Time> {
+        self.queued_since
     }
 
     /// Handles an acknowledgement of `received` bytes of the snapshot that ends at `last`, and
     /// returns whether it changed the transfer's state.
-    pub(crate) fn snapshot_received(
+    pub(crate) fn on_snapshot_ack(
         &mut self,
         last: Index,
         received: u64,
@@ -410,14 +410,14 @@ impl Progress {
     ) -> bool {
         let sent = self.snapshot.as_mut();
         let sent = sent.filter(|sent| sent.snapshot.last.index == last);
-        sent.is_some_and(|sent| sent.answered(received, round, current))
+        sent.is_some_and(|sent| sent.on_ack(received, round, current))
     }
 
-    fn start_over(&mut self, mode: Mode) {
+    fn reset(&mut self, mode: Mode) {
         self.mode = mode;
-        self.waiting = false;
+        self.probe_in_flight = false;
         self.queued = false;
-        self.in_line_since = None;
+        self.queued_since = None;
         self.snapshot = None;
         self.in_flight.clear();
         self.bytes_in_flight = 0;
@@ -428,13 +428,13 @@ impl Progress {
     ///
     /// `last` is the leader's last index. A round that takes `timeout_us` or longer starts another,
     /// unless no entries remain.
-    pub(crate) fn end_round(&mut self, now: Time, last: Index, patience_us: u64) -> bool {
+    pub(crate) fn advance_catch_up(&mut self, now: Time, last: Index, timeout_us: u64) -> bool {
         let round = &mut self.catch_up;
         if round.done || self.match_index < round.target {
             return false;
         }
         let took_us = now.0.saturating_sub(round.started.0);
-        if took_us < patience_us || self.match_index >= last {
+        if took_us < timeout_us || self.match_index >= last {
             round.done = true;
             return true;
         }

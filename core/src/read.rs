@@ -11,7 +11,7 @@ use crate::entry::Command;
 use crate::message::Body;
 use crate::note::{Note, Observer};
 use crate::output::Output;
-use crate::rng::Random;
+use crate::rng::SplitMix64;
 use crate::role::{Leader, RoleState};
 use crate::rule::Rule;
 use crate::server::Server;
@@ -36,19 +36,19 @@ pub enum ReadKind {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingRead {
     /// The requester, either the local application or a follower, with its ID for the read.
-    pub(crate) origin: Origin,
+    pub(crate) origin: ReadOrigin,
     pub(crate) deadline: Time,
-    pub(crate) stage: Stage,
+    pub(crate) stage: ReadStage,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Origin {
+pub(crate) enum ReadOrigin {
     Caller(ReadId),
     Follower(ServerId, ReadId),
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Stage {
+pub(crate) enum ReadStage {
     /// Waiting for the leader's reply to ReadIndex.
     Forwarded,
     /// Waiting for a quorum to acknowledge `round`, whose messages were sent after the read
@@ -62,12 +62,12 @@ pub(crate) enum Stage {
 ///
 /// A ReadIndex reply can be delayed across a restart. Each start therefore uses a different random
 /// range of IDs, so that an old reply is not mistaken for the reply to a new read.
-pub(crate) fn names_begin_at(term: Term, seed: u64) -> ReadId {
+pub(crate) fn initial_read_id(term: Term, seed: u64) -> ReadId {
     if term == Term(0) {
         // A server in term 0 cannot have sent a ReadIndex request.
         return ReadId(0);
     }
-    let high = Random::new(!seed).between(1, u32::MAX.into());
+    let high = SplitMix64::new(!seed).between(1, u32::MAX.into());
     ReadId(high.saturating_mul(1 << 31))
 }
 
@@ -89,24 +89,26 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         let stage = match (&self.role, kind) {
             (RoleState::Leader(leader), ReadKind::Lease) => match self.lease_refusal() {
-                None => Stage::Applying {
+                None => ReadStage::Applying {
                     index: self.read_index(),
                 },
                 // The target of an aborted transfer may still receive TimeoutNow at any time in
                 // this term. The lease is unsafe, so fall back to ReadIndex.
                 Some(ReadRefusal::LeadershipTransferred) if leader.transfer.is_none() => {
-                    self.confirming()
+                    self.start_confirmation()
                 }
                 Some(refusal) => return Err(refusal),
             },
-            (RoleState::Leader(_), ReadKind::Index) if !self.config.keeps(Rule::ConfirmReads) => {
-                Stage::Applying {
+            (RoleState::Leader(_), ReadKind::Index)
+                if !self.config.rule_enabled(Rule::ConfirmReads) =>
+            {
+                ReadStage::Applying {
                     index: self.read_index(),
                 }
             }
-            (RoleState::Leader(_), ReadKind::Index) => self.confirming(),
+            (RoleState::Leader(_), ReadKind::Index) => self.start_confirmation(),
             (_, ReadKind::Index) if self.leader().is_some() && self.has_commands() => {
-                Stage::Forwarded
+                ReadStage::Forwarded
             }
             _ => {
                 let leader = self.leader();
@@ -115,10 +117,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         self.last_read = ReadId(self.last_read.0.saturating_add(1));
         let read = self.last_read;
-        if let (Stage::Forwarded, Some(leader)) = (stage, self.leader()) {
+        if let (ReadStage::Forwarded, Some(leader)) = (stage, self.leader()) {
             self.send(leader, Body::ReadIndex { read });
         }
-        self.add_read(Origin::Caller(read), stage);
+        self.add_read(ReadOrigin::Caller(read), stage);
         Ok(read)
     }
 
@@ -129,14 +131,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         !self.lacks_commands && !self.configuration().is_witness(self.config.id)
     }
 
-    fn add_read(&mut self, origin: Origin, stage: Stage) {
+    fn add_read(&mut self, origin: ReadOrigin, stage: ReadStage) {
         let deadline = self.now.after_us(self.config.read_timeout_us);
         self.reads.push_back(PendingRead {
             origin,
             deadline,
             stage,
         });
-        if let Stage::Confirming { round, index } = stage {
+        if let ReadStage::Confirming { round, index } = stage {
             self.note(Note::ReadWaits { index, round });
             // A sole voter is its own quorum, so it can confirm immediately.
             self.confirm_round();
@@ -147,8 +149,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// term, because a new leader's commit index may be out of date.
     fn read_index(&self) -> Index {
         match &self.role {
-            RoleState::Leader(leader) if self.config.keeps(Rule::ReadOwnTerm) => {
-                self.commit.max(leader.first)
+            RoleState::Leader(leader) if self.config.rule_enabled(Rule::ReadOwnTerm) => {
+                self.commit.max(leader.first_index)
             }
             _ => self.commit,
         }
@@ -159,14 +161,15 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// A sole voter may have confirmed even an unused round before the read arrived, so a confirmed
     /// round is never reused.
-    fn confirming(&mut self) -> Stage {
+    fn start_confirmation(&mut self) -> ReadStage {
         let index = self.read_index();
-        let is_over = |leader: &Leader| leader.round_in_use || leader.round <= leader.confirmed.0;
-        if matches!(&self.role, RoleState::Leader(leader) if is_over(leader)) {
+        let needs_new_round =
+            |leader: &Leader| leader.round_in_use || leader.round <= leader.confirmed.0;
+        if matches!(&self.role, RoleState::Leader(leader) if needs_new_round(leader)) {
             self.begin_round();
         }
         let round = self.round();
-        Stage::Confirming { round, index }
+        ReadStage::Confirming { round, index }
     }
 
     pub(crate) fn on_read_index(&mut self, from: ServerId, read: ReadId) {
@@ -174,10 +177,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !self.is_leader() || full {
             return self.send(from, Body::ReadIndexReply { read, index: None });
         }
-        let repeated = |other: &PendingRead| other.origin == Origin::Follower(from, read);
-        if !self.reads.iter().any(repeated) {
-            let stage = self.confirming();
-            self.add_read(Origin::Follower(from, read), stage);
+        let is_duplicate = |other: &PendingRead| other.origin == ReadOrigin::Follower(from, read);
+        if !self.reads.iter().any(is_duplicate) {
+            let stage = self.start_confirmation();
+            self.add_read(ReadOrigin::Follower(from, read), stage);
         }
     }
 
@@ -188,18 +191,18 @@ impl<C: Command, O: Observer> Server<C, O> {
         index: Option<Index>,
     ) {
         let forwarded = |other: &PendingRead| {
-            other.origin == Origin::Caller(read) && matches!(other.stage, Stage::Forwarded)
+            other.origin == ReadOrigin::Caller(read) && matches!(other.stage, ReadStage::Forwarded)
         };
-        let Some(place) = self.reads.iter().position(forwarded) else {
+        let Some(position) = self.reads.iter().position(forwarded) else {
             return;
         };
         let Some(index) = index else {
-            self.reads.remove(place);
+            self.reads.remove(position);
             self.refuse_read(read, ReadRefusal::LeaderRefused { leader: from });
             return;
         };
-        if let Some(pending) = self.reads.get_mut(place) {
-            pending.stage = Stage::Applying { index };
+        if let Some(pending) = self.reads.get_mut(position) {
+            pending.stage = ReadStage::Applying { index };
         }
         self.note(Note::ReadConfirmed { read, index });
     }
@@ -210,19 +213,19 @@ impl<C: Command, O: Observer> Server<C, O> {
         let mut replies = alloc::vec::Vec::new();
         let mut notes = alloc::vec::Vec::new();
         self.reads.retain_mut(|pending| {
-            let Stage::Confirming { round, index } = pending.stage else {
+            let ReadStage::Confirming { round, index } = pending.stage else {
                 return true;
             };
             if round > confirmed {
                 return true;
             }
             match pending.origin {
-                Origin::Caller(read) => {
-                    pending.stage = Stage::Applying { index };
+                ReadOrigin::Caller(read) => {
+                    pending.stage = ReadStage::Applying { index };
                     notes.push(Note::ReadConfirmed { read, index });
                     true
                 }
-                Origin::Follower(follower, read) => {
+                ReadOrigin::Follower(follower, read) => {
                     replies.push((follower, read, index));
                     false
                 }
@@ -238,9 +241,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Returns the next read that is refused or ready to be served.
-    pub(crate) fn next_read(&mut self) -> Option<Output<C>> {
+    pub(crate) fn poll_read(&mut self) -> Option<Output<C>> {
         if !self.reads.is_empty() && !self.has_commands() {
-            self.refuse_reads();
+            self.refuse_all_reads();
         }
         if let Some((read, reason)) = self.refused_reads.pop_front() {
             return Some(Output::ReadRefused { read, reason });
@@ -250,13 +253,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         let applied = self.applied;
         let ready = |pending: &PendingRead| match (pending.stage, pending.origin) {
-            (Stage::Applying { index }, Origin::Caller(read)) if index <= applied => {
+            (ReadStage::Applying { index }, ReadOrigin::Caller(read)) if index <= applied => {
                 Some((read, index))
             }
             _ => None,
         };
-        let place = self.reads.iter().position(|read| ready(read).is_some())?;
-        let (read, index) = self.reads.remove(place).as_ref().and_then(ready)?;
+        let position = self.reads.iter().position(|read| ready(read).is_some())?;
+        let (read, index) = self.reads.remove(position).as_ref().and_then(ready)?;
         Some(Output::Read { read, index })
     }
 
@@ -265,7 +268,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn abandon_reads(&mut self) {
         let mut refused = alloc::vec::Vec::new();
         self.reads.retain(|pending| {
-            let keep = matches!(pending.stage, Stage::Applying { .. });
+            let keep = matches!(pending.stage, ReadStage::Applying { .. });
             if !keep {
                 refused.push(pending.origin);
             }
@@ -277,7 +280,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Refuses all pending reads, because this server no longer has a state machine to read from.
-    fn refuse_reads(&mut self) {
+    fn refuse_all_reads(&mut self) {
         let leader = self.leader();
         while let Some(pending) = self.reads.pop_front() {
             self.refuse_origin(pending.origin, ReadRefusal::NotLeader { leader });
@@ -294,10 +297,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    fn refuse_origin(&mut self, origin: Origin, reason: ReadRefusal) {
+    fn refuse_origin(&mut self, origin: ReadOrigin, reason: ReadRefusal) {
         match origin {
-            Origin::Caller(read) => self.refuse_read(read, reason),
-            Origin::Follower(follower, read) => {
+            ReadOrigin::Caller(read) => self.refuse_read(read, reason),
+            ReadOrigin::Follower(follower, read) => {
                 self.send(follower, Body::ReadIndexReply { read, index: None });
             }
         }
@@ -320,12 +323,12 @@ impl<C, O> Server<C, O> {
             let leader = self.leader();
             return Some(ReadRefusal::NotLeader { leader });
         };
-        let handed_on = leader.transfer.is_some() || leader.lease_lost;
-        if handed_on && self.config.keeps(Rule::LeaseEndsWithTransfer) {
+        let transferred = leader.transfer.is_some() || leader.lease_lost;
+        if transferred && self.config.rule_enabled(Rule::LeaseEndsWithTransfer) {
             return Some(ReadRefusal::LeadershipTransferred);
         }
         match self.lease_until() {
-            Some(until) if self.now < until || !self.config.keeps(Rule::LeaseEnds) => None,
+            Some(until) if self.now < until || !self.config.rule_enabled(Rule::LeaseEnds) => None,
             _ => Some(ReadRefusal::LeaseExpired),
         }
     }
@@ -339,8 +342,8 @@ impl<C, O> Server<C, O> {
         let RoleState::Leader(leader) = &self.role else {
             return None;
         };
-        let handed_on = leader.transfer.is_some() || leader.lease_lost;
-        let lost = handed_on && self.config.keeps(Rule::LeaseEndsWithTransfer);
+        let transferred = leader.transfer.is_some() || leader.lease_lost;
+        let lost = transferred && self.config.rule_enabled(Rule::LeaseEndsWithTransfer);
         if !self.config.lease_reads || lost {
             return None;
         }
@@ -354,8 +357,8 @@ impl<C, O> Server<C, O> {
         self.reads
             .iter()
             .filter_map(|pending| match pending.origin {
-                Origin::Caller(read) => Some(read),
-                Origin::Follower(..) => None,
+                ReadOrigin::Caller(read) => Some(read),
+                ReadOrigin::Follower(..) => None,
             })
     }
 

@@ -12,23 +12,23 @@ use crate::entry::{Command, Entry, Payload};
 use crate::error::ProposeRefusal;
 use crate::message::Body;
 use crate::note::{CommitReason, Note, Observer, StepDownReason};
-use crate::progress::{Mode, Progress, Retreat, Window};
+use crate::progress::{InFlightLimits, Mode, Progress, RejectionEffect};
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
-use crate::snapshot_transfer::Line;
+use crate::snapshot_transfer::SnapshotQueue;
 use crate::types::{Index, Position, Round, ServerId, Time};
 
 /// Parameters for sending to one follower during a replication pass.
 #[derive(Clone, Copy)]
-struct Turn {
+struct SendContext {
     /// Last index that the follower may receive.
     last: Index,
-    window: Window,
+    window: InFlightLimits,
     round: Round,
     to_witness: bool,
     /// Number of snapshot slots that are in use or reserved for another follower.
-    snapshots: u32,
+    snapshot_slots_taken: u32,
 }
 
 /// Sending requests.
@@ -76,14 +76,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         let size_bytes = command.size_bytes();
         match self.propose_refusal(size_bytes) {
             Some(refusal) => Err(refusal),
-            None => Ok(self.append_own(Payload::Command(command))),
+            None => Ok(self.append_as_leader(Payload::Command(command))),
         }
     }
 
     fn propose_refusal(&self, size_bytes: u64) -> Option<ProposeRefusal> {
         let RoleState::Leader(leader) = &self.role else {
             let leader = self.leader();
-            let follows = leader.is_some() && !self.config.keeps(Rule::LeaderAppends);
+            let follows = leader.is_some() && !self.config.rule_enabled(Rule::LeaderAppends);
             return (!follows).then_some(ProposeRefusal::NotLeader { leader });
         };
         let config = &self.config;
@@ -106,8 +106,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Appends a new entry in the current term and returns its position.
-    pub(crate) fn append_own(&mut self, payload: Payload<C>) -> Position {
-        let may = self.is_leader() || !self.config.keeps(Rule::LeaderAppends);
+    pub(crate) fn append_as_leader(&mut self, payload: Payload<C>) -> Position {
+        let may = self.is_leader() || !self.config.rule_enabled(Rule::LeaderAppends);
         debug_assert!(may, "only leaders create entries");
         let configuration = match &payload {
             Payload::Configuration(configuration) => Some(Arc::clone(configuration)),
@@ -146,21 +146,21 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Returns the reason for the leader to step down, if any: it has lost contact with a quorum
     /// (dissertation 6.2) or its disk has stalled.
-    pub(crate) fn why_step_down(&self) -> Option<StepDownReason> {
-        let patience = self.config.election_timeout_max_us;
-        let is_over = |since: Time| since.after_us(patience) <= self.now;
-        if self.config.check_quorum && is_over(self.quorum_heard()) {
+    pub(crate) fn step_down_reason(&self) -> Option<StepDownReason> {
+        let timeout_us = self.config.election_timeout_max_us;
+        let has_expired = |since: Time| since.after_us(timeout_us) <= self.now;
+        if self.config.check_quorum && has_expired(self.last_quorum_contact()) {
             return Some(StepDownReason::NoQuorum);
         }
-        let writes_since = self.durability.writes_since();
-        let stalled = self.config.check_disk && writes_since.is_some_and(is_over);
+        let oldest_write = self.durability.oldest_pending_time();
+        let stalled = self.config.check_disk && oldest_write.is_some_and(has_expired);
         stalled.then_some(StepDownReason::DiskStalled)
     }
 
     /// Sends each follower as much as flow control allows.
     pub(crate) fn replicate(&mut self) {
         self.replication_due = false;
-        let window = Window::of(&self.config);
+        let window = InFlightLimits::of(&self.config);
         let last = self.log.last().index;
         let for_witnesses = self.configurations.has_witnesses(self.commit);
         let for_witnesses = for_witnesses.then(|| self.last_for_witnesses());
@@ -171,26 +171,26 @@ impl<C: Command, O: Observer> Server<C, O> {
         // Move the followers out temporarily, because building messages borrows all of `self`.
         let mut taken = core::mem::take(&mut leader.followers);
         let mut sent = false;
-        let mut line = self.snapshot_line(&taken);
+        let mut queue = self.snapshot_queue(&taken);
         for follower in &mut taken {
             let witness = |_: &Index| self.configurations.is_witness(self.commit, follower.id());
             let to_witness = for_witnesses.filter(witness);
-            let turn = Turn {
+            let context = SendContext {
                 last: to_witness.unwrap_or(last),
                 window,
                 round,
                 to_witness: to_witness.is_some(),
-                snapshots: line.before(follower.id()),
+                snapshot_slots_taken: queue.slots_taken(follower.id()),
             };
             let was = follower.mode();
             // Terminates because each message clears the pending heartbeat or uses up part of the
             // window.
-            while follower.wants_message(turn.last, window) {
+            while follower.wants_message(context.last, window) {
                 sent = true;
-                self.send_to(follower, turn);
+                self.send_to(follower, context);
             }
             if was != Mode::Snapshot && follower.mode() == Mode::Snapshot {
-                line.begin(follower.id());
+                queue.begin(follower.id());
             }
         }
         if let RoleState::Leader(leader) = &mut self.role {
@@ -218,42 +218,42 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Builds the snapshot queue. Unresponsive followers are left out, so that they cannot hold a
     /// slot.
-    fn snapshot_line(&self, followers: &[Progress]) -> Line {
-        let patience = self.config.election_timeout_max_us;
+    fn snapshot_queue(&self, followers: &[Progress]) -> SnapshotQueue {
+        let timeout_us = self.config.election_timeout_max_us;
         let behind = followers.iter().filter(|f| f.mode() != Mode::Replicate);
-        Line::of(behind.filter(|f| f.last_heard().after_us(patience) > self.now))
+        SnapshotQueue::of(behind.filter(|f| f.last_heard().after_us(timeout_us) > self.now))
     }
 
-    fn send_to(&mut self, follower: &mut Progress, turn: Turn) {
+    fn send_to(&mut self, follower: &mut Progress, context: SendContext) {
         let before = follower.next_index().previous();
         match (follower.mode(), self.log.term_at(before)) {
-            (Mode::Regressed, _) => self.send_bare_heartbeat(follower, turn.round),
+            (Mode::Regressed, _) => self.send_bare_heartbeat(follower, context.round),
             (Mode::Snapshot, _) | (_, None) => {
-                self.send_snapshot(follower, turn.round, turn.snapshots);
+                self.send_snapshot(follower, context.round, context.snapshot_slots_taken);
             }
             (_, Some(term)) => {
                 let previous = Position {
                     term,
                     index: before,
                 };
-                self.send_append(follower, previous, turn);
+                self.send_append(follower, previous, context);
             }
         }
     }
 
-    fn send_append(&mut self, follower: &mut Progress, previous: Position, turn: Turn) {
-        let (entries, bytes) = if follower.may_carry(turn.last, turn.window) {
-            self.entries_from(follower.next_index(), turn)
+    fn send_append(&mut self, follower: &mut Progress, previous: Position, context: SendContext) {
+        let (entries, bytes) = if follower.can_send_data(context.last, context.window) {
+            self.entries_from(follower.next_index(), context)
         } else {
             (Vec::new(), 0)
         };
         let end = entries.last().map_or(previous.index, |entry| entry.index);
-        follower.sent(end, (!entries.is_empty()).then_some(bytes));
+        follower.on_sent(end, (!entries.is_empty()).then_some(bytes));
         let body = Body::AppendEntries {
             previous,
             entries,
             commit: self.commit,
-            round: turn.round,
+            round: context.round,
         };
         self.send(follower.id(), body);
     }
@@ -261,7 +261,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Sends a heartbeat that passes any consistency check, by using index 0 as the previous entry.
     pub(crate) fn send_bare_heartbeat(&mut self, follower: &mut Progress, round: Round) {
         let previous = Position::default();
-        follower.sent(previous.index, None);
+        follower.on_sent(previous.index, None);
         let body = Body::AppendEntries {
             previous,
             entries: Vec::new(),
@@ -273,13 +273,13 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Returns a batch of entries starting at `first`, and the size of their commands. The batch
     /// respects the message limits, but an oversized first entry is still included.
-    fn entries_from(&self, first: Index, turn: Turn) -> (Vec<Entry<C>>, u64) {
-        let available = turn.last.next().0.saturating_sub(first.0);
+    fn entries_from(&self, first: Index, context: SendContext) -> (Vec<Entry<C>>, u64) {
+        let available = context.last.next().0.saturating_sub(first.0);
         let count = available.min(self.config.max_entries_per_message);
         let mut entries = Vec::with_capacity(count as usize);
         let mut bytes = 0_u64;
         for entry in self.log.range(first, first.plus(count).previous()) {
-            if turn.to_witness {
+            if context.to_witness {
                 entries.push(entry.for_witness());
                 continue;
             }
@@ -298,19 +298,19 @@ impl<C: Command, O: Observer> Server<C, O> {
 impl<C: Command, O: Observer> Server<C, O> {
     /// Records that a follower still accepted this leader in `round`, and returns its progress.
     /// Returns `None` for an unknown sender or if this server is not the leader.
-    pub(crate) fn hear_from(&mut self, from: ServerId, round: Round) -> Option<&mut Progress> {
+    pub(crate) fn record_reply(&mut self, from: ServerId, round: Round) -> Option<&mut Progress> {
         let now = self.now;
         let RoleState::Leader(leader) = &mut self.role else {
             return None;
         };
         // Only a faulty follower can acknowledge a round that has not started.
         let round = round.min(leader.round);
-        let place = leader.followers.iter().position(|f| f.id() == from)?;
-        if leader.followers.get_mut(place)?.heard(now, round) {
+        let position = leader.followers.iter().position(|f| f.id() == from)?;
+        if leader.followers.get_mut(position)?.on_reply(now, round) {
             self.confirm_round();
         }
         match &mut self.role {
-            RoleState::Leader(leader) => leader.followers.get_mut(place),
+            RoleState::Leader(leader) => leader.followers.get_mut(position),
             _ => None,
         }
     }
@@ -323,11 +323,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         lacks_commands: bool,
     ) {
         let last = self.log.last().index;
-        let answered = self.config.keeps(Rule::MatchAnswered);
-        let Some(follower) = self.hear_from(from, round) else {
+        let answered = self.config.rule_enabled(Rule::MatchAnswered);
+        let Some(follower) = self.record_reply(from, round) else {
             return;
         };
-        follower.says_what_it_lacks(lacks_commands);
+        follower.set_lacks_commands(lacks_commands);
         let sent = follower.next_index().previous();
         let known = if answered {
             match_index
@@ -336,7 +336,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         // If a disabled rule lets stale acknowledgements count, they may refer to truncated
         // entries.
-        self.matched(from, known.min(last));
+        self.update_match_index(from, known.min(last));
     }
 
     /// Returns the leader's current round, or zero if this server is not the leader.
@@ -349,9 +349,9 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Records that a follower has persisted the log up to `match_index`, and advances the commit
     /// index and any leadership transfer.
-    pub(crate) fn matched(&mut self, from: ServerId, match_index: Index) {
+    pub(crate) fn update_match_index(&mut self, from: ServerId, match_index: Index) {
         let (now, last) = (self.now, self.log.last().index);
-        let patience = self.config.election_timeout_min_us;
+        let timeout_us = self.config.election_timeout_min_us;
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
@@ -359,11 +359,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(follower) = leader.followers.iter_mut().find(|f| f.id() == from) else {
             return;
         };
-        let news = follower.accepted(match_index, current);
-        let caught_up = follower.end_round(now, last, patience);
+        let advanced = follower.on_accepted(match_index, current);
+        let caught_up = follower.advance_catch_up(now, last, timeout_us);
         let rounds = follower.catch_up().round;
         let transfers = leader.transfer.is_some();
-        let window = Window::of(&self.config);
+        let window = InFlightLimits::of(&self.config);
         self.replication_due |= follower.wants_message(last, window);
         if caught_up && !self.configuration().is_voter(from) {
             self.note(Note::CaughtUp {
@@ -371,7 +371,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 rounds,
             });
         }
-        if news {
+        if advanced {
             self.note(Note::MatchAdvanced {
                 follower: from,
                 match_index,
@@ -383,7 +383,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
         }
         if transfers {
-            self.ask_transfer_target();
+            self.advance_transfer();
         }
     }
 
@@ -403,9 +403,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.log.last_at_most(hint.index, hint.term).index
         };
         let current = self.round();
-        let moves = self.config.keeps(Rule::NextMovesBack);
-        let in_order = self.config.keeps(Rule::IgnoreOldRefusals);
-        let Some(follower) = self.hear_from(from, round) else {
+        let moves = self.config.rule_enabled(Rule::NextMovesBack);
+        let in_order = self.config.rule_enabled(Rule::IgnoreOldRefusals);
+        let Some(follower) = self.record_reply(from, round) else {
             return;
         };
         if follower.contradicts(probed, round) {
@@ -423,26 +423,26 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !in_order {
             follower.rewind(probed.min(agreement.next()));
         }
-        let retreat = follower.rejected(probed, agreement, (round, current));
+        let effect = follower.on_rejected(probed, agreement, (round, current));
         let next_index = follower.next_index();
-        if retreat != Retreat::Stale {
+        if effect != RejectionEffect::Stale {
             self.note(Note::NextMovedBack {
                 follower: from,
                 next_index,
             });
         }
-        if retreat == Retreat::StartsOver {
-            self.mark_round();
+        if effect == RejectionEffect::PipelineReset {
+            self.increment_round();
         }
         self.replication_due = true;
-        if !self.config.keeps(Rule::RefusalIsNoMatch) {
-            self.matched(from, hint.index.min(self.log.last().index));
+        if !self.config.rule_enabled(Rule::RefusalIsNoMatch) {
+            self.update_match_index(from, hint.index.min(self.log.last().index));
         }
     }
 
     /// Increments the round without scheduling heartbeats, so that later requests can be told from
     /// earlier ones.
-    fn mark_round(&mut self) {
+    fn increment_round(&mut self) {
         if let RoleState::Leader(leader) = &mut self.role {
             leader.round = leader.round.next();
             // No heartbeats are scheduled for this round, so a new read must start its own.
@@ -456,7 +456,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let RoleState::Leader(leader) = &self.role else {
             return;
         };
-        let own = if self.config.keeps(Rule::CountOwnWrites) {
+        let own = if self.config.rule_enabled(Rule::CountOwnWrites) {
             self.durability.stable()
         } else {
             self.log.last().index
@@ -464,14 +464,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         let me = self.config.id;
         let followers = &leader.followers;
         let configuration = &self.configurations.latest().1;
-        let fewer = (!self.config.keeps(Rule::CommitMajority)).then(|| configuration.one_less());
-        let configuration = fewer.as_ref().unwrap_or(configuration);
+        let ablated = (!self.config.rule_enabled(Rule::CommitMajority))
+            .then(|| configuration.with_smaller_commit_quorum());
+        let configuration = ablated.as_ref().unwrap_or(configuration);
         // Fast path: usually too few servers are past the commit index to form a quorum.
-        let further = followers.iter().filter(|f| f.match_index() > self.commit);
-        let further = further
-            .count()
-            .saturating_add(usize::from(own > self.commit));
-        if further < configuration.fewest_to_commit() {
+        let ahead = followers.iter().filter(|f| f.match_index() > self.commit);
+        let ahead = ahead.count().saturating_add(usize::from(own > self.commit));
+        if ahead < configuration.min_commit_quorum() {
             return;
         }
         let index = configuration.quorum_index(|id| {
@@ -486,24 +485,24 @@ impl<C: Command, O: Observer> Server<C, O> {
         if index <= self.commit {
             return;
         }
-        if index < leader.first && self.config.keeps(Rule::CommitOwnTerm) {
+        if index < leader.first_index && self.config.rule_enabled(Rule::CommitOwnTerm) {
             let term = self.log.term_at(index).unwrap_or_default();
-            if index > leader.withheld {
+            if index > leader.withheld_index {
                 self.note(Note::CommitWithheld { index, term });
             }
             if let RoleState::Leader(leader) = &mut self.role {
-                leader.withheld = index;
+                leader.withheld_index = index;
             }
             return;
         }
-        self.count_as_committed(index);
+        self.release_uncommitted_bytes(index);
         self.commit = index;
         let reason = CommitReason::Majority;
         self.note(Note::CommitAdvanced { index, reason });
-        self.configuration_settled();
+        self.check_configuration_committed();
     }
 
-    fn count_as_committed(&mut self, index: Index) {
+    fn release_uncommitted_bytes(&mut self, index: Index) {
         // If the whole log is committed, reset the count instead of summing entry sizes.
         let bytes = if index == self.log.last().index {
             u64::MAX

@@ -4,26 +4,26 @@
 /// The `SplitMix64` generator (Steele, Lea and Flood, 2014). Its nth output depends only on the
 /// seed and n.
 #[derive(Clone, Debug)]
-pub(crate) struct Random {
+pub(crate) struct SplitMix64 {
     seed: u64,
     draws: u64,
 }
 
-impl Random {
-    pub(crate) fn new(seed: u64) -> Random {
-        Random { seed, draws: 0 }
+impl SplitMix64 {
+    pub(crate) fn new(seed: u64) -> SplitMix64 {
+        SplitMix64 { seed, draws: 0 }
     }
 
     /// Returns a uniformly distributed number in `low..=high`.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         self.draws = self.draws.wrapping_add(1);
-        let draw = mix(self
+        let bits = mix(self
             .seed
             .wrapping_add(self.draws.wrapping_mul(0x9E37_79B9_7F4A_7C15)));
         let span = u128::from(high.saturating_sub(low)).saturating_add(1);
         // Multiply and shift without rejection sampling. The bias is below span / 2^64, which is
         // negligible for timeouts.
-        let offset = u128::from(draw).saturating_mul(span) >> 64;
+        let offset = u128::from(bits).saturating_mul(span) >> 64;
         low.saturating_add(offset as u64)
     }
 }
@@ -39,10 +39,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_generator_is_the_published_one() {
+    fn matches_the_reference_outputs() {
         // Reference outputs of `SplitMix64` for seed 1234567.
-        let mut random = Random::new(1_234_567);
-        let draws = [(); 3].map(|()| random.between(0, u64::MAX));
+        let mut rng = SplitMix64::new(1_234_567);
+        let draws = [(); 3].map(|()| rng.between(0, u64::MAX));
         assert_eq!(
             draws,
             [
@@ -54,11 +54,11 @@ mod tests {
     }
 
     #[test]
-    fn every_value_of_a_small_range_occurs_about_equally_often() {
-        let mut random = Random::new(7);
+    fn small_range_is_roughly_uniform() {
+        let mut rng = SplitMix64::new(7);
         let mut seen = [0_u32; 5];
         for _ in 0..5_000 {
-            seen[random.between(10, 14) as usize - 10] += 1;
+            seen[rng.between(10, 14) as usize - 10] += 1;
         }
         assert!(seen.iter().all(|&n| (900..1_100).contains(&n)), "{seen:?}");
     }

@@ -26,14 +26,14 @@ pub enum Role {
 #[repr(u8)]
 pub(crate) enum RoleState {
     Follower { leader: Option<ServerId> },
-    PreCandidate { votes: Vec<Vote> },
-    Candidate { votes: Vec<Vote> },
+    PreCandidate { votes: Vec<VoteReply> },
+    Candidate { votes: Vec<VoteReply> },
     Leader(Leader),
 }
 
 /// A reply to a vote or pre-vote request.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Vote {
+pub(crate) struct VoteReply {
     pub(crate) voter: ServerId,
     pub(crate) granted: bool,
 }
@@ -43,7 +43,7 @@ pub(crate) struct Vote {
 pub(crate) struct Leader {
     pub(crate) followers: Vec<Progress>,
     /// Index of the first entry in this term. Committing it also commits all earlier entries.
-    pub(crate) first: Index,
+    pub(crate) first_index: Index,
     /// The current round. `round_in_use` is set once new reads can no longer join it, normally
     /// because one of its messages has been sent.
     pub(crate) round: Round,
@@ -58,14 +58,14 @@ pub(crate) struct Leader {
     pub(crate) lease_lost: bool,
     pub(crate) uncommitted_bytes: u64,
     /// Highest index reported in `Note::CommitWithheld`, to avoid duplicate notes.
-    pub(crate) withheld: Index,
+    pub(crate) withheld_index: Index,
 }
 
 impl Leader {
     pub(crate) fn new(followers: Vec<Progress>, first: Index, uncommitted_bytes: u64) -> Leader {
         Leader {
             followers,
-            first,
+            first_index: first,
             round: Round(0),
             round_in_use: false,
             round_starts: VecDeque::new(),
@@ -73,7 +73,7 @@ impl Leader {
             transfer: None,
             lease_lost: false,
             uncommitted_bytes,
-            withheld: Index::ZERO,
+            withheld_index: Index::ZERO,
         }
     }
 }

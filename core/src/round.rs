@@ -14,7 +14,7 @@ use crate::types::Round;
 impl<C: Command, O: Observer> Server<C, O> {
     /// Returns the latest time since which a commit quorum, counting this leader, has been heard
     /// from.
-    pub(crate) fn quorum_heard(&self) -> crate::Time {
+    pub(crate) fn last_quorum_contact(&self) -> crate::Time {
         let RoleState::Leader(leader) = &self.role else {
             return crate::Time(0);
         };
@@ -42,7 +42,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         leader.round_starts.push_back((leader.round, now));
         for follower in &mut leader.followers {
-            follower.heartbeat_due();
+            follower.schedule_heartbeat();
         }
         self.replication_due = true;
     }
@@ -56,13 +56,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         let (me, own) = (self.config.id, leader.round);
         let followers = &leader.followers;
         let configuration = &self.configurations.latest().1;
-        let fewer = (!self.config.keeps(Rule::ReadMajority)).then(|| configuration.one_less());
-        let configuration = fewer.as_ref().unwrap_or(configuration);
+        let ablated = (!self.config.rule_enabled(Rule::ReadMajority))
+            .then(|| configuration.with_smaller_commit_quorum());
+        let configuration = ablated.as_ref().unwrap_or(configuration);
         // Fast path: usually too few followers have acknowledged a newer round to form a quorum.
         let later = followers
             .iter()
             .filter(|f| f.acked_round() > leader.confirmed.0);
-        if later.count().saturating_add(1) < configuration.fewest_to_commit() {
+        if later.count().saturating_add(1) < configuration.min_commit_quorum() {
             return;
         }
         let round = Round(configuration.quorum_value(|id| {

@@ -249,42 +249,42 @@ rules! {
 #[cfg(feature = "ablation")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Rules {
-    off: u64,
+    disabled: u64,
     /// Rules that were disabled at any point. Re-enabling a rule does not undo its effects.
-    ever_off: u64,
+    ever_disabled: u64,
 }
 
 #[cfg(feature = "ablation")]
 impl Rules {
     /// The empty set: no rule has ever been disabled.
     pub const NONE: Rules = Rules {
-        off: 0,
-        ever_off: 0,
+        disabled: 0,
+        ever_disabled: 0,
     };
 
     /// Returns whether `rule` is currently disabled.
     pub const fn contains(self, rule: Rule) -> bool {
-        self.off & (1 << rule as u32) != 0
+        self.disabled & (1 << rule as u32) != 0
     }
 
     /// Returns whether `rule` has ever been disabled.
     pub const fn ever_contained(self, rule: Rule) -> bool {
-        self.ever_off & (1 << rule as u32) != 0
+        self.ever_disabled & (1 << rule as u32) != 0
     }
 
     /// Returns `true` if no rule has ever been disabled.
-    pub const fn never_any(self) -> bool {
-        self.ever_off == 0
+    pub const fn never_disabled(self) -> bool {
+        self.ever_disabled == 0
     }
 
     /// Enables or disables a rule.
-    pub const fn switch(&mut self, rule: Rule, on: bool) {
+    pub const fn set_enabled(&mut self, rule: Rule, on: bool) {
         let bit = 1 << rule as u32;
         if on {
-            self.off &= !bit;
+            self.disabled &= !bit;
         } else {
-            self.off |= bit;
-            self.ever_off |= bit;
+            self.disabled |= bit;
+            self.ever_disabled |= bit;
         }
     }
 }
@@ -293,26 +293,26 @@ impl Config {
     /// Returns whether `rule` is enabled. Always `true` without the `ablation` feature.
     #[inline]
     #[cfg_attr(not(feature = "ablation"), allow(clippy::unused_self))]
-    pub(crate) const fn keeps(&self, rule: Rule) -> bool {
+    pub(crate) const fn rule_enabled(&self, rule: Rule) -> bool {
         #[cfg(feature = "ablation")]
-        let keeps = !self.broken.contains(rule);
+        let enabled = !self.disabled_rules.contains(rule);
         #[cfg(not(feature = "ablation"))]
         let keeps = {
             let _ = rule;
             true
         };
-        keeps
+        enabled
     }
 
     /// Returns `true` if no rule has ever been disabled, so Raft's guarantees apply.
     #[inline]
     #[cfg_attr(not(feature = "ablation"), allow(clippy::unused_self))]
-    pub(crate) const fn is_raft(&self) -> bool {
+    pub(crate) const fn raft_guarantees_hold(&self) -> bool {
         #[cfg(feature = "ablation")]
-        let is_raft = self.broken.never_any();
+        let raft_guarantees_hold = self.disabled_rules.never_disabled();
         #[cfg(not(feature = "ablation"))]
         let is_raft = true;
-        is_raft
+        raft_guarantees_hold
     }
 }
 
@@ -321,20 +321,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_rule_has_a_bit_and_a_name_of_its_own() {
+    fn each_rule_has_a_unique_bit_and_name() {
         let mut rules = Rules::NONE;
-        for (place, &rule) in Rule::ALL.iter().enumerate() {
+        for (index, &rule) in Rule::ALL.iter().enumerate() {
             assert!(!rules.contains(rule), "{rule:?}");
-            rules.switch(rule, false);
+            rules.set_enabled(rule, false);
             assert!(rules.contains(rule));
             let others = Rule::ALL.iter().filter(|other| other.name() == rule.name());
             assert_eq!(others.count(), 1, "{}", rule.name());
-            assert_eq!(rule as usize, place);
+            assert_eq!(rule as usize, index);
         }
         for &rule in Rule::ALL {
-            rules.switch(rule, true);
+            rules.set_enabled(rule, true);
             assert!(!rules.contains(rule) && rules.ever_contained(rule));
         }
-        assert!(!rules.never_any());
+        assert!(!rules.never_disabled());
     }
 }

@@ -27,13 +27,13 @@ pub(crate) struct UncheckedMembers {
 impl TryFrom<UncheckedMembers> for Members {
     type Error = ConfigurationError;
 
-    fn try_from(read: UncheckedMembers) -> Result<Members, ConfigurationError> {
-        let members = Members::new(read.voters)?
-            .with_learners(read.learners)?
-            .with_witnesses(read.witnesses)?
-            .with_quorums(read.quorums)?
-            .with_locked_out(read.locked_out)?;
-        let addresses = read.addresses.into_iter();
+    fn try_from(unchecked: UncheckedMembers) -> Result<Members, ConfigurationError> {
+        let members = Members::new(unchecked.voters)?
+            .with_learners(unchecked.learners)?
+            .with_witnesses(unchecked.witnesses)?
+            .with_quorums(unchecked.quorums)?
+            .with_locked_out(unchecked.locked_out)?;
+        let addresses = unchecked.addresses.into_iter();
         Ok(addresses.fold(members, |members, (id, address)| {
             members.with_address(id, address)
         }))
@@ -52,10 +52,10 @@ pub(crate) struct UncheckedConfiguration {
 impl TryFrom<UncheckedConfiguration> for Configuration {
     type Error = ConfigurationError;
 
-    fn try_from(read: UncheckedConfiguration) -> Result<Configuration, ConfigurationError> {
-        match (read.members, read.outgoing) {
+    fn try_from(unchecked: UncheckedConfiguration) -> Result<Configuration, ConfigurationError> {
+        match (unchecked.members, unchecked.outgoing) {
             (Some(members), Some(outgoing)) => {
-                Ok(Configuration::joint(outgoing, members, read.leave))
+                Ok(Configuration::joint(outgoing, members, unchecked.leave))
             }
             (Some(members), None) => Ok(Configuration::from(members)),
             (None, None) => Ok(Configuration::joining()),
@@ -66,21 +66,23 @@ impl TryFrom<UncheckedConfiguration> for Configuration {
 
 /// Serializes a `Vec<u8>` as a byte string instead of a sequence of numbers.
 pub(crate) mod bytes {
-    use super::{Bytes, Deserializer, Vec};
+    use super::{BytesVisitor, Deserializer, Vec};
     use serde::Serializer;
 
-    pub(crate) fn serialize<S: Serializer>(data: &[u8], to: S) -> Result<S::Ok, S::Error> {
-        to.serialize_bytes(data)
+    pub(crate) fn serialize<S: Serializer>(data: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(data)
     }
 
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u8>, D::Error> {
-        from.deserialize_byte_buf(Bytes)
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Vec<u8>, D::Error> {
+        deserializer.deserialize_byte_buf(BytesVisitor)
     }
 }
 
-struct Bytes;
+struct BytesVisitor;
 
-impl<'de> Visitor<'de> for Bytes {
+impl<'de> Visitor<'de> for BytesVisitor {
     type Value = Vec<u8>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -13,21 +13,21 @@ use crate::election::Credentials;
 use crate::entry::Command;
 use crate::error::{NewServerError, RestoreError};
 use crate::log::Log;
-use crate::membership::Configurations;
+use crate::membership::LogConfigurations;
 use crate::message::{Body, Message, ReceiveError};
 use crate::note::{Note, Observer, StepDownReason, TimerReason};
 use crate::output::{HardState, Output, Saved};
-use crate::read::{PendingRead, ReadRefusal, names_begin_at};
-use crate::rng::Random;
+use crate::read::{PendingRead, ReadRefusal, initial_read_id};
+use crate::rng::SplitMix64;
 use crate::role::{Role, RoleState};
 use crate::rule::Rule;
-use crate::snapshot::{Restoring, Snapshot};
-use crate::snapshot_transfer::Incoming;
+use crate::snapshot::{PendingRestore, Snapshot};
+use crate::snapshot_transfer::IncomingSnapshot;
 use crate::types::{Index, ReadId, ServerId, Term, Time, WriteId};
 
 /// Capacity of the outbox. Further messages are dropped, which is safe because Raft tolerates
 /// message loss.
-const MAX_WAITING_MESSAGES: usize = 4096;
+const MAX_OUTBOX_MESSAGES: usize = 4096;
 
 /// A single Raft server, implemented as a sans-IO state machine.
 ///
@@ -38,16 +38,16 @@ const MAX_WAITING_MESSAGES: usize = 4096;
 #[allow(clippy::struct_excessive_bools)]
 pub struct Server<C, O = ()> {
     pub(crate) config: Config,
-    pub(crate) configurations: Configurations,
+    pub(crate) configurations: LogConfigurations,
     /// Index of the latest configuration known to be committed.
-    pub(crate) settled: Index,
+    pub(crate) committed_configuration_index: Index,
     /// Whether this server may start elections. Cached by `configuration_changed`.
     pub(crate) may_campaign: bool,
     /// Whether a candidate with an older log treats this learner as a voter, based on an entry that
     /// the learner lacks.
     pub(crate) counted_as_voter: bool,
     /// Whether any configuration seen since startup included this server.
-    pub(crate) belonged: bool,
+    pub(crate) was_member: bool,
     /// Whether commands are missing from the log or snapshot because this server is or was a
     /// witness.
     pub(crate) lacks_commands: bool,
@@ -59,27 +59,27 @@ pub struct Server<C, O = ()> {
     pub(crate) apply_limit: Index,
     pub(crate) role: RoleState,
     pub(crate) now: Time,
-    pub(crate) started: Time,
+    pub(crate) started_at: Time,
     /// Time of the leader's next heartbeat, or of any other server's election timeout.
     pub(crate) deadline: Time,
     /// Full duration of the current election timeout.
     pub(crate) election_timeout_us: u64,
     /// Time of the last message from a leader, or the start time if there has been none.
-    pub(crate) leader_heard: Time,
+    pub(crate) last_leader_contact: Time,
     /// Number of times that backoff has doubled the election timeout. `refused_by_half` is set once
     /// the current election has added to it.
-    pub(crate) doublings: u32,
+    pub(crate) backoff_exponent: u32,
     pub(crate) refused_by_half: bool,
     /// Whether the election timer has expired since the last known leader. If so, this server stops
     /// refusing lower-priority candidates.
-    pub(crate) had_its_turn: bool,
-    pub(crate) random: Random,
+    pub(crate) has_campaigned: bool,
+    pub(crate) rng: SplitMix64,
     pub(crate) durability: Durability,
     /// Whether the next poll must check for messages to send to followers.
     pub(crate) replication_due: bool,
     pub(crate) snapshot: Option<Arc<Snapshot>>,
-    pub(crate) incoming: Option<Incoming>,
-    pub(crate) restoring: Option<Restoring>,
+    pub(crate) incoming: Option<IncomingSnapshot>,
+    pub(crate) restoring: Option<PendingRestore>,
     pub(crate) reads: VecDeque<PendingRead>,
     pub(crate) refused_reads: VecDeque<(ReadId, ReadRefusal)>,
     pub(crate) last_read: ReadId,
@@ -120,11 +120,15 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         let snapshot = saved.snapshot;
         let ends = (saved.entries.first(), saved.entries.last());
         let on_disk = ends.0.zip(ends.1).map(|(a, b)| (a.index, b.position()));
-        let log = Log::restore(snapshot.as_deref(), saved.entries, config.is_raft());
+        let log = Log::restore(
+            snapshot.as_deref(),
+            saved.entries,
+            config.raft_guarantees_hold(),
+        );
         let log = log.map_err(NewServerError::Restore)?;
         let last = log.last();
         let mut hard_state = saved.hard_state;
-        if !config.is_raft() {
+        if !config.raft_guarantees_hold() {
             // With rules disabled, the saved term can be lower than the last entry's term.
             hard_state.term = hard_state.term.max(last.term);
         }
@@ -140,20 +144,20 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         }
         let covered = snapshot.as_ref().map_or(Index::ZERO, |s| s.last.index);
         let base = match &snapshot {
-            Some(snapshot) if config.keeps(Rule::ConfigurationInSnapshot) => {
+            Some(snapshot) if config.rule_enabled(Rule::ConfigurationInSnapshot) => {
                 (covered, Arc::clone(&snapshot.configuration))
             }
             Some(_) => (covered, Arc::new(configuration)),
             None => (Index::ZERO, Arc::new(configuration)),
         };
-        let commit = if config.keeps(Rule::RestartUncommitted) {
+        let commit = if config.rule_enabled(Rule::RestartUncommitted) {
             covered.max(applied)
         } else {
             last.index
         };
         let mut durability = Durability::new(last.index);
         if let Some((first, _)) = on_disk.filter(|&(_, end)| end != last) {
-            durability.log_left_over(first);
+            durability.discard_stale_entries(first);
         }
         // Restore the snapshot first if the state machine is behind it.
         let restoring = snapshot.as_ref().filter(|_| applied < covered);
@@ -162,11 +166,11 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             .filter(|(partial, _)| partial.last.index > covered);
         let mut server = Server {
             durability,
-            configurations: Configurations::new(base, &log),
-            settled: covered,
+            configurations: LogConfigurations::new(base, &log),
+            committed_configuration_index: covered,
             may_campaign: false,
             counted_as_voter: false,
-            belonged: false,
+            was_member: false,
             lacks_commands: log.lacks_commands()
                 || snapshot.as_ref().is_some_and(|snapshot| snapshot.omitted),
             config,
@@ -177,24 +181,24 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             apply_limit: Index(u64::MAX),
             role: RoleState::Follower { leader: None },
             now,
-            started: now,
+            started_at: now,
             deadline: now,
             election_timeout_us: 0,
-            leader_heard: now,
-            doublings: 0,
+            last_leader_contact: now,
+            backoff_exponent: 0,
             refused_by_half: false,
-            had_its_turn: false,
-            random: Random::new(seed),
+            has_campaigned: false,
+            rng: SplitMix64::new(seed),
             replication_due: false,
-            restoring: restoring.map(|snapshot| Restoring {
+            restoring: restoring.map(|snapshot| PendingRestore {
                 snapshot: Arc::clone(snapshot),
                 after: WriteId(0),
             }),
             snapshot,
-            incoming: partial.map(|(snapshot, received)| Incoming::new(snapshot, received)),
+            incoming: partial.map(|(snapshot, received)| IncomingSnapshot::new(snapshot, received)),
             reads: VecDeque::new(),
             refused_reads: VecDeque::new(),
-            last_read: names_begin_at(hard_state.term, seed),
+            last_read: initial_read_id(hard_state.term, seed),
             outbox: VecDeque::new(),
             #[cfg(feature = "ablation")]
             past_match: alloc::vec::Vec::new(),
@@ -222,7 +226,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         if !self.is_leader() {
             self.election_timed_out();
-        } else if let Some(reason) = self.why_step_down() {
+        } else if let Some(reason) = self.step_down_reason() {
             self.become_follower(None, reason);
         } else {
             self.send_heartbeats();
@@ -248,11 +252,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.check_message(&message)?;
         self.set_now(now);
-        if let Some(reason) = self.protection(&message) {
-            self.refuse_protected(&message, reason);
+        if let Some(reason) = self.stickiness_refusal(&message) {
+            self.refuse_vote_request(&message, reason);
             return Ok(());
         }
-        let adopts = self.config.keeps(Rule::TermsInAnswers) || !message.body.is_answer();
+        let adopts = self.config.rule_enabled(Rule::TermsInAnswers) || !message.body.is_reply();
         if message.term > self.hard_state.term && adopts {
             self.adopt_term(message.term, message.from);
         }
@@ -296,14 +300,14 @@ impl<C: Command, O: Observer> Server<C, O> {
             Body::ReadIndexReply { read, index } => self.on_read_index_reply(from, read, index),
             // The remaining messages are replies and TimeoutNow, which are ignored if they come
             // from an earlier term.
-            ref body if term == self.hard_state.term || self.counts_late(term, body) => {
-                self.handle_current(from, body);
+            ref body if term == self.hard_state.term || self.accepts_stale_reply(term, body) => {
+                self.handle_current_term(from, body);
             }
             _ => {}
         }
     }
 
-    fn handle_current(&mut self, from: ServerId, body: &Body<C>) {
+    fn handle_current_term(&mut self, from: ServerId, body: &Body<C>) {
         match *body {
             Body::RequestPreVoteReply { term, granted } => {
                 self.on_pre_vote_reply(from, term, granted);
@@ -337,11 +341,11 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// leader's lease may still depend on this server.
     pub fn campaign(&mut self, now: Time) -> bool {
         self.set_now(now);
-        let is_free = self.is_free_to_campaign();
-        if is_free {
+        let allowed = self.can_campaign_now();
+        if allowed {
             self.start_election(crate::note::ElectionReason::Asked);
         }
-        is_free
+        allowed
     }
 
     /// Expires the election timer immediately and returns whether it did.
@@ -350,22 +354,23 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// that is enabled.
     pub fn time_out(&mut self, now: Time) -> bool {
         self.set_now(now);
-        let is_free = self.is_free_to_campaign();
-        if is_free {
+        let allowed = self.can_campaign_now();
+        if allowed {
             self.election_timed_out();
         }
-        is_free
+        allowed
     }
 
-    fn is_free_to_campaign(&self) -> bool {
-        let patience = self.config.election_timeout_min_us;
+    fn can_campaign_now(&self) -> bool {
+        let timeout_us = self.config.election_timeout_min_us;
         // We may have supported a leader's lease before restarting or seeing a higher term. That is
         // impossible in term 0, which has no leader.
-        let remembers = self.leader().is_some() || self.config.keeps(Rule::LeaseOutlivesRestart);
+        let remembers =
+            self.leader().is_some() || self.config.rule_enabled(Rule::LeaseOutlivesRestart);
         let promised = self.config.lease_reads
             && remembers
             && self.hard_state.term > Term(0)
-            && self.now < self.leader_heard.after_us(patience);
+            && self.now < self.last_leader_contact.after_us(timeout_us);
         self.may_campaign && !self.is_leader() && !promised
     }
 
@@ -378,20 +383,22 @@ impl<C: Command, O: Observer> Server<C, O> {
         // are batched into one write and one message per follower.
         let last = self.log.last().index;
         if self.durability.is_due() {
-            let write = self.durability.issue(self.state_to_save(), last, self.now);
+            let write = self
+                .durability
+                .issue(self.hard_state_to_persist(), last, self.now);
             return Some(Output::Write(write));
         }
         if self.replication_due {
             self.replicate();
         }
         // `Output` is large, so each branch builds it in return position to avoid copies.
-        if let Some(place) = self.ready_message() {
-            return self.take_message(place);
+        if let Some(position) = self.first_ready_message() {
+            return self.take_message(position);
         }
         if self.reads.is_empty() && self.refused_reads.is_empty() {
-            return self.hand_out();
+            return self.poll_apply();
         }
-        self.hand_out().or_else(|| self.next_read())
+        self.poll_apply().or_else(|| self.poll_read())
     }
 
     /// Returns a mutable reference to the observer.
@@ -414,7 +421,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Queues a message to be sent once the current term and vote are durable, since every message
     /// depends on them.
     pub(crate) fn send(&mut self, to: ServerId, body: Body<C>) {
-        let after = if self.config.keeps(Rule::VoteAfterWrite) {
+        let after = if self.config.rule_enabled(Rule::VoteAfterWrite) {
             self.durability.hard_state_barrier()
         } else {
             WriteId(0)
@@ -430,7 +437,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             term: self.hard_state.term,
             body,
         };
-        if self.outbox.len() < MAX_WAITING_MESSAGES {
+        if self.outbox.len() < MAX_OUTBOX_MESSAGES {
             self.outbox.push_back((after, message));
         }
     }
@@ -487,7 +494,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.note(Note::SteppedDown { was, reason });
         }
         if matches!(was, Role::Candidate | Role::PreCandidate) {
-            self.doublings = 0;
+            self.backoff_exponent = 0;
         }
         if was == Role::Leader {
             self.reset_election_timer(TimerReason::SteppedDown);
@@ -497,12 +504,12 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Restarts the election timer with a new random timeout (§5.2).
     pub(crate) fn reset_election_timer(&mut self, reason: TimerReason) {
         let (min_us, max_us) = self.timeout_range();
-        let max_us = if self.config.keeps(Rule::RandomTimeouts) {
+        let max_us = if self.config.rule_enabled(Rule::RandomTimeouts) {
             max_us
         } else {
             min_us
         };
-        self.election_timeout_us = self.random.between(min_us, max_us);
+        self.election_timeout_us = self.rng.between(min_us, max_us);
         self.deadline = self.now.after_us(self.election_timeout_us);
         self.note(Note::TimerReset {
             deadline: self.deadline,

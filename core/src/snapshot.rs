@@ -18,7 +18,7 @@ use crate::progress::{Mode, Progress};
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
-use crate::snapshot_transfer::Incoming;
+use crate::snapshot_transfer::IncomingSnapshot;
 use crate::types::{Index, Position, Round, ServerId, Term, WriteId};
 
 /// Metadata for a snapshot of the state machine. The application stores the data.
@@ -77,7 +77,7 @@ pub enum Install {
 
 /// A snapshot to restore into the state machine once write `after` is durable.
 #[derive(Clone, Debug)]
-pub(crate) struct Restoring {
+pub(crate) struct PendingRestore {
     pub(crate) snapshot: Arc<Snapshot>,
     pub(crate) after: WriteId,
 }
@@ -150,7 +150,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 impl<C: Command, O: Observer> Server<C, O> {
     /// Wraps a message in an output. InstallSnapshot becomes `Output::SendSnapshot`, so that the
     /// application attaches the data.
-    pub(crate) fn output_of(&self, message: Message<C>) -> Output<C> {
+    pub(crate) fn output_for(&self, message: Message<C>) -> Output<C> {
         match &message.body {
             Body::InstallSnapshot {
                 snapshot, offset, ..
@@ -169,18 +169,23 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Sends a snapshot chunk, first starting a transfer if none is in progress and a slot is free.
     #[inline(never)]
-    pub(crate) fn send_snapshot(&mut self, follower: &mut Progress, round: Round, busy: u32) {
+    pub(crate) fn send_snapshot(
+        &mut self,
+        follower: &mut Progress,
+        round: Round,
+        slots_taken: u32,
+    ) {
         if follower.mode() != Mode::Snapshot {
             let Some(snapshot) = self.snapshot.clone() else {
                 debug_assert!(
-                    !self.config.is_raft(),
+                    !self.config.raft_guarantees_hold(),
                     "only snapshots take entries from the log"
                 );
                 return self.send_bare_heartbeat(follower, round);
             };
-            if busy >= self.config.max_snapshots_in_flight {
+            if slots_taken >= self.config.max_snapshots_in_flight {
                 // Send heartbeats so that the follower does not time out while it waits for a slot.
-                follower.wait_for_turn(self.now);
+                follower.queue_for_snapshot(self.now);
                 return self.send_bare_heartbeat(follower, round);
             }
             self.note(Note::SnapshotStarted {
@@ -189,8 +194,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
             follower.send_snapshot(self.snapshot_for(follower.id(), snapshot));
         }
-        let part = follower.send_part(self.config.snapshot_chunk_bytes, round);
-        let Some((snapshot, offset, done)) = part else {
+        let chunk = follower.next_chunk(self.config.snapshot_chunk_bytes, round);
+        let Some((snapshot, offset, done)) = chunk else {
             return;
         };
         let body = Body::InstallSnapshot {
@@ -226,11 +231,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         round: Round,
     ) {
         let current = self.round();
-        let Some(follower) = self.hear_from(from, round) else {
+        let Some(follower) = self.record_reply(from, round) else {
             return;
         };
         if !installed {
-            let due = follower.snapshot_received(last.index, received, (round, current));
+            let due = follower.on_snapshot_ack(last.index, received, (round, current));
             self.replication_due |= due;
             return;
         }
@@ -241,7 +246,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 last,
             });
         }
-        self.matched(from, last.index);
+        self.update_match_index(from, last.index);
     }
 }
 
@@ -249,7 +254,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 impl<C: Command, O: Observer> Server<C, O> {
     /// Rejects a chunk that exceeds the size limit or that no correct leader could have sent.
     #[inline(never)]
-    pub(crate) fn check_part(
+    pub(crate) fn check_chunk(
         &self,
         term: Term,
         snapshot: &Snapshot,
@@ -283,36 +288,36 @@ impl<C: Command, O: Observer> Server<C, O> {
         &mut self,
         leader: ServerId,
         term: Term,
-        part: (Arc<Snapshot>, u64, Vec<u8>),
+        chunk: (Arc<Snapshot>, u64, Vec<u8>),
         done: bool,
         round: Round,
     ) {
-        let (snapshot, offset, data) = part;
+        let (snapshot, offset, data) = chunk;
         if term == self.hard_state.term {
-            self.heard_from_leader(leader);
+            self.on_leader_contact(leader);
         } else {
             // The request is from an earlier term, so the reply must not echo its round.
-            return self.answer_part(leader, snapshot.last, 0, false, Round(0));
+            return self.reply_to_chunk(leader, snapshot.last, 0, false, Round(0));
         }
-        if snapshot.last.index <= self.commit && self.config.keeps(Rule::NewerSnapshots) {
+        if snapshot.last.index <= self.commit && self.config.rule_enabled(Rule::NewerSnapshots) {
             // We already have every entry that the snapshot covers. Report it as installed once
             // they are durable.
             self.incoming = None;
-            return self.answer_part(leader, snapshot.last, snapshot.size_bytes, true, round);
+            return self.reply_to_chunk(leader, snapshot.last, snapshot.size_bytes, true, round);
         }
         let same = self.incoming.take().filter(|i| i.snapshot == snapshot);
-        let mut incoming = same.unwrap_or_else(|| Incoming::new(Arc::clone(&snapshot), 0));
+        let mut incoming = same.unwrap_or_else(|| IncomingSnapshot::new(Arc::clone(&snapshot), 0));
         if done || !data.is_empty() {
             incoming.add(offset, data, self.config.max_snapshot_parts_in_flight);
         }
-        let written = self.write_parts(&mut incoming, leader);
+        let written = self.write_chunks(&mut incoming, leader);
         let received = incoming.received;
         let installed = written == Ok(true);
         if !installed {
             self.incoming = Some(incoming);
         }
         if written.is_ok() {
-            self.answer_part(leader, snapshot.last, received, installed, round);
+            self.reply_to_chunk(leader, snapshot.last, received, installed, round);
         }
     }
 
@@ -320,9 +325,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// installed.
     ///
     /// Fails if the write queue is full, in which case the leader will resend the rest.
-    fn write_parts(
+    fn write_chunks(
         &mut self,
-        incoming: &mut Incoming,
+        incoming: &mut IncomingSnapshot,
         leader: ServerId,
     ) -> Result<bool, SnapshotError> {
         while let Some(data) = incoming.take_next() {
@@ -352,7 +357,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(false)
     }
 
-    fn answer_part(
+    fn reply_to_chunk(
         &mut self,
         leader: ServerId,
         last: Position,
@@ -395,9 +400,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             Install::DropLog => {
                 self.log = Log::starting_after(last);
-                if !self.config.keeps(Rule::SnapshotDropsConfiguration) {
+                if !self.config.rule_enabled(Rule::SnapshotDropsConfiguration) {
                     self.configurations.rebase(last.index);
-                } else if self.config.keeps(Rule::ConfigurationInSnapshot) {
+                } else if self.config.rule_enabled(Rule::ConfigurationInSnapshot) {
                     self.configurations
                         .reset(last.index, &snapshot.configuration);
                 } else {
@@ -408,7 +413,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.incoming = None;
         self.snapshot = Some(Arc::clone(snapshot));
-        self.restoring = Some(Restoring {
+        self.restoring = Some(PendingRestore {
             snapshot: Arc::clone(snapshot),
             after: self.durability.barrier(),
         });
@@ -421,7 +426,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             index: last.index,
             reason: CommitReason::LeaderSaid { leader },
         });
-        self.configuration_settled();
+        self.check_configuration_committed();
         // A full snapshot supplies the commands that a former witness lacked.
         self.lacks_commands = snapshot.omitted || self.log.lacks_commands();
         self.configuration_changed();

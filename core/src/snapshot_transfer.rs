@@ -19,99 +19,106 @@ use crate::types::{Round, ServerId, Time};
 /// Without the reservation, a follower that needs a new snapshot as soon as it has installed one
 /// could starve the others.
 #[derive(Clone, Copy, Default, Debug)]
-pub(crate) struct Line {
-    under_way: u32,
+pub(crate) struct SnapshotQueue {
+    active: u32,
     next: Option<(Time, ServerId)>,
 }
 
-impl Line {
-    pub(crate) fn of<'a>(followers: impl Iterator<Item = &'a Progress>) -> Line {
-        let mut line = Line::default();
+impl SnapshotQueue {
+    pub(crate) fn of<'a>(followers: impl Iterator<Item = &'a Progress>) -> SnapshotQueue {
+        let mut queue = SnapshotQueue::default();
         for follower in followers {
             if follower.mode() == Mode::Snapshot {
-                line.under_way = line.under_way.saturating_add(1);
-            } else if let Some(since) = follower.in_line_since()
-                && line.next.is_none_or(|(first, _)| since < first)
+                queue.active = queue.active.saturating_add(1);
+            } else if let Some(since) = follower.queued_since()
+                && queue.next.is_none_or(|(first, _)| since < first)
             {
-                line.next = Some((since, follower.id()));
+                queue.next = Some((since, follower.id()));
             }
         }
-        line
+        queue
     }
 
     /// Returns the number of transfer slots that are in use or reserved for another follower.
-    pub(crate) fn before(self, follower: ServerId) -> u32 {
-        let is_kept = self.next.is_some_and(|(_, next)| next != follower);
-        self.under_way.saturating_add(u32::from(is_kept))
+    pub(crate) fn slots_taken(self, follower: ServerId) -> u32 {
+        let is_reserved = self.next.is_some_and(|(_, next)| next != follower);
+        self.active.saturating_add(u32::from(is_reserved))
     }
 
     /// Records that a transfer to `follower` has started.
     pub(crate) fn begin(&mut self, follower: ServerId) {
-        self.under_way = self.under_way.saturating_add(1);
+        self.active = self.active.saturating_add(1);
         self.next.take_if(|(_, next)| *next == follower);
     }
 }
 
 /// Limit on unacknowledged snapshot data per follower.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct PartWindow {
-    part_bytes: u64,
-    parts: u32,
+pub(crate) struct ChunkWindow {
+    chunk_bytes: u64,
+    max_chunks: u32,
 }
 
-impl PartWindow {
-    pub(crate) fn of(config: &Config) -> PartWindow {
-        PartWindow {
-            part_bytes: config.snapshot_chunk_bytes,
-            parts: config.max_snapshot_parts_in_flight,
+impl ChunkWindow {
+    pub(crate) fn of(config: &Config) -> ChunkWindow {
+        ChunkWindow {
+            chunk_bytes: config.snapshot_chunk_bytes,
+            max_chunks: config.max_snapshot_parts_in_flight,
         }
     }
 }
 
 /// The leader's state for one snapshot transfer.
 #[derive(Clone, Debug)]
-pub(crate) struct Outgoing {
+pub(crate) struct OutgoingSnapshot {
     pub(crate) snapshot: Arc<Snapshot>,
     /// Number of contiguous bytes that the follower has acknowledged.
     pub(crate) received: u64,
     /// Offset of the next chunk to send, or `None` once the last chunk has been sent.
-    next: Option<u64>,
+    next_offset: Option<u64>,
     /// The leader's round when a reply last updated the transfer.
     round: Round,
     /// Round and end offset of the latest retransmission.
-    repeated: Option<(Round, u64)>,
+    retransmitted: Option<(Round, u64)>,
 }
 
-impl Outgoing {
-    pub(crate) fn new(snapshot: Arc<Snapshot>) -> Outgoing {
-        Outgoing {
+impl OutgoingSnapshot {
+    pub(crate) fn new(snapshot: Arc<Snapshot>) -> OutgoingSnapshot {
+        OutgoingSnapshot {
             snapshot,
             received: 0,
-            next: Some(0),
+            next_offset: Some(0),
             round: Round(0),
-            repeated: None,
+            retransmitted: None,
         }
     }
 
     /// Returns whether there is another chunk to send and room for it in the window.
-    pub(crate) fn has_room(&self, window: PartWindow) -> bool {
-        let most = window.part_bytes.saturating_mul(window.parts.into());
-        let under_way = |next: u64| next.saturating_sub(self.received);
-        self.next.is_some_and(|next| under_way(next) < most)
+    pub(crate) fn has_room(&self, window: ChunkWindow) -> bool {
+        let max_bytes = window.chunk_bytes.saturating_mul(window.max_chunks.into());
+        let in_flight = |next: u64| next.saturating_sub(self.received);
+        self.next_offset
+            .is_some_and(|next| in_flight(next) < max_bytes)
     }
 
     /// Selects a chunk to send and returns its offset and whether it is the last.
     ///
     /// If `retransmit_round` is set, this is the oldest unacknowledged chunk. Otherwise it is the
     /// next unsent one.
-    pub(crate) fn send_part(&mut self, part_bytes: u64, again: Option<Round>) -> (u64, bool) {
-        let next = self.next.filter(|_| again.is_none());
+    pub(crate) fn next_chunk(
+        &mut self,
+        chunk_bytes: u64,
+        retransmit_round: Option<Round>,
+    ) -> (u64, bool) {
+        let next = self.next_offset.filter(|_| retransmit_round.is_none());
         let offset = next.unwrap_or(self.received);
-        let end = offset.saturating_add(part_bytes);
+        let end = offset.saturating_add(chunk_bytes);
         let size = self.snapshot.size_bytes;
-        self.repeated = again.map(|round| (round, end)).or(self.repeated);
-        let next = self.next.map(|next| next.max(end));
-        self.next = next.filter(|&next| next < size);
+        self.retransmitted = retransmit_round
+            .map(|round| (round, end))
+            .or(self.retransmitted);
+        let next = self.next_offset.map(|next| next.max(end));
+        self.next_offset = next.filter(|&next| next < size);
         (offset, end >= size)
     }
 
@@ -119,21 +126,21 @@ impl Outgoing {
     /// state.
     ///
     /// `round` is the round that the reply echoes, and `current` is the leader's current round.
-    pub(crate) fn answered(&mut self, received: u64, round: Round, current: Round) -> bool {
+    pub(crate) fn on_ack(&mut self, received: u64, round: Round, current: Round) -> bool {
         // Accept a lower byte count only from a later round. Otherwise it may be a reordered reply.
-        let less = received < self.received && round > self.round;
-        let repeated = self.repeated.take_if(|(since, _)| round >= *since);
+        let regressed = received < self.received && round > self.round;
+        let retransmitted = self.retransmitted.take_if(|(since, _)| round >= *since);
         let rest_is_lost =
-            received >= self.received && repeated.is_some_and(|(_, end)| received == end);
-        if received <= self.received && !less && !rest_is_lost {
+            received >= self.received && retransmitted.is_some_and(|(_, end)| received == end);
+        if received <= self.received && !regressed && !rest_is_lost {
             return false;
         }
         self.received = received.min(self.snapshot.size_bytes);
         self.round = current;
-        if less || rest_is_lost {
-            self.next = Some(self.received);
+        if regressed || rest_is_lost {
+            self.next_offset = Some(self.received);
         } else {
-            self.next = self.next.map(|next| next.max(self.received));
+            self.next_offset = self.next_offset.map(|next| next.max(self.received));
         }
         true
     }
@@ -141,28 +148,28 @@ impl Outgoing {
 
 /// The follower's state for a snapshot that it is receiving.
 #[derive(Clone, Debug)]
-pub(crate) struct Incoming {
+pub(crate) struct IncomingSnapshot {
     pub(crate) snapshot: Arc<Snapshot>,
     /// Number of contiguous bytes queued for writing.
     pub(crate) received: u64,
     /// Chunks that have not been written yet, keyed by offset.
-    early: BTreeMap<u64, Vec<u8>>,
+    buffered: BTreeMap<u64, Vec<u8>>,
 }
 
-impl Incoming {
-    pub(crate) fn new(snapshot: Arc<Snapshot>, received: u64) -> Incoming {
-        Incoming {
+impl IncomingSnapshot {
+    pub(crate) fn new(snapshot: Arc<Snapshot>, received: u64) -> IncomingSnapshot {
+        IncomingSnapshot {
             snapshot,
             received,
-            early: BTreeMap::new(),
+            buffered: BTreeMap::new(),
         }
     }
 
     /// Buffers a chunk. An out-of-order chunk is dropped if `max_buffered` are already waiting; the
     /// leader will resend it.
-    pub(crate) fn add(&mut self, offset: u64, data: Vec<u8>, most: u32) {
-        if offset <= self.received || self.early.len() < most as usize {
-            self.early.insert(offset, data);
+    pub(crate) fn add(&mut self, offset: u64, data: Vec<u8>, max_buffered: u32) {
+        if offset <= self.received || self.buffered.len() < max_buffered as usize {
+            self.buffered.insert(offset, data);
         }
     }
 
@@ -170,7 +177,7 @@ impl Incoming {
     /// chunk is returned even if it is empty.
     pub(crate) fn take_next(&mut self) -> Option<Vec<u8>> {
         while let Some(first) = self
-            .early
+            .buffered
             .first_entry()
             .filter(|e| *e.key() <= self.received)
         {

@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use crate::progress::Progress;
-use crate::read::{Origin, Stage};
+use crate::read::{ReadOrigin, ReadStage};
 use crate::role::RoleState;
 use crate::server::Server;
 use crate::types::{Index, Position, ReadId, Round, ServerId, Term};
@@ -104,16 +104,20 @@ impl<C, O> Server<C, O> {
             let leader = self.leader();
             return CommitStatus::NotLeader { leader };
         };
-        let missing = self.configuration().missing(|id| self.has(id, index));
+        let missing = self
+            .configuration()
+            .missing(|id| self.has_persisted(id, index));
         if !missing.is_empty() {
             let mut have = self.configuration().all();
-            have.retain(|&id| self.configuration().is_voter(id) && self.has(id, index));
+            have.retain(|&id| self.configuration().is_voter(id) && self.has_persisted(id, index));
             return CommitStatus::NoQuorum { have, missing };
         }
         CommitStatus::OldTerm {
             term,
             waits_for: first,
-            missing: self.configuration().missing(|id| self.has(id, first)),
+            missing: self
+                .configuration()
+                .missing(|id| self.has_persisted(id, first)),
         }
     }
 
@@ -124,13 +128,13 @@ impl<C, O> Server<C, O> {
         let (index, commit) = (proposed.index, self.commit);
         // Terms never decrease along a log, so a proposal cannot follow a committed entry with a
         // higher term.
-        let settled = self.log.term_at(index.min(commit)).unwrap_or_default();
+        let committed_term = self.log.term_at(index.min(commit)).unwrap_or_default();
         match self.log.term_at(index) {
             None if index < self.log.base().index => ProposalStatus::Compacted,
             Some(term) if term == proposed.term && index <= commit => ProposalStatus::Committed,
             Some(term) if term == proposed.term => ProposalStatus::Pending,
-            _ if index <= commit || proposed.term < settled => {
-                ProposalStatus::Overwritten { by: settled }
+            _ if index <= commit || proposed.term < committed_term => {
+                ProposalStatus::Overwritten { by: committed_term }
             }
             _ => ProposalStatus::Undecided,
         }
@@ -138,32 +142,34 @@ impl<C, O> Server<C, O> {
 
     /// Returns the status of a read started with [`Server::read`].
     pub fn read_status(&self, read: ReadId) -> ReadStatus {
-        let mine = |origin: Origin| origin == Origin::Caller(read);
+        let mine = |origin: ReadOrigin| origin == ReadOrigin::Caller(read);
         let Some(pending) = self.reads.iter().find(|pending| mine(pending.origin)) else {
             return ReadStatus::Unknown;
         };
         match pending.stage {
-            Stage::Forwarded => ReadStatus::AskedLeader {
+            ReadStage::Forwarded => ReadStatus::AskedLeader {
                 leader: self.leader(),
             },
-            Stage::Confirming { round, .. } => ReadStatus::NeedsQuorum {
+            ReadStage::Confirming { round, .. } => ReadStatus::NeedsQuorum {
                 round,
-                missing: self.configuration().missing(|id| self.answered(id, round)),
+                missing: self
+                    .configuration()
+                    .missing(|id| self.has_acked_round(id, round)),
             },
-            Stage::Applying { index } => ReadStatus::NeedsApply {
+            ReadStage::Applying { index } => ReadStatus::NeedsApply {
                 index,
                 applied: self.applied,
             },
         }
     }
 
-    fn has(&self, id: ServerId, index: Index) -> bool {
+    fn has_persisted(&self, id: ServerId, index: Index) -> bool {
         let known = self.follower(id).map(Progress::match_index);
         let own = (id == self.config.id).then(|| self.durability.stable());
         known.or(own).is_some_and(|known| known >= index)
     }
 
-    fn answered(&self, id: ServerId, round: Round) -> bool {
+    fn has_acked_round(&self, id: ServerId, round: Round) -> bool {
         id == self.config.id || self.follower(id).is_some_and(|f| f.acked_round() >= round)
     }
 

@@ -45,9 +45,9 @@ pub trait Storage<C> {
 /// use raftworks_core::storage::{self, Storage};
 /// use raftworks_core::{Entry, Saved, Write};
 ///
-/// struct Memory(Saved<Vec<u8>>);
+/// struct InMemory(Saved<Vec<u8>>);
 ///
-/// impl Storage<Vec<u8>> for Memory {
+/// impl Storage<Vec<u8>> for InMemory {
 ///     type Error = std::io::Error;
 ///
 ///     fn write(&mut self, write: &Write, entries: &[Entry<Vec<u8>>]) -> std::io::Result<()> {
@@ -60,21 +60,26 @@ pub trait Storage<C> {
 ///     }
 /// }
 ///
-/// let mut new = Memory(Saved::default());
+/// let mut new = InMemory(Saved::default());
 /// storage::check(&mut new, |number| vec![number as u8]).unwrap();
 /// ```
-pub fn check<C, S>(storage: &mut S, command: impl FnMut(u64) -> C) -> Result<(), Fault<S::Error>>
+pub fn check<C, S>(
+    storage: &mut S,
+    command: impl FnMut(u64) -> C,
+) -> Result<(), CheckError<S::Error>>
 where
     C: Clone + PartialEq + Debug,
     S: Storage<C>,
 {
     let mut expected = Saved::default();
-    let found = storage.load().map_err(Fault::Failed)?;
+    let found = storage.load().map_err(CheckError::Failed)?;
     compare(WriteId(0), &expected, &found)?;
-    for (write, entries) in writes(command) {
-        storage.write(&write, &entries).map_err(Fault::Failed)?;
+    for (write, entries) in test_writes(command) {
+        storage
+            .write(&write, &entries)
+            .map_err(CheckError::Failed)?;
         expected.apply(&write, entries);
-        let found = storage.load().map_err(Fault::Failed)?;
+        let found = storage.load().map_err(CheckError::Failed)?;
         compare(write.id, &expected, &found)?;
     }
     Ok(())
@@ -83,7 +88,7 @@ where
 /// A failure found by [`check`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub enum Fault<E> {
+pub enum CheckError<E> {
     /// The storage returned an error.
     Failed(E),
     /// The recovered state differs from the state that was written.
@@ -99,11 +104,11 @@ pub enum Fault<E> {
     },
 }
 
-impl<E: fmt::Display> fmt::Display for Fault<E> {
+impl<E: fmt::Display> fmt::Display for CheckError<E> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Fault::Failed(error) => error.fmt(f),
-            Fault::Differs {
+            CheckError::Failed(error) => error.fmt(f),
+            CheckError::Differs {
                 after,
                 what,
                 expected,
@@ -117,15 +122,15 @@ impl<E: fmt::Display> fmt::Display for Fault<E> {
     }
 }
 
-impl<E: fmt::Display + Debug> core::error::Error for Fault<E> {}
+impl<E: fmt::Display + Debug> core::error::Error for CheckError<E> {}
 
 fn compare<C: PartialEq + Debug, E>(
     after: WriteId,
     expected: &Saved<C>,
     found: &Saved<C>,
-) -> Result<(), Fault<E>> {
+) -> Result<(), CheckError<E>> {
     let differs = |what, expected: &dyn Debug, found: &dyn Debug| {
-        Err(Fault::Differs {
+        Err(CheckError::Differs {
             after,
             what,
             expected: format!("{expected:?}"),
@@ -154,8 +159,8 @@ fn compare<C: PartialEq + Debug, E>(
     }
     // Compacted entries may remain, as long as the log has no gaps.
     let needed = |saved: &Saved<C>| {
-        let place = |entry: &Entry<C>| Some(entry.index) <= covered;
-        saved.entries.partition_point(place)
+        let is_covered = |entry: &Entry<C>| Some(entry.index) <= covered;
+        saved.entries.partition_point(is_covered)
     };
     let follows = |pair: &[Entry<C>]| matches!(pair, [a, b] if b.index == a.index.next());
     let same = found.entries.get(needed(found)..) == expected.entries.get(needed(expected)..);
@@ -167,7 +172,7 @@ fn compare<C: PartialEq + Debug, E>(
 
 /// A compact description of a write: the hard state, the snapshot change, the compaction index, and
 /// the first changed log index with the terms of the new entries.
-type Plan<'a> = (
+type WriteSpec<'a> = (
     Option<HardState>,
     Option<SnapshotWrite>,
     Option<u64>,
@@ -175,7 +180,7 @@ type Plan<'a> = (
 );
 
 /// Returns a realistic sequence of writes, each with its entries.
-fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
+fn test_writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
     let vote = |term, voted_for: Option<u64>| HardState {
         term: Term(term),
         voted_for: voted_for.map(ServerId),
@@ -188,7 +193,7 @@ fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
         installs,
     };
     let taken = SnapshotWrite::Taken(Arc::clone(&own));
-    let plans: [Plan<'_>; 14] = [
+    let specs: [WriteSpec<'_>; 14] = [
         (Some(vote(1, Some(2))), None, None, None),
         (None, None, None, Some((1, &[1, 1, 1]))),
         // A new leader overwrites the tail of the log, and the next write only truncates it.
@@ -217,8 +222,8 @@ fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
         ),
         (Some(vote(4, None)), None, None, Some((10, &[4]))),
     ];
-    let write = |(plan, id): (Plan<'_>, u64)| {
-        let (hard_state, snapshot, compact, log) = plan;
+    let write = |(spec, id): (WriteSpec<'_>, u64)| {
+        let (hard_state, snapshot, compact, log) = spec;
         let (first, terms) = log.unwrap_or((1, &[]));
         let entries = terms.iter().zip(first..).map(|(&term, index)| Entry {
             index: Index(index),
@@ -240,7 +245,7 @@ fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
         };
         (write, entries)
     };
-    plans.into_iter().zip(1..).map(write).collect()
+    specs.into_iter().zip(1..).map(write).collect()
 }
 
 /// Returns a joint configuration with learners, witnesses, addresses and custom quorums.

@@ -19,7 +19,7 @@ pub(crate) struct Transfer {
     pub(crate) target: ServerId,
     pub(crate) deadline: Time,
     /// Whether TimeoutNow has been sent to the target.
-    pub(crate) asked: bool,
+    pub(crate) timeout_now_sent: bool,
 }
 
 impl<C: Command, O: Observer> Server<C, O> {
@@ -63,7 +63,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         state.transfer = Some(Transfer {
             target,
             deadline,
-            asked: false,
+            timeout_now_sent: false,
         });
         if let Some(before) = before {
             self.note(Note::TransferEnded {
@@ -72,12 +72,12 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
         }
         self.note(Note::TransferStarted { target });
-        self.ask_transfer_target();
+        self.advance_transfer();
         Ok(())
     }
 
     /// Sends TimeoutNow to the transfer target once its log is up to date.
-    pub(crate) fn ask_transfer_target(&mut self) {
+    pub(crate) fn advance_transfer(&mut self) {
         let last = self.log.last().index;
         let RoleState::Leader(leader) = &mut self.role else {
             return;
@@ -89,11 +89,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         let followers = &leader.followers;
         let matched = followers.iter().find(|f| f.id() == target);
         let complete = matched.is_some_and(|f| f.match_index() >= last);
-        if !complete || transfer.asked {
+        if !complete || transfer.timeout_now_sent {
             self.replication_due = true;
             return;
         }
-        transfer.asked = true;
+        transfer.timeout_now_sent = true;
         // The target's vote requests bypass leader stickiness, so the lease is no longer safe.
         leader.lease_lost = true;
         self.note(Note::TransferAsked { target });
@@ -111,7 +111,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 target: transfer.target,
                 end: TransferEnd::TimedOut,
             });
-            self.configuration_settled();
+            self.check_configuration_committed();
         }
     }
 

@@ -23,7 +23,7 @@ fn leader() -> Host {
     let learner = Change::AddLearner(ServerId(4));
     let change = host.server.change_configuration(host.now, learner);
     assert_eq!(change.expect("a change").index, Index(2));
-    host.settle();
+    host.flush();
     host.receive(2, 1, accepted(2));
     host.propose(b"more");
     assert_eq!(catch_up(&host).target, Index(2));
@@ -38,31 +38,35 @@ fn catch_up(host: &Host) -> CatchUp {
 
 /// Advances the clock by `delay_us` and delivers the learner's acknowledgement of `index`. Returns
 /// the current round and whether catch-up is complete.
-fn confirms(host: &mut Host, index: u64, later_us: u64) -> (u32, bool) {
-    host.now = Time(host.now.0 + later_us);
+fn ack_after(host: &mut Host, index: u64, delay_us: u64) -> (u32, bool) {
+    host.now = Time(host.now.0 + delay_us);
     host.receive(4, 1, accepted(index));
     let catch_up = catch_up(host);
     (catch_up.round, catch_up.done)
 }
 
 #[test]
-fn a_quick_round_is_enough_though_there_is_more() {
+fn fast_round_completes_catch_up_despite_newer_entries() {
     let mut host = leader();
-    assert_eq!(confirms(&mut host, 1, 0), (1, false), "not the whole round");
-    assert_eq!(confirms(&mut host, 2, TIMEOUT_US - 1), (1, true));
+    assert_eq!(
+        ack_after(&mut host, 1, 0),
+        (1, false),
+        "not the whole round"
+    );
+    assert_eq!(ack_after(&mut host, 2, TIMEOUT_US - 1), (1, true));
 }
 
 #[test]
-fn after_a_slow_round_comes_another_about_what_there_is_now() {
+fn slow_round_starts_another_that_targets_the_current_log() {
     let mut host = leader();
-    assert_eq!(confirms(&mut host, 2, TIMEOUT_US), (2, false));
+    assert_eq!(ack_after(&mut host, 2, TIMEOUT_US), (2, false));
     assert_eq!(catch_up(&host).target, Index(3));
     host.propose(b"even more");
-    assert_eq!(confirms(&mut host, 3, TIMEOUT_US - 1), (2, true));
+    assert_eq!(ack_after(&mut host, 3, TIMEOUT_US - 1), (2, true));
 }
 
 #[test]
-fn a_slow_round_is_enough_when_nothing_is_left() {
+fn slow_round_completes_catch_up_if_no_entries_remain() {
     let mut host = leader();
-    assert_eq!(confirms(&mut host, 3, 2 * TIMEOUT_US), (1, true));
+    assert_eq!(ack_after(&mut host, 3, 2 * TIMEOUT_US), (1, true));
 }

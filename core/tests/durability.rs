@@ -12,7 +12,7 @@ use raftworks_core::{
 
 use crate::common::cluster::Cluster;
 use crate::common::{
-    Bytes, Host, Mail, accepted, append, at, entries_after, request_vote, saved, vote,
+    Bytes, Host, TestMessage, accepted, append, at, entries_after, request_vote, saved, vote,
 };
 use crate::common::{terms, voters};
 
@@ -21,84 +21,84 @@ fn follower() -> Host {
 }
 
 #[test]
-fn a_vote_leaves_when_its_write_completes_and_not_before() {
+fn vote_is_sent_only_after_it_is_durable() {
     let mut host = follower();
     host.receive(1, 2, request_vote(at(0, 0)));
-    assert_eq!(host.taken(), []);
+    assert_eq!(host.take_sent(), []);
     let held: Vec<_> = host.server.held().map(|(id, m)| (id, &m.body)).collect();
     assert_eq!(held, [(WriteId(1), &vote(true))]);
-    assert!(host.land(), "on the disk, and nobody knows");
-    assert_eq!(host.taken(), []);
-    assert!(host.report(0));
-    assert_eq!(host.taken(), [(1, 2, vote(true))]);
+    assert!(host.persist_next_write(), "on the disk, and nobody knows");
+    assert_eq!(host.take_sent(), []);
+    assert!(host.report_write(0));
+    assert_eq!(host.take_sent(), [(1, 2, vote(true))]);
     assert_eq!(host.server.held().count(), 0);
 }
 
 #[test]
-fn a_candidate_asks_and_counts_itself_once_its_own_vote_is_durable() {
+fn candidate_requests_votes_only_after_its_own_vote_is_durable() {
     let mut host = follower();
     host.time_out();
     assert_eq!(host.server.role(), Role::Candidate);
-    assert_eq!(host.taken(), []);
+    assert_eq!(host.take_sent(), []);
     assert_eq!(host.server.votes().count(), 0);
-    host.complete();
-    let asked = [1, 3].map(|peer| (peer, 2, request_vote(at(0, 0))));
-    assert_eq!(host.taken(), asked);
+    host.complete_write();
+    let requests = [1, 3].map(|peer| (peer, 2, request_vote(at(0, 0))));
+    assert_eq!(host.take_sent(), requests);
     let votes: Vec<_> = host.server.votes().collect();
     assert_eq!(votes, [(ServerId(2), true)]);
 }
 
 // Known bug V3: the vote write of one election completes during the next.
 #[test]
-fn the_write_of_an_old_vote_does_not_count_for_a_new_one() {
+fn vote_write_from_an_earlier_election_is_not_counted() {
     let mut host = Host::start(1, 1, Saved::default());
     host.time_out();
     host.time_out();
     assert_eq!(host.server.term(), Term(2));
-    host.complete();
+    host.complete_write();
     assert_eq!(host.server.role(), Role::Candidate);
-    host.complete();
+    host.complete_write();
     assert_eq!(host.server.role(), Role::Leader);
 }
 
 #[test]
-fn an_acknowledgement_waits_for_its_entries_and_no_later_ones() {
+fn ack_waits_only_for_the_entries_it_covers() {
     let mut host = follower();
     host.receive(1, 1, append(at(0, 0), &[1], 0));
-    assert_eq!(host.taken(), []);
-    host.complete();
-    assert_eq!(host.taken(), [(1, 1, accepted(1))]);
+    assert_eq!(host.take_sent(), []);
+    host.complete_write();
+    assert_eq!(host.take_sent(), [(1, 1, accepted(1))]);
     host.receive(1, 1, append(at(1, 1), &[1], 0));
     // A retransmission of durable entries is acknowledged at once, even with a later write pending.
     host.receive(1, 1, append(at(0, 0), &[1], 0));
-    assert_eq!(host.taken(), [(1, 1, accepted(1))]);
-    host.complete();
-    assert_eq!(host.taken(), [(1, 1, accepted(2))]);
+    assert_eq!(host.take_sent(), [(1, 1, accepted(1))]);
+    host.complete_write();
+    assert_eq!(host.take_sent(), [(1, 1, accepted(2))]);
 }
 
 #[test]
-fn what_waits_for_a_write_is_withdrawn_when_the_term_ends() {
+fn held_messages_are_dropped_when_the_term_changes() {
     let mut host = follower();
     host.receive(1, 1, append(at(0, 0), &[1, 1], 0));
     host.receive(3, 2, request_vote(at(1, 2)));
-    assert_eq!(host.answers(), [(3, 2, vote(true))]);
+    assert_eq!(host.flush_and_take_sent(), [(3, 2, vote(true))]);
 }
 
 #[test]
-fn a_leader_counts_itself_for_what_is_on_its_own_disk() {
+fn leader_counts_only_its_durable_entries_toward_commit() {
     let mut host = Host::leader(3, 2, &[1]);
     host.receive(2, 2, accepted(2));
     assert_eq!(host.server.commit_index(), Index(2));
     host.propose(b"x");
     host.receive(2, 2, accepted(3));
     assert_eq!(host.server.commit_index(), Index(2), "two disks of three");
-    host.complete();
+    host.complete_write();
     assert_eq!(host.server.commit_index(), Index(3));
 }
 
 // Dissertation §10.2.1: the leader does not have to be part of the majority that stores an entry.
 #[test]
-fn followers_can_commit_without_the_leaders_disk_which_applies_later() {
+fn leader_commits_before_its_own_write_but_applies_after() {
     let mut cluster = Cluster::new(1, &[&[], &[], &[]], |_| {});
     cluster.elect(1, 2, &[1, 2, 3]);
     cluster.heartbeat_among(1, &[1, 2, 3]);
@@ -109,7 +109,7 @@ fn followers_can_commit_without_the_leaders_disk_which_applies_later() {
     assert_eq!(leader.server.commit_index(), position.index);
     assert_eq!(leader.server.stable_index(), position.index.previous());
     assert_eq!(leader.server.last_applied(), position.index.previous());
-    leader.settle();
+    leader.flush();
     assert_eq!(leader.server.last_applied(), position.index);
 }
 
@@ -120,31 +120,31 @@ fn nothing_is_applied_before_it_is_durable() {
     assert_eq!(host.server.commit_index(), Index(2));
     assert!(host.applied.is_empty());
     host.receive(1, 1, append(at(1, 2), &[1], 3));
-    host.complete();
+    host.complete_write();
     assert_eq!(host.applied, entries_after(0, &[1, 1]));
-    host.complete();
+    host.complete_write();
     assert_eq!(host.applied, entries_after(0, &[1, 1, 1]));
 }
 
 #[test]
-fn a_write_counts_when_all_before_it_count() {
+fn write_is_durable_only_after_all_earlier_writes() {
     let mut host = follower();
     host.receive(1, 1, append(at(0, 0), &[1], 0));
     host.receive(1, 1, append(at(1, 1), &[1], 0));
     host.receive(1, 1, append(at(1, 2), &[1], 0));
-    while host.land() {}
-    assert!(host.report(2) && host.report(1));
+    while host.persist_next_write() {}
+    assert!(host.report_write(2) && host.report_write(1));
     assert_eq!(host.server.stable_index(), Index(0));
-    assert_eq!(host.taken(), []);
-    assert!(host.report(0));
+    assert_eq!(host.take_sent(), []);
+    assert!(host.report_write(0));
     assert_eq!(host.server.stable_index(), Index(3));
-    let answers = [1, 2, 3].map(|index| (1, 1, accepted(index)));
-    assert_eq!(host.taken(), answers);
+    let acks = [1, 2, 3].map(|index| (1, 1, accepted(index)));
+    assert_eq!(host.take_sent(), acks);
 }
 
 /// One `fsync` can complete a batch of writes, so reporting the last one covers them all.
 #[test]
-fn a_group_of_writes_is_reported_by_its_last() {
+fn written_up_to_completes_a_batch_of_writes() {
     let mut host = follower();
     for last in 0..4 {
         host.receive(1, 1, append(at(last.min(1), last), &[1], 0));
@@ -156,8 +156,8 @@ fn a_group_of_writes_is_reported_by_its_last() {
     };
     assert_eq!(up_to(&mut host, 3), Ok(()));
     assert_eq!(host.server.stable_index(), Index(3));
-    let answers = [1, 2, 3].map(|index| (1, 1, accepted(index)));
-    assert_eq!(host.taken(), answers);
+    let acks = [1, 2, 3].map(|index| (1, 1, accepted(index)));
+    assert_eq!(host.take_sent(), acks);
     // Reporting an earlier write has no effect. Reporting one that was never issued is an error.
     assert_eq!(up_to(&mut host, 1), Ok(()));
     for id in [0, 5] {
@@ -173,26 +173,26 @@ fn a_group_of_writes_is_reported_by_its_last() {
 // the leader of term 3. When the first write completes, the in-memory log matches what it wrote,
 // but the second write is about to overwrite those entries on disk.
 #[test]
-fn an_old_write_does_not_vouch_for_what_came_back() {
+fn old_write_does_not_make_overwritten_and_restored_entries_durable() {
     let mut host = follower();
     host.receive(1, 1, append(at(0, 0), &[1, 1, 1], 0));
     host.receive(3, 2, append(at(1, 1), &[2, 2], 1));
     host.receive(1, 3, append(at(1, 1), &[1, 1, 3], 4));
-    assert_eq!(host.unwritten.len(), 3);
+    assert_eq!(host.pending_writes.len(), 3);
     for _ in 0..2 {
-        host.complete();
+        host.complete_write();
         assert_eq!(host.server.stable_index(), Index(1));
         assert_eq!(host.server.last_applied(), Index(1));
-        assert_eq!(host.taken(), [], "the terms that asked are over");
+        assert_eq!(host.take_sent(), [], "the terms that asked are over");
     }
-    host.complete();
-    assert_eq!(host.taken(), [(1, 3, accepted(4))]);
+    host.complete_write();
+    assert_eq!(host.take_sent(), [(1, 3, accepted(4))]);
     assert_eq!(host.server.last_applied(), Index(4));
     assert_eq!(host.disk.entries, entries_after(0, &[1, 1, 1, 3]));
 }
 
 #[test]
-fn reports_of_unknown_writes_are_refused_and_repeats_are_harmless() {
+fn unknown_write_ids_are_refused_and_duplicate_reports_ignored() {
     let mut host = follower();
     let report = |host: &mut Host, id| host.server.written(Time(0), WriteId(id));
     for id in [0, 1, u64::MAX] {
@@ -203,20 +203,20 @@ fn reports_of_unknown_writes_are_refused_and_repeats_are_harmless() {
     for _ in 0..3 {
         assert_eq!(report(&mut host, 1), Ok(()));
     }
-    assert_eq!(host.answers(), [(1, 2, vote(true))]);
+    assert_eq!(host.flush_and_take_sent(), [(1, 2, vote(true))]);
 }
 
 /// Returns whether a server restarted from `disk` would honor the vote or acknowledgement in
 /// `message`.
-fn keeps(disk: &Saved<Bytes>, promise: &Mail) -> bool {
+fn honors(disk: &Saved<Bytes>, message: &TestMessage) -> bool {
     let state = disk.hard_state;
-    if state.term != promise.term {
+    if state.term != message.term {
         // A later term may overwrite the old state. An earlier term means that the state was lost.
-        return state.term > promise.term;
+        return state.term > message.term;
     }
-    match promise.body {
-        Body::RequestVoteReply { granted: true } => state.voted_for == Some(promise.to),
-        Body::RequestVote { .. } => state.voted_for == Some(promise.from),
+    match message.body {
+        Body::RequestVoteReply { granted: true } => state.voted_for == Some(message.to),
+        Body::RequestVote { .. } => state.voted_for == Some(message.from),
         // Within a term the log only grows, so checking its length is enough.
         Body::AppendEntriesAccepted { match_index, .. } => {
             disk.entries.len() as u64 >= match_index.0
@@ -228,10 +228,10 @@ fn keeps(disk: &Saved<Bytes>, promise: &Mail) -> bool {
 /// Returns every disk state that a crash could leave: a prefix of the pending writes, followed by a
 /// torn one. The torn write persists nothing, or its hard state, or also its truncation and a
 /// prefix of its entries.
-fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
+fn crash_states(host: &Host) -> Vec<Saved<Bytes>> {
     let mut disk = host.disk.clone();
     let mut all = vec![disk.clone()];
-    for write in &host.unwritten {
+    for write in &host.pending_writes {
         let mut torn = write.clone();
         let (first, entries) = torn.log.take().unwrap_or((Index(u64::MAX), Vec::new()));
         torn.apply(&mut disk);
@@ -249,7 +249,7 @@ fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
 
 /// Returns the messages that server 2 receives in the crash test, as `(sender, term, body)`. They
 /// include vote requests, appends, conflicts and retransmissions.
-fn eventful_life() -> Vec<(u64, u64, Body<Bytes>)> {
+fn incoming_messages() -> Vec<(u64, u64, Body<Bytes>)> {
     vec![
         (1, 2, request_vote(at(0, 0))),
         (1, 2, append(at(0, 0), &[2, 2, 2], 0)),
@@ -270,22 +270,22 @@ fn eventful_life() -> Vec<(u64, u64, Body<Bytes>)> {
 
 // Known bugs D1 to D4.
 #[test]
-fn a_crash_at_any_moment_with_any_part_of_the_writes_breaks_no_promise() {
+fn sent_votes_and_acks_survive_any_crash_or_torn_write() {
     let mut promises = 0;
     for disk_lag in 0..5 {
         let mut host = Host::start(2, 3, Saved::default());
-        for (step, (from, term, body)) in eventful_life().into_iter().enumerate() {
+        for (step, (from, term, body)) in incoming_messages().into_iter().enumerate() {
             if step == 8 {
                 host.server.campaign(Time(0));
                 host.poll();
             }
             host.receive(from, term, body);
-            while host.unwritten.len() > disk_lag {
-                host.complete();
+            while host.pending_writes.len() > disk_lag {
+                host.complete_write();
             }
-            for disk in disks_after(&host) {
+            for disk in crash_states(&host) {
                 for promise in &host.sent {
-                    assert!(keeps(&disk, promise), "{promise:?} and {disk:?}");
+                    assert!(honors(&disk, promise), "{promise:?} and {disk:?}");
                 }
                 let restarted = Host::start(2, 3, disk.clone());
                 assert_eq!(restarted.server.term(), disk.hard_state.term);
@@ -302,7 +302,7 @@ fn a_crash_at_any_moment_with_any_part_of_the_writes_breaks_no_promise() {
 }
 
 #[test]
-fn a_restart_keeps_vote_term_and_log_and_forgets_the_rest() {
+fn restart_keeps_only_term_vote_and_log() {
     let mut disk = saved(4, &[1, 3]);
     disk.hard_state.voted_for = Some(ServerId(3));
     let mut host = Host::start(2, 3, disk);
@@ -312,7 +312,7 @@ fn a_restart_keeps_vote_term_and_log_and_forgets_the_rest() {
     );
     assert_eq!(host.server.commit_index(), Index(0));
     host.receive(1, 4, request_vote(at(9, 9)));
-    assert_eq!(host.answers(), [(1, 4, vote(false))]);
+    assert_eq!(host.flush_and_take_sent(), [(1, 4, vote(false))]);
 }
 
 #[test]
@@ -330,16 +330,16 @@ fn a_log_that_is_ahead_of_the_saved_term_is_refused() {
 }
 
 #[test]
-fn a_leader_whose_disk_hangs_steps_down_if_it_is_told_to() {
+fn check_disk_makes_a_leader_with_a_stalled_disk_step_down() {
     for check_disk in [false, true] {
         let config = Config {
             check_disk,
             ..Config::new(ServerId(1))
         };
-        let patience_us = config.election_timeout_max_us;
+        let timeout_us = config.election_timeout_max_us;
         let mut leader = Host::new(config, 3, saved(0, &[]), 1).elected();
         let wait = |leader: &mut Host| {
-            let end = leader.now.after_us(patience_us);
+            let end = leader.now.after_us(timeout_us);
             while leader.now < end && leader.server.is_leader() {
                 leader.time_out();
             }

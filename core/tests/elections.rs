@@ -21,21 +21,21 @@ fn host(size: u64, adjust: impl Fn(&mut Config)) -> Host {
 
 /// Delivers `refusals` refused votes, then starts the next election. Returns its election timeout
 /// in microseconds.
-fn lose(host: &mut Host, refusals: u64) -> u64 {
+fn lose_election(host: &mut Host, refusals: u64) -> u64 {
     let term = host.server.term().0;
     for voter in 2..2 + refusals {
         host.receive(voter, term, vote(false));
     }
     host.time_out();
-    host.settle();
+    host.flush();
     host.server.election_timeout_us()
 }
 
 // Following "Raft Refloated", only refusals from at least half of the voters indicate a split vote.
 // Each election increases the exponent at most once.
 #[test]
-fn timeouts_double_after_elections_that_half_of_the_voters_refused() {
-    for (size, refusals, times) in [
+fn timeout_doubles_when_half_of_the_voters_refuse() {
+    for (size, refusals, factor) in [
         (5, 0, 1),
         (5, 2, 1),
         (5, 3, 2),
@@ -46,19 +46,21 @@ fn timeouts_double_after_elections_that_half_of_the_voters_refused() {
     ] {
         let mut host = host(size, |config| config.backoff = Backoff::Exponential);
         host.time_out();
-        host.settle();
+        host.flush();
         assert_eq!(host.server.election_timeout_us(), TIMEOUT_US);
-        let next = lose(&mut host, refusals);
-        assert_eq!(next, times * TIMEOUT_US, "{refusals} of {size} refuse");
+        let next = lose_election(&mut host, refusals);
+        assert_eq!(next, factor * TIMEOUT_US, "{refusals} of {size} refuse");
     }
 }
 
 #[test]
-fn doubling_goes_on_to_a_bound_and_starts_anew_for_a_follower_or_a_leader() {
+fn backoff_is_capped_and_resets_on_becoming_follower_or_leader() {
     let mut host = host(3, |config| config.backoff = Backoff::Exponential);
     host.time_out();
-    host.settle();
-    let doubled: Vec<u64> = (0..8).map(|_| lose(&mut host, 2) / TIMEOUT_US).collect();
+    host.flush();
+    let doubled: Vec<u64> = (0..8)
+        .map(|_| lose_election(&mut host, 2) / TIMEOUT_US)
+        .collect();
     assert_eq!(doubled, [2, 4, 8, 16, 32, 64, 64, 64]);
     let mut winner = host.clone();
 
@@ -78,7 +80,7 @@ fn doubling_goes_on_to_a_bound_and_starts_anew_for_a_follower_or_a_leader() {
 }
 
 #[test]
-fn candidates_may_have_a_range_of_their_own_which_may_double() {
+fn candidate_timeout_range_applies_and_combines_with_doubling() {
     let (min_us, max_us) = (2_000, 2_000);
     let range = Backoff::CandidateRange { min_us, max_us };
     let both = Backoff::Both { min_us, max_us };
@@ -86,20 +88,20 @@ fn candidates_may_have_a_range_of_their_own_which_may_double() {
         let mut host = host(3, |config| config.backoff = backoff);
         assert_eq!(host.server.election_timeout_us(), TIMEOUT_US);
         host.time_out();
-        host.settle();
+        host.flush();
         let first = if backoff == Backoff::Redraw {
             TIMEOUT_US
         } else {
             2_000
         };
         assert_eq!(host.server.election_timeout_us(), first, "{backoff:?}");
-        assert_eq!(lose(&mut host, 2), second, "{backoff:?}");
+        assert_eq!(lose_election(&mut host, 2), second, "{backoff:?}");
     }
 }
 
 // A refused pre-vote is not a split vote.
 #[test]
-fn refused_pre_votes_double_nothing() {
+fn refused_pre_votes_do_not_trigger_backoff() {
     let mut host = host(3, |config| {
         config.backoff = Backoff::Exponential;
         config.pre_vote = true;
@@ -110,20 +112,20 @@ fn refused_pre_votes_double_nothing() {
     };
     for _ in 0..3 {
         host.time_out();
-        host.settle();
+        host.flush();
         for voter in [2, 3] {
             host.receive(voter, 0, pre_vote(false));
         }
     }
     host.time_out();
-    host.settle();
+    host.flush();
     host.receive(2, 0, pre_vote(true));
     assert_eq!(host.server.role(), Role::Candidate);
     assert_eq!(host.server.election_timeout_us(), TIMEOUT_US);
 }
 
 #[test]
-fn the_own_vote_counts_once_also_when_others_were_quicker() {
+fn own_vote_counts_once_even_if_other_votes_arrive_first() {
     let mut host = host(5, |_| {});
     host.time_out();
     for voter in [2, 3] {
@@ -135,15 +137,15 @@ fn the_own_vote_counts_once_also_when_others_were_quicker() {
         "the own vote is missing"
     );
     assert_eq!(host.server.votes().count(), 2);
-    host.complete();
+    host.complete_write();
     assert_eq!(host.server.role(), Role::Leader);
 
     // Reporting the same write twice must not count the vote twice.
     let mut host = self::host(3, |_| {});
-    host.server.observer_mut().listens = true;
+    host.server.observer_mut().enabled = true;
     host.time_out();
-    let write = host.unwritten[0].id;
-    host.settle();
+    let write = host.pending_writes[0].id;
+    host.flush();
     host.server.written(host.now, write).expect("it was issued");
     assert_eq!(host.server.role(), Role::Candidate);
     assert_eq!(host.server.votes().count(), 1);
@@ -154,17 +156,17 @@ fn the_own_vote_counts_once_also_when_others_were_quicker() {
 
 // Dissertation §4.2.3, checked on both sides of the boundary.
 #[test]
-fn a_leader_protects_itself_and_its_followers_protect_it_for_one_shortest_timeout() {
+fn stickiness_lasts_exactly_the_minimum_election_timeout() {
     let sticky = |config: &mut Config| {
         config.leader_stickiness = true;
         config.election_timeout_max_us = 3 * TIMEOUT_US;
     };
-    let request = |host: &Host| host.mail(3, 9, request_vote(at(9, 9)));
+    let request = |host: &Host| host.message_from(3, 9, request_vote(at(9, 9)));
 
     let mut follower = host(3, sticky);
     follower.now = Time(500);
     follower.receive(2, 1, append(at(0, 0), &[], 0));
-    follower.settle();
+    follower.flush();
     for (time, term) in [(TIMEOUT_US + 499, 1), (TIMEOUT_US + 500, 9)] {
         let message = request(&follower);
         follower
@@ -189,7 +191,7 @@ fn a_leader_protects_itself_and_its_followers_protect_it_for_one_shortest_timeou
 // Stickiness lasts from the latest contact with a quorum. One follower out of four cannot extend
 // it.
 #[test]
-fn a_leader_is_protected_by_a_quorum_and_not_by_whom_it_heard_last() {
+fn leader_stickiness_is_measured_from_the_last_quorum_contact() {
     let mut leader = host(5, |config| config.leader_stickiness = true).elected();
     leader.now = Time(8_000);
     for (follower, time) in [(2, 4_000), (3, 6_000), (5, 8_000)] {
@@ -198,7 +200,7 @@ fn a_leader_is_protected_by_a_quorum_and_not_by_whom_it_heard_last() {
     }
     // The leader and servers 3 and 5 form a majority, last heard from at 6 ms.
     let until = 6_000 + TIMEOUT_US;
-    let message = leader.mail(4, 9, request_vote(at(9, 9)));
+    let message = leader.message_from(4, 9, request_vote(at(9, 9)));
     leader
         .server
         .receive(Time(until - 1), message.clone())
@@ -209,9 +211,9 @@ fn a_leader_is_protected_by_a_quorum_and_not_by_whom_it_heard_last() {
 }
 
 #[test]
-fn a_pre_vote_for_the_present_term_is_late() {
+fn pre_vote_for_the_current_term_is_refused_as_stale() {
     let mut host = Host::start(1, 3, saved(3, &[]));
-    host.server.observer_mut().listens = true;
+    host.server.observer_mut().enabled = true;
     let body = Body::RequestPreVote {
         term: Term(3),
         last: at(3, 3),
@@ -227,7 +229,7 @@ fn a_pre_vote_for_the_present_term_is_late() {
 }
 
 #[test]
-fn a_server_that_does_not_campaign_votes_and_never_leads() {
+fn server_with_campaigning_disabled_votes_but_never_leads() {
     let mut host = host(3, |config| config.campaigns = false);
     assert_eq!(host.server.deadline(), None);
     host.server.campaign(Time(TIMEOUT_US));

@@ -10,9 +10,10 @@ use raftworks_core::{
     Term, Time,
 };
 
-use crate::common::invariants::{Seen, check};
+use crate::common::invariants::{StateSample, check};
 use crate::common::{
-    Bytes, Host, Mail, accepted, append, at, rejected, request_vote, saved, terms, vote, voters,
+    Bytes, Host, TestMessage, accepted, append, at, rejected, request_vote, saved, terms, vote,
+    voters,
 };
 
 const MAX: u64 = u64::MAX;
@@ -21,16 +22,16 @@ const MAX: u64 = u64::MAX;
 fn follower() -> Host {
     let mut host = Host::start(2, 3, saved(3, &[1, 2, 3]));
     host.receive(1, 3, append(at(2, 2), &[], 2));
-    host.settle();
-    host.taken();
+    host.flush();
+    host.take_sent();
     host
 }
 
 fn leader() -> Host {
     let mut host = Host::leader(3, 3, &[1, 2]);
     host.receive(2, 3, accepted(3));
-    host.settle();
-    host.taken();
+    host.flush();
+    host.take_sent();
     host
 }
 
@@ -50,7 +51,7 @@ fn entries_at(positions: &[(u64, u64)]) -> Body<Bytes> {
 }
 
 /// Builds one chunk of a four-byte snapshot.
-fn part(last: Position, (offset, bytes): (u64, usize), done: bool) -> Body<Bytes> {
+fn snapshot_chunk(last: Position, (offset, bytes): (u64, usize), done: bool) -> Body<Bytes> {
     Body::InstallSnapshot {
         snapshot: Arc::new(Snapshot {
             last,
@@ -76,13 +77,13 @@ fn installed(last: Position) -> Body<Bytes> {
 }
 
 #[test]
-fn what_no_correct_server_says_is_refused_and_changes_nothing() {
+fn invalid_messages_are_refused_without_changing_state() {
     use ReceiveError as E;
     let bad = |at| E::BadEntries { at: Index(at) };
     let conflict = |at| E::ConflictsWithCommitted { at: Index(at) };
-    let second = E::SecondLeader { from: ServerId(3) };
+    let second_leader = E::SecondLeader { from: ServerId(3) };
     let term_0 = E::ImpossibleTerm { term: Term(0) };
-    let misfit = E::BadSnapshot { offset: 0 };
+    let bad_snapshot = E::BadSnapshot { offset: 0 };
     let beyond = |index| E::MatchBeyondLog {
         match_index: Index(index),
     };
@@ -99,17 +100,37 @@ fn what_no_correct_server_says_is_refused_and_changes_nothing() {
         (follower(), 4, append(at(0, 0), &[0], 0), bad(1)),
         (follower(), 4, append(at(0, 0), &[4], 0), conflict(1)),
         (follower(), 4, append(at(1, 1), &[3, 3], 0), conflict(2)),
-        (follower(), 3, append(at(1, 1), &[3], 9), second),
-        (follower(), 3, Body::TimeoutNow, second),
+        (follower(), 3, append(at(1, 1), &[3], 9), second_leader),
+        (follower(), 3, Body::TimeoutNow, second_leader),
         (follower(), 4, append(at(5, 3), &[], 0), bad(3)),
         (follower(), 0, append(at(0, 0), &[], 0), term_0),
         (follower(), 0, request_vote(at(0, 0)), term_0),
-        (follower(), 4, part(at(4, 0), (0, 2), false), misfit),
-        (follower(), 4, part(at(5, 9), (0, 2), false), misfit),
-        (follower(), 4, part(at(4, 9), (0, 5), true), misfit),
-        (follower(), 4, part(at(4, 9), (0, 2), true), misfit),
-        (leader(), 3, append(at(3, 3), &[], 0), second),
-        (leader(), 3, append(at(3, 3), &[3], 0), second),
+        (
+            follower(),
+            4,
+            snapshot_chunk(at(4, 0), (0, 2), false),
+            bad_snapshot,
+        ),
+        (
+            follower(),
+            4,
+            snapshot_chunk(at(5, 9), (0, 2), false),
+            bad_snapshot,
+        ),
+        (
+            follower(),
+            4,
+            snapshot_chunk(at(4, 9), (0, 5), true),
+            bad_snapshot,
+        ),
+        (
+            follower(),
+            4,
+            snapshot_chunk(at(4, 9), (0, 2), true),
+            bad_snapshot,
+        ),
+        (leader(), 3, append(at(3, 3), &[], 0), second_leader),
+        (leader(), 3, append(at(3, 3), &[3], 0), second_leader),
         (leader(), 3, accepted(4), beyond(4)),
         (leader(), 3, accepted(MAX), beyond(MAX)),
         (leader(), 3, installed(at(3, 4)), beyond(4)),
@@ -126,15 +147,15 @@ fn what_no_correct_server_says_is_refused_and_changes_nothing() {
 // A deposed leader can legitimately send entries that have since been overwritten. It gets an
 // ordinary rejection that carries the current term.
 #[test]
-fn a_conflict_with_what_is_committed_is_no_offence_in_an_old_leader() {
+fn stale_leader_conflicting_with_committed_entries_gets_a_normal_rejection() {
     let mut host = follower();
     host.receive(3, 2, append(at(1, 1), &[1, 1], 0));
-    assert_eq!(host.answers(), [(3, 3, rejected(1, at(1, 1)))]);
+    assert_eq!(host.flush_and_take_sent(), [(3, 3, rejected(1, at(1, 1)))]);
     assert_eq!(terms(&host.server), [1, 2, 3]);
 }
 
 #[test]
-fn not_even_the_leader_of_the_term_may_replace_what_is_committed() {
+fn current_leader_cannot_overwrite_committed_entries() {
     let mut host = follower();
     let refused = host.try_receive(1, 3, append(at(0, 0), &[3], 0));
     let conflict = ReceiveError::ConflictsWithCommitted { at: Index(1) };
@@ -144,11 +165,11 @@ fn not_even_the_leader_of_the_term_may_replace_what_is_committed() {
 // A reply refers to the log of the leader that sent the request. Here the request is from an
 // earlier term or the recipient no longer leads, so the index may be past the end of its log.
 #[test]
-fn late_answers_may_name_entries_that_are_not_here() {
+fn stale_replies_beyond_the_log_are_ignored() {
     for (mut host, term) in [(leader(), 2), (follower(), 3)] {
-        for answer in [accepted(9), installed(at(2, 9))] {
+        for reply in [accepted(9), installed(at(2, 9))] {
             let before = format!("{:?}", host.server);
-            assert_eq!(host.try_receive(3, term, answer), Ok(()));
+            assert_eq!(host.try_receive(3, term, reply), Ok(()));
             assert_eq!(format!("{:?}", host.server), before);
         }
     }
@@ -156,15 +177,15 @@ fn late_answers_may_name_entries_that_are_not_here() {
 
 // The consistency check fails first, so the entries are never compared with committed ones.
 #[test]
-fn entries_after_an_unknown_one_are_not_looked_at() {
+fn failed_consistency_check_precedes_conflict_detection() {
     let mut host = follower();
     host.receive(3, 4, append(at(3, 1), &[3, 3], 0));
-    assert_eq!(host.answers(), [(3, 4, rejected(1, at(1, 1)))]);
+    assert_eq!(host.flush_and_take_sent(), [(3, 4, rejected(1, at(1, 1)))]);
     assert_eq!(terms(&host.server), [1, 2, 3]);
 }
 
 #[test]
-fn messages_for_others_and_from_impossible_senders_are_refused() {
+fn wrong_recipient_or_invalid_sender_is_refused() {
     let error_of = |from, to| {
         let mut host = follower();
         let before = format!("{:?}", host.server);
@@ -188,7 +209,7 @@ fn messages_for_others_and_from_impossible_senders_are_refused() {
 }
 
 /// Returns vote and append messages whose numeric fields are at the limits of their range.
-fn extremes() -> Vec<Mail> {
+fn boundary_messages() -> Vec<TestMessage> {
     let mut all = Vec::new();
     for (a, b) in [(0, 0), (0, MAX), (MAX, 0), (MAX, MAX), (3, MAX), (MAX, 3)] {
         let bodies = [
@@ -214,27 +235,27 @@ fn extremes() -> Vec<Mail> {
 }
 
 #[test]
-fn numbers_at_the_end_of_their_range_do_no_harm() {
+fn boundary_values_preserve_invariants() {
     for start in [follower as fn() -> Host, leader] {
-        for message in extremes() {
+        for message in boundary_messages() {
             let mut host = start();
-            let before = Seen::of(&host.server);
+            let before = StateSample::of(&host.server);
             let _ = host.try_receive(message.from.0, message.term.0, message.body.clone());
-            host.settle();
+            host.flush();
             host.time_out();
             host.server.advance(Time(MAX));
             host.server.campaign(Time(MAX));
-            host.settle();
+            host.flush();
             check(&before, &host.server).unwrap_or_else(|why| panic!("{why}\n{message:?}"));
         }
     }
 }
 
 #[test]
-fn terms_end_without_wrapping() {
+fn term_does_not_overflow() {
     let mut host = follower();
     host.receive(1, MAX, request_vote(at(9, 9)));
-    host.settle();
+    host.flush();
     host.time_out();
     host.server.campaign(Time(MAX));
     assert_eq!(host.server.term(), Term(MAX));
@@ -246,7 +267,7 @@ fn terms_end_without_wrapping() {
 fn a_vote_counts_once_and_only_from_a_voter() {
     let mut host = Host::start(1, 5, saved(0, &[]));
     host.time_out();
-    host.settle();
+    host.flush();
     for voter in [2, 2, 2, 6, 7, MAX] {
         host.receive(voter, 1, vote(true));
         assert_eq!(host.server.role(), Role::Candidate, "{voter}");
@@ -263,13 +284,13 @@ fn a_vote_counts_once_and_only_from_a_voter() {
 }
 
 #[test]
-fn strangers_do_not_move_what_a_leader_knows() {
+fn leader_ignores_replies_from_non_members() {
     let mut host = Host::leader(3, 3, &[1, 2]);
-    for stranger in [4, MAX] {
+    for non_member in [4, MAX] {
         for body in [accepted(3), rejected(2, at(0, 0))] {
-            host.receive(stranger, 3, body);
+            host.receive(non_member, 3, body);
         }
     }
     assert_eq!(host.server.commit_index(), Index(0));
-    assert_eq!(host.taken(), []);
+    assert_eq!(host.take_sent(), []);
 }

@@ -18,17 +18,17 @@ const SEEDS: u64 = 3;
 
 fn plain(_: &mut Config) {}
 
-fn careful(config: &mut Config) {
+fn with_extensions(config: &mut Config) {
     config.pre_vote = true;
     config.check_quorum = true;
     config.leader_stickiness = true;
 }
 
 /// Runs `test` on a fresh cluster for each seed, with and without the optional features.
-fn each(servers: u64, test: impl Fn(&mut Net)) {
+fn for_each_variant(servers: u64, test: impl Fn(&mut Net)) {
     for seed in 1..=SEEDS {
         test(&mut Net::new(servers, seed, plain));
-        test(&mut Net::new(servers, seed + 100, careful));
+        test(&mut Net::new(servers, seed + 100, with_extensions));
     }
 }
 

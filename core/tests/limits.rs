@@ -13,7 +13,7 @@ use crate::common::{
 /// A count that exceeds every internal queue limit.
 const MANY: u64 = 5_000;
 /// This and the next two constants mirror the server's internal limits.
-const MAX_WAITING: usize = 4_096;
+const MAX_QUEUED_MESSAGES: usize = 4_096;
 const MAX_WRITES: usize = 256;
 const MAX_SNAPSHOTS: u64 = 64;
 
@@ -24,7 +24,7 @@ fn leader(adjust: impl Fn(&mut Config)) -> Host {
 }
 
 /// Returns the command sizes in each AppendEntries request.
-fn carried(sent: Vec<(u64, u64, Body<Bytes>)>) -> Vec<Vec<usize>> {
+fn command_sizes(sent: Vec<(u64, u64, Body<Bytes>)>) -> Vec<Vec<usize>> {
     let sizes = |body| match body {
         Body::AppendEntries { entries, .. } => {
             let commands = entries.iter().filter_map(|entry| entry.command());
@@ -46,18 +46,18 @@ fn commands_that_are_too_large_are_refused() {
 }
 
 #[test]
-fn proposals_are_refused_while_too_many_entries_wait() {
+fn proposals_are_refused_at_the_uncommitted_entry_limit() {
     let mut host = leader(|config| config.max_uncommitted_entries = 2);
     assert_eq!(host.propose(b"with the no-op two wait"), at(1, 2));
     let refused = host.server.propose(host.now, vec![]);
     assert_eq!(refused, Err(ProposeRefusal::TooManyUncommitted));
-    host.settle();
+    host.flush();
     host.receive(2, 1, accepted(1));
     assert_eq!(host.propose(b"one is committed"), at(1, 3));
 }
 
 #[test]
-fn messages_carry_as_much_as_allowed_and_at_least_one_entry() {
+fn batches_respect_limits_but_carry_at_least_one_entry() {
     let small: &[usize] = &[4, 4, 4, 9, 30, 1, 1, 1];
     let table: [(u64, u64, &[&[usize]]); 4] = [
         (u64::MAX, u64::MAX, &[small]),
@@ -73,20 +73,24 @@ fn messages_carry_as_much_as_allowed_and_at_least_one_entry() {
         for &size in small {
             host.propose(&vec![0; size]);
         }
-        host.settle();
-        host.taken();
+        host.flush();
+        host.take_sent();
         host.receive(2, 1, accepted(1));
-        assert_eq!(carried(host.taken()), expected, "{max_entries} {max_bytes}");
+        assert_eq!(
+            command_sizes(host.take_sent()),
+            expected,
+            "{max_entries} {max_bytes}"
+        );
     }
 }
 
 #[test]
-fn so_many_bytes_at_most_are_in_flight() {
+fn bytes_in_flight_are_limited() {
     let mut host = leader(|config| {
         config.max_bytes_in_flight = 8;
         config.max_entries_per_message = 1;
     });
-    host.settle();
+    host.flush();
     host.receive(2, 1, accepted(1));
     for _ in 0..4 {
         host.propose(&[0; 4]);
@@ -96,19 +100,19 @@ fn so_many_bytes_at_most_are_in_flight() {
         (follower.messages_in_flight(), follower.bytes_in_flight())
     };
     assert_eq!(in_flight(&host), (2, 8));
-    for (confirmed, left) in [(2, (2, 8)), (4, (1, 4)), (5, (0, 0))] {
-        host.receive(2, 1, accepted(confirmed));
-        assert_eq!(in_flight(&host), left, "{confirmed} confirmed");
+    for (acked, left) in [(2, (2, 8)), (4, (1, 4)), (5, (0, 0))] {
+        host.receive(2, 1, accepted(acked));
+        assert_eq!(in_flight(&host), left, "{acked} confirmed");
     }
 }
 
-fn ask(read: u64) -> Body<Bytes> {
+fn read_index_request(read: u64) -> Body<Bytes> {
     Body::ReadIndex { read: ReadId(read) }
 }
 
 /// Returns the refused ReadIndex requests as `(follower, read)`.
 fn refused_reads(host: &mut Host) -> Vec<(u64, ReadId)> {
-    let sent = host.answers().into_iter();
+    let sent = host.flush_and_take_sent().into_iter();
     let refused = sent.filter_map(|(to, _, body)| match body {
         Body::ReadIndexReply { read, index: None } => Some((to, read)),
         _ => None,
@@ -117,81 +121,88 @@ fn refused_reads(host: &mut Host) -> Vec<(u64, ReadId)> {
 }
 
 #[test]
-fn reads_are_refused_while_too_many_wait() {
+fn reads_are_refused_at_the_pending_read_limit() {
     let mut host = leader(|config| config.max_pending_reads = 2);
-    host.receive(2, 1, ask(7));
+    host.receive(2, 1, read_index_request(7));
     let own = host.server.read(host.now, ReadKind::Index);
     own.expect("room for two");
     assert_eq!(host.server.pending_reads(), 2);
     let third = host.server.read(host.now, ReadKind::Index);
     assert_eq!(third, Err(ReadRefusal::TooManyReads));
-    host.receive(3, 1, ask(8));
+    host.receive(3, 1, read_index_request(8));
     assert_eq!(refused_reads(&mut host), [(3, ReadId(8))]);
 }
 
 #[test]
-fn who_does_not_lead_refuses_the_reads_of_others_at_once() {
+fn follower_refuses_read_index_requests_immediately() {
     let mut host = Host::start(2, 3, saved(1, &[1]));
-    host.receive(3, 1, ask(8));
+    host.receive(3, 1, read_index_request(8));
     assert_eq!(refused_reads(&mut host), [(3, ReadId(8))]);
     assert_eq!(host.server.pending_reads(), 0);
 }
 
 /// Returns the number of InstallSnapshot requests sent since the last call.
-fn snapshots_begun(host: &mut Host) -> usize {
+fn snapshot_requests_sent(host: &mut Host) -> usize {
     let begins = |body: &Body<Bytes>| matches!(body, Body::InstallSnapshot { .. });
-    let sent = host.answers();
+    let sent = host.flush_and_take_sent();
     sent.iter().filter(|(_, _, body)| begins(body)).count()
 }
 
 #[test]
-fn so_many_followers_at_most_receive_a_snapshot_at_one_time() {
-    for most in [1, 2, 3] {
+fn concurrent_snapshot_transfers_are_limited() {
+    for limit in [1, 2, 3] {
         let mut config = Config::new(ServerId(1));
-        config.max_snapshots_in_flight = most;
+        config.max_snapshots_in_flight = limit;
         let mut host = Host::new(config, 7, saved(0, &[]), 1).elected();
         for follower in 2..=4 {
             host.receive(follower, 1, accepted(1));
         }
-        host.settle();
+        host.flush();
         let taken = host.server.snapshot_taken(Index(1), 10);
         taken.expect("entry 1 is applied");
-        host.answers();
+        host.flush_and_take_sent();
         // Three followers have none of the entries that the snapshot covers.
         for follower in 5..=7 {
             host.server
-                .receive(host.now, host.mail(follower, 1, rejected(0, at(0, 0))))
+                .receive(
+                    host.now,
+                    host.message_from(follower, 1, rejected(0, at(0, 0))),
+                )
                 .expect("fair");
         }
         host.time_out();
-        assert_eq!(snapshots_begun(&mut host), most as usize);
+        assert_eq!(snapshot_requests_sent(&mut host), limit as usize);
         // The remaining followers stay queued: a heartbeat does not start their transfers.
         host.time_out();
         assert_eq!(
-            snapshots_begun(&mut host),
-            most as usize,
+            snapshot_requests_sent(&mut host),
+            limit as usize,
             "the same parts again"
         );
         let sending = |f: &&raftworks_core::Progress| f.mode() == Mode::Snapshot;
         assert_eq!(
             host.server.followers().iter().filter(sending).count(),
-            most as usize
+            limit as usize
         );
     }
 }
 
 // Otherwise an unreadable chunk would cause an endless loop of requests and replies.
 #[test]
-fn an_answer_without_news_brings_no_part() {
+fn snapshot_reply_without_progress_triggers_no_chunk() {
     let mut host = leader(|_| {});
     host.receive(2, 1, accepted(1));
-    host.settle();
+    host.flush();
     let taken = host.server.snapshot_taken(Index(1), 10);
     taken.expect("entry 1 is applied");
-    host.answers();
+    host.flush_and_take_sent();
     host.receive(3, 1, rejected(0, at(0, 0)));
     host.time_out();
-    assert_eq!(snapshots_begun(&mut host), 2, "once, and with a heartbeat");
+    assert_eq!(
+        snapshot_requests_sent(&mut host),
+        2,
+        "once, and with a heartbeat"
+    );
     let nothing_yet = Body::InstallSnapshotReply {
         last: at(1, 1),
         received: 0,
@@ -199,30 +210,39 @@ fn an_answer_without_news_brings_no_part() {
         round: Round(u64::MAX),
     };
     host.receive(3, 1, nothing_yet);
-    assert_eq!(snapshots_begun(&mut host), 0);
+    assert_eq!(snapshot_requests_sent(&mut host), 0);
 }
 
 #[test]
-fn messages_that_nobody_takes_or_that_wait_for_a_disk_are_bounded() {
+fn unpolled_and_held_messages_are_bounded() {
     let mut waiting_for_the_disk = Host::start(2, 3, Saved::default());
-    let mut not_taken = Host::start(2, 3, saved(2, &[]));
+    let mut never_polled = Host::start(2, 3, saved(2, &[]));
     for _ in 0..MANY {
         waiting_for_the_disk.receive(1, 1, request_vote(at(0, 0)));
-        let request = not_taken.mail(1, 1, request_vote(at(0, 0)));
-        not_taken.server.receive(Time(0), request).expect("fair");
+        let request = never_polled.message_from(1, 1, request_vote(at(0, 0)));
+        never_polled.server.receive(Time(0), request).expect("fair");
     }
-    assert_eq!(waiting_for_the_disk.server.held().count(), MAX_WAITING);
-    assert_eq!(waiting_for_the_disk.answers().len(), MAX_WAITING);
-    assert_eq!(not_taken.answers().len(), MAX_WAITING);
+    assert_eq!(
+        waiting_for_the_disk.server.held().count(),
+        MAX_QUEUED_MESSAGES
+    );
+    assert_eq!(
+        waiting_for_the_disk.flush_and_take_sent().len(),
+        MAX_QUEUED_MESSAGES
+    );
+    assert_eq!(
+        never_polled.flush_and_take_sent().len(),
+        MAX_QUEUED_MESSAGES
+    );
 }
 
 #[test]
-fn so_many_writes_and_snapshots_wait_for_a_disk_at_most() {
+fn pending_writes_and_snapshots_are_bounded() {
     let mut host = leader(|_| {});
     for _ in 0..=MAX_SNAPSHOTS {
         host.propose(b"applied");
     }
-    host.settle();
+    host.flush();
     let all = host.server.log().last().index.0;
     host.receive(2, 1, accepted(all));
     assert_eq!(host.server.last_applied(), Index(all));
@@ -230,7 +250,7 @@ fn so_many_writes_and_snapshots_wait_for_a_disk_at_most() {
     for _ in 0..MANY {
         host.propose(b"waits");
     }
-    assert_eq!(host.unwritten.len(), MAX_WRITES);
+    assert_eq!(host.pending_writes.len(), MAX_WRITES);
     for index in 1..=MAX_SNAPSHOTS {
         let taken = host.server.snapshot_taken(Index(index), 1);
         taken.expect("room for its write");
@@ -238,10 +258,10 @@ fn so_many_writes_and_snapshots_wait_for_a_disk_at_most() {
     }
     let next = host.server.snapshot_taken(Index(MAX_SNAPSHOTS + 1), 1);
     assert_eq!(next.err(), Some(SnapshotError::DiskBusy));
-    assert_eq!(host.unwritten.len(), MAX_WRITES);
+    assert_eq!(host.pending_writes.len(), MAX_WRITES);
 
     // Once the disk catches up, all the queued changes are written.
-    host.settle();
+    host.flush();
     let last = Index(all + MANY);
     assert_eq!(host.server.stable_index(), last);
     let covered = host.disk.snapshot.as_ref().map(|s| s.last.index);
@@ -259,7 +279,7 @@ fn time_does_not_run_backwards() {
     host.server.advance(Time(100_000));
     host.server.advance(Time(0));
     for _ in 0..50 {
-        let heartbeat = host.mail(1, 1, append(at(0, 0), &[], 0));
+        let heartbeat = host.message_from(1, 1, append(at(0, 0), &[], 0));
         host.server.receive(Time(5), heartbeat).expect("fair");
         let deadline = host.server.deadline().expect("a voter");
         assert!(deadline >= Time(100_000).after_us(shortest_us));
@@ -268,7 +288,7 @@ fn time_does_not_run_backwards() {
 
 // A server outside the configuration still accepts entries and grants votes.
 #[test]
-fn a_server_that_does_not_vote_has_no_deadline_and_never_campaigns() {
+fn non_voter_has_no_deadline_and_never_campaigns() {
     let mut host = Host::start(4, 3, saved(1, &[]));
     assert_eq!(host.server.deadline(), None);
     host.server.advance(Time(u64::MAX));
@@ -276,13 +296,13 @@ fn a_server_that_does_not_vote_has_no_deadline_and_never_campaigns() {
     assert_eq!(host.server.role(), Role::Follower);
     host.receive(1, 1, append(at(0, 0), &[1], 0));
     host.receive(2, 2, request_vote(at(1, 1)));
-    assert_eq!(host.answers(), [(2, 2, vote(true))]);
+    assert_eq!(host.flush_and_take_sent(), [(2, 2, vote(true))]);
 }
 
 type Adjust = fn(&mut Config);
 
 #[test]
-fn settings_that_cannot_work_are_refused() {
+fn invalid_settings_are_refused() {
     let table: [(Adjust, ConfigError); 8] = [
         (|c| c.id = ServerId(0), ConfigError::IdIsZero),
         (

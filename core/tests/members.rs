@@ -8,7 +8,7 @@ use crate::common::cluster::Cluster;
 const ALL: [u64; 3] = [1, 2, 3];
 
 /// Returns a three-server cluster with server 1 as leader.
-fn led() -> Cluster {
+fn elected_cluster() -> Cluster {
     let mut cluster = Cluster::new(1, &[&[], &[], &[]], |_| {});
     cluster.elect(1, 2, &ALL);
     cluster.heartbeat_among(1, &ALL);
@@ -25,7 +25,7 @@ fn change(cluster: &mut Cluster, change: Change) -> Result<(), ChangeRefusal> {
 
 #[test]
 fn a_removed_server_learns_that_it_may_stop() {
-    let mut cluster = led();
+    let mut cluster = elected_cluster();
     let removed = |cluster: &mut Cluster| ALL.map(|id| cluster.host(id).server.was_removed());
     assert_eq!(removed(&mut cluster), [false; 3]);
     change(&mut cluster, Change::Remove(ServerId(3))).expect("two are left");
@@ -37,27 +37,30 @@ fn a_removed_server_learns_that_it_may_stop() {
     );
     // A server that is still waiting to join does not count as removed.
     let config = Config::new(ServerId(4));
-    let new = Host::with(config, Configuration::joining(), Saved::default(), 4);
+    let new = Host::with_configuration(config, Configuration::joining(), Saved::default(), 4);
     assert!(!new.server.was_removed());
 }
 
 #[test]
-fn addresses_are_known_to_all_and_go_with_their_server() {
-    let mut cluster = led();
+fn addresses_are_replicated_and_removed_with_their_server() {
+    let mut cluster = elected_cluster();
     let new = ServerId(4);
-    let told = Change::SetAddress(new, "10.0.0.4:4000".into());
-    let known = |cluster: &mut Cluster| {
+    let set_address = Change::SetAddress(new, "10.0.0.4:4000".into());
+    let addresses = |cluster: &mut Cluster| {
         ALL.map(|id| {
             let address = cluster.host(id).server.configuration().address(new);
             address.map(ToString::to_string)
         })
     };
-    change(&mut cluster, told.clone()).expect("a word changes no quorum");
-    assert_eq!(change(&mut cluster, told), Err(ChangeRefusal::NoEffect));
-    let everybody = [(); 3].map(|()| Some("10.0.0.4:4000".to_owned()));
-    assert_eq!(known(&mut cluster), everybody);
+    change(&mut cluster, set_address.clone()).expect("a word changes no quorum");
+    assert_eq!(
+        change(&mut cluster, set_address),
+        Err(ChangeRefusal::NoEffect)
+    );
+    let expected = [(); 3].map(|()| Some("10.0.0.4:4000".to_owned()));
+    assert_eq!(addresses(&mut cluster), expected);
     change(&mut cluster, Change::AddLearner(new)).expect("learners are harmless");
-    assert_eq!(known(&mut cluster), everybody);
+    assert_eq!(addresses(&mut cluster), expected);
     change(&mut cluster, Change::Remove(new)).expect("it is a member");
-    assert_eq!(known(&mut cluster), [None, None, None]);
+    assert_eq!(addresses(&mut cluster), [None, None, None]);
 }

@@ -4,27 +4,27 @@
 use raftworks_core::{Body, Entry, Index, Payload};
 
 use crate::common::cluster::Cluster;
-use crate::common::{Bytes, Mail, entries_after};
+use crate::common::{Bytes, TestMessage, entries_after};
 
 /// Enough entries to fill more than two chunks of the in-memory log.
 const ENTRIES: u64 = 150;
 
 /// Refills the evicted commands in `message` from `disk` and returns how many there were.
-fn complete(mail: &mut Mail, disk: &[Entry<Bytes>]) -> u64 {
-    let mut lacked = 0;
-    if let Body::AppendEntries { entries, .. } = &mut mail.body {
+fn refill_commands(message: &mut TestMessage, disk: &[Entry<Bytes>]) -> u64 {
+    let mut refilled = 0;
+    if let Body::AppendEntries { entries, .. } = &mut message.body {
         for entry in entries {
             if entry.command().is_some_and(Vec::is_empty) {
                 *entry = disk[entry.index.0 as usize - 1].clone();
-                lacked += 1;
+                refilled += 1;
             }
         }
     }
-    lacked
+    refilled
 }
 
 #[test]
-fn who_was_away_gets_what_its_leader_keeps_on_the_disk_alone() {
+fn lagging_follower_receives_commands_evicted_from_memory() {
     let mut cluster = Cluster::new(0, &[&[], &[], &[]], |_| {});
     cluster.elect(1, 1, &[1, 2]);
     for entry in entries_after(1, &[1; ENTRIES as usize]) {
@@ -37,13 +37,13 @@ fn who_was_away_gets_what_its_leader_keeps_on_the_disk_alone() {
     // This entry's write is still pending, so it must not be evicted.
     leader.propose(b"new");
 
-    let mut gone = 0;
+    let mut evicted = 0;
     let next = leader.server.unload(Index(1), |index, command| {
         assert!(leader.disk.entries[index.0 as usize - 1].command() == Some(command));
         command.clear();
-        gone += 1;
+        evicted += 1;
     });
-    assert_eq!((gone, next), (ENTRIES, Index(ENTRIES + 2)));
+    assert_eq!((evicted, next), (ENTRIES, Index(ENTRIES + 2)));
     let again = leader
         .server
         .unload(next, |index, _| panic!("{index} is needed"));
@@ -55,11 +55,13 @@ fn who_was_away_gets_what_its_leader_keeps_on_the_disk_alone() {
         cluster.host(1).time_out();
         for id in [1, 3] {
             let host = cluster.host(id);
-            host.settle();
+            host.flush();
             let sent = std::mem::take(&mut host.sent);
-            for mut mail in sent.into_iter().filter(|mail| mail.to.0 == 4 - id) {
-                fetched += complete(&mut mail, &disk);
-                cluster.host(4 - id).receive(id, mail.term.0, mail.body);
+            for mut message in sent.into_iter().filter(|message| message.to.0 == 4 - id) {
+                fetched += refill_commands(&mut message, &disk);
+                cluster
+                    .host(4 - id)
+                    .receive(id, message.term.0, message.body);
             }
         }
         let (leader, follower) = (cluster.host(1).disk.clone(), &cluster.host(3).disk);

@@ -9,7 +9,7 @@ use crate::common::{Bytes, Host, accepted, append, at, entries_after, rejected, 
 
 // Known bugs R6 to R8.
 #[test]
-fn late_and_repeated_answers_never_take_progress_back() {
+fn stale_and_duplicate_replies_never_undo_progress() {
     let mut host = Host::leader(3, 3, &[1, 1, 1, 2, 2]);
     host.propose(b"x");
     let table = [
@@ -58,9 +58,9 @@ fn full_window() -> Cluster {
 #[test]
 fn a_full_window_that_was_lost_recovers_with_the_next_heartbeat() {
     let mut cluster = full_window();
-    assert_eq!(cluster.host(1).taken().len(), 4, "two to each");
+    assert_eq!(cluster.host(1).take_sent().len(), 4, "two to each");
     cluster.host(1).propose(b"waits");
-    assert_eq!(cluster.host(1).taken(), [], "no more until one answers");
+    assert_eq!(cluster.host(1).take_sent(), [], "no more until one answers");
     cluster.heartbeat_among(1, &[1, 2, 3]);
     let leader = cluster.host(1);
     assert_eq!(leader.server.commit_index(), Index(7));
@@ -72,16 +72,16 @@ fn a_full_window_that_was_lost_recovers_with_the_next_heartbeat() {
 }
 
 #[test]
-fn a_window_moves_on_whichever_answer_arrives() {
+fn acks_free_the_window_cumulatively() {
     let mut cluster = full_window();
     let leader = cluster.host(1);
-    leader.taken();
+    leader.take_sent();
     // Acknowledging the second message implies that the first arrived too.
     leader.receive(2, 2, accepted(3));
-    let indexes: Vec<_> = leader.taken().into_iter().map(first_index).collect();
+    let indexes: Vec<_> = leader.take_sent().into_iter().map(first_index).collect();
     assert_eq!(indexes, [(2, 4), (2, 5)]);
     leader.receive(2, 2, accepted(2));
-    assert_eq!(leader.taken(), [], "old news frees nothing");
+    assert_eq!(leader.take_sent(), [], "old news frees nothing");
 }
 
 fn first_index((to, _, body): (u64, u64, Body<Bytes>)) -> (u64, u64) {
@@ -94,7 +94,7 @@ fn first_index((to, _, body): (u64, u64, Body<Bytes>)) -> (u64, u64) {
 // Known bug R3: three overlapping requests, each delivered twice, must produce the same log in any
 // order.
 #[test]
-fn reordered_and_repeated_appends_lose_nothing() {
+fn reordered_and_duplicate_appends_produce_the_same_log() {
     let messages = [
         append(at(1, 1), &[3, 3], 0),
         append(at(1, 1), &[3], 2),
@@ -109,9 +109,9 @@ fn reordered_and_repeated_appends_lose_nothing() {
         [2, 1, 0],
     ] {
         let mut host = Host::start(2, 3, saved(3, &[1, 2, 2]));
-        for place in order.into_iter().chain(order) {
-            host.receive(1, 3, messages[place].clone());
-            host.settle();
+        for index in order.into_iter().chain(order) {
+            host.receive(1, 3, messages[index].clone());
+            host.flush();
         }
         assert_eq!(terms(&host.server), [1, 3, 3, 3], "{order:?}");
         assert_eq!(host.disk.entries, entries_after(0, &[1, 3, 3, 3]));

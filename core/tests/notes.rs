@@ -12,33 +12,33 @@ use crate::common::{Bytes, accepted, append, at, request_vote, saved, vote, vote
 
 /// An observer that records every note.
 #[derive(Default)]
-struct Ear(Vec<Note>);
+struct NoteRecorder(Vec<Note>);
 
-impl Observer for Ear {
+impl Observer for NoteRecorder {
     fn note(&mut self, note: Note) {
         self.0.push(note);
     }
 }
 
-struct Watched(Server<Bytes, Ear>);
+struct RecordedServer(Server<Bytes, NoteRecorder>);
 
-impl Watched {
+impl RecordedServer {
     /// Starts server 1 of three, in term 3 with two entries.
-    fn start() -> Watched {
+    fn start() -> RecordedServer {
         let (config, disk) = (Config::new(ServerId(1)), saved(3, &[1, 3]));
         let server = Server::new(config, voters(3), disk, 1, Time(0));
-        Watched(server.expect("a good start"))
+        RecordedServer(server.expect("a good start"))
     }
 
-    fn elected() -> Watched {
-        let mut watched = Watched::start();
-        watched.0.campaign(Time(0));
-        watched.settle();
-        watched.hear(2, 4, vote(true));
-        watched
+    fn elected() -> RecordedServer {
+        let mut recorded = RecordedServer::start();
+        recorded.0.campaign(Time(0));
+        recorded.flush();
+        recorded.deliver(2, 4, vote(true));
+        recorded
     }
 
-    fn settle(&mut self) {
+    fn flush(&mut self) {
         while let Some(output) = self.0.poll() {
             if let Output::Write(write) = output {
                 self.0.written(Time(0), write.id).expect("issued");
@@ -46,7 +46,7 @@ impl Watched {
         }
     }
 
-    fn hear(&mut self, from: u64, term: u64, body: Body<Bytes>) {
+    fn deliver(&mut self, from: u64, term: u64, body: Body<Bytes>) {
         let message = Message {
             from: ServerId(from),
             to: ServerId(1),
@@ -54,11 +54,11 @@ impl Watched {
             body,
         };
         self.0.receive(Time(0), message).expect("a fair message");
-        self.settle();
+        self.flush();
     }
 
     /// Drains the recorded notes, leaving out timer resets.
-    fn said(&mut self) -> Vec<Note> {
+    fn take_notes(&mut self) -> Vec<Note> {
         let mut notes = std::mem::take(&mut self.0.observer_mut().0);
         notes.retain(|note| !matches!(note, Note::TimerReset { .. }));
         notes
@@ -66,7 +66,7 @@ impl Watched {
 }
 
 #[test]
-fn each_refused_vote_has_its_reason() {
+fn refused_votes_report_their_reason() {
     let current = Term(4);
     let behind = VoteRefusal::LogBehind {
         candidate: at(1, 9),
@@ -79,29 +79,29 @@ fn each_refused_vote_has_its_reason() {
         (5, at(1, 9), behind),
     ];
     for (term, last, reason) in table {
-        let mut watched = Watched::elected();
-        watched.said();
-        watched.hear(2, term, request_vote(last));
+        let mut recorded = RecordedServer::elected();
+        recorded.take_notes();
+        recorded.deliver(2, term, request_vote(last));
         let refused = Note::VoteRefused {
             candidate: ServerId(2),
             term: Term(term),
             reason,
         };
-        assert_eq!(watched.said().last(), Some(&refused));
+        assert_eq!(recorded.take_notes().last(), Some(&refused));
     }
-    let mut watched = Watched::start();
-    watched.hear(3, 4, request_vote(at(3, 2)));
-    watched.hear(2, 4, request_vote(at(3, 2)));
+    let mut recorded = RecordedServer::start();
+    recorded.deliver(3, 4, request_vote(at(3, 2)));
+    recorded.deliver(2, 4, request_vote(at(3, 2)));
     let refused = Note::VoteRefused {
         candidate: ServerId(2),
         term: Term(4),
         reason: VoteRefusal::AlreadyVoted { for_candidate },
     };
-    assert_eq!(watched.said().last(), Some(&refused));
+    assert_eq!(recorded.take_notes().last(), Some(&refused));
 }
 
 #[test]
-fn each_refused_append_has_its_reason() {
+fn refused_appends_report_their_reason() {
     let mismatch = AppendRefusal::TermMismatch {
         leader: at(2, 2),
         follower: Term(3),
@@ -116,17 +116,17 @@ fn each_refused_append_has_its_reason() {
         (3, at(2, 2), mismatch),
         (3, at(3, 3), short),
     ] {
-        let mut watched = Watched::start();
-        watched.hear(2, term, append(previous, &[], 0));
+        let mut recorded = RecordedServer::start();
+        recorded.deliver(2, term, append(previous, &[], 0));
         let leader = ServerId(2);
         let refused = Note::AppendRefused { leader, reason };
-        assert_eq!(watched.said().last(), Some(&refused));
+        assert_eq!(recorded.take_notes().last(), Some(&refused));
     }
 }
 
 #[test]
-fn an_election_is_told_from_its_reason_to_its_end() {
-    let mut watched = Watched::start();
+fn election_reports_its_cause_votes_and_result() {
+    let mut recorded = RecordedServer::start();
     let counted = |voter, granted, votes| Note::VoteCounted {
         voter: ServerId(voter),
         granted,
@@ -134,15 +134,15 @@ fn an_election_is_told_from_its_reason_to_its_end() {
         needed: 2,
     };
     for (term, reason) in [(4, ElectionReason::TimedOut), (5, ElectionReason::NoWinner)] {
-        let deadline = watched.0.deadline().expect("a voter");
-        watched.0.advance(deadline);
-        watched.settle();
+        let deadline = recorded.0.deadline().expect("a voter");
+        recorded.0.advance(deadline);
+        recorded.flush();
         let term = Term(term);
         let started = Note::ElectionStarted { term, reason };
-        assert_eq!(watched.said(), [started, counted(1, true, 1)]);
+        assert_eq!(recorded.take_notes(), [started, counted(1, true, 1)]);
     }
-    watched.hear(2, 5, vote(false));
-    watched.hear(3, 5, vote(true));
+    recorded.deliver(2, 5, vote(false));
+    recorded.deliver(3, 5, vote(true));
     let elected = Note::LeaderElected {
         term: Term(5),
         last: at(3, 2),
@@ -150,16 +150,16 @@ fn an_election_is_told_from_its_reason_to_its_end() {
     let (first, last) = (Index(3), Index(3));
     let noop = Note::EntriesAppended { first, last };
     let (refused, granted) = (counted(2, false, 1), counted(3, true, 2));
-    assert_eq!(watched.said(), [refused, granted, elected, noop]);
+    assert_eq!(recorded.take_notes(), [refused, granted, elected, noop]);
 }
 
 // §5.4.2: the decision not to commit an entry is reported too.
 #[test]
-fn commits_and_withheld_commits_are_told() {
-    let mut watched = Watched::elected();
-    watched.said();
+fn commits_and_withheld_commits_are_reported() {
+    let mut recorded = RecordedServer::elected();
+    recorded.take_notes();
     let (follower, index) = (ServerId(2), Index(2));
-    watched.hear(2, 4, accepted(2));
+    recorded.deliver(2, 4, accepted(2));
     let matched = |match_index| Note::MatchAdvanced {
         follower,
         match_index,
@@ -168,20 +168,20 @@ fn commits_and_withheld_commits_are_told() {
         index,
         term: Term(3),
     };
-    assert_eq!(watched.said(), [matched(index), withheld]);
-    watched.hear(2, 4, accepted(3));
+    assert_eq!(recorded.take_notes(), [matched(index), withheld]);
+    recorded.deliver(2, 4, accepted(3));
     let committed = Note::CommitAdvanced {
         index: Index(3),
         reason: CommitReason::Majority,
     };
-    assert_eq!(watched.said(), [matched(Index(3)), committed]);
+    assert_eq!(recorded.take_notes(), [matched(Index(3)), committed]);
 }
 
 #[test]
-fn stepping_down_and_following_are_told() {
-    let mut watched = Watched::elected();
-    watched.said();
-    watched.hear(3, 6, append(at(3, 2), &[6], 2));
+fn stepping_down_and_following_are_reported() {
+    let mut recorded = RecordedServer::elected();
+    recorded.take_notes();
+    recorded.deliver(3, 6, append(at(3, 2), &[6], 2));
     let (from, leader, term) = (ServerId(3), ServerId(3), Term(6));
     let expected = [
         Note::TermAdopted {
@@ -207,67 +207,68 @@ fn stepping_down_and_following_are_told() {
             reason: CommitReason::LeaderSaid { leader },
         },
     ];
-    assert_eq!(watched.said(), expected);
+    assert_eq!(recorded.take_notes(), expected);
 }
 
 #[test]
-fn every_new_election_timer_is_told_with_its_deadline() {
-    let mut watched = Watched::start();
-    let last_timer = |server: &mut Server<Bytes, Ear>| {
+fn election_timer_resets_report_their_deadline() {
+    let mut recorded = RecordedServer::start();
+    let last_timer = |server: &mut Server<Bytes, NoteRecorder>| {
         let notes = std::mem::take(&mut server.observer_mut().0);
         notes.into_iter().rev().find_map(|note| match note {
             Note::TimerReset { deadline, reason } => Some((Some(deadline), reason)),
             _ => None,
         })
     };
-    let expect = |watched: &mut Watched, reason| {
-        let told = last_timer(&mut watched.0);
-        assert_eq!(told, Some((watched.0.deadline(), reason)));
+    let expect = |recorded: &mut RecordedServer, reason| {
+        let timer = last_timer(&mut recorded.0);
+        assert_eq!(timer, Some((recorded.0.deadline(), reason)));
     };
-    expect(&mut watched, TimerReason::Started);
-    watched.hear(2, 4, request_vote(at(9, 9)));
-    expect(&mut watched, TimerReason::VoteGranted);
-    watched.hear(2, 4, append(at(0, 0), &[], 0));
-    expect(&mut watched, TimerReason::HeardFromLeader);
-    watched.0.campaign(Time(0));
-    expect(&mut watched, TimerReason::ElectionStarted);
-    watched.settle();
-    watched.hear(3, 5, vote(true));
-    watched.hear(3, 6, vote(false));
-    expect(&mut watched, TimerReason::SteppedDown);
+    expect(&mut recorded, TimerReason::Started);
+    recorded.deliver(2, 4, request_vote(at(9, 9)));
+    expect(&mut recorded, TimerReason::VoteGranted);
+    recorded.deliver(2, 4, append(at(0, 0), &[], 0));
+    expect(&mut recorded, TimerReason::HeardFromLeader);
+    recorded.0.campaign(Time(0));
+    expect(&mut recorded, TimerReason::ElectionStarted);
+    recorded.flush();
+    recorded.deliver(3, 5, vote(true));
+    recorded.deliver(3, 6, vote(false));
+    expect(&mut recorded, TimerReason::SteppedDown);
 }
 
 // §8, dissertation §6.3: a client needs the outcome of a proposal even after its leader is deposed.
 #[test]
-fn a_proposal_can_be_asked_for_its_fate() {
+fn proposal_status_tracks_commit_overwrite_and_compaction() {
     use ProposalStatus::{Committed, Compacted, Overwritten, Pending, Undecided};
     let mut cluster = Cluster::new(0, &[&[], &[], &[]], |_| {});
     cluster.elect(1, 1, &[1, 2, 3]);
     cluster.heartbeat_among(1, &[1, 2, 3]);
     let lost = cluster.host(1).propose(b"never leaves server 1");
     let later = cluster.host(1).propose(b"nor does this");
-    let fate = |cluster: &mut Cluster, id, place| cluster.host(id).server.proposal_status(place);
-    cluster.host(1).settle();
-    assert_eq!(fate(&mut cluster, 1, lost), Pending);
-    assert_eq!(fate(&mut cluster, 2, lost), Undecided);
+    let status =
+        |cluster: &mut Cluster, id, position| cluster.host(id).server.proposal_status(position);
+    cluster.host(1).flush();
+    assert_eq!(status(&mut cluster, 1, lost), Pending);
+    assert_eq!(status(&mut cluster, 2, lost), Undecided);
 
     cluster.elect(2, 2, &[2, 3]);
     let kept = cluster.host(2).propose(b"kept");
     assert_eq!(kept, at(2, 3));
     assert_eq!(
-        fate(&mut cluster, 2, lost),
+        status(&mut cluster, 2, lost),
         Undecided,
         "nothing newer is committed"
     );
     cluster.heartbeat_among(2, &[2, 3]);
-    assert_eq!(fate(&mut cluster, 2, kept), Committed);
-    assert_eq!(fate(&mut cluster, 2, lost), Overwritten { by: Term(2) });
+    assert_eq!(status(&mut cluster, 2, kept), Committed);
+    assert_eq!(status(&mut cluster, 2, lost), Overwritten { by: Term(2) });
     // This index is past the end of the log, but an entry of a later term is committed before it.
     let beyond = at(1, 9);
-    assert_eq!(fate(&mut cluster, 2, beyond), Overwritten { by: Term(2) });
-    assert_eq!(fate(&mut cluster, 2, at(2, 9)), Undecided);
+    assert_eq!(status(&mut cluster, 2, beyond), Overwritten { by: Term(2) });
+    assert_eq!(status(&mut cluster, 2, at(2, 9)), Undecided);
     assert_eq!(
-        fate(&mut cluster, 1, later),
+        status(&mut cluster, 1, later),
         Pending,
         "it does not know better"
     );
@@ -276,16 +277,16 @@ fn a_proposal_can_be_asked_for_its_fate() {
     cluster.heartbeat_among(2, &[1, 2, 3]);
     for proposed in [lost, later] {
         let overwritten = Overwritten { by: Term(2) };
-        assert_eq!(fate(&mut cluster, 1, proposed), overwritten);
+        assert_eq!(status(&mut cluster, 1, proposed), overwritten);
     }
     let host = cluster.host(2);
     let taken = host.server.snapshot_taken(Index(3), 1);
     taken.expect("entry 3 is applied");
-    assert_eq!(fate(&mut cluster, 2, lost), Compacted);
+    assert_eq!(status(&mut cluster, 2, lost), Compacted);
 }
 
 #[test]
-fn notes_are_lines_for_a_log() {
+fn notes_display_as_log_lines() {
     let refused = Note::VoteRefused {
         candidate: ServerId(3),
         term: Term(5),

@@ -9,9 +9,9 @@ use raftworks_core::{
 use crate::common::{Host, at, saved, voters};
 
 #[test]
-fn a_leader_says_to_whom_it_hands_leadership_while_it_does() {
+fn transfer_target_is_set_only_during_a_transfer() {
     let mut leader = Host::leader(3, 2, &[1]);
-    leader.settle();
+    leader.flush();
     assert_eq!(leader.server.transfer_target(), None);
     let now = leader.now;
     let mut transfer = |id| leader.server.transfer_leadership(now, ServerId(id));
@@ -37,9 +37,9 @@ fn a_log_is_empty_until_it_has_an_entry() {
 }
 
 #[test]
-fn a_log_knows_the_term_of_the_entry_before_its_first() {
+fn compacted_log_keeps_the_term_of_its_base() {
     let mut leader = Host::leader(1, 2, &[1, 1]);
-    leader.settle();
+    leader.flush();
     leader.server.snapshot_taken(Index(2), 5).expect("applied");
     let log = leader.server.log();
     assert_eq!(log.base(), at(1, 2));
@@ -49,7 +49,7 @@ fn a_log_knows_the_term_of_the_entry_before_its_first() {
 }
 
 #[test]
-fn a_range_of_a_log_knows_its_length() {
+fn log_range_has_an_exact_size_hint() {
     let many = [1; 200];
     let server = Host::start(1, 3, saved(1, &many)).server;
     for (first, last, length) in [(1, 200, 200), (60, 70, 11), (199, 300, 2), (7, 6, 0)] {
@@ -60,7 +60,7 @@ fn a_range_of_a_log_knows_its_length() {
 }
 
 #[test]
-fn a_configuration_says_whether_it_has_witnesses() {
+fn has_witnesses_reflects_the_configuration() {
     let witness = Members::new(vec![ServerId(1), ServerId(2)])
         .and_then(|members| members.with_witnesses(vec![ServerId(2)]))
         .expect("one of two is a witness");
@@ -70,7 +70,7 @@ fn a_configuration_says_whether_it_has_witnesses() {
 
 /// Configurations with more than eight voters take a different code path from smaller ones.
 #[test]
-fn a_large_quorum_has_reached_what_the_last_of_it_has() {
+fn quorum_index_is_correct_for_large_configurations() {
     let ids: Vec<ServerId> = (1..=11).map(ServerId).collect();
     let reached = |id: ServerId| Index([4, 9, 2, 7, 7, 1, 8, 3, 7, 5, 6][id.0 as usize - 1]);
     let mut sorted: Vec<Index> = ids.iter().map(|&id| reached(id)).collect();
@@ -93,14 +93,14 @@ fn a_large_quorum_has_reached_what_the_last_of_it_has() {
 }
 
 #[test]
-fn a_leader_knows_which_followers_lack_commands() {
+fn leader_tracks_which_followers_lack_commands() {
     let mut leader = Host::new(Config::new(ServerId(1)), 3, saved(1, &[1]), 1).elected();
     let lacks = |host: &Host| -> Vec<bool> {
         let followers = host.server.followers().iter();
         followers.map(Progress::lacks_commands).collect()
     };
     assert_eq!(lacks(&leader), [false, false], "nothing is known yet");
-    let mut says = |lacks_commands| {
+    let mut reply_with = |lacks_commands| {
         let body = Body::AppendEntriesAccepted {
             match_index: Index(1),
             round: Round(0),
@@ -110,12 +110,12 @@ fn a_leader_knows_which_followers_lack_commands() {
         leader.receive(2, term, body);
         lacks(&leader)
     };
-    assert_eq!(says(true), [true, false]);
-    assert_eq!(says(false), [false, false]);
+    assert_eq!(reply_with(true), [true, false]);
+    assert_eq!(reply_with(false), [false, false]);
 }
 
 #[test]
-fn an_application_gets_as_much_as_it_wants_and_reads_wait_for_it() {
+fn apply_up_to_limits_applied_entries_and_delays_reads() {
     let mut host = Host::start(1, 1, saved(1, &[1, 1]));
     host.server.apply_up_to(Index(1));
     let mut leader = host.elected();

@@ -7,25 +7,25 @@
 use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
 
 /// A set of servers as a bit mask. Bit 0 is server 1.
-type Set = u32;
+type ServerMask = u32;
 
-fn ids(set: Set) -> Vec<ServerId> {
+fn ids(set: ServerMask) -> Vec<ServerId> {
     (0..32)
         .filter(|bit| set >> bit & 1 == 1)
         .map(|bit| ServerId(u64::from(bit as u32) + 1))
         .collect()
 }
 
-fn has(set: Set) -> impl Fn(ServerId) -> bool + Copy {
+fn has(set: ServerMask) -> impl Fn(ServerId) -> bool + Copy {
     move |id: ServerId| set >> (id.0 - 1) & 1 == 1
 }
 
 /// Returns the set of `count` consecutive servers starting at bit `first`.
-fn span(first: u32, count: u32) -> Set {
+fn consecutive(first: u32, count: u32) -> ServerMask {
     ((1 << count) - 1) << first
 }
 
-fn members(set: Set, quorums: Option<(usize, usize)>, witnesses: bool) -> Option<Members> {
+fn members(set: ServerMask, quorums: Option<(usize, usize)>, witnesses: bool) -> Option<Members> {
     let mut members = Members::new(ids(set)).ok()?;
     if witnesses {
         // Make the last voter a witness, provided that another voter remains to store the commands.
@@ -40,20 +40,20 @@ fn members(set: Set, quorums: Option<(usize, usize)>, witnesses: bool) -> Option
 
 /// Returns simple and joint configurations with up to `max_voters` voters on each side, in every
 /// overlap. Each comes with the set of all its voters.
-fn configurations(most: u32) -> Vec<(Configuration, Set)> {
+fn configurations(max_voters: u32) -> Vec<(Configuration, ServerMask)> {
     let mut all = Vec::new();
-    for now in 1..=most {
-        for before in 0..=most {
+    for now in 1..=max_voters {
+        for before in 0..=max_voters {
             for shared in 0..=now.min(before) {
-                let here = span(0, now);
-                let there = span(now - shared, before);
+                let here = consecutive(0, now);
+                let there = consecutive(now - shared, before);
                 for witnesses in [false, true] {
                     let here = members(here, None, witnesses).expect("members");
                     all.push(if before == 0 {
-                        (Configuration::from(here), span(0, now))
+                        (Configuration::from(here), consecutive(0, now))
                     } else {
                         let there = members(there, None, false).expect("members");
-                        let both = span(0, now) | span(now - shared, before);
+                        let both = consecutive(0, now) | consecutive(now - shared, before);
                         (Configuration::joint(there, here, Leave::Automatic), both)
                     });
                 }
@@ -65,7 +65,7 @@ fn configurations(most: u32) -> Vec<(Configuration, Set)> {
 
 /// Returns whether `set` is a commit quorum (if `commit`) or an election quorum, by counting its
 /// voters on each side of the configuration.
-fn agrees(configuration: &Configuration, set: Set, commit: bool) -> bool {
+fn is_quorum_by_counting(configuration: &Configuration, set: ServerMask, commit: bool) -> bool {
     let groups = [configuration.members(), configuration.outgoing()];
     groups.into_iter().flatten().all(|members| {
         let votes = members.voters().iter().filter(|&&id| has(set)(id)).count();
@@ -80,17 +80,20 @@ fn agrees(configuration: &Configuration, set: Set, commit: bool) -> bool {
 }
 
 #[test]
-fn quorums_and_votes_needed_are_those_of_brute_force() {
+fn is_quorum_and_votes_needed_match_brute_force() {
     let mut checked = 0_u64;
-    for (configuration, everybody) in configurations(7) {
+    for (configuration, all_voters) in configurations(7) {
         // For each subset, the size of the smallest quorum that contains it.
-        let size = 1_usize << (32 - everybody.leading_zeros());
+        let size = 1_usize << (32 - all_voters.leading_zeros());
         let mut smallest = vec![u32::MAX; size];
-        for set in (0..size as Set).rev().filter(|set| set & !everybody == 0) {
-            let quorum = agrees(&configuration, set, false);
+        for set in (0..size as ServerMask)
+            .rev()
+            .filter(|set| set & !all_voters == 0)
+        {
+            let quorum = is_quorum_by_counting(&configuration, set, false);
             assert_eq!(configuration.is_quorum(has(set)), quorum, "{set:b}");
             let more = (0..32).map(|bit| set | 1 << bit);
-            let more = more.filter(|&more| more != set && more & !everybody == 0);
+            let more = more.filter(|&more| more != set && more & !all_voters == 0);
             smallest[set as usize] = if quorum {
                 set.count_ones()
             } else {
@@ -110,27 +113,27 @@ fn quorums_and_votes_needed_are_those_of_brute_force() {
 }
 
 #[test]
-fn a_quorum_has_what_its_index_says_and_nobody_is_missing_then() {
+fn quorum_index_and_missing_voters_match_brute_force() {
     // Try every assignment of the indexes 0 to 3 to the voters.
-    for (configuration, everybody) in configurations(3) {
-        let voters = ids(everybody);
+    for (configuration, all_voters) in configurations(3) {
+        let voters = ids(all_voters);
         for combination in 0..4_u32.pow(voters.len() as u32) {
             let reached = |id: ServerId| {
-                let place = voters.iter().position(|&voter| voter == id);
-                place.map_or(0, |place| combination >> (2 * place) & 3)
+                let slot = voters.iter().position(|&voter| voter == id);
+                slot.map_or(0, |slot| combination >> (2 * slot) & 3)
             };
             let by = |index: u32| {
                 let them = voters.iter().filter(|&&id| reached(id) >= index);
-                them.map(|id| 1 << (id.0 - 1)).sum::<Set>()
+                them.map(|id| 1 << (id.0 - 1)).sum::<ServerMask>()
             };
             let best = (0..=3)
-                .filter(|&i| agrees(&configuration, by(i), true))
+                .filter(|&i| is_quorum_by_counting(&configuration, by(i), true))
                 .max();
             let found = configuration.quorum_index(|id| Index(reached(id).into()));
             assert_eq!(Some(found.0 as u32), best, "{configuration:?}");
             for index in 0..=3 {
                 let missing = configuration.missing(|id| reached(id) >= index);
-                let quorum = agrees(&configuration, by(index), true);
+                let quorum = is_quorum_by_counting(&configuration, by(index), true);
                 assert_eq!(missing.is_empty(), quorum);
                 assert!(missing.iter().all(|&id| reached(id) < index));
             }
@@ -140,28 +143,28 @@ fn a_quorum_has_what_its_index_says_and_nobody_is_missing_then() {
 
 /// Returns whether some `a` servers from `first_set` and some `b` servers from `second_set` are
 /// disjoint.
-fn disjoint(here: Set, a: u32, there: Set, b: u32) -> bool {
-    let everybody = here | there;
-    let subsets = |of: Set, size: u32| {
-        (0..=everybody).filter(move |set| set & !of == 0 && set.count_ones() == size)
+fn disjoint(first_set: ServerMask, a: u32, second_set: ServerMask, b: u32) -> bool {
+    let all_voters = first_set | second_set;
+    let subsets = |of: ServerMask, size: u32| {
+        (0..=all_voters).filter(move |set| set & !of == 0 && set.count_ones() == size)
     };
-    subsets(here, a).any(|one| subsets(there & !one, b).next().is_some())
+    subsets(first_set, a).any(|one| subsets(second_set & !one, b).next().is_some())
 }
 
 #[test]
-fn flexible_quorums_are_accepted_when_all_that_must_meet_do() {
+fn flexible_quorums_are_accepted_only_if_they_intersect() {
     for voters in 1..=7 {
-        let all = span(0, voters);
+        let all = consecutive(0, voters);
         for election in 0..=voters + 1 {
             for commit in 0..=voters + 1 {
                 let sizes = (1..=voters).contains(&election) && (1..=voters).contains(&commit);
-                let meet = sizes
+                let intersect = sizes
                     && !disjoint(all, election, all, election)
                     && !disjoint(all, election, all, commit);
                 let quorums = Some((election as usize, commit as usize));
                 let found = members(all, quorums, false).is_some();
                 assert_eq!(
-                    found, meet,
+                    found, intersect,
                     "{voters} voters, {election} elect, {commit} commit"
                 );
             }
@@ -170,15 +173,15 @@ fn flexible_quorums_are_accepted_when_all_that_must_meet_do() {
 }
 
 #[test]
-fn changes_in_one_step_are_safe_when_no_two_quorums_miss_each_other() {
+fn disjoint_from_matches_brute_force() {
     for (now, before) in (1..=5).flat_map(|now| (1..=5).map(move |before| (now, before))) {
         for shared in 0..=now.min(before) {
-            let (here, there) = (span(0, now), span(now - shared, before));
+            let (here, there) = (consecutive(0, now), consecutive(now - shared, before));
             let old = members(here, None, false).expect("members");
             let new = members(there, None, false).expect("members");
-            let apart = disjoint(here, now / 2 + 1, there, before / 2 + 1);
+            let are_disjoint = disjoint(here, now / 2 + 1, there, before / 2 + 1);
             let found = old.disjoint_from(&new);
-            assert_eq!(found.is_some(), apart, "{old:?} {new:?}");
+            assert_eq!(found.is_some(), are_disjoint, "{old:?} {new:?}");
             if let Some(pair) = found {
                 assert!(pair.0.iter().all(|id| old.voters().contains(id)));
                 assert!(pair.1.iter().all(|id| new.voters().contains(id)));
@@ -188,12 +191,12 @@ fn changes_in_one_step_are_safe_when_no_two_quorums_miss_each_other() {
     }
     // Dissertation §4.1: adding or removing one server is always safe.
     for size in 1..=7 {
-        let of = |count| members(span(0, count), None, false).expect("members");
+        let of = |count| members(consecutive(0, count), None, false).expect("members");
         assert_eq!(of(size).disjoint_from(&of(size + 1)), None);
     }
     // Figure 4.2: going directly from three servers to five is unsafe.
-    let three = members(span(0, 3), None, false).expect("members");
-    let five = members(span(0, 5), None, false).expect("members");
+    let three = members(consecutive(0, 3), None, false).expect("members");
+    let five = members(consecutive(0, 5), None, false).expect("members");
     assert!(three.disjoint_from(&five).is_some());
 }
 
@@ -204,9 +207,9 @@ fn changes_in_one_step_are_safe_when_no_two_quorums_miss_each_other() {
 /// The transcript `change_waits_for_an_entry_of_the_term.txt` tests the fix, and
 /// `unguarded_change_*.txt` show the failure without it.
 #[test]
-fn siblings_of_an_even_parent_can_miss_each_other() {
+fn concurrent_changes_to_an_even_sized_cluster_can_have_disjoint_quorums() {
     for size in 2..=7_u32 {
-        let parent = span(0, size);
+        let parent = consecutive(0, size);
         let (added, also_added) = (parent | 1 << size, parent | 1 << (size + 1));
         let (removed, also_removed) = (parent & !1, parent & !2);
         let pairs = [
@@ -218,8 +221,12 @@ fn siblings_of_an_even_parent_can_miss_each_other() {
             let of = |set| members(set, None, false).expect("members");
             assert_eq!(of(parent).disjoint_from(&of(one)), None);
             assert_eq!(of(parent).disjoint_from(&of(other)), None);
-            let apart = of(one).disjoint_from(&of(other)).is_some();
-            assert_eq!(apart, size % 2 == 0, "{size} voters, {one:b} and {other:b}");
+            let are_disjoint = of(one).disjoint_from(&of(other)).is_some();
+            assert_eq!(
+                are_disjoint,
+                size % 2 == 0,
+                "{size} voters, {one:b} and {other:b}"
+            );
         }
     }
 }

@@ -14,9 +14,9 @@ use proptest::test_runner::Config;
 /// Returns a proptest configuration that runs `count` cases, unless `PROPTEST_CASES` overrides it.
 fn cases(count: u32) -> Config {
     let default = Config::default();
-    let asked = std::env::var_os("PROPTEST_CASES").is_some();
+    let overridden = std::env::var_os("PROPTEST_CASES").is_some();
     Config {
-        cases: if asked { default.cases } else { count },
+        cases: if overridden { default.cases } else { count },
         // Failures worth keeping become named tests instead of regression files.
         failure_persistence: None,
         ..default

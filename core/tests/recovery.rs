@@ -10,14 +10,14 @@ use raftworks_core::{
     SnapshotWrite, Term,
 };
 
-use crate::common::{Bytes, DiskWrite, Host, Mail, append, at, saved, voters};
+use crate::common::{Bytes, DiskWrite, Host, TestMessage, append, at, saved, voters};
 
 /// The entry terms of the log that is eventually committed.
 const HISTORY: [u64; 9] = [2, 2, 2, 3, 5, 5, 5, 5, 5];
 
 fn term_at(index: Index) -> Term {
-    let place = (index.0 as usize).checked_sub(1);
-    Term(place.map_or(0, |place| HISTORY[place]))
+    let slot = (index.0 as usize).checked_sub(1);
+    Term(slot.map_or(0, |slot| HISTORY[slot]))
 }
 
 fn part(last: Position, size: u64, offset: u64, bytes: u64) -> Body<Bytes> {
@@ -36,37 +36,37 @@ fn part(last: Position, size: u64, offset: u64, bytes: u64) -> Body<Bytes> {
     }
 }
 
-enum Step {
-    Hears(u64, u64, Body<Bytes>),
-    TakesSnapshot(u64),
+enum Input {
+    Receive(u64, u64, Body<Bytes>),
+    TakeSnapshot(u64),
 }
 
 /// Returns the inputs to server 2: entries, a local snapshot, a received snapshot that replaces its
 /// log, and one that its log already covers.
-fn life() -> Vec<Step> {
-    use Step::{Hears, TakesSnapshot};
+fn inputs() -> Vec<Input> {
+    use Input::{Receive, TakeSnapshot};
     let (first, second) = (at(5, 6), at(5, 8));
     vec![
-        Hears(1, 2, append(at(0, 0), &[2, 2, 2], 0)),
-        Hears(1, 2, append(at(2, 3), &[], 3)),
-        TakesSnapshot(3),
+        Receive(1, 2, append(at(0, 0), &[2, 2, 2], 0)),
+        Receive(1, 2, append(at(2, 3), &[], 3)),
+        TakeSnapshot(3),
         // These entries conflict with the committed history.
-        Hears(1, 4, append(at(2, 3), &[4, 4, 4], 3)),
-        Hears(3, 5, part(first, 12, 0, 4)),
-        Hears(3, 5, part(first, 12, 4, 4)),
-        Hears(3, 5, part(first, 12, 4, 4)),
-        Hears(3, 5, part(first, 12, 8, 4)),
-        Hears(3, 5, append(first, &[5, 5], 7)),
-        Hears(3, 5, part(second, 8, 0, 4)),
-        Hears(3, 5, part(second, 8, 4, 4)),
-        Hears(3, 5, append(second, &[5], 9)),
-        TakesSnapshot(9),
+        Receive(1, 4, append(at(2, 3), &[4, 4, 4], 3)),
+        Receive(3, 5, part(first, 12, 0, 4)),
+        Receive(3, 5, part(first, 12, 4, 4)),
+        Receive(3, 5, part(first, 12, 4, 4)),
+        Receive(3, 5, part(first, 12, 8, 4)),
+        Receive(3, 5, append(first, &[5, 5], 7)),
+        Receive(3, 5, part(second, 8, 0, 4)),
+        Receive(3, 5, part(second, 8, 4, 4)),
+        Receive(3, 5, append(second, &[5], 9)),
+        TakeSnapshot(9),
     ]
 }
 
 /// Returns every partial form of `write`. Its parts take effect in order: the hard state, the
 /// snapshot, the compaction, and then the entries one by one.
-fn torn(write: &DiskWrite) -> Vec<DiskWrite> {
+fn torn_writes(write: &DiskWrite) -> Vec<DiskWrite> {
     let mut parts = Vec::new();
     let mut part = DiskWrite {
         id: write.id,
@@ -99,11 +99,11 @@ fn torn(write: &DiskWrite) -> Vec<DiskWrite> {
     parts
 }
 
-fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
+fn crash_states(host: &Host) -> Vec<Saved<Bytes>> {
     let mut disk = host.disk.clone();
     let mut all = vec![disk.clone()];
-    for write in &host.unwritten {
-        for part in torn(write) {
+    for write in &host.pending_writes {
+        for part in torn_writes(write) {
             let mut after = disk.clone();
             part.apply(&mut after);
             all.push(after);
@@ -114,12 +114,12 @@ fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
 }
 
 /// Returns whether the restarted `server` still honors a message that it sent before the crash.
-fn keeps(server: &crate::common::Raft, promise: &Mail) -> bool {
-    if server.term() != promise.term {
-        return server.term() > promise.term;
+fn honors(server: &crate::common::TestServer, message: &TestMessage) -> bool {
+    if server.term() != message.term {
+        return server.term() > message.term;
     }
     let snapshot = server.snapshot().map_or(Index(0), |s| s.last.index);
-    match &promise.body {
+    match &message.body {
         Body::AppendEntriesAccepted { match_index, .. } => {
             server.log().last().index >= *match_index
         }
@@ -147,18 +147,18 @@ fn keeps(server: &crate::common::Raft, promise: &Mail) -> bool {
 /// Completes writes and delivers messages between two hosts until neither sends any more.
 fn exchange(one: &mut Host, other: &mut Host) {
     for _ in 0..200 {
-        one.settle();
-        other.settle();
-        let mail: Vec<Mail> = one.sent.drain(..).chain(other.sent.drain(..)).collect();
-        if mail.is_empty() {
+        one.flush();
+        other.flush();
+        let messages: Vec<TestMessage> = one.sent.drain(..).chain(other.sent.drain(..)).collect();
+        if messages.is_empty() {
             return;
         }
-        for message in mail {
+        for message in messages {
             let to = message.to;
             for host in [&mut *one, &mut *other] {
                 if host.server.id() == to {
-                    let heard = host.server.receive(host.now, message.clone());
-                    heard.expect("a fair message");
+                    let result = host.server.receive(host.now, message.clone());
+                    result.expect("a fair message");
                 }
             }
         }
@@ -167,7 +167,7 @@ fn exchange(one: &mut Host, other: &mut Host) {
 }
 
 /// Asserts that a server restarted from `disk` catches up with a leader that has the full history.
-fn catches_up(disk: &Saved<Bytes>) {
+fn assert_catches_up(disk: &Saved<Bytes>) {
     let mut server = Host::start(2, 3, disk.clone());
     let mut leader = Host::start(3, 3, saved(9, &HISTORY));
     leader.server.campaign(leader.now);
@@ -190,26 +190,26 @@ fn catches_up(disk: &Saved<Bytes>) {
 }
 
 #[test]
-fn a_crash_at_any_moment_of_any_snapshot_loses_nothing() {
+fn server_recovers_from_any_crash_during_a_snapshot() {
     let (mut promises, mut disks) = (0, 0);
     for disk_lag in 0..6 {
         let mut config = Config::new(ServerId(2));
         config.trailing_entries = disk_lag as u64 % 2;
         let mut host = Host::new(config, 3, Saved::default(), 2);
-        for step in life() {
+        for step in inputs() {
             match step {
-                Step::Hears(from, term, body) => host.receive(from, term, body),
-                Step::TakesSnapshot(index) => {
-                    host.settle();
+                Input::Receive(from, term, body) => host.receive(from, term, body),
+                Input::TakeSnapshot(index) => {
+                    host.flush();
                     let taken = host.server.snapshot_taken(Index(index), 4);
                     taken.expect("that so much was applied");
                     host.poll();
                 }
             }
-            while host.unwritten.len() > disk_lag {
-                host.complete();
+            while host.pending_writes.len() > disk_lag {
+                host.complete_write();
             }
-            for disk in disks_after(&host) {
+            for disk in crash_states(&host) {
                 let start = Host::start(2, 3, disk.clone()).server;
                 let snapshot = start.snapshot().map(|snapshot| snapshot.last);
                 if let Some(covered) = snapshot {
@@ -219,10 +219,10 @@ fn a_crash_at_any_moment_of_any_snapshot_loses_nothing() {
                     assert_eq!(covered.term, term_at(covered.index), "{disk:?}");
                     assert!(start.commit_index() >= covered.index);
                 }
-                for promise in &host.sent {
-                    assert!(keeps(&start, promise), "{promise:?} and {disk:?}");
+                for message in &host.sent {
+                    assert!(honors(&start, message), "{message:?} and {disk:?}");
                 }
-                catches_up(&disk);
+                assert_catches_up(&disk);
                 disks += 1;
             }
         }
@@ -234,11 +234,11 @@ fn a_crash_at_any_moment_of_any_snapshot_loses_nothing() {
 /// A joining server does not know the initial configuration. Any server restored from its snapshot
 /// would have no members.
 #[test]
-fn who_knows_no_configuration_takes_no_snapshot() {
+fn server_without_a_configuration_refuses_to_snapshot() {
     let joining = raftworks_core::Configuration::joining();
-    let mut host = Host::with(Config::new(ServerId(2)), joining, Saved::default(), 5);
+    let mut host = Host::with_configuration(Config::new(ServerId(2)), joining, Saved::default(), 5);
     host.receive(1, 1, append(at(0, 0), &[1, 1], 2));
-    host.settle();
+    host.flush();
     let refused = host.server.snapshot_taken(Index(2), 4);
     assert_eq!(refused.err(), Some(SnapshotError::NoConfiguration));
 }

@@ -26,8 +26,8 @@ fn leader(voters: u64, learners: &[u64]) -> Host {
     let members = Members::new((1..=voters).map(ServerId).collect()).and_then(|members| {
         members.with_learners(learners.iter().copied().map(ServerId).collect())
     });
-    let known = Configuration::from(members.expect("members"));
-    Host::with(config, known, saved(0, &[]), 1).elected()
+    let configuration = Configuration::from(members.expect("members"));
+    Host::with_configuration(config, configuration, saved(0, &[]), 1).elected()
 }
 
 /// Returns the round of the latest AppendEntries request.
@@ -43,7 +43,7 @@ fn round(host: &Host) -> Round {
     rounds.next().expect("a question")
 }
 
-fn answer(round: Round) -> Body<Bytes> {
+fn ack_of(round: Round) -> Body<Bytes> {
     Body::AppendEntriesAccepted {
         match_index: Index(1),
         round,
@@ -54,20 +54,20 @@ fn answer(round: Round) -> Body<Bytes> {
 /// Sends the next heartbeat and returns the round that it starts.
 fn heartbeat(host: &mut Host) -> Round {
     host.time_out();
-    host.settle();
+    host.flush();
     round(host)
 }
 
 // Dissertation §6.4.1: a lease starts when the request was sent, not when the reply arrived.
 #[test]
-fn a_lease_counts_from_the_question_that_was_answered() {
+fn lease_starts_when_the_acknowledged_round_was_sent() {
     let mut host = leader(3, &[]);
     let first = heartbeat(&mut host);
     let second = heartbeat(&mut host);
     let third = heartbeat(&mut host);
     assert_eq!(host.server.lease_until(), None);
     for (round, began) in [(first, 1), (third, 3), (second, 3)] {
-        host.receive(2, 1, answer(round));
+        host.receive(2, 1, ack_of(round));
         let until = began * HEARTBEAT_US + TIMEOUT_US;
         assert_eq!(host.server.lease_until(), Some(Time(until)), "{round:?}");
     }
@@ -75,63 +75,69 @@ fn a_lease_counts_from_the_question_that_was_answered() {
 
 // The leader eventually forgets unacknowledged rounds, so only a more recent one can start a lease.
 #[test]
-fn many_rounds_may_be_open_at_once() {
+fn only_recent_unacknowledged_rounds_can_start_a_lease() {
     let mut host = leader(3, &[]);
     let rounds: Vec<Round> = (0..200).map(|_| heartbeat(&mut host)).collect();
-    host.receive(2, 1, answer(rounds[0]));
+    host.receive(2, 1, ack_of(rounds[0]));
     assert_eq!(host.server.lease_until(), None);
-    for place in [150, 199] {
-        host.receive(2, 1, answer(rounds[place]));
-        let until = (place as u64 + 1) * HEARTBEAT_US + TIMEOUT_US;
+    for index in [150, 199] {
+        host.receive(2, 1, ack_of(rounds[index]));
+        let until = (index as u64 + 1) * HEARTBEAT_US + TIMEOUT_US;
         assert_eq!(host.server.lease_until(), Some(Time(until)));
     }
 }
 
 // Learners receive heartbeats too, but their replies neither confirm nor delay a read.
 #[test]
-fn answers_of_learners_confirm_nothing_and_delay_nothing() {
+fn learner_replies_neither_confirm_nor_delay_reads() {
     let mut host = leader(3, &[4, 5]);
-    host.receive(2, 1, answer(Round(0)));
+    host.receive(2, 1, ack_of(Round(0)));
     let read = host.server.read(host.now, ReadKind::Index).expect("a read");
-    host.settle();
-    let asked = round(&host);
+    host.flush();
+    let sent_round = round(&host);
     for learner in [4, 5] {
-        host.receive(learner, 1, answer(asked));
+        host.receive(learner, 1, ack_of(sent_round));
     }
     let missing = [2, 3].map(ServerId).to_vec();
     let waits = ReadStatus::NeedsQuorum {
-        round: asked,
+        round: sent_round,
         missing,
     };
     assert_eq!(host.server.read_status(read), waits);
-    host.receive(3, 1, answer(asked));
+    host.receive(3, 1, ack_of(sent_round));
     assert_eq!(host.reads, [(read, Ok(Index(1)))]);
 }
 
 // A reply to an earlier round does not confirm a later one, and duplicate replies count once.
 #[test]
-fn each_follower_answers_for_itself() {
+fn read_needs_distinct_acks_of_its_own_round() {
     let mut host = leader(5, &[]);
     let early = heartbeat(&mut host);
     let read = host.server.read(host.now, ReadKind::Index).expect("a read");
-    host.settle();
-    let asked = round(&host);
-    for (follower, round) in [(3, early), (4, early), (5, early), (2, asked), (2, asked)] {
-        host.receive(follower, 1, answer(round));
+    host.flush();
+    let sent_round = round(&host);
+    for (follower, round) in [
+        (3, early),
+        (4, early),
+        (5, early),
+        (2, sent_round),
+        (2, sent_round),
+    ] {
+        host.receive(follower, 1, ack_of(round));
     }
     assert_eq!(host.reads, []);
-    host.receive(5, 1, answer(asked));
+    host.receive(5, 1, ack_of(sent_round));
     assert_eq!(host.reads, [(read, Ok(Index(1)))]);
 }
 
 // One round confirms all the reads that arrived before it was sent.
 #[test]
-fn reads_that_come_together_wait_for_one_round() {
+fn concurrent_reads_share_a_round() {
     let mut host = leader(3, &[]);
     let before = heartbeat(&mut host);
     let read = |host: &mut Host| host.server.read(host.now, ReadKind::Index).expect("a read");
     let together = [read(&mut host), read(&mut host)];
-    host.settle();
+    host.flush();
     let later = read(&mut host);
     let waits = |host: &Host, read| match host.server.read_status(read) {
         ReadStatus::NeedsQuorum { round, .. } => round,
@@ -144,14 +150,14 @@ fn reads_that_come_together_wait_for_one_round() {
 /// Returns a leader that holds a lease, and the time at which the lease expires.
 fn lease() -> (Host, Time) {
     let mut host = leader(3, &[]);
-    let asked = heartbeat(&mut host);
-    host.receive(2, 1, answer(asked));
+    let sent_round = heartbeat(&mut host);
+    host.receive(2, 1, ack_of(sent_round));
     let until = host.server.lease_until().expect("a lease");
     (host, until)
 }
 
 #[test]
-fn a_lease_serves_until_its_last_moment_and_not_at_its_end() {
+fn lease_expiry_is_exclusive() {
     let (mut host, until) = lease();
     let last = Time(until.0 - 1);
     assert!(host.server.read(last, ReadKind::Lease).is_ok());
@@ -160,7 +166,7 @@ fn a_lease_serves_until_its_last_moment_and_not_at_its_end() {
 }
 
 #[test]
-fn a_lease_that_is_handed_on_or_switched_off_has_no_end() {
+fn lease_is_dropped_on_transfer_or_when_disabled() {
     let (mut host, _) = lease();
     let mut config = host.server.config().clone();
     config.lease_reads = false;
@@ -168,7 +174,7 @@ fn a_lease_that_is_handed_on_or_switched_off_has_no_end() {
     assert_eq!(host.server.lease_until(), None);
     let (mut host, _) = lease();
     // Server 3 has not acknowledged anything, so it is not sent TimeoutNow yet.
-    let handed = host.server.transfer_leadership(host.now, ServerId(3));
-    handed.expect("a transfer");
+    let result = host.server.transfer_leadership(host.now, ServerId(3));
+    result.expect("a transfer");
     assert_eq!(host.server.lease_until(), None);
 }

@@ -39,7 +39,7 @@ fn snapshot() -> Arc<Snapshot> {
 }
 
 #[test]
-fn messages_come_back_as_they_were() {
+fn messages_round_trip() {
     let payloads = [
         Payload::Noop,
         Payload::Command(b"x=7".to_vec()),
@@ -80,7 +80,7 @@ fn messages_come_back_as_they_were() {
 }
 
 #[test]
-fn writes_and_what_is_saved_come_back_as_they_were() {
+fn writes_and_saved_state_round_trip() {
     let write = Write {
         id: WriteId(7),
         hard_state: Some(saved(3, &[]).hard_state),
@@ -102,7 +102,7 @@ fn writes_and_what_is_saved_come_back_as_they_were() {
 }
 
 #[test]
-fn nobody_brings_members_that_no_constructor_makes() {
+fn deserialization_rejects_invalid_members() {
     let good = to_string(&Configuration::from(members())).expect("JSON");
     assert!(from_str::<Configuration>(&good).is_ok());
     let table = [
@@ -131,16 +131,19 @@ fn nobody_brings_members_that_no_constructor_makes() {
         (r#""commit":2"#, r#""commit":0"#, "at least one voter"),
         (r#""commit":2"#, r#""commit":1"#, "share no server"),
     ];
-    for (part, instead, why) in table {
+    for (part, replacement, expected_error) in table {
         assert!(good.contains(part), "{good} has {part}");
-        let refused = from_str::<Configuration>(&good.replace(part, instead));
-        let error = refused.expect_err(instead).to_string();
-        assert!(error.contains(why), "{instead}: {error}");
+        let refused = from_str::<Configuration>(&good.replace(part, replacement));
+        let error = refused.expect_err(replacement).to_string();
+        assert!(error.contains(expected_error), "{replacement}: {error}");
     }
     // A joint configuration with no incoming members is invalid.
     let joint = to_string(&snapshot().configuration).expect("JSON");
     let start = joint.find(r#""outgoing""#).expect("it is joint");
-    let nobody = format!(r#"{{"members":null,{}"#, &joint[start..]);
-    assert!(from_str::<Configuration>(&nobody).is_err(), "{nobody}");
+    let no_members = format!(r#"{{"members":null,{}"#, &joint[start..]);
+    assert!(
+        from_str::<Configuration>(&no_members).is_err(),
+        "{no_members}"
+    );
     assert!(from_str::<Configuration>(&to_string(&voters(3)).expect("JSON")).is_ok());
 }

@@ -22,7 +22,7 @@ fn snapshot(term: u64, index: u64, size_bytes: u64) -> Arc<Snapshot> {
     })
 }
 
-fn part(snapshot: &Arc<Snapshot>, offset: u64, bytes: u64) -> Body<Bytes> {
+fn chunk_of(snapshot: &Arc<Snapshot>, offset: u64, bytes: u64) -> Body<Bytes> {
     Body::InstallSnapshot {
         snapshot: Arc::clone(snapshot),
         offset,
@@ -32,8 +32,8 @@ fn part(snapshot: &Arc<Snapshot>, offset: u64, bytes: u64) -> Body<Bytes> {
     }
 }
 
-fn whole(snapshot: &Arc<Snapshot>) -> Body<Bytes> {
-    part(snapshot, 0, snapshot.size_bytes)
+fn single_chunk(snapshot: &Arc<Snapshot>) -> Body<Bytes> {
+    chunk_of(snapshot, 0, snapshot.size_bytes)
 }
 
 /// Returns server 2 with one committed entry.
@@ -44,8 +44,8 @@ fn follower() -> Host {
     };
     let mut host = Host::new(config, 3, saved(2, &[1]), 2);
     host.receive(1, 2, append(at(1, 1), &[], 1));
-    host.settle();
-    host.taken();
+    host.flush();
+    host.take_sent();
     host
 }
 
@@ -65,15 +65,15 @@ fn replies(sent: Vec<(u64, u64, Body<Bytes>)>) -> Vec<(u64, bool)> {
 }
 
 #[test]
-fn a_snapshot_of_the_largest_size_and_of_the_current_term_is_taken() {
+fn snapshot_of_maximum_size_and_current_term_is_accepted() {
     let mut host = follower();
-    host.receive(1, 2, whole(&snapshot(2, 4, SIZE)));
-    assert_eq!(replies(host.answers()), [(SIZE, true)]);
+    host.receive(1, 2, single_chunk(&snapshot(2, 4, SIZE)));
+    assert_eq!(replies(host.flush_and_take_sent()), [(SIZE, true)]);
     assert_eq!(host.restored, [at(2, 4)]);
 }
 
 #[test]
-fn what_no_leader_sends_is_refused() {
+fn invalid_snapshots_are_refused() {
     let larger = ReceiveError::SnapshotTooLarge {
         size_bytes: SIZE + 1,
     };
@@ -87,52 +87,52 @@ fn what_no_leader_sends_is_refused() {
     ];
     for (snapshot, expected) in table {
         let mut host = follower();
-        let refused = host.try_receive(1, 2, whole(&snapshot));
+        let refused = host.try_receive(1, 2, single_chunk(&snapshot));
         assert_eq!(refused, Err(expected), "{snapshot:?}");
         assert_eq!(host.server.incoming_snapshot(), None);
     }
     // The second-highest index is valid, because the log can still continue after it.
     let mut host = follower();
-    host.receive(1, 2, whole(&snapshot(2, u64::MAX - 1, SIZE)));
+    host.receive(1, 2, single_chunk(&snapshot(2, u64::MAX - 1, SIZE)));
     assert_eq!(host.server.commit_index(), Index(u64::MAX - 1));
 }
 
 #[test]
-fn a_part_without_bytes_is_answered_and_not_written() {
+fn empty_chunk_is_acknowledged_without_a_write() {
     let mut host = follower();
-    host.receive(1, 2, part(&snapshot(2, 4, SIZE), 0, 0));
-    assert!(host.unwritten.is_empty(), "nothing to write");
-    assert_eq!(replies(host.answers()), [(0, false)]);
+    host.receive(1, 2, chunk_of(&snapshot(2, 4, SIZE), 0, 0));
+    assert!(host.pending_writes.is_empty(), "nothing to write");
+    assert_eq!(replies(host.flush_and_take_sent()), [(0, false)]);
 }
 
 #[test]
-fn a_snapshot_of_what_is_durable_is_answered_before_later_entries_are() {
+fn snapshot_of_durable_entries_is_acknowledged_without_waiting() {
     let mut host = follower();
     // Entry 2 is still being written, but the snapshot covers only entry 1, which is durable.
     host.receive(1, 2, append(at(1, 1), &[2], 1));
-    host.receive(1, 2, whole(&snapshot(1, 1, SIZE)));
-    assert_eq!(host.unwritten.len(), 1);
-    assert_eq!(replies(host.taken()), [(SIZE, true)]);
+    host.receive(1, 2, single_chunk(&snapshot(1, 1, SIZE)));
+    assert_eq!(host.pending_writes.len(), 1);
+    assert_eq!(replies(host.take_sent()), [(SIZE, true)]);
 }
 
 #[test]
-fn a_snapshot_brings_a_former_witness_what_it_lacked() {
+fn only_a_full_snapshot_provides_commands() {
     let mut host = follower();
-    host.receive(1, 2, whole(&snapshot(2, 4, SIZE)));
-    host.settle();
+    host.receive(1, 2, single_chunk(&snapshot(2, 4, SIZE)));
+    host.flush();
     assert!(host.server.has_commands());
     // A snapshot for a witness carries no state, so the server still lacks the commands.
     let mut host = follower();
-    host.receive(1, 2, whole(&omitted(0)));
-    host.settle();
+    host.receive(1, 2, single_chunk(&witness_snapshot(0)));
+    host.flush();
     assert!(!host.server.has_commands());
     let mut host = follower();
-    let refused = host.try_receive(1, 2, whole(&omitted(SIZE)));
+    let refused = host.try_receive(1, 2, single_chunk(&witness_snapshot(SIZE)));
     assert_eq!(refused, Err(ReceiveError::BadSnapshot { offset: 0 }));
 }
 
 /// Builds a snapshot for a witness. It is valid only if `size_bytes` is 0.
-fn omitted(size_bytes: u64) -> Arc<Snapshot> {
+fn witness_snapshot(size_bytes: u64) -> Arc<Snapshot> {
     Arc::new(Snapshot {
         omitted: true,
         ..Snapshot::clone(&snapshot(2, 4, size_bytes))
@@ -141,7 +141,7 @@ fn omitted(size_bytes: u64) -> Arc<Snapshot> {
 
 /// A snapshot can have zero bytes if the state machine is empty or persists its own state.
 #[test]
-fn a_snapshot_of_no_bytes_is_one_like_any_other() {
+fn zero_byte_snapshot_is_a_full_snapshot() {
     let mut host = leader(voters(3));
     let taken = host.server.snapshot_taken(Index(3), 0).expect("applied");
     assert!(!taken.omitted);
@@ -152,31 +152,31 @@ fn a_snapshot_of_no_bytes_is_one_like_any_other() {
     assert_eq!(restarted.restored, [at(1, 3)]);
 
     let mut host = follower();
-    host.receive(1, 2, whole(&snapshot(2, 4, 0)));
-    assert_eq!(replies(host.answers()), [(0, true)]);
+    host.receive(1, 2, single_chunk(&snapshot(2, 4, 0)));
+    assert_eq!(replies(host.flush_and_take_sent()), [(0, true)]);
     assert_eq!(host.restored, [at(2, 4)]);
     assert!(host.server.has_commands() && host.server.may_campaign());
 }
 
 #[test]
-fn a_server_that_lacks_commands_has_no_state_to_give() {
+fn server_without_commands_takes_a_witness_snapshot() {
     let mut host = follower();
-    host.receive(1, 2, whole(&omitted(0)));
+    host.receive(1, 2, single_chunk(&witness_snapshot(0)));
     host.receive(1, 2, append(at(2, 4), &[2], 5));
-    host.settle();
+    host.flush();
     let taken = host.server.snapshot_taken(Index(5), SIZE).expect("applied");
     assert_eq!((taken.omitted, taken.size_bytes), (true, 0));
 }
 
 #[test]
-fn no_older_snapshot_follows_a_newer_one() {
+fn snapshot_must_be_newer_than_the_previous_one() {
     let mut host = Host::leader(3, 1, &[]);
     for value in [b"a", b"b", b"c"] {
         host.propose(value);
     }
-    host.settle();
+    host.flush();
     host.receive(2, 1, accepted(4));
-    host.settle();
+    host.flush();
     for (index, refused) in [(3, false), (3, true), (2, true), (4, false)] {
         let taken = host.server.snapshot_taken(Index(index), SIZE);
         let expected = if refused {
@@ -185,25 +185,25 @@ fn no_older_snapshot_follows_a_newer_one() {
             Ok(Index(index))
         };
         assert_eq!(taken.map(|it| it.last.index), expected, "entry {index}");
-        host.settle();
+        host.flush();
     }
 }
 
 /// Returns a leader that keeps no entries behind its snapshots. Server 2 is up to date and server 3
 /// has no entries.
-fn leader(known: Configuration) -> Host {
+fn leader(configuration: Configuration) -> Host {
     let config = Config {
         trailing_entries: 0,
         ..Config::new(ServerId(1))
     };
     let disk = saved(0, &[]);
-    let mut host = Host::with(config, known, disk, 1).elected();
+    let mut host = Host::with_configuration(config, configuration, disk, 1).elected();
     for value in [b"a", b"b"] {
         host.propose(value);
     }
-    host.settle();
+    host.flush();
     host.receive(2, 1, accepted(3));
-    host.settle();
+    host.flush();
     host
 }
 
@@ -215,25 +215,28 @@ fn snapshots_sent(host: &mut Host) -> Vec<(Index, u64)> {
         }
         _ => None,
     };
-    host.answers();
+    host.flush_and_take_sent();
     host.time_out();
-    host.answers().into_iter().filter_map(begun).collect()
+    host.flush_and_take_sent()
+        .into_iter()
+        .filter_map(begun)
+        .collect()
 }
 
 #[test]
-fn a_witness_is_sent_no_bytes_and_a_voter_all_of_them() {
+fn snapshot_data_is_sent_to_voters_but_not_witnesses() {
     let all = Members::new((1..=3).map(ServerId).collect());
     let witness = all.and_then(|all| all.with_witnesses(vec![ServerId(3)]));
     let witness = Configuration::from(witness.expect("a voter"));
-    for (known, size) in [(voters(3), SIZE), (witness, 0)] {
-        let mut host = leader(known);
+    for (configuration, size) in [(voters(3), SIZE), (witness, 0)] {
+        let mut host = leader(configuration);
         host.server.snapshot_taken(Index(3), SIZE).expect("applied");
         assert_eq!(snapshots_sent(&mut host), [(Index(3), size)]);
     }
 }
 
 #[test]
-fn what_a_follower_is_receiving_stays_in_use() {
+fn outgoing_snapshot_stays_in_use_until_installed() {
     let mut host = leader(voters(3));
     host.server.snapshot_taken(Index(2), SIZE).expect("applied");
     assert_eq!(snapshots_sent(&mut host), [(Index(2), SIZE)]);
@@ -254,28 +257,28 @@ fn what_a_follower_is_receiving_stays_in_use() {
 }
 
 #[test]
-fn what_this_server_is_receiving_stays_in_use() {
+fn incoming_snapshot_is_in_use() {
     let mut host = follower();
     let snapshot = snapshot(2, 4, SIZE);
-    host.receive(1, 2, part(&snapshot, 0, 1));
+    host.receive(1, 2, chunk_of(&snapshot, 0, 1));
     let used: Vec<_> = host.server.snapshots_in_use().collect();
     assert_eq!(used, [&snapshot]);
 }
 
 /// The storage may compact late or never. The log on disk must have no gap either way.
 #[test]
-fn a_snapshot_beyond_what_is_written_leaves_no_gap_on_the_disk() {
+fn snapshot_of_unwritten_entries_leaves_no_gap_on_disk() {
     let mut host = follower();
     // Deliver both messages before polling.
     host.try_receive(1, 2, append(at(1, 1), &[2, 2, 2], 1))
         .expect("entries");
-    host.try_receive(1, 2, whole(&snapshot(2, 3, SIZE)))
+    host.try_receive(1, 2, single_chunk(&snapshot(2, 3, SIZE)))
         .expect("a snapshot");
     host.poll();
-    for write in &mut host.unwritten {
+    for write in &mut host.pending_writes {
         write.compact = None;
     }
-    host.settle();
+    host.flush();
     let again = Host::start(2, 3, host.disk);
     assert_eq!(again.server.log().last(), at(2, 4));
 }

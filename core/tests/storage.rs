@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_core::storage::{self, Fault, Storage};
+use raftworks_core::storage::{self, CheckError, Storage};
 use raftworks_core::{
     Configuration, Entry, HardState, Index, Install, Saved, Snapshot, SnapshotWrite, Write, WriteId,
 };
@@ -11,9 +11,9 @@ use raftworks_core::{
 use crate::common::Bytes;
 
 /// An in-memory storage that passes each write through a corrupting function.
-struct Broken(Saved<Bytes>, fn(&mut Write, &mut Vec<Entry<Bytes>>));
+struct FaultyStorage(Saved<Bytes>, fn(&mut Write, &mut Vec<Entry<Bytes>>));
 
-impl Storage<Bytes> for Broken {
+impl Storage<Bytes> for FaultyStorage {
     type Error = &'static str;
 
     fn write(&mut self, write: &Write, entries: &[Entry<Bytes>]) -> Result<(), &'static str> {
@@ -30,25 +30,27 @@ impl Storage<Bytes> for Broken {
 
 /// Runs the conformance check on a storage that applies `corrupt` to each write. Returns the write
 /// after which a mismatch was detected and the part of the state that differed.
-fn found(harm: fn(&mut Write, &mut Vec<Entry<Bytes>>)) -> Option<(WriteId, &'static str)> {
-    let mut storage = Broken(Saved::default(), harm);
+fn first_mismatch(
+    corrupt: fn(&mut Write, &mut Vec<Entry<Bytes>>),
+) -> Option<(WriteId, &'static str)> {
+    let mut storage = FaultyStorage(Saved::default(), corrupt);
     match storage::check(&mut storage, |number| vec![number as u8]) {
         Ok(()) => None,
-        Err(Fault::Differs { after, what, .. }) => Some((after, what)),
+        Err(CheckError::Differs { after, what, .. }) => Some((after, what)),
         Err(other) => panic!("no such fault: {other:?}"),
     }
 }
 
 #[test]
-fn good_storages_pass() {
-    assert_eq!(found(|_, _| {}), None);
+fn correct_storage_passes() {
+    assert_eq!(first_mismatch(|_, _| {}), None);
     // A storage is allowed to postpone compaction.
-    assert_eq!(found(|write, _| write.compact = None), None);
+    assert_eq!(first_mismatch(|write, _| write.compact = None), None);
 }
 
 #[test]
-fn what_is_forgotten_is_found() {
-    let vote = found(|write, _| {
+fn lost_state_is_detected() {
+    let vote = first_mismatch(|write, _| {
         let forget = |state: HardState| HardState {
             voted_for: None,
             ..state
@@ -56,23 +58,23 @@ fn what_is_forgotten_is_found() {
         write.hard_state = write.hard_state.map(forget);
     });
     assert_eq!(vote, Some((WriteId(1), "hard state")));
-    let entry = found(|_, entries| drop(entries.pop()));
+    let entry = first_mismatch(|_, entries| drop(entries.pop()));
     assert_eq!(entry, Some((WriteId(2), "log")));
-    let removal = found(|write, entries| {
+    let removal = first_mismatch(|write, entries| {
         if entries.is_empty() {
             write.log = None;
         }
     });
     assert_eq!(removal, Some((WriteId(4), "log")));
-    let snapshot = found(|write, _| write.snapshot = None);
+    let snapshot = first_mismatch(|write, _| write.snapshot = None);
     assert_eq!(snapshot, Some((WriteId(5), "snapshot")));
-    let too_much = found(|write, _| write.compact = write.compact.map(Index::next));
+    let too_much = first_mismatch(|write, _| write.compact = write.compact.map(Index::next));
     assert_eq!(too_much, Some((WriteId(5), "log")));
 }
 
 #[test]
-fn a_log_that_outlives_its_snapshot_is_found() {
-    let kept = found(|write, _| {
+fn log_kept_after_snapshot_installation_is_detected() {
+    let kept = first_mismatch(|write, _| {
         if let Some(SnapshotWrite::Part { installs, .. }) = write.snapshot.as_deref_mut() {
             *installs = installs.map(|_| Install::KeepLog);
         }
@@ -81,10 +83,10 @@ fn a_log_that_outlives_its_snapshot_is_found() {
 }
 
 #[test]
-fn members_that_are_forgotten_are_found() {
-    let lost = found(|_, entries| entries.retain(|entry| entry.command().is_some()));
+fn lost_configurations_are_detected() {
+    let lost = first_mismatch(|_, entries| entries.retain(|entry| entry.command().is_some()));
     assert_eq!(lost, Some((WriteId(2), "log")));
-    let only_voters = found(|write, _| {
+    let only_voters = first_mismatch(|write, _| {
         let changes = write.snapshot.as_deref_mut();
         let Some(SnapshotWrite::Taken(of) | SnapshotWrite::Part { snapshot: of, .. }) = changes
         else {
@@ -99,7 +101,7 @@ fn members_that_are_forgotten_are_found() {
 }
 
 #[test]
-fn an_error_of_the_storage_is_told() {
+fn storage_errors_are_propagated() {
     struct Full;
     impl Storage<Bytes> for Full {
         type Error = &'static str;
@@ -111,5 +113,5 @@ fn an_error_of_the_storage_is_told() {
         }
     }
     let failed = storage::check(&mut Full, |_| Vec::new());
-    assert_eq!(failed, Err(Fault::Failed("no room")));
+    assert_eq!(failed, Err(CheckError::Failed("no room")));
 }

@@ -13,16 +13,16 @@ mod world;
 
 use std::path::PathBuf;
 
-fn folder() -> PathBuf {
+fn transcript_dir() -> PathBuf {
     PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/transcripts"))
 }
 
 #[test]
-fn every_transcript_is_as_it_was() {
-    let mut files: Vec<PathBuf> = std::fs::read_dir(folder())
+fn transcripts_match_their_golden_files() {
+    let mut files: Vec<PathBuf> = std::fs::read_dir(transcript_dir())
         .expect("the folder")
         .map(|entry| entry.expect("a file").path())
-        .filter(|path| path.extension().is_some_and(|ending| ending == "txt"))
+        .filter(|path| path.extension().is_some_and(|extension| extension == "txt"))
         .collect();
     files.sort();
     let count = files.len();
@@ -30,11 +30,11 @@ fn every_transcript_is_as_it_was() {
     for path in files {
         let golden = std::fs::read_to_string(&path).expect("a text");
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        let found = script::play(&name, &golden);
+        let actual = script::play(&name, &golden);
         if std::env::var_os("RAFTWORKS_BLESS").is_some() {
-            std::fs::write(&path, found).expect("the file");
-        } else if found != golden {
-            let differ = golden.lines().zip(found.lines()).zip(1..);
+            std::fs::write(&path, actual).expect("the file");
+        } else if actual != golden {
+            let differ = golden.lines().zip(actual.lines()).zip(1..);
             let first = differ.into_iter().find(|((old, new), _)| old != new);
             let ((old, new), line) = first.unwrap_or((("", "(more or fewer lines)"), 0));
             failed.push(format!("{name}:{line}\n  expected {old}\n  found    {new}"));
@@ -45,8 +45,8 @@ fn every_transcript_is_as_it_was() {
 }
 
 #[test]
-fn every_bug_of_a_real_library_has_its_transcript() {
-    let table = std::fs::read_to_string(folder().join("README.md")).expect("the table");
+fn known_bug_table_is_complete_and_matches_the_transcripts() {
+    let table = std::fs::read_to_string(transcript_dir().join("README.md")).expect("the table");
     let letters = [
         ('V', 16),
         ('L', 6),
@@ -67,11 +67,11 @@ fn every_bug_of_a_real_library_has_its_transcript() {
                 .split('`')
                 .filter(|name| name.strip_suffix(".txt").is_some())
             {
-                assert!(folder().join(name).exists(), "{name} of {row}");
+                assert!(transcript_dir().join(name).exists(), "{name} of {row}");
             }
         }
     }
-    for entry in std::fs::read_dir(folder()).expect("the folder") {
+    for entry in std::fs::read_dir(transcript_dir()).expect("the folder") {
         let name = entry.expect("a file").file_name();
         let name = name.to_string_lossy();
         if name.strip_suffix(".txt").is_some() {

@@ -18,20 +18,20 @@ fn main() {
         for number in 0..MESSAGES {
             let seal = Seal {
                 protection,
-                ends: (ServerId(1), ServerId(2)),
-                keys: 0,
-                number,
+                endpoints: (ServerId(1), ServerId(2)),
+                key_generation: 0,
+                sequence: number,
                 time: Time(number),
-                fits: true,
+                intact: true,
             };
             let sealed = keys.seal(&seal, &message);
             opened += u64::from(keys.open(&seal, &sealed).is_some());
         }
         assert_eq!(opened, MESSAGES);
-        let us = start.elapsed().as_secs_f64() * 1e6 / MESSAGES as f64;
-        let taken = protection.cost_us();
+        let measured_us = start.elapsed().as_secs_f64() * 1e6 / MESSAGES as f64;
+        let simulated_us = protection.cost_us();
         println!(
-            "{:<12} {us:>7.2} µs, simulated as {taken} µs",
+            "{:<12} {measured_us:>7.2} µs, simulated as {simulated_us} µs",
             protection.to_string()
         );
     }

@@ -28,9 +28,9 @@ pub mod security;
 pub mod worker;
 
 use raftworks_sim::World;
-use raftworks_view::command::{Command, Kind, Offer};
+use raftworks_view::command::{CommandCategory, CommandItem, UiCommand};
 use raftworks_view::link::{self, LinkError, Pairs};
-use raftworks_view::page::{Change, Room};
+use raftworks_view::page::{Tab, UiChange};
 use raftworks_view::words::Named;
 
 pub use parameters::LabParameters;
@@ -40,17 +40,17 @@ use failover::elections::{ElectionLab, ElectionParameters};
 use failover::reproduction::Figure16Parameters;
 use failover::timeouts::{TimeoutLab, TimeoutParameters};
 use performance::{PerformanceLab, PerformanceParameters};
-use security::view::Tested;
+use security::view::AttackCase;
 
 /// An entry of [`LABS`].
 struct LabEntry {
-    room: Room,
+    room: Tab,
     /// The name and keywords in the command search.
     command: fn() -> Named,
     /// The label in the menu of labs, or `None` if the menu omits the lab.
     question: Option<fn() -> &'static str>,
     /// Converts URL parameters to the page change that sets them.
-    restore: fn(&Pairs, &World) -> Result<Option<Change>, LinkError>,
+    restore: fn(&Pairs, &World) -> Result<Option<UiChange>, LinkError>,
 }
 
 /// The labs in menu order. The quorum lab is not listed, since it is the Labs tab itself.
@@ -86,17 +86,17 @@ const LABS: [LabEntry; 6] = [
         restore: |_, _| Ok(None),
     },
     LabEntry {
-        room: Tested::ROOM,
+        room: AttackCase::ROOM,
         command: || raftworks_view::command_name!("command-lab-threats"),
         question: Some(|| t!("security-question")),
-        restore: restore::<Tested>,
+        restore: restore::<AttackCase>,
     },
 ];
 
 /// The ids of the labs. They are copied out at compile time, so that routing a URL does not pull
 /// the labs' code into the main WebAssembly module.
-pub const LAB_ROOMS: [Room; LABS.len()] = {
-    let mut rooms = [Room::Labs; LABS.len()];
+pub const LAB_ROOMS: [Tab; LABS.len()] = {
+    let mut rooms = [Tab::Labs; LABS.len()];
     let mut index = 0;
     while index < LABS.len() {
         rooms[index] = LABS[index].room;
@@ -106,21 +106,21 @@ pub const LAB_ROOMS: [Room; LABS.len()] = {
 };
 
 impl LabEntry {
-    fn offer(&self, name: &str) -> Offer {
-        Offer {
+    fn offer(&self, name: &str) -> CommandItem {
+        CommandItem {
             name: name.to_owned(),
-            also: (self.command)().also,
-            english: String::new(),
-            key: "",
-            kind: Kind::Show,
-            command: Command::Page(Change::Room(self.room)),
+            keywords: (self.command)().also,
+            english_keywords: String::new(),
+            shortcut: "",
+            category: CommandCategory::View,
+            command: UiCommand::Ui(UiChange::SwitchTab(self.room)),
         }
     }
 }
 
 /// Returns the entries of the menu of labs.
-pub fn menu(world: &World) -> Vec<Offer> {
-    let mut offers = quorum::view::questions(world);
+pub fn menu(world: &World) -> Vec<CommandItem> {
+    let mut offers = quorum::view::lab_commands(world);
     offers.extend(
         LABS.iter()
             .filter_map(|lab| Some(lab.offer(lab.question?()))),
@@ -129,28 +129,28 @@ pub fn menu(world: &World) -> Vec<Offer> {
 }
 
 /// Returns the commands that the labs add to the command search.
-pub fn commands(world: &World) -> Vec<Offer> {
+pub fn commands(world: &World) -> Vec<CommandItem> {
     let openers = LABS.iter().map(|lab| lab.offer((lab.command)().name));
-    let questions = quorum::view::questions(world).into_iter();
+    let questions = quorum::view::lab_commands(world).into_iter();
     // The search already has the command that opens the Labs tab.
-    let questions =
-        questions.filter(|offer| matches!(offer.command, Command::Page(Change::Lab(_))));
+    let questions = questions
+        .filter(|offer| matches!(offer.command, UiCommand::Ui(UiChange::OpenQuorumLab(_))));
     openers.chain(questions).collect()
 }
 
 /// Returns the page change that restores the lab parameters in a URL fragment.
-pub fn recall(fragment: &str, world: &World) -> Result<Change, LinkError> {
+pub fn recall(fragment: &str, world: &World) -> Result<UiChange, LinkError> {
     let query = link::pairs(fragment)?;
-    let room = link::room(fragment, &LAB_ROOMS);
+    let room = link::tab(fragment, &LAB_ROOMS);
     let change = match LABS.iter().find(|lab| Some(lab.room) == room) {
         Some(lab) => (lab.restore)(&query, world)?,
-        None if room == Some(Room::Labs) => restore::<quorum::view::Asked>(&query, world)?,
+        None if room == Some(Tab::Labs) => restore::<quorum::view::QuorumQuestion>(&query, world)?,
         None => None,
     };
-    Ok(change.unwrap_or(Change::Follow(None)))
+    Ok(change.unwrap_or(UiChange::SetPendingLabQuery(None)))
 }
 
-fn restore<P: LabParameters>(query: &Pairs, world: &World) -> Result<Option<Change>, LinkError> {
+fn restore<P: LabParameters>(query: &Pairs, world: &World) -> Result<Option<UiChange>, LinkError> {
     Ok(P::from_query(query, world)?.map(P::into_change))
 }
 
@@ -159,7 +159,7 @@ fn restore<P: LabParameters>(query: &Pairs, world: &World) -> Result<Option<Chan
 fn run_of(text: &str, until_us: u64) -> raftworks_sim::Run {
     let scenario = raftworks_sim::Scenario::parse(text).unwrap();
     let seed = scenario.seed;
-    let mut run = raftworks_sim::Run::new(std::sync::Arc::new(scenario), seed).with_outline();
+    let mut run = raftworks_sim::Run::new(std::sync::Arc::new(scenario), seed).with_event_index();
     run.seek_time(raftworks_sim::Time(until_us));
     run
 }

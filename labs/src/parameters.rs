@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use raftworks_sim::World;
-use raftworks_view::link::{self, LinkError, Pairs, Wanted};
-use raftworks_view::page::{Change, LabState, Page, Room};
+use raftworks_view::link::{self, ExpectedValue, LinkError, Pairs};
+use raftworks_view::page::{AppState, LabState, Tab, UiChange};
 
 /// The name of the main URL parameter of every lab.
 pub(crate) const ASK: &str = "ask";
@@ -12,7 +12,7 @@ pub(crate) const ASK: &str = "ask";
 /// The inputs that the user can set in a lab.
 pub trait LabParameters: Default + Clone + PartialEq + 'static {
     /// The lab that these parameters belong to.
-    const ROOM: Room;
+    const ROOM: Tab;
 
     /// Returns the names and values of the URL parameters.
     fn to_query(&self) -> Vec<(&'static str, String)>;
@@ -22,7 +22,7 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
     fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError>;
 
     /// Returns the parameters that are set on this page.
-    fn of(page: &Page) -> Self {
+    fn of(page: &AppState) -> Self {
         let state = page.lab_state(Self::ROOM);
         let parameters = state.and_then(|state| state.parameters.downcast_ref());
         parameters.cloned().unwrap_or_default()
@@ -36,20 +36,20 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
             link::query(&self.to_query())
         };
         LabState {
-            room: Self::ROOM,
+            tab: Self::ROOM,
             query,
             parameters: Rc::new(self),
         }
     }
 
     /// Returns the page change that sets these parameters.
-    fn into_change(self) -> Change {
-        Change::Lab(self.into_state())
+    fn into_change(self) -> UiChange {
+        UiChange::OpenQuorumLab(self.into_state())
     }
 }
 
 /// The invalid part of a URL parameter, and what was expected instead.
-pub(crate) type InvalidValue<'a> = (&'a str, Wanted);
+pub(crate) type InvalidValue<'a> = (&'a str, ExpectedValue);
 
 /// Parses the URL parameter `name`, if it is present.
 pub(crate) fn parse_parameter<'a, T>(
@@ -58,7 +58,7 @@ pub(crate) fn parse_parameter<'a, T>(
     parse: impl FnOnce(&'a str) -> Result<T, InvalidValue<'a>>,
 ) -> Result<Option<T>, LinkError> {
     let parsed = link::value(query, name).map(parse).transpose();
-    parsed.map_err(|(found, expected)| LinkError::BadPart {
+    parsed.map_err(|(found, expected)| LinkError::BadParameter {
         name: name.to_owned(),
         found: link::shorten(found),
         expected,

@@ -2,32 +2,32 @@
 
 use raftworks_sim::{Protection, Quorums, ServerId};
 use raftworks_view::Selection;
-use raftworks_view::command::{all, found};
-use raftworks_view::link::in_room;
-use raftworks_view::page::{Page, Projection};
+use raftworks_view::command::{all_commands, matching_commands};
+use raftworks_view::link::with_tab;
+use raftworks_view::page::{AppState, MainView};
 
 use super::*;
 use crate::failover::case::ElectionTiming;
 use crate::failover::timeouts::ConditionField;
 use crate::performance::PerformanceGoal;
-use crate::quorum::plan::Way;
+use crate::quorum::plan::ChangeStrategy;
 use crate::quorum::reduce;
-use crate::quorum::view::{Asked, Turned};
+use crate::quorum::view::{QuorumQuestion, WhatIf};
 use crate::security::Threat;
 
 /// Returns the typed parameters of all labs, which comparing pages ignores.
-fn parameters(page: &Page) -> impl PartialEq + std::fmt::Debug + use<> {
+fn parameters(page: &AppState) -> impl PartialEq + std::fmt::Debug + use<> {
     (
-        Asked::of(page),
+        QuorumQuestion::of(page),
         PerformanceParameters::of(page),
         ElectionParameters::of(page),
         TimeoutParameters::of(page),
-        Tested::of(page),
+        AttackCase::of(page),
     )
 }
 
-fn page(changes: impl IntoIterator<Item = Change>) -> Page {
-    let start = Page::default();
+fn page(changes: impl IntoIterator<Item = UiChange>) -> AppState {
+    let start = AppState::default();
     changes
         .into_iter()
         .fold(start, |page, it| reduce(&page, &it))
@@ -37,11 +37,11 @@ fn page(changes: impl IntoIterator<Item = Change>) -> Page {
 fn lab_parameters_round_trip_through_a_url() {
     let run = crate::run_of("servers 5\n", 600_000);
     let ids = |ids: &[u64]| ids.iter().copied().map(ServerId).collect::<Vec<_>>();
-    let way = Way::AtOnce;
-    let turned = Turned {
+    let way = ChangeStrategy::JointConsensus;
+    let turned = WhatIf {
         servers: ids(&[3, 5]),
         links: vec![(ServerId(1), ServerId(2))],
-        recounts: true,
+        exclude_down: true,
     };
     let sizes = Quorums {
         election: 2,
@@ -53,30 +53,30 @@ fn lab_parameters_round_trip_through_a_url() {
     };
     let baseline = Some(ElectionTiming::PAPER);
     for (original, lab_query) in [
-        (vec![Change::Room(Room::Labs)], ""),
+        (vec![UiChange::SwitchTab(Tab::Labs)], ""),
         (
-            vec![LabParameters::into_change(Asked::Failures(turned))],
+            vec![LabParameters::into_change(QuorumQuestion::Failures(turned))],
             "ask=turned+3+5+1-2+recounted",
         ),
         (
-            vec![LabParameters::into_change(Asked::Members {
-                wanted: ids(&[1, 4]),
-                way,
+            vec![LabParameters::into_change(QuorumQuestion::Members {
+                target: ids(&[1, 4]),
+                strategy: way,
             })],
             "ask=voters+1+4+at-once",
         ),
         (
-            vec![LabParameters::into_change(Asked::Leader)],
+            vec![LabParameters::into_change(QuorumQuestion::Leader)],
             "ask=leader",
         ),
         (
-            vec![LabParameters::into_change(Asked::Sizes(sizes))],
+            vec![LabParameters::into_change(QuorumQuestion::Sizes(sizes))],
             "ask=quorums+2+4",
         ),
-        (vec![Change::Room(Room::Lab("speed"))], ""),
+        (vec![UiChange::SwitchTab(Tab::Lab("speed"))], ""),
         (
             vec![
-                Change::Room(Room::Lab("speed")),
+                UiChange::SwitchTab(Tab::Lab("speed")),
                 LabParameters::into_change(PerformanceParameters {
                     goal: PerformanceGoal::MaxLoad,
                     overrides: "latency 1ms,5ms".to_owned(),
@@ -85,18 +85,18 @@ fn lab_parameters_round_trip_through_a_url() {
             ],
             "ask=load&tune=latency+1ms%2C5ms",
         ),
-        (vec![Change::Room(Room::Lab("elections"))], ""),
+        (vec![UiChange::SwitchTab(Tab::Lab("elections"))], ""),
         (
             vec![
-                Change::Room(Room::Lab("elections")),
+                UiChange::SwitchTab(Tab::Lab("elections")),
                 LabParameters::into_change(ElectionParameters { timing, baseline }),
             ],
             "ask=election-timeout+150ms..300ms+round-trip+30ms+disk+2780us&before=election-timeout+150ms..300ms+round-trip+250us+disk+2780us",
         ),
-        (vec![Change::Room(Room::Lab("timeouts"))], ""),
+        (vec![UiChange::SwitchTab(Tab::Lab("timeouts"))], ""),
         (
             vec![
-                Change::Room(Room::Lab("timeouts")),
+                UiChange::SwitchTab(Tab::Lab("timeouts")),
                 LabParameters::into_change(
                     TimeoutParameters::default()
                         .with(ConditionField::RoundTrip, "80ms")
@@ -105,12 +105,12 @@ fn lab_parameters_round_trip_through_a_url() {
             ],
             "ask=round-trip+80ms+disk+5ms",
         ),
-        (vec![Change::Room(Room::Lab("figure-16"))], ""),
-        (vec![Change::Room(Room::Lab("threats"))], ""),
+        (vec![UiChange::SwitchTab(Tab::Lab("figure-16"))], ""),
+        (vec![UiChange::SwitchTab(Tab::Lab("threats"))], ""),
         (
             vec![
-                Change::Room(Room::Lab("threats")),
-                LabParameters::into_change(Tested {
+                UiChange::SwitchTab(Tab::Lab("threats")),
+                LabParameters::into_change(AttackCase {
                     threat: Threat::VotesTwice,
                     protection: Protection::Signatures,
                 }),
@@ -120,9 +120,9 @@ fn lab_parameters_round_trip_through_a_url() {
     ] {
         let original = page(original);
         assert_eq!(original.lab_query(), lab_query);
-        let link = in_room(original.room, lab_query, "v=2");
+        let link = with_tab(original.tab, lab_query, "v=2");
         let again = recall(&link, run.world()).unwrap();
-        let restored = page([Change::Room(original.room), again]);
+        let restored = page([UiChange::SwitchTab(original.tab), again]);
         assert_eq!(restored, original);
         assert_eq!(parameters(&restored), parameters(&original));
     }
@@ -158,36 +158,46 @@ fn invalid_lab_parameters_in_a_url_are_explained() {
 
 #[test]
 fn clicking_a_server_in_the_quorum_lab_toggles_it_instead_of_selecting_it() {
-    let server = |id| Change::Select(Selection::Server(ServerId(id)));
-    let sequence = Change::Projection(Projection::Sequence);
-    let labs = Change::Room(Room::Labs);
+    let server = |id| UiChange::Select(Selection::Server(ServerId(id)));
+    let sequence = UiChange::SetMainView(MainView::Sequence);
+    let labs = UiChange::SwitchTab(Tab::Labs);
     let page = page([sequence, labs.clone(), server(3), server(1), server(3)]);
-    let Asked::Failures(turned) = Asked::of(&page) else {
+    let QuorumQuestion::Failures(turned) = QuorumQuestion::of(&page) else {
         panic!("{page:?}");
     };
     assert_eq!(turned.servers, [ServerId(1)]);
-    assert_eq!(page.projection, Projection::Ring);
+    assert_eq!(page.main_view, MainView::Ring);
     assert_eq!(page.selection, Selection::Nothing);
-    for reset in [Change::Done, Asked::default().into_change(), labs] {
-        assert_eq!(Asked::of(&reduce(&page, &reset)), Asked::default());
+    for reset in [
+        UiChange::ActionApplied,
+        QuorumQuestion::default().into_change(),
+        labs,
+    ] {
+        assert_eq!(
+            QuorumQuestion::of(&reduce(&page, &reset)),
+            QuorumQuestion::default()
+        );
     }
 }
 
 #[test]
 fn the_search_finds_every_lab() {
-    let offers = all(
+    let offers = all_commands(
         &run_of("servers 3\n", 600_000),
         Selection::Nothing,
         commands,
     );
     for lab in &LABS {
-        let opens = Command::Page(Change::Room(lab.room));
-        let found = found(&offers, (lab.command)().name);
+        let opens = UiCommand::Ui(UiChange::SwitchTab(lab.room));
+        let found = matching_commands(&offers, (lab.command)().name);
         assert!(
             found.iter().any(|offer| offer.command == opens),
             "{opens:?}"
         );
     }
-    let leader = Command::Page(Asked::Leader.into_change());
-    assert_eq!(found(&offers, "who should lead")[0].command, leader);
+    let leader = UiCommand::Ui(QuorumQuestion::Leader.into_change());
+    assert_eq!(
+        matching_commands(&offers, "who should lead")[0].command,
+        leader
+    );
 }

@@ -37,14 +37,14 @@ fn digests() -> String {
         }
     }
     for seed in 0..SWARM_SEEDS {
-        let outcome = swarm::run(seed, &swarm::Profile::default());
+        let outcome = swarm::run(seed, &swarm::SwarmProfile::default());
         let (events, digest) = (outcome.events, outcome.digest);
         writeln!(lines, "swarm {seed} {events} {digest}").expect("text");
     }
-    for app in crdt::ORDER {
+    for app in crdt::APP_ORDER {
         let run = Run::new(app.scenario().expect("a scenario"), 1);
-        let outcome = crdt::outcome(&run).expect("a short run");
-        let [raft, crdt] = outcome.verdicts.map(|it| it.digest);
+        let outcome = crdt::comparison(&run).expect("a short run");
+        let [raft, crdt] = outcome.reports.map(|it| it.digest);
         writeln!(lines, "worlds {} {raft} {crdt}", app.name()).expect("text");
     }
     lines
@@ -52,13 +52,13 @@ fn digests() -> String {
 
 #[cfg_attr(not(target_arch = "wasm32"), test)]
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
-fn every_machine_gets_the_same_events() {
-    let found = digests();
+fn digests_match_the_golden_file() {
+    let actual = digests();
     #[cfg(not(target_arch = "wasm32"))]
     if std::env::var_os("RAFTWORKS_BLESS").is_some() {
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/digests.txt");
-        std::fs::write(path, &found).expect("the file");
+        std::fs::write(path, &actual).expect("the file");
         return;
     }
-    assert_eq!(found, GOLDEN);
+    assert_eq!(actual, GOLDEN);
 }

@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
-use raftworks_labs::quorum::tolerance::Quorums;
+use raftworks_labs::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Host, Run, Scenario, Time};
 
 /// The quorum rules of the cluster under test.
 #[derive(Clone, Copy, Debug)]
-enum Deciding {
+enum QuorumKind {
     Majorities,
     /// The last server is a witness.
     WithWitness,
@@ -23,43 +23,43 @@ enum Deciding {
     Flexible(u64),
 }
 
-fn deciding() -> impl Strategy<Value = Deciding> {
+fn quorum_kind() -> impl Strategy<Value = QuorumKind> {
     prop_oneof![
-        Just(Deciding::Majorities),
-        Just(Deciding::WithWitness),
-        (0..4_u64).prop_map(Deciding::Flexible),
+        Just(QuorumKind::Majorities),
+        Just(QuorumKind::WithWitness),
+        (0..4_u64).prop_map(QuorumKind::Flexible),
     ]
 }
 
 /// Returns a scenario in which the servers in the bitmask `affected` crash or are partitioned from
 /// the rest at 2 s.
-fn scenario(servers: u64, deciding: Deciding, some: u8, is_cut: bool) -> String {
-    let list = |wanted: u8| {
-        let ids = (1..=servers).filter(|id| wanted & 1 << (id - 1) != 0);
+fn scenario(servers: u64, quorum_kind: QuorumKind, affected: u8, is_partition: bool) -> String {
+    let list = |mask: u8| {
+        let ids = (1..=servers).filter(|id| mask & 1 << (id - 1) != 0);
         ids.map(|id| id.to_string()).collect::<Vec<_>>().join(" ")
     };
     let all = list(u8::MAX);
     let mut text = format!("servers {servers}\nclient pause 100ms\nuntil 10s\nmembers {all}");
-    match deciding {
-        Deciding::WithWitness if servers > 2 => write!(text, " witnesses {servers}").unwrap(),
-        Deciding::Flexible(more) => {
+    match quorum_kind {
+        QuorumKind::WithWitness if servers > 2 => write!(text, " witnesses {servers}").unwrap(),
+        QuorumKind::Flexible(extra) => {
             // Election quorums must overlap each other and every commit quorum.
-            let election = (servers / 2 + 1 + more).min(servers);
+            let election = (servers / 2 + 1 + extra).min(servers);
             write!(text, " quorums {election} {}", servers + 1 - election).unwrap();
         }
         _ => {}
     }
-    let some = list(some);
-    match is_cut && some != all {
-        _ if some.is_empty() => text.push('\n'),
-        true => writeln!(text, "\nat 2s partition {some} | rest").unwrap(),
-        false => writeln!(text, "\nat 2s crash {some}").unwrap(),
+    let affected = list(affected);
+    match is_partition && affected != all {
+        _ if affected.is_empty() => text.push('\n'),
+        true => writeln!(text, "\nat 2s partition {affected} | rest").unwrap(),
+        false => writeln!(text, "\nat 2s crash {affected}").unwrap(),
     }
     text
 }
 
 #[test]
-fn what_the_laboratory_says_is_what_happens() {
+fn predicted_availability_matches_the_simulation() {
     let cases = std::env::var("WHAT_IFS").ok();
     let cases = cases.map_or(150, |cases| cases.parse().expect("a number"));
     let config = Config {
@@ -68,30 +68,33 @@ fn what_the_laboratory_says_is_what_happens() {
         ..Config::default()
     };
     // Use a fixed seed so that the test is reproducible.
-    let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
-    let worked = Cell::new(0);
-    let what_ifs = (2..=7_u64, deciding(), any::<u8>(), any::<bool>());
-    let outcome = TestRunner::new_with_rng(config, random).run(
-        &(what_ifs, any::<u64>()),
-        |((servers, deciding, some, is_cut), seed)| {
-            let text = scenario(servers, deciding, some, is_cut);
+    let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
+    let available_cases = Cell::new(0);
+    let inputs = (2..=7_u64, quorum_kind(), any::<u8>(), any::<bool>());
+    let outcome = TestRunner::new_with_rng(config, rng).run(
+        &(inputs, any::<u64>()),
+        |((servers, quorum_kind, affected, is_partition), seed)| {
+            let text = scenario(servers, quorum_kind, affected, is_partition);
             let parsed = Scenario::parse(&text).expect("a scenario");
             let mut run = Run::new(Arc::new(parsed), seed);
             let committed = |run: &Run| run.world().hosts().iter().map(Host::committed).max();
             run.seek_time(Time(2_001_000));
             let world = run.world();
-            let quorums = Quorums::of(world.hosts()[0].node().configuration()).unwrap();
-            let predicted = quorums.outlook(&quorums.reach(world)).works;
+            let quorums = QuorumSystem::of(world.hosts()[0].node().configuration()).unwrap();
+            let predicted = quorums.assess(&quorums.connectivity(world)).is_available;
             // Leave time for a new election, if one is possible.
             run.seek_time(Time(8_000_000));
             let before = committed(&run);
             run.seek_time(Time(10_000_000));
             prop_assert_eq!(predicted, committed(&run) > before, "{}", text);
-            worked.set(worked.get() + u32::from(predicted));
+            available_cases.set(available_cases.get() + u32::from(predicted));
             Ok(())
         },
     );
     outcome.unwrap();
-    let worked = worked.get();
-    assert!(worked > cases / 4 && worked < cases, "{worked} of {cases}");
+    let available_cases = available_cases.get();
+    assert!(
+        available_cases > cases / 4 && available_cases < cases,
+        "{available_cases} of {cases}"
+    );
 }

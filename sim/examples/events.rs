@@ -13,7 +13,7 @@ use raftworks_sim::{Run, Scenario, Time, World};
 
 /// Uses the same allocator as the CLI.
 #[global_allocator]
-static MEMORY: MiMalloc = MiMalloc;
+static ALLOCATOR: MiMalloc = MiMalloc;
 
 const EVENTS: u64 = 400_000;
 const TARGET_EVENTS_PER_SECOND: f64 = 5_000_000.0;
@@ -31,10 +31,10 @@ fn median(mut values: Vec<f64>) -> f64 {
 }
 
 /// Measures events per second with all checks and without recording.
-fn stepping(scenario: &Arc<Scenario>) -> f64 {
+fn step_throughput(scenario: &Arc<Scenario>) -> f64 {
     let rates = (0..5).map(|seed| {
         let mut world = World::new(Arc::clone(scenario), seed);
-        world.leave_packets_out();
+        world.omit_packets();
         let start = Instant::now();
         for _ in 0..EVENTS {
             assert!(world.step().is_some());
@@ -46,7 +46,7 @@ fn stepping(scenario: &Arc<Scenario>) -> f64 {
 }
 
 /// Measures events per second while recording the checkpoints and marks needed for seeking.
-fn recording(scenario: &Arc<Scenario>) -> f64 {
+fn recorded_throughput(scenario: &Arc<Scenario>) -> f64 {
     let rates = (0..5).map(|seed| {
         let mut run = Run::new(Arc::clone(scenario), seed);
         let start = Instant::now();
@@ -63,20 +63,20 @@ fn main() {
     if std::env::args().any(|word| word == "--count") {
         // Run a fixed amount of work, for tools that count instructions.
         let mut world = World::new(scenario, 1);
-        world.leave_packets_out();
+        world.omit_packets();
         for _ in 0..EVENTS {
             assert!(world.step().is_some());
         }
         println!("{} events, digest {}", world.events(), world.digest());
         return;
     }
-    let rate = stepping(&scenario);
+    let rate = step_throughput(&scenario);
     println!(
         "events per second, native, all checks: {rate:.0} (target {TARGET_EVENTS_PER_SECOND:.0}, \
          ratio {:.2})",
         rate / TARGET_EVENTS_PER_SECOND
     );
-    println!("the same, recorded: {:.0}", recording(&scenario));
+    println!("the same, recorded: {:.0}", recorded_throughput(&scenario));
 
     let mut run = Run::new(scenario, 7);
     run.seek(SEEK_EVENTS);

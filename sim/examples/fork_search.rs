@@ -6,13 +6,13 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use raftworks_sim::fuzz::fork_search::{Futures, Trouble};
+use raftworks_sim::fuzz::fork_search::{FaultCategory, ForkSearch};
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
 
 /// Fork time. By then, a leader has been elected and a client has written.
-const FROM: Time = Time(1_500_000);
+const FORK_TIME: Time = Time(1_500_000);
 const SPAN_US: u64 = 5_000_000;
-const MOST_EVENTS: u64 = 8_000_000;
+const MAX_EVENTS: u64 = 8_000_000;
 
 fn main() {
     let text = raftworks_scenarios::EXAMPLES.get("clean-election");
@@ -22,13 +22,14 @@ fn main() {
     let mut caught = Vec::new();
     for &rule in &all {
         let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-        run.seek_time(FROM);
-        run.act(FROM, Action::Switch(Setting::Rule(rule, false)));
-        let mut futures = Futures::new(&run, FROM, SPAN_US, Trouble::ALL.to_vec(), None);
+        run.seek_time(FORK_TIME);
+        run.act(FORK_TIME, Action::Switch(Setting::Rule(rule, false)));
+        let mut search =
+            ForkSearch::new(&run, FORK_TIME, SPAN_US, FaultCategory::ALL.to_vec(), None);
         let start = Instant::now();
-        let found = futures.go_on(MOST_EVENTS);
+        let found = search.advance(MAX_EVENTS);
         let seconds = start.elapsed().as_secs_f64();
-        let what = match found {
+        let summary = match found {
             Some(found) => {
                 caught.push(seconds);
                 let name = found.violation.property.name();
@@ -36,8 +37,8 @@ fn main() {
             }
             None => "nothing".to_owned(),
         };
-        let (name, tried, events) = (rule.name(), futures.tried(), futures.events());
-        println!("{name:28} {tried:6} futures {events:8} events {seconds:6.2} s  {what}");
+        let (name, tried, events) = (rule.name(), search.completed_forks(), search.events());
+        println!("{name:28} {tried:6} futures {events:8} events {seconds:6.2} s  {summary}");
     }
     let soon = caught.iter().filter(|&&seconds| seconds < 0.25).count();
     let (caught, all) = (caught.len(), all.len());

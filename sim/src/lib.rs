@@ -42,42 +42,48 @@ pub mod security;
 pub mod trace;
 pub mod world;
 
-pub use check::coverage::{Coverage, Covered};
-pub use check::history::{Explanation, History, Record, Told};
-pub use check::refinement::{Changed, Departure};
+pub use check::coverage::{Coverage, CoverageItem};
+pub use check::history::{History, KeyAnalysis, LinearizabilityResult, OperationRecord};
+pub use check::refinement::{RefinementViolation, UnjustifiedChange};
 pub use check::safety::{
-    ConfigurationRule, Detail, Linearizability, PROPERTIES, Property, Severity, SnapshotFault,
-    Suspicion, Violation,
+    ConfigurationRule, Linearizability, PROPERTIES, Property, Severity, SnapshotFault, Suspicion,
+    Violation, ViolationDetail,
 };
-pub use client::workload::{ClientSettings, Spread};
-pub use client::{Answer, Client, ClientId, Invocation, Operation, ReadMode, Request, Response};
-pub use fault::{Calm, ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
-pub use fuzz::swarm::Profile;
+pub use client::workload::{ClientSettings, KeyDistribution};
+pub use client::{
+    Client, ClientId, Invocation, PendingOperation, ReadMode, Request, Response, ResponseBody,
+};
+pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, HealedQuorum, Shape, SurvivingWrites};
+pub use fuzz::swarm::SwarmProfile;
 pub use net::link::{Link, LinkChange, LinkSettings};
-pub use net::message::{Address, Fate, Flight, MESSAGE_KINDS, MessageId, MessageKind, Packet};
+pub use net::message::{
+    Address, DeliveryOutcome, InFlightMessage, MESSAGE_KINDS, MessageId, MessageKind, Packet,
+};
 pub use node::clock::Clock;
-pub use node::command::{Change, Command, Outcome};
+pub use node::command::{Command, CommandKind, CommandResult};
 pub use node::disk::{Disk, DiskState, PendingWrite};
 pub use node::host::Host;
 pub use node::kv_store::Store;
 pub use node::raft::{FollowerProgress, SimNode, SnapshotProgress};
-pub use replay::commit_metrics::{Commit, Pulse, Service, can_commit};
+pub use replay::commit_metrics::{AvailabilityChange, CommitMetrics, CommitRecord, can_commit};
 pub use replay::digest::Digest;
-pub use replay::event_index::{Brief, Marks, Outline, Turn, What};
-pub use replay::run::{Mark, MarkKind, Run, RunAction, Walk};
+pub use replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange};
+pub use replay::run::{MarkKind, Run, RunAction, RunCursor, RunMark};
 pub use scenario::{Caption, Invitation, Scenario};
-pub use security::attack::{Attack, Lie, Passing, Trick};
-pub use security::equivocation::{Proof, Said};
+pub use security::attack::{Attack, Forgery, MessageFilter, Tampering};
+pub use security::equivocation::{Equivocation, EquivocationProof};
 pub use security::protection::{PROTECTIONS, Protection, Seal};
-pub use world::abort::Finding;
-pub use world::action::{Action, Author, Hindrance, MemberChange, Refusal, Selector, Skipped};
-pub use world::event::{Denial, Effect, Event, EventKind, LossReason, Reply};
+pub use world::abort::AbortReason;
+pub use world::action::{
+    Action, AdminRefusal, Author, FailedPrecondition, MemberChange, Selector, SkipReason,
+};
+pub use world::event::{Effect, Event, EventKind, LossReason, ReplyKind, RequestRefusal};
 pub use world::rule::{Rule, Rules};
 pub use world::settings::{
-    ClusterSettings, Distribution, InitialLog, LIMITS, Limit, MemberSettings, Options, Own, Pace,
-    Setting, Span,
+    ApplyLatency, ClusterSettings, DelayDistribution, DistributionShape, InitialLog, LIMITS, Limit,
+    MemberSettings, Options, ServerOverride, Setting,
 };
-pub use world::{Coming, Upcoming, World};
+pub use world::{UpcomingEvent, UpcomingKind, World};
 
 pub use raftworks_core::{
     AppendRefusal, Backoff, Body, ChangeRefusal, CommitReason, CommitStatus, ConfigError,

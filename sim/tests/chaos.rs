@@ -7,16 +7,17 @@
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use raftworks_sim::scenario::{Order, Scenario, Step, When};
+use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{
-    Action, Backoff, ClientSettings, ClusterSettings, Limit, LinkChange, LinkSettings,
-    MemberChange, MemberSettings, Quorums, ReadMode, Run, Selector, ServerId, Setting, Span, Time,
+    Action, Backoff, ClientSettings, ClusterSettings, DelayDistribution, Limit, LinkChange,
+    LinkSettings, MemberChange, MemberSettings, Quorums, ReadMode, Run, Selector, ServerId,
+    Setting, Time,
 };
 
 /// Duration of the fault phase. All faults are healed at its end.
 const CHAOS_US: u64 = 6_000_000;
 /// Time that the healed cluster has to recover.
-const CALM_US: u64 = 6_000_000;
+const RECOVERY_US: u64 = 6_000_000;
 
 fn some_servers(servers: u64) -> impl Strategy<Value = Selector> {
     prop_oneof![
@@ -27,16 +28,16 @@ fn some_servers(servers: u64) -> impl Strategy<Value = Selector> {
 }
 
 fn fault(servers: u64) -> impl Strategy<Value = Action> {
-    let who = move || some_servers(servers);
+    let selector = move || some_servers(servers);
     let group = prop::collection::vec(1..=servers, 1..=(servers as usize / 2).max(1));
     prop_oneof![
-        4 => who().prop_map(Action::Crash),
-        4 => prop_oneof![Just(Selector::Down), who()].prop_map(Action::Restart),
-        2 => who().prop_map(Action::Pause),
-        2 => who().prop_map(Action::Resume),
-        2 => who().prop_map(Action::TimeOut),
-        2 => (who(), who()).prop_map(|(from, to)| Action::Cut { from, to }),
-        2 => (who(), who()).prop_map(|(from, to)| Action::Restore { from, to }),
+        4 => selector().prop_map(Action::Crash),
+        4 => prop_oneof![Just(Selector::Down), selector()].prop_map(Action::Restart),
+        2 => selector().prop_map(Action::Pause),
+        2 => selector().prop_map(Action::Resume),
+        2 => selector().prop_map(Action::TimeOut),
+        2 => (selector(), selector()).prop_map(|(from, to)| Action::Cut { from, to }),
+        2 => (selector(), selector()).prop_map(|(from, to)| Action::Restore { from, to }),
         3 => group.prop_map(|ids| {
             let one = ids.into_iter().map(|id| Selector::Server(ServerId(id)));
             Action::Partition(vec![one.collect(), vec![Selector::Rest]])
@@ -46,11 +47,11 @@ fn fault(servers: u64) -> impl Strategy<Value = Action> {
 }
 
 /// Generates a change to the latency, loss and duplication of some links, in one direction.
-fn weather(servers: u64) -> impl Strategy<Value = Action> {
+fn link_change(servers: u64) -> impl Strategy<Value = Action> {
     let latency = prop::sample::select(vec![2_000_u64, 30_000, 150_000]);
     let ppm = || prop::sample::select(vec![0_u32, 50_000, 300_000]);
     let change = (latency, ppm(), ppm()).prop_map(|(latency_us, loss, duplicate)| LinkChange {
-        latency: Some(Span::between(1_000, latency_us)),
+        latency: Some(DelayDistribution::between(1_000, latency_us)),
         loss_ppm: Some(loss),
         duplicate_ppm: Some(duplicate),
         ..LinkChange::default()
@@ -61,10 +62,10 @@ fn weather(servers: u64) -> impl Strategy<Value = Action> {
 
 /// Generates a random assignment of member roles, or `None` for the default membership.
 fn members(servers: u64) -> impl Strategy<Value = Option<MemberSettings>> {
-    let parts = prop::collection::vec(0..8_u8, servers as usize);
+    let roles = prop::collection::vec(0..8_u8, servers as usize);
     let sizes = (1..=servers as usize, 1..=servers as usize);
-    let said = (parts, prop::option::weighted(0.3, sizes)).prop_map(|(parts, sizes)| {
-        let all = || parts.iter().zip((1..).map(ServerId));
+    let explicit = (roles, prop::option::weighted(0.3, sizes)).prop_map(|(roles, sizes)| {
+        let all = || roles.iter().zip((1..).map(ServerId));
         let those = |wanted: std::ops::RangeInclusive<u8>| -> Vec<ServerId> {
             let those = all().filter(|(part, _)| wanted.contains(part));
             those.map(|(_, id)| id).collect()
@@ -81,7 +82,7 @@ fn members(servers: u64) -> impl Strategy<Value = Option<MemberSettings>> {
         }
         settings.build().is_ok().then_some(settings)
     });
-    prop_oneof![Just(None), said]
+    prop_oneof![Just(None), explicit]
 }
 
 fn change(servers: u64) -> impl Strategy<Value = MemberChange> {
@@ -108,16 +109,16 @@ fn change(servers: u64) -> impl Strategy<Value = MemberChange> {
 
 /// Generates a read, leadership transfer, membership change, snapshot or change of settings.
 fn maintenance_action(servers: u64) -> impl Strategy<Value = Action> {
-    let who = move || some_servers(servers);
+    let selector = move || some_servers(servers);
     let mode = prop::sample::select(vec![ReadMode::Index, ReadMode::Index, ReadMode::Lease]);
     let key = prop::sample::select(vec!["x", "y", "z"]).prop_map(str::to_owned);
-    let to = prop_oneof![Just(None), who().prop_map(Some)];
-    let by = || prop_oneof![3 => Just(None), 1 => who().prop_map(Some)];
+    let to = prop_oneof![Just(None), selector().prop_map(Some)];
+    let by = || prop_oneof![3 => Just(None), 1 => selector().prop_map(Some)];
     prop_oneof![
         6 => (key, mode, to).prop_map(|(key, mode, to)| Action::Read { key, mode, to }),
-        2 => (who(), by()).prop_map(|(to, by)| Action::Transfer { to, by }),
+        2 => (selector(), by()).prop_map(|(to, by)| Action::Transfer { to, by }),
         8 => (change(servers), by()).prop_map(|(change, by)| Action::Change { change, by }),
-        2 => who().prop_map(Action::Snapshot),
+        2 => selector().prop_map(Action::Snapshot),
         4 => setting(servers).prop_map(Action::Switch),
     ]
 }
@@ -139,16 +140,16 @@ fn setting(servers: u64) -> impl Strategy<Value = Setting> {
     ]);
     let lease = prop::option::of(prop::sample::select(vec![0_u32, 10_000, 200_000]));
     let timeouts = prop::sample::select(vec![
-        Span::between(150_000, 300_000),
-        Span::between(160_000, 190_000),
-        Span::between(300_000, 700_000),
+        DelayDistribution::between(150_000, 300_000),
+        DelayDistribution::between(160_000, 190_000),
+        DelayDistribution::between(300_000, 700_000),
     ]);
     let limit = prop::sample::select(vec![
         (Limit::CommandBytes, 64),
         (Limit::MessageBytes, 1),
         (Limit::MessageBytes, 40),
-        (Limit::FlightBytes, 1),
-        (Limit::FlightBytes, 100),
+        (Limit::InFlightBytes, 1),
+        (Limit::InFlightBytes, 100),
         (Limit::UncommittedEntries, 3),
         (Limit::UncommittedBytes, 60),
         (Limit::Reads, 1),
@@ -167,7 +168,7 @@ fn setting(servers: u64) -> impl Strategy<Value = Setting> {
         1 => (1..64_u64).prop_map(Setting::Chunk),
         1 => (1..=servers, 0..3_u64).prop_map(|(id, n)| Setting::Priority(ServerId(id), n)),
         1 => (20_000..400_000_u64).prop_map(Setting::ReadTimeout),
-        2 => limit.prop_map(|(limit, most)| Setting::Limit(limit, most)),
+        2 => limit.prop_map(|(limit, max)| Setting::Limit(limit, max)),
         2 => timeouts.prop_map(Setting::ElectionTimeout),
         1 => prop::sample::select(vec![20_000_u64, 50_000, 90_000]).prop_map(Setting::Heartbeat),
     ]
@@ -182,30 +183,30 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
     let disk = prop::sample::select(vec![0_u64, 2_000, 20_000, 100_000]);
     let pause = prop::sample::select(vec![1_000_u64, 20_000, 200_000]);
     let servers = prop::sample::select(vec![1_u64, 2, 3, 3, 4, 5, 5, 5, 7]);
-    let weather = (loss, duplicate, latency, disk, pause);
-    (servers, weather, any::<bool>()).prop_flat_map(|(servers, weather, plain)| {
-        let most = if plain { 0 } else { 16 };
-        let settings = prop::collection::vec(setting(servers), most / 4..=most);
+    let conditions = (loss, duplicate, latency, disk, pause);
+    (servers, conditions, any::<bool>()).prop_flat_map(|(servers, conditions, plain)| {
+        let max = if plain { 0 } else { 16 };
+        let settings = prop::collection::vec(setting(servers), max / 4..=max);
         let members = if plain {
             Just(None).boxed()
         } else {
             members(servers).boxed()
         };
         (settings, members).prop_map(move |(settings, members)| {
-            let (loss_ppm, duplicate_ppm, latency_us, disk_us, pause_us) = weather;
+            let (loss_ppm, duplicate_ppm, latency_us, disk_us, pause_us) = conditions;
             let mut cluster = ClusterSettings {
                 servers,
                 members,
                 link: LinkSettings {
-                    latency: Span::between(1_000, latency_us),
+                    latency: DelayDistribution::between(1_000, latency_us),
                     loss_ppm,
                     duplicate_ppm,
                     ..LinkSettings::default()
                 },
-                disk: Span::between(0, disk_us),
+                disk: DelayDistribution::between(0, disk_us),
                 clients: vec![
                     ClientSettings {
-                        pause: Span::between(0, pause_us),
+                        think_time: DelayDistribution::between(0, pause_us),
                         timeout_us: 300_000,
                         ..ClientSettings::default()
                     };
@@ -222,13 +223,13 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
     })
 }
 
-fn step(time_us: u64, action: Action) -> Step {
-    Step {
+fn step(time_us: u64, action: Action) -> ScenarioStep {
+    ScenarioStep {
         line: 0,
         then: false,
-        when: When::At(Time(time_us)),
+        when: Schedule::At(Time(time_us)),
         delay_us: 0,
-        order: Order::Act(action),
+        directive: Directive::Act(action),
     }
 }
 
@@ -237,7 +238,7 @@ fn chaos() -> impl Strategy<Value = Scenario> {
         // Without stickiness, a removed server could disrupt the others indefinitely.
         let maintenance = if cluster.options.stickiness { 30 } else { 0 };
         let servers = cluster.servers;
-        let any_fault = prop_oneof![6 => fault(servers), 1 => weather(servers)];
+        let any_fault = prop_oneof![6 => fault(servers), 1 => link_change(servers)];
         let faults = prop::collection::vec((0..CHAOS_US, any_fault), 0..40);
         let maintenance =
             prop::collection::vec((0..CHAOS_US, maintenance_action(servers)), 0..=maintenance);
@@ -246,7 +247,7 @@ fn chaos() -> impl Strategy<Value = Scenario> {
             faults
         });
         faults.prop_map(move |faults| {
-            let mut steps: Vec<Step> = faults
+            let mut steps: Vec<ScenarioStep> = faults
                 .into_iter()
                 .map(|(time, action)| step(time, action))
                 .collect();
@@ -259,7 +260,7 @@ fn chaos() -> impl Strategy<Value = Scenario> {
                     from: Selector::All,
                     to: Selector::All,
                     change: LinkChange {
-                        latency: Some(Span::between(1_000, 10_000)),
+                        latency: Some(DelayDistribution::between(1_000, 10_000)),
                         loss_ppm: Some(0),
                         duplicate_ppm: Some(0),
                         ..LinkChange::default()
@@ -270,7 +271,7 @@ fn chaos() -> impl Strategy<Value = Scenario> {
                 seed,
                 cluster: cluster.clone(),
                 steps,
-                until: Time(CHAOS_US + CALM_US),
+                until: Time(CHAOS_US + RECOVERY_US),
                 ..Scenario::default()
             }
         })
@@ -284,12 +285,12 @@ fn can_make_progress(cluster: &ClusterSettings) -> bool {
 
 /// Returns a proptest configuration that runs 1,000 cases, unless `PROPTEST_CASES` overrides it.
 fn cases() -> ProptestConfig {
-    let asked = std::env::var_os("PROPTEST_CASES").is_some();
-    let usual = ProptestConfig::default();
+    let overridden = std::env::var_os("PROPTEST_CASES").is_some();
+    let defaults = ProptestConfig::default();
     ProptestConfig {
-        cases: if asked { usual.cases } else { 1_000 },
+        cases: if overridden { defaults.cases } else { 1_000 },
         max_shrink_iters: 4_000,
-        ..usual
+        ..defaults
     }
 }
 
@@ -304,8 +305,8 @@ proptest! {
             prop_assert!(run.step_forward().is_some());
             let world = run.world();
             prop_assert!(
-                world.violations().is_empty() && world.finding().is_none(),
-                "{:?} {:?} in\n{scenario}", world.violations(), world.finding()
+                world.violations().is_empty() && world.abort_reason().is_none(),
+                "{:?} {:?} in\n{scenario}", world.violations(), world.abort_reason()
             );
         }
         let world = run.world();
@@ -348,7 +349,7 @@ proptest! {
 /// Regression test for a failure found by fuzzing. Server 1, a former witness, becomes a voter
 /// without having the commands. Removing server 3 must be refused, or no server could lead.
 #[test]
-fn nobody_leaves_a_cluster_to_a_former_witness() {
+fn former_witness_is_never_left_as_the_only_voter() {
     let client = "client pause 0s..1ms timeout 300ms\n".repeat(2);
     let text = format!(
         "seed 16795639942514543992\nservers 3\nuntil 12s\nelection-timeout 160ms..190ms\nlatency 1ms..40ms\n\

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Order, Topic};
+use raftworks_sim::scenario::{CaptionTopic, Directive};
 use raftworks_sim::{Caption, EventKind, Run, Scenario};
 
 const LANGUAGE: &str = "de";
@@ -29,29 +29,29 @@ fn headline(text: &str) -> &str {
 }
 
 #[test]
-fn every_chapter_has_what_a_chapter_needs() {
+fn every_chapter_has_the_required_elements() {
     let chapters = chapters();
     assert_eq!(chapters.len(), 10);
     for (name, chapter) in chapters {
         let (mut texts, mut bets, mut questions, mut invitations) = (0, 0, 0, 0);
         for step in &chapter.steps {
-            match &step.order {
-                Order::Say { about, bet, .. } => {
+            match &step.directive {
+                Directive::Say { about, bet, .. } => {
                     assert!(about.is_some(), "{name}, line {}: about what?", step.line);
                     bets += usize::from(bet.is_some());
                 }
-                Order::Ask(question) => {
-                    assert!(question.about.is_some(), "{name}, line {}", step.line);
+                Directive::Ask(question) => {
+                    assert!(question.topic.is_some(), "{name}, line {}", step.line);
                     questions += 1;
                 }
-                Order::Invite(_) => invitations += 1,
+                Directive::Invite(_) => invitations += 1,
                 _ => {}
             }
-            let Some(text) = step.order.texts().first().copied() else {
+            let Some(text) = step.directive.texts().first().copied() else {
                 continue;
             };
             texts += 1;
-            for text in [text, chapter.in_language(LANGUAGE, text)] {
+            for text in [text, chapter.localize(LANGUAGE, text)] {
                 let length = headline(text).chars().count();
                 assert!(length <= MAX_HEADLINE_CHARS, "{name}: {length}: {text}");
             }
@@ -62,8 +62,8 @@ fn every_chapter_has_what_a_chapter_needs() {
             "{name} predicts too little"
         );
         assert!(invitations > 0, "{name} lets the reader do nothing");
-        let last = chapter.steps.last().map(|step| &step.order);
-        assert!(matches!(last, Some(Order::Remember(_))), "{name}");
+        let last = chapter.steps.last().map(|step| &step.directive);
+        assert!(matches!(last, Some(Directive::Remember(_))), "{name}");
     }
 }
 
@@ -71,14 +71,14 @@ fn every_chapter_has_what_a_chapter_needs() {
 /// on offer. Once `choices` runs out, the scenario's default actions apply.
 ///
 /// Returns the captions shown and the number of options at the first unanswered invitation.
-fn told(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption>, Option<usize>) {
+fn play_with_choices(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption>, Option<usize>) {
     let mut run = Run::new(Arc::clone(chapter), chapter.seed);
-    let (mut told, mut choices, mut next) = (Vec::new(), choices.iter(), None);
+    let (mut captions, mut choices, mut next) = (Vec::new(), choices.iter(), None);
     while let Some(time) = run.next_time().filter(|time| *time <= chapter.until) {
         let choice = run.world().invitation().map(|it| (it, choices.next()));
         if let Some((invitation, Some(&choice))) = choice {
             let action = match invitation.servers.get(choice) {
-                Some(&server) => invitation.action.aimed_at(server),
+                Some(&server) => invitation.action.with_target(server),
                 None => invitation.action,
             };
             run.act(time, action);
@@ -89,28 +89,28 @@ fn told(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption>, Option<usi
         }
         let event = run.step_forward().expect("there is a next event");
         if matches!(event.kind, EventKind::Narrated) {
-            told.extend(run.world().caption().cloned());
+            captions.extend(run.world().caption().cloned());
         }
     }
-    (told, next)
+    (captions, next)
 }
 
 /// Tries every server at every invitation. All captions must appear, and every bet must be possible
 /// both to win and to lose.
 #[test]
-fn every_chapter_comes_to_its_end_whatever_the_reader_chooses() {
+fn every_chapter_completes_for_all_user_choices() {
     for (name, chapter) in chapters() {
         let all = chapter
             .steps
             .iter()
-            .flat_map(|step| step.order.texts().into_iter().take(1));
+            .flat_map(|step| step.directive.texts().into_iter().take(1));
         let all: Vec<&str> = all.collect();
         let (mut open, mut played) = (vec![Vec::new()], 0);
         while let Some(choices) = open.pop() {
-            let (told, next) = told(&chapter, &choices);
-            let texts: Vec<&str> = told.iter().map(|caption| &*caption.text).collect();
+            let (captions, next) = play_with_choices(&chapter, &choices);
+            let texts: Vec<&str> = captions.iter().map(|caption| &*caption.text).collect();
             assert_eq!(texts, all, "{name}, with the choices {choices:?}");
-            for pair in told.windows(2).filter(|pair| pair[0].bet.is_some()) {
+            for pair in captions.windows(2).filter(|pair| pair[0].bet.is_some()) {
                 let winners = pair[1].winners.len();
                 assert!((1..=3).contains(&winners), "{name}: {}", pair[0].text);
             }
@@ -126,7 +126,7 @@ fn every_chapter_comes_to_its_end_whatever_the_reader_chooses() {
 /// A bet on which election timer fires first is fair only if the earliest deadline is visibly ahead
 /// of the next.
 #[test]
-fn who_looks_at_the_rings_can_know() {
+fn bets_on_election_timers_have_a_clear_winner() {
     let mut bets = 0;
     for (name, chapter) in chapters() {
         let mut run = Run::new(Arc::clone(&chapter), chapter.seed);
@@ -139,16 +139,17 @@ fn who_looks_at_the_rings_can_know() {
             let Some(caption) = world.caption().filter(|_| is_new) else {
                 continue;
             };
-            if caption.about != Some(Topic::Patience) || caption.bet.is_none() {
+            if caption.about != Some(CaptionTopic::ElectionTimer) || caption.bet.is_none() {
                 continue;
             }
             let hosts = world
                 .hosts()
                 .iter()
-                .filter(|host| host.is_up() && !host.leads());
-            let mut rings: Vec<u64> = hosts.filter_map(|host| Some(host.deadline()?.0)).collect();
-            rings.sort_unstable();
-            let ahead_us = rings[1] - rings[0];
+                .filter(|host| host.is_up() && !host.is_leader());
+            let mut deadlines: Vec<u64> =
+                hosts.filter_map(|host| Some(host.deadline()?.0)).collect();
+            deadlines.sort_unstable();
+            let ahead_us = deadlines[1] - deadlines[0];
             assert!(ahead_us >= 100_000, "{name}: {ahead_us} \u{b5}s");
             bets += 1;
         }

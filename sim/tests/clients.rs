@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Answer, Effect, EventKind, Hindrance, Invocation, Outcome, Payload, Run, Scenario, Skipped,
-    Time,
+    CommandResult, Effect, EventKind, FailedPrecondition, Invocation, Payload, ResponseBody, Run,
+    Scenario, SkipReason, Time,
 };
 
 fn run(text: &str) -> Run {
@@ -18,29 +18,29 @@ fn run(text: &str) -> Run {
 
 /// Runs until `until_us`, passing each effect and its time to `on_effect`. Asserts that no property
 /// was violated.
-fn watch(run: &mut Run, until_us: u64, mut see: impl FnMut(u64, &Effect)) {
+fn run_with_effects(run: &mut Run, until_us: u64, mut on_effect: impl FnMut(u64, &Effect)) {
     while run.next_event_by(Time(until_us)).is_some() {
         if let Some(event) = run.world().last_event() {
             for effect in &event.effects {
-                see(event.time.0, effect);
+                on_effect(event.time.0, effect);
             }
         }
     }
     assert_eq!(run.world().violations(), []);
 }
 
-fn act(run: &mut Run, words: &str) -> Option<Skipped> {
+fn act(run: &mut Run, command: &str) -> Option<SkipReason> {
     let at = run.world().now();
-    let event = run.act(at, parse_action(words).expect(words));
+    let event = run.act(at, parse_action(command).expect(command));
     match &event.expect("an event").kind {
         EventKind::Acted { skipped, .. } => skipped.clone(),
-        other => panic!("{words} became {other:?}"),
+        other => panic!("{command} became {other:?}"),
     }
 }
 
 /// Submits a request from the user's client and runs until the response arrives.
-fn ask(run: &mut Run, words: &str) -> Answer {
-    assert_eq!(act(run, words), None, "{words}");
+fn request(run: &mut Run, command: &str) -> ResponseBody {
+    assert_eq!(act(run, command), None, "{command}");
     let done = run.world().clients()[0].completed();
     while run.world().clients()[0].completed() == done {
         run.step_forward().expect("an answer");
@@ -49,36 +49,42 @@ fn ask(run: &mut Run, words: &str) -> Answer {
     client.last_completed().expect("an answer").1.clone()
 }
 
-fn value(answer: &Answer) -> Option<&str> {
-    match answer {
-        Answer::Value { value, .. } => value.as_deref(),
+fn value(response: &ResponseBody) -> Option<&str> {
+    match response {
+        ResponseBody::Value { value, .. } => value.as_deref(),
         other => panic!("no value: {other:?}"),
     }
 }
 
-fn outcome(answer: &Answer) -> &Outcome {
-    match answer {
-        Answer::Done { outcome, .. } => outcome,
+fn outcome(response: &ResponseBody) -> &CommandResult {
+    match response {
+        ResponseBody::Done { outcome, .. } => outcome,
         other => panic!("not done: {other:?}"),
     }
 }
 
 #[test]
-fn the_reader_compares_and_sets_and_reads_in_all_four_ways() {
+fn user_client_supports_cas_and_all_read_modes() {
     let mut run = run("servers 3\noption lease drift 1%\n");
     run.seek_time(Time(1_000_000));
-    let nothing = Outcome::Unequal { current: None };
-    assert_eq!(outcome(&ask(&mut run, "cas x 1 2")), &nothing);
-    assert_eq!(outcome(&ask(&mut run, "cas x nothing 1")), &Outcome::Done);
-    let one = Outcome::Unequal {
+    let nothing = CommandResult::Mismatch { current: None };
+    assert_eq!(outcome(&request(&mut run, "cas x 1 2")), &nothing);
+    assert_eq!(
+        outcome(&request(&mut run, "cas x nothing 1")),
+        &CommandResult::Done
+    );
+    let one = CommandResult::Mismatch {
         current: Some("1".into()),
     };
-    assert_eq!(outcome(&ask(&mut run, "cas x nothing 2")), &one);
-    assert_eq!(outcome(&ask(&mut run, "cas x 1 2")), &Outcome::Done);
+    assert_eq!(outcome(&request(&mut run, "cas x nothing 2")), &one);
+    assert_eq!(
+        outcome(&request(&mut run, "cas x 1 2")),
+        &CommandResult::Done
+    );
     for mode in ["index", "lease", "stale", "log"] {
-        let answer = ask(&mut run, &format!("read x {mode}"));
-        assert_eq!(value(&answer), Some("2"), "{mode}");
-        let missing = ask(&mut run, &format!("read y {mode}"));
+        let response = request(&mut run, &format!("read x {mode}"));
+        assert_eq!(value(&response), Some("2"), "{mode}");
+        let missing = request(&mut run, &format!("read y {mode}"));
         assert_eq!(value(&missing), None, "{mode}");
     }
     assert_eq!(run.world().violations(), []);
@@ -93,15 +99,15 @@ fn the_reader_compares_and_sets_and_reads_in_all_four_ways() {
 }
 
 #[test]
-fn a_request_that_is_sent_again_gets_the_first_answer() {
+fn duplicate_request_gets_the_cached_response() {
     let mut run = run("servers 3\n");
     run.seek_time(Time(1_000_000));
     assert_eq!(
         act(&mut run, "duplicate request"),
-        Some(Skipped::NotPossible(Hindrance::NothingAsked))
+        Some(SkipReason::NotPossible(FailedPrecondition::NoRequest))
     );
-    ask(&mut run, "write x=1");
-    ask(&mut run, "cas x 1 2");
+    request(&mut run, "write x=1");
+    request(&mut run, "cas x 1 2");
     let last = |run: &Run| {
         let leader = run.world().leader().expect("a leader");
         let host = run.world().host(leader).expect("it");
@@ -117,20 +123,20 @@ fn a_request_that_is_sent_again_gets_the_first_answer() {
     let (again, now) = last(&run);
     assert_eq!(again, end.next(), "the request is an entry once more");
     assert_eq!(now.as_deref(), Some("2"), "and has no second effect");
-    let answers: Vec<&Outcome> = run.world().hosts()[0]
+    let answers: Vec<&CommandResult> = run.world().hosts()[0]
         .store()
-        .answers(raftworks_sim::ClientId::READER)
+        .cached_results(raftworks_sim::ClientId::USER)
         .map(|(_, outcome)| outcome)
         .collect();
-    assert_eq!(answers, [&Outcome::Done], "one answer is kept");
+    assert_eq!(answers, [&CommandResult::Done], "one answer is kept");
     assert_eq!(run.world().violations(), []);
 }
 
 #[test]
-fn who_gives_up_goes_on_with_the_next() {
+fn abandoning_a_request_starts_the_next_one() {
     let mut run = run("servers 3\n");
     run.seek_time(Time(1_000_000));
-    let nothing = Skipped::NotPossible(Hindrance::NothingAsked);
+    let nothing = SkipReason::NotPossible(FailedPrecondition::NoRequest);
     assert_eq!(act(&mut run, "abandon"), Some(nothing));
     act(&mut run, "write x=1");
     act(&mut run, "write x=2");
@@ -152,18 +158,18 @@ fn who_gives_up_goes_on_with_the_next() {
 }
 
 #[test]
-fn an_open_loop_asks_without_answers_up_to_its_bound() {
+fn open_loop_client_respects_its_outstanding_limit() {
     let text = "servers 3\nclient every 1ms outstanding 5 timeout 400ms keys 1\n\
                 when leader after 1s crash followers\n";
     let mut run = run(text);
-    let mut most = 0;
-    let mut asked = Vec::new();
+    let mut max_outstanding = 0;
+    let mut request_times = Vec::new();
     while run.next_event_by(Time(3_000_000)).is_some() {
         let client = &run.world().clients()[1];
-        most = most.max(client.under_way().len());
+        max_outstanding = max_outstanding.max(client.in_flight().len());
         if let Some(event) = run.world().last_event() {
-            let asks = |effect: &Effect| matches!(effect, Effect::Asked { .. });
-            asked.extend(
+            let asks = |effect: &Effect| matches!(effect, Effect::Invoked { .. });
+            request_times.extend(
                 event
                     .effects
                     .iter()
@@ -172,13 +178,13 @@ fn an_open_loop_asks_without_answers_up_to_its_bound() {
             );
         }
     }
-    assert_eq!(most, 5);
+    assert_eq!(max_outstanding, 5);
     // The client sends one request per millisecond while it has capacity. With the followers down,
     // no responses arrive and it stops sending.
-    assert!(asked.len() > 100, "{}", asked.len());
-    assert!(asked.iter().all(|&at| at < 2_000_000));
+    assert!(request_times.len() > 100, "{}", request_times.len());
+    assert!(request_times.iter().all(|&at| at < 2_000_000));
     let answers = run.world().hosts().iter().map(|host| {
-        let kept = host.store().answers(raftworks_sim::ClientId(1));
+        let kept = host.store().cached_results(raftworks_sim::ClientId(1));
         kept.count()
     });
     assert!(answers.max() <= Some(6), "sessions stay small");
@@ -186,7 +192,7 @@ fn an_open_loop_asks_without_answers_up_to_its_bound() {
 }
 
 #[test]
-fn shares_of_operations_come_out() {
+fn operation_mix_matches_the_configured_ratios() {
     let text = "servers 3\nclient pause 0ms timeout 1s keys 20 hot reads 40% log cas 20%\n\
                 client pause 0ms timeout 1s reads 100% index\n";
     let mut run = run(text);
@@ -196,7 +202,7 @@ fn shares_of_operations_come_out() {
             continue;
         };
         for effect in &event.effects {
-            if !matches!(effect, Effect::Asked { client, .. } if client.0 == 1) {
+            if !matches!(effect, Effect::Invoked { client, .. } if client.0 == 1) {
                 continue;
             }
             let client = &run.world().clients()[1];
@@ -204,10 +210,10 @@ fn shares_of_operations_come_out() {
                 panic!("everything goes through the log");
             };
             keys.insert(command.key().to_owned());
-            kinds[match command.change() {
-                raftworks_sim::Change::Set { .. } => 0,
-                raftworks_sim::Change::Get => 1,
-                raftworks_sim::Change::CompareAndSet { .. } => 2,
+            kinds[match command.kind() {
+                raftworks_sim::CommandKind::Set { .. } => 0,
+                raftworks_sim::CommandKind::Get => 1,
+                raftworks_sim::CommandKind::CompareAndSet { .. } => 2,
             }] += 1;
         }
     }
@@ -227,13 +233,13 @@ fn shares_of_operations_come_out() {
 }
 
 #[test]
-fn without_retry_silence_is_the_end_of_an_operation() {
+fn timeout_abandons_the_request_when_retry_is_off() {
     let text = "servers 3\nclient pause 5ms timeout 100ms retry off\nat 1s crash leader\n";
     let mut run = run(text);
-    let (mut gave_up, mut retried) = (0, 0);
-    watch(&mut run, 4_000_000, |at, effect| match effect {
+    let (mut abandoned, mut retried) = (0, 0);
+    run_with_effects(&mut run, 4_000_000, |at, effect| match effect {
         Effect::Abandoned { .. } => {
-            gave_up += 1;
+            abandoned += 1;
             assert!(at > 1_000_000);
         }
         // Ignore retries at startup, when every server refuses because there is no leader yet.
@@ -241,8 +247,8 @@ fn without_retry_silence_is_the_end_of_an_operation() {
         _ => {}
     });
     let client = &run.world().clients()[1];
-    assert!(gave_up >= 1);
-    assert_eq!(client.abandoned(), gave_up);
+    assert!(abandoned >= 1);
+    assert_eq!(client.abandoned(), abandoned);
     assert!(
         client.completed() > 30,
         "it goes on: {}",
@@ -252,7 +258,7 @@ fn without_retry_silence_is_the_end_of_an_operation() {
 }
 
 #[test]
-fn what_is_sent_twice_or_given_up_has_one_effect_or_none() {
+fn duplicated_and_abandoned_requests_apply_at_most_once() {
     let text = "servers 5\nloss 5%\nduplicate 10%\noption snapshots 40\n\
         client pause 0ms..20ms timeout 80ms reads 30% log cas 40% duplicate 40% abandon 10%\n\
         client every 5ms..15ms outstanding 6 timeout 80ms cas 30% duplicate 30% abandon 5%\n\
@@ -261,13 +267,13 @@ fn what_is_sent_twice_or_given_up_has_one_effect_or_none() {
     for seed in 0..10 {
         let scenario = Arc::new(Scenario::parse(text).expect(text));
         let mut run = Run::new(scenario, seed);
-        let (mut again, mut gave_up) = (0, 0);
-        watch(&mut run, 8_000_000, |_, effect| match effect {
-            Effect::SentAgain { .. } => again += 1,
-            Effect::Abandoned { .. } => gave_up += 1,
+        let (mut again, mut abandoned) = (0, 0);
+        run_with_effects(&mut run, 8_000_000, |_, effect| match effect {
+            Effect::Resent { .. } => again += 1,
+            Effect::Abandoned { .. } => abandoned += 1,
             _ => {}
         });
-        assert!(again > 30 && gave_up > 10, "{again} {gave_up}");
+        assert!(again > 30 && abandoned > 10, "{again} {abandoned}");
         let clients = run.world().clients();
         assert!(clients.iter().skip(1).all(|client| client.completed() > 50));
     }
@@ -276,7 +282,7 @@ fn what_is_sent_twice_or_given_up_has_one_effect_or_none() {
 /// A client colocated with a server shares that server's side of a partition. On the minority side
 /// it gets no responses until the partition heals.
 #[test]
-fn a_client_stays_on_the_side_of_its_server() {
+fn colocated_client_is_partitioned_with_its_server() {
     let text = "servers 5\nuntil 5s\nclient near 2 pause 100ms\nclient near 3 pause 100ms\n\
                 at 1s partition 1 2 | 3 4 5\nat 3s heal\n";
     let mut run = Run::new(Arc::new(Scenario::parse(text).unwrap()), 1);

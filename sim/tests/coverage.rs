@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{Coverage, PROPERTIES, Run, Scenario};
 
-fn covered_by(scenario: &Arc<Scenario>) -> Run {
+fn run_to_end(scenario: &Arc<Scenario>) -> Run {
     let mut run = Run::new(Arc::clone(scenario), scenario.seed);
     run.seek_time(scenario.until);
     run
@@ -20,17 +20,17 @@ fn all_scenarios() -> Coverage {
     for path in paths.filter(|path| path.extension().is_some_and(|it| it == "raft")) {
         let text = std::fs::read_to_string(path).expect("text");
         let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
-        all.merge(&covered_by(&scenario).world().coverage());
+        all.merge(&run_to_end(&scenario).world().coverage());
     }
     all
 }
 
 #[test]
-fn what_happens_is_counted() {
+fn counters_match_the_events_of_a_run() {
     let text = "servers 3\nuntil 2s\nclient pause 10ms..20ms timeout 300ms\nat 1s crash leader\n";
-    let run = covered_by(&Arc::new(Scenario::parse(text).expect("a scenario")));
+    let run = run_to_end(&Arc::new(Scenario::parse(text).expect("a scenario")));
     let (world, coverage) = (run.world(), run.world().coverage());
-    let of = |group, name, how| coverage.of(group, name, how).expect("a name");
+    let of = |group, name, how| coverage.get(group, name, how).expect("a name");
     assert_eq!(of("action", "crash", "done"), 1);
     assert_eq!(of("action", "crash", "skipped"), 0);
     assert!(of("decision", "leader-elected", "") >= 2);
@@ -42,20 +42,20 @@ fn what_happens_is_counted() {
     let mut sent = 0;
     let mut ended = 0;
     for item in coverage.items().filter(|item| item.group == "message") {
-        *(if item.how == "sent" {
+        *(if item.qualifier == "sent" {
             &mut sent
         } else {
             &mut ended
         }) += item.count;
     }
-    assert_eq!(sent, ended + world.flights().count() as u64);
+    assert_eq!(sent, ended + world.in_flight_messages().count() as u64);
 }
 
 /// Replaying from a checkpoint must produce the same counts as the original run.
 #[test]
-fn a_seek_counts_nothing_twice() {
+fn seeking_does_not_double_count() {
     let text = "servers 3\nuntil 20s\nclient pause 1ms..2ms timeout 300ms\n";
-    let mut run = covered_by(&Arc::new(Scenario::parse(text).expect("a scenario")));
+    let mut run = run_to_end(&Arc::new(Scenario::parse(text).expect("a scenario")));
     let (moment, coverage) = (run.moment(), run.world().coverage());
     run.seek(moment / 2);
     assert_ne!(run.world().coverage(), coverage);
@@ -64,12 +64,12 @@ fn a_seek_counts_nothing_twice() {
 }
 
 #[test]
-fn the_scenarios_look_at_every_property_and_reach_most_decisions() {
+fn scenarios_check_every_property_and_cover_most_decisions() {
     let all = all_scenarios();
     for property in PROPERTIES {
-        let looked_at = all.of("property", property.number(), "");
+        let evaluations = all.get("property", property.number(), "");
         assert!(
-            looked_at > Some(0),
+            evaluations > Some(0),
             "{} is never looked at",
             property.name()
         );
@@ -78,7 +78,7 @@ fn the_scenarios_look_at_every_property_and_reach_most_decisions() {
     let missed: Vec<String> = decisions
         .iter()
         .filter(|item| item.count == 0)
-        .map(|item| format!("{} {}", item.name, item.how))
+        .map(|item| format!("{} {}", item.name, item.qualifier))
         .collect();
     assert!(missed.len() * 3 < decisions.len(), "never: {missed:?}");
 }

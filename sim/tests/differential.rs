@@ -16,60 +16,64 @@ mod view;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use naive::Naive;
-use raftworks_sim::fuzz::swarm::{self, Profile};
+use naive::NaiveChecker;
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 use raftworks_sim::{Property, Rule, Scenario, Setting, World};
 
 /// Enough events for elections, commits, snapshots and membership changes, while keeping logs
 /// short.
 const MAX_EVENTS: u64 = 600;
 
-const PROFILE: Profile = Profile {
+const PROFILE: SwarmProfile = SwarmProfile {
     chaos_us: 2_000_000,
     servers: (2, 5),
     membership: true,
 };
 
 /// Returns the number of seeds to run: `DIFFERENTIAL_SEEDS` if it is set, or else `default`.
-fn seeds(usually: u64) -> u64 {
-    let asked = std::env::var("DIFFERENTIAL_SEEDS").ok();
-    asked.and_then(|text| text.parse().ok()).unwrap_or(usually)
+fn seeds(default: u64) -> u64 {
+    let value = std::env::var("DIFFERENTIAL_SEEDS").ok();
+    value.and_then(|text| text.parse().ok()).unwrap_or(default)
 }
 
 /// Runs until either checker finds a violation. Returns the properties reported by the incremental
 /// checker, those reported by the naive checker, and the number of events.
-fn both(scenario: Scenario, seed: u64) -> (BTreeSet<&'static str>, BTreeSet<&'static str>, u64) {
+fn run_both_checkers(
+    scenario: Scenario,
+    seed: u64,
+) -> (BTreeSet<&'static str>, BTreeSet<&'static str>, u64) {
     let mut world = World::new(Arc::new(scenario), seed);
-    let mut naive = Naive::new(&world);
+    let mut naive = NaiveChecker::new(&world);
     while world.events() < MAX_EVENTS && world.step().is_some() {
         naive.observe(&world);
-        let left_out = [
+        let excluded = [
             Property::ExactlyOnce,
             Property::RealTimeOrder,
             Property::Linearizability,
             Property::RunsOn,
         ];
         let violations = world.violations().iter().map(|v| v.property);
-        let incremental = violations.filter(|property| !left_out.contains(property));
+        let incremental = violations.filter(|property| !excluded.contains(property));
         let incremental: BTreeSet<_> = incremental.map(Property::number).collect();
-        let judged: BTreeSet<_> = naive.broken().iter().map(|p| p.number()).collect();
-        if !incremental.is_empty() || !judged.is_empty() {
-            return (incremental, judged, world.events());
+        let from_scratch: BTreeSet<_> = naive.violated().iter().map(|p| p.number()).collect();
+        if !incremental.is_empty() || !from_scratch.is_empty() {
+            return (incremental, from_scratch, world.events());
         }
     }
     (BTreeSet::new(), BTreeSet::new(), world.events())
 }
 
 #[test]
-fn nothing_is_found_where_all_rules_are_followed() {
+fn neither_checker_reports_violations_with_all_rules_enabled() {
     let mut events = 0;
     for seed in 0..seeds(20) {
-        let (incremental, naive, happened) = both(swarm::scenario(seed, &PROFILE), seed);
+        let (incremental, naive, event_count) =
+            run_both_checkers(swarm::scenario(seed, &PROFILE), seed);
         assert!(
             incremental.is_empty() && naive.is_empty(),
-            "seed {seed}, event {happened}: {incremental:?}, from scratch {naive:?}"
+            "seed {seed}, event {event_count}: {incremental:?}, from scratch {naive:?}"
         );
-        events += happened;
+        events += event_count;
     }
     assert!(events > 5_000, "only {events} events");
 }
@@ -84,24 +88,24 @@ fn rule(seed: u64) -> Rule {
 }
 
 #[test]
-fn without_a_rule_both_find_the_same_at_the_same_event() {
+fn checkers_agree_when_a_rule_is_disabled() {
     let mut found = BTreeSet::new();
-    let mut differ = Vec::new();
+    let mut mismatches = Vec::new();
     for seed in 0..seeds(100) {
         let mut scenario = swarm::scenario(seed, &PROFILE);
         let rule = rule(seed);
         scenario.cluster.set(Setting::Rule(rule, false));
-        let (incremental, naive, event) = both(scenario, seed);
+        let (incremental, naive, event) = run_both_checkers(scenario, seed);
         if incremental == naive {
             found.extend(naive);
         } else {
             let name = rule.name();
-            differ.push(format!(
+            mismatches.push(format!(
                 "seed {seed} without {name}, event {event}: {incremental:?}, from scratch {naive:?}"
             ));
         }
     }
-    assert!(differ.is_empty(), "{}", differ.join("\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
     println!("broken: {found:?}");
     assert!(found.len() >= 6, "only {found:?} were ever broken");
 }

@@ -23,9 +23,9 @@ fn key_of(name: &str) -> &str {
 }
 
 /// Runs the scenario `key` with `seed` and returns its event count and digest.
-fn repeat(key: &str, seed: u64) -> (u64, String) {
+fn run_and_digest(key: &str, seed: u64) -> (u64, String) {
     if key == "swarm" {
-        let outcome = swarm::run(seed, &swarm::Profile::default());
+        let outcome = swarm::run(seed, &swarm::SwarmProfile::default());
         return (outcome.events, outcome.digest.to_string());
     }
     let mut files = files::scenario_files().into_iter();
@@ -38,7 +38,7 @@ fn repeat(key: &str, seed: u64) -> (u64, String) {
 }
 
 #[test]
-fn this_build_gets_the_events_that_every_build_gets() {
+fn runs_match_the_golden_digests() {
     let mut keys = BTreeSet::new();
     // The CRDT comparison is not part of the simulator.
     for line in GOLDEN.lines().filter(|line| !line.starts_with("worlds ")) {
@@ -47,9 +47,9 @@ fn this_build_gets_the_events_that_every_build_gets() {
             panic!("{line} is no name, seed, number of events and digest");
         };
         let seed = seed.parse().expect("a seed");
-        let found = repeat(key, seed);
+        let actual = run_and_digest(key, seed);
         assert_eq!(
-            found,
+            actual,
             (events.parse().expect("a number"), digest.to_owned()),
             "{line}"
         );
@@ -63,40 +63,40 @@ fn this_build_gets_the_events_that_every_build_gets() {
 
 /// A run must not depend on anything that ran earlier in the process.
 #[test]
-fn a_seed_that_is_run_twice_gives_the_same_twice() {
+fn running_a_seed_twice_gives_the_same_digest() {
     for seed in 1_000..1_010 {
-        assert_eq!(repeat("swarm", seed), repeat("swarm", seed));
+        assert_eq!(run_and_digest("swarm", seed), run_and_digest("swarm", seed));
     }
 }
 
 /// Omitting packets from events must not change the run. Refinement checking needs the packets, so
 /// it overrides the setting.
 #[test]
-fn packets_that_are_left_out_change_nothing() {
-    let profile = swarm::Profile::default();
+fn omitting_packets_does_not_change_the_run() {
+    let profile = swarm::SwarmProfile::default();
     for seed in 0..5 {
         let scenario = Arc::new(swarm::scenario(seed, &profile));
-        let mut whole = World::new(Arc::clone(&scenario), seed);
-        let mut brief = whole.clone();
-        brief.leave_packets_out();
-        let mut refining = brief.clone();
+        let mut full = World::new(Arc::clone(&scenario), seed);
+        let mut stripped = full.clone();
+        stripped.omit_packets();
+        let mut refining = stripped.clone();
         refining.set_refinement(true);
         for _ in 0..3_000 {
-            let steps = [whole.step(), brief.step(), refining.step()];
-            let [Some(whole), Some(brief), Some(refining)] = steps else {
+            let steps = [full.step(), stripped.step(), refining.step()];
+            let [Some(full), Some(stripped), Some(refining)] = steps else {
                 break;
             };
-            let told = |event: &Event| match &event.kind {
+            let has_packet = |event: &Event| match &event.kind {
                 EventKind::Delivered { packet, .. } => Some(packet.is_some()),
                 _ => None,
             };
-            let arrives = told(whole).is_some();
-            assert_eq!(told(whole), arrives.then_some(true));
-            assert_eq!(told(brief), arrives.then_some(false));
-            assert_eq!(told(refining), told(whole));
+            let arrives = has_packet(full).is_some();
+            assert_eq!(has_packet(full), arrives.then_some(true));
+            assert_eq!(has_packet(stripped), arrives.then_some(false));
+            assert_eq!(has_packet(refining), has_packet(full));
         }
-        assert_eq!(brief.digest(), whole.digest());
-        assert_eq!(refining.digest(), whole.digest());
-        assert!(whole.events() > 100, "seed {seed} hardly begins");
+        assert_eq!(stripped.digest(), full.digest());
+        assert_eq!(refining.digest(), full.digest());
+        assert!(full.events() > 100, "seed {seed} hardly begins");
     }
 }

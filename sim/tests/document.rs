@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Judge, complete, format};
+use raftworks_sim::scenario::{ExpectationChecker, complete, format};
 use raftworks_sim::{PROTECTIONS, Run, Scenario};
 
 const REFERENCE: &str = include_str!("../../docs/scenarios.md");
@@ -79,12 +79,12 @@ fn assert_rows_cover(headings: &[&str], prefix: &str) {
 fn assert_passes(scenario: &Arc<Scenario>, seed: u64) {
     let title = &scenario.title;
     let mut run = Run::new(Arc::clone(scenario), seed);
-    let mut judge = Judge::new(Arc::clone(scenario));
+    let mut judge = ExpectationChecker::new(Arc::clone(scenario));
     judge.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
         judge.observe(run.world());
     }
-    let mut violations = scenario.unexpected(run.world().violations());
+    let mut violations = scenario.unexpected_violations(run.world().violations());
     assert_eq!(violations.next(), None, "{title}, seed {seed}");
     for verdict in judge.finish(run.world()) {
         let (text, detail) = (&verdict.text, verdict.detail());

@@ -3,17 +3,20 @@
 use raftworks_sim::Scenario;
 use raftworks_sim::scenario::{ParseError, complete, format};
 
-fn places(text: &str) -> Vec<(u32, u32)> {
-    let place = |error: &ParseError| (error.line, error.column);
-    Scenario::check(text).iter().map(place).collect()
+fn error_positions(text: &str) -> Vec<(u32, u32)> {
+    let position = |error: &ParseError| (error.line, error.column);
+    Scenario::check(text).iter().map(position).collect()
 }
 
 #[test]
-fn every_line_tells_its_first_error() {
+fn each_line_reports_its_first_error() {
     let text =
         "titel \"x\"\nservers 3\nat 1s crsh leader\nwhen\nat 1s crash 4\nexpect leader by 11s\n";
-    assert_eq!(places(text), [(1, 1), (3, 7), (4, 5), (5, 13), (6, 18)]);
-    assert_eq!(places("servers 3\nat 1s crash 3\n"), []);
+    assert_eq!(
+        error_positions(text),
+        [(1, 1), (3, 7), (4, 5), (5, 13), (6, 18)]
+    );
+    assert_eq!(error_positions("servers 3\nat 1s crash 3\n"), []);
     assert_eq!(
         Scenario::parse(text).err(),
         Scenario::check(text).first().cloned()
@@ -22,23 +25,32 @@ fn every_line_tells_its_first_error() {
 
 /// An error in one line must not cause follow-on errors in the lines that depend on it.
 #[test]
-fn what_an_unreadable_line_decides_is_not_known() {
-    assert_eq!(places("servers 3O\nat 1s crash 7\n"), [(1, 9)]);
-    assert_eq!(places("until soon\nexpect leader by 60s\n"), [(1, 7)]);
-    assert_eq!(places("at 1x name 3 as old\nat 2s crash old\n"), [(1, 4)]);
-    assert_eq!(places("heartbeat x\nelection-timeout 1ms\n"), [(1, 11)]);
+fn errors_do_not_cascade() {
+    assert_eq!(error_positions("servers 3O\nat 1s crash 7\n"), [(1, 9)]);
+    assert_eq!(
+        error_positions("until soon\nexpect leader by 60s\n"),
+        [(1, 7)]
+    );
+    assert_eq!(
+        error_positions("at 1x name 3 as old\nat 2s crash old\n"),
+        [(1, 4)]
+    );
+    assert_eq!(
+        error_positions("heartbeat x\nelection-timeout 1ms\n"),
+        [(1, 11)]
+    );
 }
 
 #[test]
-fn a_text_of_errors_is_told_in_bounds() {
+fn error_count_is_capped() {
     assert_eq!(Scenario::check(&"x\n".repeat(20_000)).len(), 100);
     assert_eq!(Scenario::check(&"at 1s crash 7\n".repeat(1_000)).len(), 100);
-    assert_eq!(places(&"#".repeat(70_000)), [(1, 1)]);
+    assert_eq!(error_positions(&"#".repeat(70_000)), [(1, 1)]);
 }
 
 #[test]
-fn a_text_is_tidied_and_keeps_what_its_author_wrote() {
-    for (untidy, tidy) in [
+fn formatting_normalizes_layout_and_preserves_content() {
+    for (input, formatted) in [
         ("", ""),
         ("\u{feff}\n\n# a\n\n\n\n  #b  \r\n", "# a\n\n#b\n"),
         (
@@ -65,8 +77,8 @@ fn a_text_is_tidied_and_keeps_what_its_author_wrote() {
             "client pause 2s timeout 1s\n",
         ),
     ] {
-        assert_eq!(format(untidy).as_deref(), Ok(tidy));
-        assert_eq!(format(tidy).as_deref(), Ok(tidy));
+        assert_eq!(format(input).as_deref(), Ok(formatted));
+        assert_eq!(format(formatted).as_deref(), Ok(formatted));
     }
     let error = format("at 1s\nat 1s crsh 3").expect_err("nothing to do");
     assert_eq!((error.line, error.column), (1, 6));
@@ -74,14 +86,14 @@ fn a_text_is_tidied_and_keeps_what_its_author_wrote() {
 
 /// The bundled scenario files must already be formatted.
 #[test]
-fn the_scenario_files_are_tidy() {
+fn scenario_files_are_formatted() {
     for (name, text) in crate::files::scenario_files() {
         assert_eq!(format(&text).as_deref(), Ok(&*text), "{name}");
     }
 }
 
 #[test]
-fn what_could_stand_next_is_offered() {
+fn completion_offers_valid_next_words() {
     let words = |text: &str| complete(text).words;
     assert!(words("").contains(&"servers".to_owned()));
     assert_eq!(words("servers 3\nser"), ["servers", "server"]);
@@ -115,7 +127,7 @@ fn what_could_stand_next_is_offered() {
     assert_eq!(words("then invite cr"), ["crash"]);
     assert_eq!(words("option pre-vote o"), ["on", "off"]);
     assert_eq!(words("at 1s drop snapshot-p"), ["snapshot-part"]);
-    assert_eq!(complete("at 1s cr").begun, "cr");
+    assert_eq!(complete("at 1s cr").prefix, "cr");
     for text in [
         "at ",
         "seed ",

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Address, Effect, EventKind, Finding, Hindrance, Index, LossReason, MessageId, MessageKind,
-    Role, Run, Scenario, ServerId, Skipped, Time,
+    AbortReason, Address, Effect, EventKind, FailedPrecondition, Index, LossReason, MessageId,
+    MessageKind, Role, Run, Scenario, ServerId, SkipReason, Time,
 };
 
 fn run(text: &str) -> Run {
@@ -22,14 +22,14 @@ fn run_to(text: &str, time_us: u64) -> Run {
 }
 
 /// Performs an action at the current time. Returns the reason if it was skipped.
-fn act(run: &mut Run, words: &str) -> Option<Skipped> {
+fn act(run: &mut Run, command: &str) -> Option<SkipReason> {
     let at = run.world().now();
     let event = run
-        .act(at, parse_action(words).expect(words))
+        .act(at, parse_action(command).expect(command))
         .expect("an event");
     match &event.kind {
         EventKind::Acted { skipped, .. } => skipped.clone(),
-        other => panic!("{words} became {other:?}"),
+        other => panic!("{command} became {other:?}"),
     }
 }
 
@@ -38,35 +38,35 @@ fn leader(run: &Run) -> ServerId {
 }
 
 /// Steps until `condition` holds. Panics after 20,000 events.
-fn until(run: &mut Run, what: &str, so: impl Fn(&Run) -> bool) {
+fn step_until(run: &mut Run, description: &str, condition: impl Fn(&Run) -> bool) {
     for _ in 0..20_000 {
-        if so(run) {
+        if condition(run) {
             return;
         }
         run.step_forward();
     }
-    panic!("{what} never happened");
+    panic!("{description} never happened");
 }
 
 /// Returns an in-flight message of the given kind, if there is one.
-fn on_the_way(run: &Run, kind: MessageKind) -> Option<MessageId> {
-    let mut flights = run.world().flights();
+fn find_in_flight(run: &Run, kind: MessageKind) -> Option<MessageId> {
+    let mut flights = run.world().in_flight_messages();
     flights
         .find(|flight| flight.id.kind == kind)
         .map(|flight| flight.id)
 }
 
 #[test]
-fn a_vote_really_waits_for_its_write() {
+fn vote_is_sent_only_after_its_write_completes() {
     // The disk is slower than the network: the request takes 10 ms to arrive, and the vote is sent
     // 50 ms after that.
     let mut run = run("servers 3\nlatency 10ms\ndisk 50ms\nat 1ms timeout 1\n");
-    until(&mut run, "a vote", |run| {
-        on_the_way(run, MessageKind::RequestVoteReply).is_some()
+    step_until(&mut run, "a vote", |run| {
+        find_in_flight(run, MessageKind::RequestVoteReply).is_some()
     });
     let flight = run
         .world()
-        .flights()
+        .in_flight_messages()
         .find(|f| f.id.kind == MessageKind::RequestVoteReply);
     // The candidate's request also waited 50 ms for the candidate's own write.
     assert_eq!(
@@ -76,7 +76,7 @@ fn a_vote_really_waits_for_its_write() {
 }
 
 #[test]
-fn a_crash_loses_what_the_disk_has_not_finished() {
+fn crash_loses_pending_writes() {
     let mut run = run_to("servers 3\ndisk 20ms\nlatency 5ms\n", 1_000_000);
     let id = leader(&run);
     let last = |run: &Run| {
@@ -90,7 +90,7 @@ fn a_crash_loses_what_the_disk_has_not_finished() {
     };
     let before = last(&run);
     assert_eq!(act(&mut run, &format!("write x=1 to {id}")), None);
-    until(&mut run, "the entry", |run| last(run) > before);
+    step_until(&mut run, "the entry", |run| last(run) > before);
     act(&mut run, &format!("crash {id}"));
     assert_eq!(last(&run), before, "the entry was not on the disk yet");
     act(&mut run, &format!("restart {id}"));
@@ -104,54 +104,56 @@ fn a_crash_loses_what_the_disk_has_not_finished() {
 }
 
 #[test]
-fn what_cannot_be_done_is_recorded_and_changes_nothing() {
+fn impossible_actions_are_recorded_as_skipped() {
     let mut run = run_to("servers 3\n", 1_000_000);
-    let nobody = |words: &str| {
-        Some(Skipped::Nobody(match parse_action(words) {
+    let nobody = |command: &str| {
+        Some(SkipReason::NoMatch(match parse_action(command) {
             Ok(raftworks_sim::Action::Restart(who)) => who,
             other => panic!("{other:?}"),
         }))
     };
     assert_eq!(
         act(&mut run, "crash 9"),
-        Some(Skipped::NoSuchServer(ServerId(9)))
+        Some(SkipReason::NoSuchServer(ServerId(9)))
     );
-    for words in [
+    for command in [
         "add learner 4",
         "reconfigure 1 2 3 4",
         "force members 4 on 1",
     ] {
-        let unknown = Some(Skipped::NoSuchServer(ServerId(4)));
-        assert_eq!(act(&mut run, words), unknown, "{words}");
+        let unknown = Some(SkipReason::NoSuchServer(ServerId(4)));
+        assert_eq!(act(&mut run, command), unknown, "{command}");
     }
-    assert_eq!(act(&mut run, "restart 2"), Some(Skipped::NothingToDo));
+    assert_eq!(act(&mut run, "restart 2"), Some(SkipReason::NothingToDo));
     assert_eq!(act(&mut run, "restart down"), nobody("restart down"));
-    assert_eq!(act(&mut run, "heal"), Some(Skipped::NothingToDo));
-    assert_eq!(act(&mut run, "resume 1"), Some(Skipped::NothingToDo));
-    let words = "drop append 77 from 1 to 2 in term 9";
+    assert_eq!(act(&mut run, "heal"), Some(SkipReason::NothingToDo));
+    assert_eq!(act(&mut run, "resume 1"), Some(SkipReason::NothingToDo));
+    let command = "drop append 77 from 1 to 2 in term 9";
     assert!(matches!(
-        act(&mut run, words),
-        Some(Skipped::NoSuchMessage(_))
+        act(&mut run, command),
+        Some(SkipReason::NoSuchMessage(_))
     ));
     assert_eq!(run.actions().len(), 9);
     let leader = leader(&run);
     assert_eq!(
         act(&mut run, &format!("timeout {leader}")),
-        Some(Skipped::NotPossible(Hindrance::Leads(leader)))
+        Some(SkipReason::NotPossible(FailedPrecondition::IsLeader(
+            leader
+        )))
     );
 }
 
 #[test]
-fn a_paused_server_does_nothing_and_then_all_that_was_due() {
+fn paused_leader_is_frozen_and_steps_down_after_resuming() {
     let mut run = run_to("servers 3\n", 1_000_000);
     let id = leader(&run);
     act(&mut run, &format!("pause {id}"));
     let paused_at = run.moment();
-    until(&mut run, "another leader", |run| {
+    step_until(&mut run, "another leader", |run| {
         run.world()
             .hosts()
             .iter()
-            .any(|host| host.leads() && host.id() != id)
+            .any(|host| host.is_leader() && host.id() != id)
     });
     let old = run.world().host(id).expect("a host").node();
     assert_eq!(
@@ -160,7 +162,7 @@ fn a_paused_server_does_nothing_and_then_all_that_was_due() {
         "it noticed nothing"
     );
     act(&mut run, &format!("resume {id}"));
-    until(&mut run, "the old one follows", |run| {
+    step_until(&mut run, "the old one follows", |run| {
         run.world()
             .host(id)
             .is_some_and(|host| host.node().role() == Role::Follower)
@@ -172,7 +174,7 @@ fn a_paused_server_does_nothing_and_then_all_that_was_due() {
 /// A message arriving at a paused server is not an event. If `next_time` reported it, seeking by
 /// time would overshoot.
 #[test]
-fn the_next_event_is_announced_for_its_time_also_during_a_pause() {
+fn next_time_is_accurate_while_a_server_is_paused() {
     let text = "seed 3\nduplicate 40%\nclient\nat 1s pause 5\nat 3s resume 5";
     let mut run = run(text);
     let mut waited = 0;
@@ -187,7 +189,7 @@ fn the_next_event_is_announced_for_its_time_also_during_a_pause() {
 }
 
 #[test]
-fn one_direction_is_cut_and_the_other_works() {
+fn cutting_one_direction_leaves_the_other_intact() {
     let mut run = run_to("servers 2\nlatency 5ms\n", 1_000_000);
     let (id, other) = (leader(&run), ServerId(3 - leader(&run).0));
     act(&mut run, &format!("cut {other} -> {id}"));
@@ -211,47 +213,47 @@ fn one_direction_is_cut_and_the_other_works() {
 #[test]
 fn a_message_is_held_released_duplicated_and_dropped() {
     let mut run = run("servers 3\nlatency 10ms\n");
-    until(&mut run, "a request", |run| {
-        on_the_way(run, MessageKind::RequestVote).is_some()
+    step_until(&mut run, "a request", |run| {
+        find_in_flight(run, MessageKind::RequestVote).is_some()
     });
-    let id = on_the_way(&run, MessageKind::RequestVote).expect("a request");
+    let id = find_in_flight(&run, MessageKind::RequestVote).expect("a request");
     assert_eq!(act(&mut run, &format!("hold {id}")), None);
     let now = run.world().now();
     run.seek_time(Time(now.0 + 50_000));
     assert!(
         run.world()
-            .flight(id)
+            .in_flight_message(id)
             .expect("still there")
             .held_at
             .is_some()
     );
     assert_eq!(
         act(&mut run, &format!("hold {id}")),
-        Some(Skipped::NothingToDo)
+        Some(SkipReason::NothingToDo)
     );
     assert_eq!(act(&mut run, &format!("duplicate {id}")), None);
     let copy = run
         .world()
-        .flights()
+        .in_flight_messages()
         .find(|f| f.original() == Some(id))
         .expect("a copy")
         .id;
     assert_ne!(copy, id);
     assert_eq!(act(&mut run, &format!("release {id}")), None);
     assert_eq!(act(&mut run, &format!("drop {copy}")), None);
-    assert!(run.world().flight(copy).is_none());
-    until(&mut run, "the release", |run| {
-        run.world().flight(id).is_none()
+    assert!(run.world().in_flight_message(copy).is_none());
+    step_until(&mut run, "the release", |run| {
+        run.world().in_flight_message(id).is_none()
     });
 }
 
 #[test]
-fn a_held_message_dies_when_its_link_was_cut_meanwhile() {
+fn held_message_is_lost_if_released_on_a_cut_link() {
     let mut run = run("servers 3\nlatency 10ms\n");
-    until(&mut run, "a request", |run| {
-        on_the_way(run, MessageKind::RequestVote).is_some()
+    step_until(&mut run, "a request", |run| {
+        find_in_flight(run, MessageKind::RequestVote).is_some()
     });
-    let id = on_the_way(&run, MessageKind::RequestVote).expect("a request");
+    let id = find_in_flight(&run, MessageKind::RequestVote).expect("a request");
     let (Address::Server(from), Address::Server(to)) = (id.from, id.to) else {
         panic!("between servers");
     };
@@ -273,7 +275,7 @@ fn a_held_message_dies_when_its_link_was_cut_meanwhile() {
 }
 
 #[test]
-fn a_write_to_a_follower_is_redirected_and_happens_once() {
+fn write_to_a_follower_is_redirected_and_applied_once() {
     let mut run = run_to("servers 3\n", 1_000_000);
     let id = leader(&run);
     let follower = (1..=3)
@@ -301,7 +303,7 @@ fn a_write_to_a_follower_is_redirected_and_happens_once() {
 }
 
 #[test]
-fn a_client_survives_the_leader_and_its_write_has_no_second_effect() {
+fn client_session_survives_a_leader_crash() {
     let mut run =
         run("servers 5\nclient pause 1ms timeout 100ms\nat 1s crash leader\nat 2s restart down\n");
     run.seek_time(Time(5_000_000));
@@ -325,7 +327,7 @@ fn a_client_survives_the_leader_and_its_write_has_no_second_effect() {
 /// Regression test found by fuzzing a million seeds. A resumed server replies to its whole backlog
 /// in one instant, and the links duplicate some replies. This is not a message storm.
 #[test]
-fn answers_to_all_that_waited_for_a_paused_server_are_no_storm() {
+fn reply_burst_after_a_pause_is_not_a_message_storm() {
     let client = "client pause 1250us..5ms timeout 1s keys 1 hot reads 60% index cas 20% retry off duplicate 10% abandon 5%\n";
     let clients = client.repeat(3);
     let text = format!(
@@ -333,24 +335,24 @@ fn answers_to_all_that_waited_for_a_paused_server_are_no_storm() {
     );
     let scenario = Scenario::parse(&text).expect("a scenario");
     let mut run = Run::new(Arc::new(scenario), 1);
-    let mut most = 0;
+    let mut max_in_flight = 0;
     while run.next_time().is_some_and(|time| time.0 <= 10_000_000) {
         run.step_forward().expect("nothing stops it");
-        let links = run.world().flights();
-        let answers = links.filter(|it| it.id.kind == MessageKind::AppendEntriesReply);
-        most = most.max(answers.count());
+        let links = run.world().in_flight_messages();
+        let replies = links.filter(|it| it.id.kind == MessageKind::AppendEntriesReply);
+        max_in_flight = max_in_flight.max(replies.count());
     }
-    assert!(most > 1_000, "only {most} at once");
+    assert!(max_in_flight > 1_000, "only {max_in_flight} at once");
     assert!(run.world().violations().is_empty());
 }
 
 #[test]
-fn a_flooded_link_stops_the_run_with_a_finding() {
+fn flooded_link_aborts_the_run() {
     let mut run = run("servers 2\nlatency 3600s\nuntil 3600s\n");
     while run.step_forward().is_some() {}
     assert!(matches!(
-        run.world().finding(),
-        Some(Finding::LinkFlooded { .. })
+        run.world().abort_reason(),
+        Some(AbortReason::LinkFlooded { .. })
     ));
     assert!(run.world().next_time().is_none());
     let moment = run.moment();
@@ -359,20 +361,20 @@ fn a_flooded_link_stops_the_run_with_a_finding() {
 }
 
 #[test]
-fn a_run_that_stands_still_is_stopped_with_a_finding() {
+fn stalled_time_aborts_the_run() {
     // With zero latency, zero disk time and a client that never pauses, simulated time cannot
     // advance.
     let text = "servers 1\nlatency 0ms\ndisk 0ms\nclient pause 0ms timeout 1s\n";
     let mut run = run(text);
     while run.moment() < 100_000 && run.step_forward().is_some() {}
     assert!(matches!(
-        run.world().finding(),
-        Some(Finding::StandsStill { .. })
+        run.world().abort_reason(),
+        Some(AbortReason::TimeStalled { .. })
     ));
 }
 
 #[test]
-fn acting_in_the_past_makes_another_run_and_replay_gives_the_same() {
+fn acting_in_the_past_discards_the_future_and_replays_identically() {
     let mut run = run_to("servers 5\nclient pause 20ms\n", 3_000_000);
     run.seek(200);
     act(&mut run, "crash leader");
@@ -395,7 +397,7 @@ fn acting_in_the_past_makes_another_run_and_replay_gives_the_same() {
 /// A joining server applies old entries before it receives any configuration. A snapshot at that
 /// point would have no members, so it is refused.
 #[test]
-fn a_server_that_knows_of_no_configuration_takes_no_snapshot() {
+fn server_without_a_configuration_takes_no_snapshot() {
     let text = "servers 4\nuntil 3s\nmembers 1 2 3\noption batch 1\noption catch-up off\n\
                 client pause 1ms..2ms timeout 300ms\nat 1s add learner 4\n";
     let mut run = run(text);
@@ -405,14 +407,14 @@ fn a_server_that_knows_of_no_configuration_takes_no_snapshot() {
         let knows = server.configuration().members().is_some();
         (knows, server.last_applied(), server.snapshot().is_some())
     };
-    until(&mut run, "it applies", |run| fourth(run).1 > Index(3));
+    step_until(&mut run, "it applies", |run| fourth(run).1 > Index(3));
     assert!(
         !fourth(&run).0,
         "its configuration is far behind in the log"
     );
     let why = act(&mut run, "snapshot 4").expect("it is skipped");
     assert!(why.to_string().contains("knows no members"), "{why}");
-    until(&mut run, "it is told", |run| fourth(run).0);
+    step_until(&mut run, "it is told", |run| fourth(run).0);
     run.seek_time(Time(2_900_000));
     assert_eq!(act(&mut run, "snapshot 4"), None);
     assert!(fourth(&run).2);
@@ -420,13 +422,13 @@ fn a_server_that_knows_of_no_configuration_takes_no_snapshot() {
 }
 
 #[test]
-fn a_limit_takes_no_followers_from_a_busy_leader() {
+fn rate_limit_does_not_depose_a_busy_leader() {
     let clients = "client pause 1ms\n".repeat(10);
     let limit = "option limit messages-per-second 100";
     for seed in 1..=5 {
         let text = format!("servers 3\nseed {seed}\n{limit}\n{clients}");
         let run = run_to(&text, 5_000_000);
-        let [.., too_many] = run.world().refused();
+        let [.., too_many] = run.world().rejected_message_counts();
         assert!(too_many > 100, "seed {seed}: {too_many}");
         assert!(run.world().leader().is_some());
         let terms = run.world().hosts().iter().map(|host| host.node().term());

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{Property, Run, Scenario, ServerId, World};
 
-const REST: &str = "\
+const BASE_SCENARIO: &str = "\
 servers 6
 members 1 2 3 4 5
 until 8s
@@ -21,8 +21,9 @@ then when leader after 100ms add learner 6
 then when caught-up add voter 6
 ";
 
-fn at_the_end(first: &str, seed: u64) -> Run {
-    let scenario = Arc::new(Scenario::parse(&format!("{REST}{first}")).expect("a scenario"));
+fn run_to_end(extra_lines: &str, seed: u64) -> Run {
+    let scenario =
+        Arc::new(Scenario::parse(&format!("{BASE_SCENARIO}{extra_lines}")).expect("a scenario"));
     let mut run = Run::new(scenario, seed);
     run.seek_time(raftworks_sim::Time(8_000_000));
     run
@@ -34,10 +35,10 @@ fn violated(world: &World) -> Vec<Property> {
 }
 
 #[test]
-fn what_is_lost_on_purpose_is_told_once_and_clients_may_notice() {
+fn lost_commits_are_reported_once_and_may_break_linearizability() {
     let mut noticed = 0;
     for seed in 0..40 {
-        let run = at_the_end("at 1s partition 1 2 | 3 4 5\n", seed);
+        let run = run_to_end("at 1s partition 1 2 | 3 4 5\n", seed);
         let (world, violated) = (run.world(), violated(run.world()));
         assert_eq!(
             violated.first(),
@@ -57,10 +58,10 @@ fn what_is_lost_on_purpose_is_told_once_and_clients_may_notice() {
 }
 
 #[test]
-fn where_nothing_is_lost_nothing_is_violated() {
+fn no_violations_unless_commits_are_lost() {
     let mut all_kept = 0;
     for seed in 0..40 {
-        let run = at_the_end("at 1s crash 3\n", seed);
+        let run = run_to_end("at 1s crash 3\n", seed);
         let violated = violated(run.world());
         let lost = violated.contains(&Property::LeaderCompleteness);
         assert!(lost || violated.is_empty(), "seed {seed}: {violated:?}");
@@ -72,8 +73,8 @@ fn where_nothing_is_lost_nothing_is_violated() {
 /// Forcing a previously excluded server back in is refused, and the server that refuses keeps
 /// running.
 #[test]
-fn what_is_refused_stops_nobody() {
-    let run = at_the_end("at 5s force members 1 3 on 1\n", 1);
+fn refused_reconfiguration_leaves_the_cluster_running() {
+    let run = run_to_end("at 5s force members 1 3 on 1\n", 1);
     let world = run.world();
     assert!(
         world

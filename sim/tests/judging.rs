@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_core::Time;
-use raftworks_sim::scenario::{Judge, Verdict};
+use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::{Run, Scenario};
 
 /// Three servers. Server 1 leads from about 50 ms, its write is applied everywhere before 1 s, and
@@ -16,16 +16,16 @@ at 500ms write x=5 to 1
 at 2s crash 1
 ";
 
-fn verdict(expectation: &str, until: Option<Time>) -> Verdict {
+fn verdict(expectation: &str, until: Option<Time>) -> ExpectationResult {
     verdict_in(&format!("{CLUSTER}{expectation}\n"), until)
 }
 
 /// Runs the scenario `text` and returns the result of its last expectation.
-fn verdict_in(text: &str, until: Option<Time>) -> Verdict {
+fn verdict_in(text: &str, until: Option<Time>) -> ExpectationResult {
     let scenario = Arc::new(Scenario::parse(text).expect(text));
     let until = until.unwrap_or(scenario.until);
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-    let mut judge = Judge::new(scenario);
+    let mut judge = ExpectationChecker::new(scenario);
     judge.observe(run.world());
     while run.next_event_by(until).is_some() {
         judge.observe(run.world());
@@ -35,7 +35,7 @@ fn verdict_in(text: &str, until: Option<Time>) -> Verdict {
 }
 
 #[test]
-fn what_comes_out_holds() {
+fn met_expectations_pass() {
     for expectation in [
         "expect leader 1 by 1s",
         "expect leader by 1s",
@@ -67,13 +67,13 @@ fn what_comes_out_holds() {
     ] {
         let verdict = verdict(expectation, None);
         assert!(verdict.holds, "{expectation}");
-        assert_eq!(verdict.seen, None, "{expectation}");
+        assert_eq!(verdict.failure, None, "{expectation}");
         assert_eq!(verdict.line, 6);
     }
 }
 
 #[test]
-fn what_does_not_come_out_says_what_was_seen_when() {
+fn unmet_expectations_report_the_observed_state() {
     for (expectation, seen) in [
         ("expect leader 2 by 1s", "server 1 is the leader"),
         ("expect leader by 15ms", "there is no leader"),
@@ -120,27 +120,31 @@ fn what_does_not_come_out_says_what_was_seen_when() {
     ] {
         let verdict = verdict(expectation, None);
         assert!(!verdict.holds, "{expectation}");
-        let said = verdict.seen.expect(expectation).to_string();
-        assert!(said.contains(seen), "{expectation}: {said}");
+        let message = verdict.failure.expect(expectation).to_string();
+        assert!(message.contains(seen), "{expectation}: {message}");
     }
 }
 
 #[test]
-fn each_property_that_failed_instead_is_named_once() {
+fn other_violated_properties_are_each_listed_once() {
     let text = "servers 3\nuntil 300ms\nelection-timeout 10s..11s\nrule one-vote off\n\n\
                 at 0s cut 1 -> 3\nat 0s cut 3 -> 1\nat 10ms timeout 1\nat 10ms timeout 3\n\n\
                 expect violates state-machine-safety by 300ms\n";
     let verdict = verdict_in(text, None);
     assert!(!verdict.holds);
-    let said = verdict.seen.expect("what was seen").to_string();
+    let message = verdict.failure.expect("what was seen").to_string();
     for property in ["One Vote per Term: ", "Election Safety: servers 1 and 3"] {
-        assert_eq!(said.matches(property).count(), 1, "{property} in {said}");
+        assert_eq!(
+            message.matches(property).count(),
+            1,
+            "{property} in {message}"
+        );
     }
 }
 
 /// An expectation cannot pass if it depends on a time after the run stopped.
 #[test]
-fn what_a_run_did_not_reach_does_not_hold() {
+fn expectations_beyond_the_end_of_the_run_fail() {
     let half = Some(Time(1_500_000));
     for expectation in [
         "expect leader 2 by 3s",
@@ -154,15 +158,15 @@ fn what_a_run_did_not_reach_does_not_hold() {
     ] {
         let verdict = verdict(expectation, half);
         assert!(!verdict.holds, "{expectation}");
-        let said = verdict.seen.expect(expectation).to_string();
-        assert!(said.starts_with("the run ended at"), "{said}");
+        let message = verdict.failure.expect(expectation).to_string();
+        assert!(message.starts_with("the run ended at"), "{message}");
         assert_eq!(verdict.decided_at, None);
     }
     assert!(verdict("expect leader by 3s", half).holds);
 }
 
 #[test]
-fn verdicts_come_in_the_order_of_lines_with_the_printed_text() {
+fn result_has_normalized_text_and_decision_time() {
     let verdict = verdict("expect   x=5   on all by 1.5s  # a remark", None);
     assert_eq!(verdict.text, "expect x=5 on all by 1500ms");
     assert!(
@@ -173,12 +177,12 @@ fn verdicts_come_in_the_order_of_lines_with_the_printed_text() {
 }
 
 /// Initial logs that violate Log Matching: they agree at index 2 but not at index 1.
-const UNSOUND: &str = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
+const INCONSISTENT_LOGS: &str = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
 
 #[test]
-fn an_expected_violation_is_no_fault_and_any_other_is() {
+fn only_unexpected_violations_fail_a_run() {
     // The expected property must actually fail. Those listed after `also` are merely tolerated.
-    for (expectation, holds, is_fault) in [
+    for (expectation, holds, is_unexpected) in [
         ("expect violates log-matching by 1ms", true, false),
         ("expect violates \"Log Matching\" by 100ms", true, false),
         (
@@ -189,18 +193,18 @@ fn an_expected_violation_is_no_fault_and_any_other_is() {
         ("expect violates election-safety by 100ms", false, true),
         ("expect term 3 by 100ms", true, true),
     ] {
-        let text = format!("{UNSOUND}{expectation}\n");
+        let text = format!("{INCONSISTENT_LOGS}{expectation}\n");
         let scenario = Arc::new(Scenario::parse(&text).expect(expectation));
         let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-        let mut judge = Judge::new(Arc::clone(&scenario));
+        let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
         judge.observe(run.world());
         while run.next_event_by(scenario.until).is_some() {
             judge.observe(run.world());
         }
         let violations = run.world().violations();
         assert!(!violations.is_empty(), "the logs are unsound");
-        let unexpected = scenario.unexpected(violations).count();
-        assert_eq!(unexpected > 0, is_fault, "{expectation}");
+        let unexpected = scenario.unexpected_violations(violations).count();
+        assert_eq!(unexpected > 0, is_unexpected, "{expectation}");
         let verdict = judge.finish(run.world()).pop().expect("one verdict");
         assert_eq!(verdict.holds, holds, "{expectation}");
     }

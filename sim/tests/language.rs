@@ -10,7 +10,7 @@ fn error(text: &str) -> String {
 }
 
 #[test]
-fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
+fn errors_give_position_expected_input_and_suggestion() {
     let table = [
         (
             "at 1s kill 2",
@@ -207,7 +207,7 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
 }
 
 #[test]
-fn limits_hold() {
+fn size_limits_are_enforced() {
     assert!(error(&"#".repeat(70_000)).contains("at most 65536 bytes"));
     let many = error(&"at 1s heal\n".repeat(2_001));
     assert!(many.starts_with("line 2001, column 1: expected at most 2000 steps"));
@@ -224,7 +224,7 @@ fn limits_hold() {
 }
 
 #[test]
-fn times_are_exact() {
+fn times_parse_exactly() {
     let read = |word: &str| Scenario::parse(&format!("until {word}")).map(|s| s.until.0);
     assert_eq!(read("1.5s"), Ok(1_500_000));
     assert_eq!(read("0.25ms"), Ok(250));
@@ -236,7 +236,7 @@ fn times_are_exact() {
 }
 
 #[test]
-fn words_read_as_what_they_say() {
+fn actions_parse_to_the_expected_values() {
     let action = |text: &str| parse_action(text).expect(text);
     let server = |id| Selector::Server(ServerId(id));
     assert_eq!(action("crash server 3"), Action::Crash(server(3)));
@@ -259,18 +259,18 @@ fn words_read_as_what_they_say() {
 /// An `in` line translates the texts of the line before it. Untranslated texts fall back to the
 /// original.
 #[test]
-fn a_line_can_be_followed_by_its_texts_in_other_languages() {
+fn translations_attach_to_the_preceding_line() {
     let text = "title \"A\"\nin de \"B\"\nin fr \"C\"\n\n# a remark\nservers 3\n\
                 at 1s ask \"D\" right \"E\" wrong \"F\" because \"G\"\n\
                 in de \"H\" \"I\" \"J\" \"K\"\n";
     let scenario = Scenario::parse(text).expect("a scenario");
     let german: Vec<&str> = scenario
         .texts()
-        .map(|text| scenario.in_language("de", text))
+        .map(|text| scenario.localize("de", text))
         .collect();
     assert_eq!(german, ["B", "", "H", "I", "J", "K"]);
-    assert_eq!(scenario.in_language("fr", "A"), "C");
-    assert_eq!(scenario.in_language("fr", "D"), "D");
+    assert_eq!(scenario.localize("fr", "A"), "C");
+    assert_eq!(scenario.localize("fr", "D"), "D");
     let wrong = |line: &str| error(&format!("title \"A\"\nservers 3\nat 1s say \"B\"\n{line}"));
     assert!(wrong("in de").starts_with("line 4, column 6: expected quoted text"));
     assert!(wrong("in de \"C\" \"D\"").contains("column 11: expected the end of the line"));
@@ -281,7 +281,7 @@ fn a_line_can_be_followed_by_its_texts_in_other_languages() {
 }
 
 #[test]
-fn the_order_of_settings_is_free() {
+fn settings_can_appear_in_any_order() {
     let slow = Scenario::parse("heartbeat 200ms\nelection-timeout 500ms..1s\n");
     assert_eq!(slow.expect("a scenario").cluster.heartbeat_us, 200_000);
     let used_above = "when commit by first crash first\nat 1s name leader as first\n";
@@ -291,7 +291,7 @@ fn the_order_of_settings_is_free() {
 }
 
 #[test]
-fn percentages_are_exact() {
+fn percentages_parse_exactly() {
     let read = |word: &str| Scenario::parse(&format!("loss {word}")).map(|s| s.cluster.link);
     for (word, ppm) in [
         ("2%", 20_000),
@@ -308,7 +308,7 @@ fn percentages_are_exact() {
 
 /// User input must survive being printed into a shared link and parsed again.
 #[test]
-fn quotation_marks_and_line_breaks_survive() {
+fn quotes_and_newlines_round_trip() {
     let value = "she said \"a\\b\"\nand left";
     let action = Action::Write {
         key: "x".to_owned(),

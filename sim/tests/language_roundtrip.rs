@@ -17,7 +17,7 @@ fn without_lines(mut scenario: Scenario) -> Scenario {
 }
 
 /// Adds irregular whitespace and comments to `text`, leaving quoted strings unchanged.
-fn untidy(text: &str, spaces: &[&str]) -> String {
+fn scramble_layout(text: &str, spaces: &[&str]) -> String {
     let mut spaces = spaces.iter().cycle();
     let mut space = || spaces.next().copied().unwrap_or(" ");
     let (mut out, mut quoted, mut escaped) = (String::new(), false, false);
@@ -44,7 +44,7 @@ proptest! {
         scenario in scenario(),
         spaces in prop::collection::vec(prop::sample::select(vec![" ", "  ", "\t ", "     "]), 1..9),
     ) {
-        let text = untidy(&scenario.to_string(), &spaces);
+        let text = scramble_layout(&scenario.to_string(), &spaces);
         let tidy = format(&text).map_err(|e| TestCaseError::fail(format!("{e}\n{text}")))?;
         let read = Scenario::parse(&tidy).map(without_lines);
         prop_assert_eq!(read, Ok(scenario), "{}", tidy);
@@ -106,7 +106,7 @@ proptest! {
         let violations = run.world().violations();
         // Violations are allowed if the scenario disables a rule or otherwise departs from Raft's
         // assumptions.
-        let sound = violations.is_empty() || !run.world().modified().is_empty();
+        let sound = violations.is_empty() || !run.world().ever_disabled_rules().is_empty();
         prop_assert!(sound, "{:?}\n{}", violations, scenario);
     }
 }

@@ -3,61 +3,69 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{EventKind, Marks, Run, Scenario, Time, What};
+use raftworks_sim::{EventFlags, EventKind, EventTag, Run, Scenario, Time};
 
 const BUSY: &str = "servers 5\nclient pause 5ms\nloss 5%\nat 400ms crash leader\n\
                     at 900ms restart down\nat 1200ms partition 1 2 | rest\nat 1700ms heal\n";
 
 fn run() -> Run {
     let scenario = Scenario::parse(BUSY).expect("a good scenario");
-    let mut run = Run::new(Arc::new(scenario), 3).with_outline();
+    let mut run = Run::new(Arc::new(scenario), 3).with_event_index();
     run.seek_time(Time(5_000_000));
     run
 }
 
 #[test]
-fn every_event_is_in_brief_what_it_is_in_full() {
+fn summaries_match_the_full_events() {
     let run = run();
-    let outline = run.outline().expect("it was asked for");
-    assert_eq!(size_of_val(outline.briefs().get(0).unwrap()), 24);
-    assert_eq!(outline.briefs().len() as u64, run.frontier());
+    let outline = run.event_index().expect("it was asked for");
+    assert_eq!(size_of_val(outline.summaries().get(0).unwrap()), 24);
+    assert_eq!(outline.summaries().len() as u64, run.frontier());
     let mut again = Run::new(Arc::clone(run.scenario()), 3);
-    let mut seen = Marks::default();
-    for brief in outline.briefs().iter() {
+    let mut seen = EventFlags::default();
+    for brief in outline.summaries().iter() {
         let event = again.step_forward().expect("the same run").clone();
         assert_eq!((brief.time, brief.cause()), (event.time, event.cause));
         match &event.kind {
             EventKind::Delivered { message, .. } | EventKind::Lost { message, .. } => {
                 assert_eq!(brief.message(), Some(message.kind));
-                assert!(brief.other().is_some() && brief.other() != brief.lane());
+                assert!(brief.sender_lane().is_some() && brief.sender_lane() != brief.lane());
                 let left = again.event_at(event.cause.expect("it left")).unwrap();
                 assert!(left.sent.contains(message), "{message} left in its cause");
             }
             EventKind::Written { .. } => assert!(brief.cause() < Some(event.number)),
             _ => assert_eq!(brief.message(), None),
         }
-        seen |= brief.marks;
+        seen |= brief.flags;
     }
-    let all = Marks::ELECTION | Marks::LEADER | Marks::COMMIT | Marks::REPLY | Marks::VOTE;
-    assert!(seen.has(all) && seen.has(Marks::STEP_DOWN) && !seen.has(Marks::VIOLATION));
-    let whats: Vec<What> = outline.briefs().iter().map(|brief| brief.what).collect();
+    let all = EventFlags::ELECTION
+        | EventFlags::LEADER
+        | EventFlags::COMMIT
+        | EventFlags::REPLY
+        | EventFlags::VOTE;
+    assert!(
+        seen.intersects(all)
+            && seen.intersects(EventFlags::STEP_DOWN)
+            && !seen.intersects(EventFlags::VIOLATION)
+    );
+    let tags: Vec<EventTag> = outline.summaries().iter().map(|brief| brief.tag).collect();
     for what in [
-        What::Crash,
-        What::Restart,
-        What::Cut,
-        What::Heal,
-        What::Lost,
+        EventTag::Crash,
+        EventTag::Restart,
+        EventTag::Cut,
+        EventTag::Heal,
+        EventTag::Lost,
     ] {
-        assert!(whats.contains(&what), "{what:?}");
+        assert!(tags.contains(&what), "{what:?}");
     }
 }
 
 #[test]
-fn turns_say_what_each_server_is() {
+fn role_changes_match_the_server_states() {
     let mut run = run();
     for moment in [0, 1, 100, 777, run.frontier()] {
         run.seek(moment);
-        let turns = run.outline().unwrap().turns();
+        let turns = run.event_index().unwrap().role_changes();
         for host in run.world().hosts() {
             let mine = turns.iter().filter(|turn| turn.server == host.id());
             let last = mine
@@ -71,7 +79,7 @@ fn turns_say_what_each_server_is() {
 }
 
 #[test]
-fn looking_at_another_moment_leaves_the_playhead() {
+fn world_at_does_not_move_the_playhead() {
     let mut run = run();
     run.seek(500);
     let digest = run.world().digest();
@@ -85,26 +93,26 @@ fn looking_at_another_moment_leaves_the_playhead() {
 }
 
 #[test]
-fn an_action_in_the_past_leaves_the_outline_of_a_clone_alone() {
+fn acting_in_the_past_does_not_affect_the_index_of_a_clone() {
     let mut run = run();
     let before = run.clone();
     run.seek_time(Time(700_000));
     let moment = run.moment();
     run.act(Time(700_000), parse_action("crash all").unwrap());
     run.seek_time(Time(2_000_000));
-    let (old, new) = (before.outline().unwrap(), run.outline().unwrap());
-    assert_eq!(new.briefs().len() as u64, run.frontier());
-    assert_eq!(old.briefs().len() as u64, before.frontier());
+    let (old, new) = (before.event_index().unwrap(), run.event_index().unwrap());
+    assert_eq!(new.summaries().len() as u64, run.frontier());
+    assert_eq!(old.summaries().len() as u64, before.frontier());
     assert_eq!(new.first_difference(old), Some(moment));
     assert_eq!(old.first_difference(old), None);
     assert!(
-        new.turns()
+        new.role_changes()
             .iter()
             .filter(|turn| turn.role.is_none())
             .count()
             >= 5
     );
     assert_eq!(new.moment_at(Time(700_000)), moment + 1);
-    let from = new.briefs().iter_from(130).next();
-    assert_eq!(from, new.briefs().get(130));
+    let from = new.summaries().iter_from(130).next();
+    assert_eq!(from, new.summaries().get(130));
 }

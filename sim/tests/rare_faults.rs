@@ -9,7 +9,8 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Address, EventKind, Flight, Index, LossReason, Run, Scenario, ServerId, Skipped, Term, Time,
+    Address, EventKind, InFlightMessage, Index, LossReason, Run, Scenario, ServerId, SkipReason,
+    Term, Time,
 };
 
 fn run_to(text: &str, time_us: u64) -> Run {
@@ -21,28 +22,32 @@ fn run_to(text: &str, time_us: u64) -> Run {
 }
 
 /// Performs an action at the current time. Returns the reason if it was skipped.
-fn act(run: &mut Run, words: &str) -> Option<Skipped> {
+fn act(run: &mut Run, command: &str) -> Option<SkipReason> {
     let at = run.world().now();
     let event = run
-        .act(at, parse_action(words).expect(words))
+        .act(at, parse_action(command).expect(command))
         .expect("an event");
     match &event.kind {
         EventKind::Acted { skipped, .. } => skipped.clone(),
-        other => panic!("{words} became {other:?}"),
+        other => panic!("{command} became {other:?}"),
     }
 }
 
 /// Performs an action and asserts that it was not skipped.
-fn did(run: &mut Run, words: &str) {
-    assert_eq!(act(run, words), None, "{words}");
+fn assert_applied(run: &mut Run, command: &str) {
+    assert_eq!(act(run, command), None, "{command}");
 }
 
-fn already(run: &mut Run, words: &str) {
-    assert_eq!(act(run, words), Some(Skipped::NothingToDo), "{words}");
+fn assert_no_effect(run: &mut Run, command: &str) {
+    assert_eq!(
+        act(run, command),
+        Some(SkipReason::NothingToDo),
+        "{command}"
+    );
 }
 
 /// Returns the leader and one of its followers.
-fn pair(run: &Run) -> (ServerId, ServerId) {
+fn leader_and_follower(run: &Run) -> (ServerId, ServerId) {
     let leader = run.world().leader().expect("a leader");
     (
         leader,
@@ -50,17 +55,17 @@ fn pair(run: &Run) -> (ServerId, ServerId) {
     )
 }
 
-fn until(run: &mut Run, what: &str, so: impl Fn(&Run) -> bool) {
+fn step_until(run: &mut Run, description: &str, condition: impl Fn(&Run) -> bool) {
     for _ in 0..20_000 {
-        if so(run) {
+        if condition(run) {
             return;
         }
         run.step_forward();
     }
-    panic!("{what} never happened");
+    panic!("{description} never happened");
 }
 
-fn last(run: &Run, id: ServerId) -> Index {
+fn last_index(run: &Run, id: ServerId) -> Index {
     run.world()
         .host(id)
         .expect("a host")
@@ -70,14 +75,14 @@ fn last(run: &Run, id: ServerId) -> Index {
         .index
 }
 
-fn term(run: &Run) -> Term {
+fn max_term(run: &Run) -> Term {
     let terms = run.world().hosts().iter().map(|h| h.node().term());
     terms.max().expect("servers")
 }
 
-fn on_link(run: &Run, from: ServerId, to: ServerId) -> Vec<Flight> {
+fn in_flight_on_link(run: &Run, from: ServerId, to: ServerId) -> Vec<InFlightMessage> {
     let ends = (Address::Server(from), Address::Server(to));
-    let flights = run.world().flights();
+    let flights = run.world().in_flight_messages();
     flights
         .filter(|flight| (flight.id.from, flight.id.to) == ends)
         .cloned()
@@ -85,20 +90,20 @@ fn on_link(run: &Run, from: ServerId, to: ServerId) -> Vec<Flight> {
 }
 
 /// Runs until `time_us` and returns the number of messages lost for `reason` along the way.
-fn lost(run: &mut Run, reason: LossReason, time_us: u64) -> usize {
+fn count_lost(run: &mut Run, reason: LossReason, time_us: u64) -> usize {
     let mut count = 0;
     while let Some(event) = run.next_event_by(Time(time_us)) {
-        let so = matches!(&event.kind, EventKind::Lost { reason: why, .. } if *why == reason);
-        count += usize::from(so);
+        let is_match = matches!(&event.kind, EventKind::Lost { reason: why, .. } if *why == reason);
+        count += usize::from(is_match);
     }
     count
 }
 
-fn is_sound(run: &Run) {
+fn assert_no_violations(run: &Run) {
     assert!(
         run.world().violations().is_empty(),
         "{:?}",
         run.world().violations()
     );
-    assert!(run.world().finding().is_none());
+    assert!(run.world().abort_reason().is_none());
 }

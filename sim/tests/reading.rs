@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Order, parse_action};
-use raftworks_sim::{Coming, EventKind, Run, Scenario, Time};
+use raftworks_sim::scenario::{Directive, parse_action};
+use raftworks_sim::{EventKind, Run, Scenario, Time, UpcomingKind};
 
-const TEXTS: [&str; 5] = [
+const SCENARIOS: [&str; 5] = [
     "servers 5\nclient pause 15ms\nclient pause 8ms\nclient pause 20ms\nat 700ms crash leader\nat 900ms restart down\nat 1s say \"Now.\"\nuntil 3s\n",
     "servers 3\nclient pause 10ms\nloss 20%\nduplicate 10%\nat 800ms pause leader\nat 1200ms resume paused\nuntil 3s\n",
     "servers 3\nclient pause 5ms\ndisk 2ms..9ms\nat 600ms partition leader | rest\nat 1s heal\nuntil 2s\n",
@@ -17,13 +17,13 @@ const TEXTS: [&str; 5] = [
 fn run_of(text: &str) -> Run {
     let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{error}:\n{text}"));
     let seed = scenario.seed;
-    Run::new(Arc::new(scenario), seed).with_outline()
+    Run::new(Arc::new(scenario), seed).with_event_index()
 }
 
 /// The first upcoming event must match the next actual event in both kind and time.
 #[test]
-fn the_first_of_what_comes_is_what_happens() {
-    for text in TEXTS {
+fn first_upcoming_event_is_the_next_to_happen() {
+    for text in SCENARIOS {
         let mut run = run_of(text);
         let until = run.scenario().until;
         let mut seen = [0_u32; 5];
@@ -31,13 +31,13 @@ fn the_first_of_what_comes_is_what_happens() {
             let first = run.world().upcoming().remove(0);
             let event = run.step_forward().expect("there is a next event").clone();
             assert_eq!(first.at, Some(event.time), "{event:?} {first:?} {text}");
-            let (same, place) = match (&first.what, &event.kind) {
-                (Coming::Step(step), EventKind::Acted { action, .. }) => {
-                    (step.order == Order::Act(action.clone()), 0)
+            let (same, slot) = match (&first.kind, &event.kind) {
+                (UpcomingKind::Step(step), EventKind::Acted { action, .. }) => {
+                    (step.directive == Directive::Act(action.clone()), 0)
                 }
-                (Coming::Step(_), EventKind::Narrated) => (true, 0),
+                (UpcomingKind::Step(_), EventKind::Narrated) => (true, 0),
                 (
-                    Coming::Write(server, write),
+                    UpcomingKind::Write(server, write),
                     EventKind::Written {
                         server: s,
                         write: w,
@@ -47,25 +47,25 @@ fn the_first_of_what_comes_is_what_happens() {
                         write: w,
                     },
                 ) => (server == s && write == w, 1),
-                (Coming::Deadline(id), EventKind::DeadlinePassed { server })
-                | (Coming::Applied(id), EventKind::Applied { server }) => (id == server, 2),
+                (UpcomingKind::Deadline(id), EventKind::DeadlinePassed { server })
+                | (UpcomingKind::Applied(id), EventKind::Applied { server }) => (id == server, 2),
                 (
-                    Coming::Message(id),
+                    UpcomingKind::Message(id),
                     EventKind::Delivered { message, .. } | EventKind::Lost { message, .. },
                 ) => (id == message, 3),
-                (Coming::Client(id), EventKind::ClientActed { client }) => (id == client, 4),
+                (UpcomingKind::Client(id), EventKind::ClientActed { client }) => (id == client, 4),
                 _ => (false, 0),
             };
-            assert!(same, "{:?} came, not {:?}", event.kind, first.what);
-            seen[place] += 1;
+            assert!(same, "{:?} came, not {:?}", event.kind, first.kind);
+            seen[slot] += 1;
         }
         assert!(seen.iter().all(|&count| count > 0), "{seen:?} {text}");
     }
 }
 
 #[test]
-fn a_walk_sees_what_the_run_saw_and_leaves_the_playhead_alone() {
-    let mut run = run_of(TEXTS[0]);
+fn cursor_replays_the_run_without_moving_the_playhead() {
+    let mut run = run_of(SCENARIOS[0]);
     run.seek(3_000);
     run.act(Time(0), parse_action("crash 2").unwrap());
     run.seek(5_500);
@@ -79,24 +79,24 @@ fn a_walk_sees_what_the_run_saw_and_leaves_the_playhead_alone() {
         digests.push(again.world().digest());
     }
     for from in [0, 1_999, 2_000, 2_990, 5_400] {
-        let mut walk = run.walk(from);
+        let mut walk = run.cursor_at(from);
         assert_eq!(walk.moment(), from);
         while let Some(world) = walk.step(&run) {
             assert_eq!(world.digest(), digests[world.events() as usize - 1]);
         }
         assert_eq!(walk.moment(), run.frontier());
     }
-    let mut walk = run.walk(10);
-    walk.leap(&run, 4_100);
+    let mut walk = run.cursor_at(10);
+    walk.skip_to_checkpoint(&run, 4_100);
     assert_eq!(walk.moment(), 4_000);
-    walk.leap(&run, 4_100);
+    walk.skip_to_checkpoint(&run, 4_100);
     assert_eq!(walk.moment(), 4_000, "there is none on the way");
     assert_eq!(run.moment(), 5_500);
 }
 
 #[test]
-fn the_end_of_a_run_is_kept_while_the_playhead_is_elsewhere() {
-    let mut run = run_of(TEXTS[2]);
+fn latest_state_is_kept_while_seeking() {
+    let mut run = run_of(SCENARIOS[2]);
     run.seek_time(Time(1_800_000));
     let end = (run.frontier(), run.world().digest());
     for moment in [3, end.0 - 1, 100, end.0] {
@@ -118,22 +118,24 @@ fn the_end_of_a_run_is_kept_while_the_playhead_is_elsewhere() {
 /// Commit latency is the time from the event that appended an entry to the leader's log to the
 /// event that committed it.
 #[test]
-fn commits_take_as_long_as_entries_waited_in_the_leaders_log() {
-    let mut run = run_of(TEXTS[0]);
+fn commit_latency_is_measured_from_the_leaders_append() {
+    let mut run = run_of(SCENARIOS[0]);
     run.seek_time(Time(3_000_000));
-    let pulse = run.outline().unwrap().pulse();
+    let pulse = run.event_index().unwrap().metrics();
     assert!(pulse.commits().len() > 50);
     let mut waited = 0;
     for commit in pulse.commits().iter().step_by(7) {
-        let Some(us) = commit.waited_us else { continue };
+        let Some(us) = commit.latency_us else {
+            continue;
+        };
         let leader = run.world_at(commit.number + 1).leader().unwrap();
         let began = Time(commit.time.0 - us);
         let last = |moment| {
             let world = run.world_at(moment);
             world.host(leader).unwrap().node().log().last().index
         };
-        let from = run.outline().unwrap().moment_at(Time(began.0 - 1));
-        let to = run.outline().unwrap().moment_at(began);
+        let from = run.event_index().unwrap().moment_at(Time(began.0 - 1));
+        let to = run.event_index().unwrap().moment_at(began);
         assert!(
             last(from) < commit.index && last(to) >= commit.index,
             "{commit:?}"
@@ -144,11 +146,17 @@ fn commits_take_as_long_as_entries_waited_in_the_leaders_log() {
 }
 
 #[test]
-fn a_write_can_commit_while_a_leader_reaches_a_quorum() {
+fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     let text = "servers 3\nclient pause 20ms\nat 1s partition leader | rest\nat 2s heal\nat 3s crash all\nuntil 4s\n";
     let mut run = run_of(text);
     run.seek_time(Time(4_000_000));
-    let services = || run.outline().unwrap().pulse().services().iter();
+    let services = || {
+        run.event_index()
+            .unwrap()
+            .metrics()
+            .availability_changes()
+            .iter()
+    };
     let at = |us: u64| {
         services()
             .take_while(|s| s.time.0 <= us)
@@ -156,23 +164,23 @@ fn a_write_can_commit_while_a_leader_reaches_a_quorum() {
             .copied()
             .unwrap()
     };
-    assert!(!at(0).leader && !at(0).available);
-    assert!(at(990_000).leader && at(990_000).available);
+    assert!(!at(0).has_leader && !at(0).available);
+    assert!(at(990_000).has_leader && at(990_000).available);
     assert!(
-        at(1_000_000).leader && !at(1_000_000).available,
+        at(1_000_000).has_leader && !at(1_000_000).available,
         "a leader without followers"
     );
     assert!(at(2_500_000).available);
-    assert!(!at(3_500_000).leader && !at(3_500_000).available);
+    assert!(!at(3_500_000).has_leader && !at(3_500_000).available);
     for service in services().skip(1) {
         let world = run.world_at(service.number + 1);
-        assert_eq!(world.leader().is_some(), service.leader);
+        assert_eq!(world.leader().is_some(), service.has_leader);
     }
     // Acting in the past discards the metrics recorded after that point.
     run.seek_time(Time(990_000));
     run.act(Time(990_000), parse_action("heal").unwrap());
-    let pulse = run.outline().unwrap().pulse();
-    assert!(pulse.services().last().unwrap().available);
+    let pulse = run.event_index().unwrap().metrics();
+    assert!(pulse.availability_changes().last().unwrap().available);
     assert!(
         pulse
             .commits()
@@ -183,24 +191,20 @@ fn a_write_can_commit_while_a_leader_reaches_a_quorum() {
 
 /// Checks each result against the states just before and after the reported event.
 #[test]
-fn since_when_something_is_so() {
-    let mut run = run_of(TEXTS[0]);
+fn since_finds_the_event_at_which_a_condition_became_true() {
+    let mut run = run_of(SCENARIOS[0]);
     run.seek(5_500);
     run.seek(5_100);
-    let reached = |world: &raftworks_sim::World, place: usize| {
-        let host = &world.hosts()[place % 5];
-        let index = [10, 150, 300][place / 5];
+    let reached = |world: &raftworks_sim::World, slot: usize| {
+        let host = &world.hosts()[slot % 5];
+        let index = [10, 150, 300][slot / 5];
         host.node().stable_index().0 >= index
     };
-    let now: Vec<usize> = (0..15)
-        .filter(|place| reached(run.world(), *place))
-        .collect();
+    let now: Vec<usize> = (0..15).filter(|slot| reached(run.world(), *slot)).collect();
     assert!(now.len() > 6, "{now:?}");
-    let since = run.since(now.len(), |world, place| reached(world, now[place]));
-    for (place, since) in now.iter().zip(since) {
+    let since = run.holds_since(now.len(), |world, slot| reached(world, now[slot]));
+    for (slot, since) in now.iter().zip(since) {
         let since = since.expect("nobody had them at the beginning");
-        assert!(
-            reached(&run.world_at(since + 1), *place) && !reached(&run.world_at(since), *place)
-        );
+        assert!(reached(&run.world_at(since + 1), *slot) && !reached(&run.world_at(since), *slot));
     }
 }

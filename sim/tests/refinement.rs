@@ -5,24 +5,28 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use raftworks_sim::fuzz::swarm::{self, Profile};
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 use raftworks_sim::{Rule, Scenario, Setting, World};
 
 /// Runs up to `max_events` events, stopping at the first that violates the specification. Returns
 /// its violations.
-fn departures(scenario: Scenario, seed: u64, most: u64) -> Vec<String> {
+fn refinement_violations(scenario: Scenario, seed: u64, max_events: u64) -> Vec<String> {
     let until = scenario.until;
     let mut world = World::new(Arc::new(scenario), seed);
     world.set_refinement(true);
-    while world.events() < most && world.next_time().is_some_and(|time| time <= until) {
-        if world.step().is_none() || !world.departures().is_empty() {
+    while world.events() < max_events && world.next_time().is_some_and(|time| time <= until) {
+        if world.step().is_none() || !world.refinement_violations().is_empty() {
             break;
         }
     }
-    world.departures().iter().map(ToString::to_string).collect()
+    world
+        .refinement_violations()
+        .iter()
+        .map(ToString::to_string)
+        .collect()
 }
 
-const PROFILE: Profile = Profile {
+const PROFILE: SwarmProfile = SwarmProfile {
     chaos_us: 3_000_000,
     servers: (1, 5),
     membership: true,
@@ -36,9 +40,9 @@ fn every_scenario_refines_the_specification() {
     for path in paths.filter(|path| path.extension().is_some_and(|it| it == "raft")) {
         let text = std::fs::read_to_string(&path).expect("text");
         let scenario = Scenario::parse(&text).expect("a scenario");
-        if scenario.cluster.options.rules.off().is_empty() {
+        if scenario.cluster.options.rules.disabled().is_empty() {
             let seed = scenario.seed;
-            let found = departures(scenario, seed, 4_000);
+            let found = refinement_violations(scenario, seed, 4_000);
             assert_eq!(found, [""; 0], "{}", path.display());
         }
     }
@@ -47,19 +51,19 @@ fn every_scenario_refines_the_specification() {
 #[test]
 fn random_clusters_refine_the_specification() {
     for seed in 0..40 {
-        let found = departures(swarm::scenario(seed, &PROFILE), seed, 3_000);
+        let found = refinement_violations(swarm::scenario(seed, &PROFILE), seed, 3_000);
         assert_eq!(found, [""; 0], "seed {seed}");
     }
 }
 
 #[test]
-fn steps_without_a_rule_are_noticed() {
+fn disabled_rules_violate_refinement() {
     let caught = |name: &str| {
         let rule = Rule::find(name).expect(name);
         (0..200).any(|seed| {
             let mut scenario = swarm::scenario(seed, &PROFILE);
             scenario.cluster.set(Setting::Rule(rule, false));
-            !departures(scenario, seed, 3_000).is_empty()
+            !refinement_violations(scenario, seed, 3_000).is_empty()
         })
     };
     for rule in [
@@ -79,15 +83,15 @@ fn steps_without_a_rule_are_noticed() {
 
 /// Refinement checking can be enabled or disabled at any point in a run.
 #[test]
-fn it_can_be_switched_on_and_off() {
+fn refinement_checking_can_be_toggled_mid_run() {
     let scenario = swarm::scenario(1, &PROFILE);
     let mut world = World::new(Arc::new(scenario), 1);
     for on in [true, false, true] {
         world.set_refinement(on);
-        assert_eq!(world.refines(), on);
+        assert_eq!(world.is_refinement_enabled(), on);
         for _ in 0..200 {
             world.step();
         }
-        assert!(world.departures().is_empty());
+        assert!(world.refinement_violations().is_empty());
     }
 }

@@ -2,18 +2,18 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::liveness::Recovery;
-use raftworks_sim::fuzz::fork_search::{Futures, Trouble};
+use raftworks_sim::check::liveness::RecoveryMonitor;
+use raftworks_sim::fuzz::fork_search::{FaultCategory, ForkSearch};
 use raftworks_sim::fuzz::swarm;
-use raftworks_sim::scenario::{Judge, Verdict};
+use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::{EventKind, Property, Run, Scenario, Time};
 
 /// Runs a scenario to its end. Returns the results of its expectations, the reasons for any skipped
 /// actions, and the run.
-fn play(text: &str) -> (Vec<Verdict>, Vec<String>, Run) {
+fn play(text: &str) -> (Vec<ExpectationResult>, Vec<String>, Run) {
     let scenario = Arc::new(Scenario::parse(text).unwrap_or_else(|error| panic!("{error}")));
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-    let mut judge = Judge::new(Arc::clone(&scenario));
+    let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
     let mut skipped = Vec::new();
     judge.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
@@ -56,14 +56,14 @@ comes_out! {
 }
 
 #[test]
-fn an_operator_starts_an_election_without_asking() {
+fn campaign_action_skips_pre_vote() {
     let text = "servers 3\noption pre-vote on\nuntil 1s\nat 10ms timeout 1\nat 500ms campaign 2\n\
                 expect leader 2 by 700ms\n";
     assert!(play(text).0[0].holds);
 }
 
 #[test]
-fn what_is_seen_says_why_it_is_not_what_was_expected() {
+fn failure_details_explain_the_mismatch() {
     let cases = [
         (
             include_str!("reported/answer-after-a-write.raft"),
@@ -81,7 +81,7 @@ fn what_is_seen_says_why_it_is_not_what_was_expected() {
 }
 
 #[test]
-fn what_cannot_be_done_is_skipped_for_its_true_reason() {
+fn skipped_actions_report_the_correct_reason() {
     let (_, skipped, _) = play(include_str!("reported/skipped-without-a-true-reason.raft"));
     assert_eq!(
         skipped,
@@ -100,7 +100,7 @@ fn what_cannot_be_done_is_skipped_for_its_true_reason() {
 fn recovers(text: &str) -> bool {
     let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-    let mut recovery = Recovery::default();
+    let mut recovery = RecoveryMonitor::default();
     while recovery.verdict().is_none() && run.step_forward().is_some() {
         recovery.observe(run.world());
     }
@@ -109,19 +109,19 @@ fn recovers(text: &str) -> bool {
 }
 
 #[test]
-fn a_healed_cluster_in_which_nobody_keeps_calm_is_found() {
+fn failure_to_recover_after_settle_is_detected() {
     assert!(!recovers(include_str!("reported/settle-is-judged.raft")));
     assert!(recovers("servers 3\nuntil 30s\nat 1s settle\n"));
 }
 
 /// A candidate that cannot win keeps preempting the one that can, which delays the election.
 #[test]
-fn a_leader_that_comes_late_is_no_alarm() {
+fn delayed_election_is_not_a_liveness_failure() {
     assert!(recovers(include_str!("reported/no-leader-in-time.raft")));
 }
 
 #[test]
-fn a_learner_that_alone_could_win_leads() {
+fn cluster_recovers_when_only_a_learner_can_win() {
     assert!(recovers(include_str!(
         "reported/only-a-learner-could-win.raft"
     )));
@@ -129,7 +129,7 @@ fn a_learner_that_alone_could_win_leads() {
 
 /// The healed quorum must make progress despite faults elsewhere and messages still in flight.
 #[test]
-fn a_healed_majority_is_enough() {
+fn healed_majority_recovers_despite_remaining_faults() {
     assert!(recovers(include_str!(
         "reported/leader-with-a-stopped-clock.raft"
     )));
@@ -139,7 +139,7 @@ fn a_healed_majority_is_enough() {
 /// A power cut erases votes that were already sent, so two leaders are elected in one term. The
 /// scenario hits this in 7 of 60 seeds. Fuzzing from a healthy cluster must find it every time.
 #[test]
-fn the_worst_moment_for_a_power_cut_is_found() {
+fn fork_search_finds_the_power_cut_that_erases_votes() {
     let text = include_str!("reported/power-cut.raft");
     let text = text.replace("when leader crash all\nthen after 10ms restart down", "");
     let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
@@ -148,15 +148,16 @@ fn the_worst_moment_for_a_power_cut_is_found() {
         let now = Time(1_000_000);
         run.seek_time(now);
         let wanted = Some(Property::ElectionSafety);
-        let mut futures = Futures::new(&run, now, 5_000_000, Trouble::ALL.to_vec(), wanted);
-        let found = futures.go_on(1_000_000);
+        let mut futures =
+            ForkSearch::new(&run, now, 5_000_000, FaultCategory::ALL.to_vec(), wanted);
+        let found = futures.advance(1_000_000);
         found.is_some()
     });
     assert_eq!(found.count(), 10);
 }
 
 #[test]
-fn links_that_change_otherwise_are_other_runs() {
+fn digest_covers_every_link_parameter() {
     let digest = |change: &str| {
         let text = format!("servers 3\nuntil 1ms\nat 0s set 1 -> 2 {change}\n");
         play(&text).2.world().digest()
@@ -175,15 +176,15 @@ fn links_that_change_otherwise_are_other_runs() {
 }
 
 #[test]
-fn curly_quotation_marks_are_read() {
-    let straight = "title \"It says “no”\"\nservers 3\n";
+fn curly_quotes_are_accepted() {
+    let straight_quotes = "title \"It says “no”\"\nservers 3\n";
     let curly = "title “It says 'no'”\nservers 3\nat 1s say „Hallo“\n";
-    let titles = [straight, curly].map(|text| Scenario::parse(text).expect("it").title);
+    let titles = [straight_quotes, curly].map(|text| Scenario::parse(text).expect("it").title);
     assert_eq!(titles, ["It says “no”", "It says 'no'"]);
 }
 
 #[test]
-fn what_is_counted_may_end_like_a_plural() {
+fn counted_events_accept_plural_forms() {
     let text = "servers 3\nuntil 1s\nexpect at-least 0 replies from 0s to 1s\n\
                 expect at-least 0 retries from 0s to 1s\nexpect violates any by 1s\n";
     let scenario = Scenario::parse(text).expect("both");
@@ -193,7 +194,7 @@ fn what_is_counted_may_end_like_a_plural() {
 }
 
 #[test]
-fn who_answers_the_second_leader_of_a_term_says_the_truth() {
+fn acks_to_a_second_leader_in_a_term_are_not_flagged() {
     let text = "servers 5\nuntil 1s\n\nat 20ms campaign 1\nthen campaign 2\n\
                 then forge vote-reply from all to candidates\n";
     let (_, _, run) = play(text);
@@ -206,7 +207,7 @@ fn who_answers_the_second_leader_of_a_term_says_the_truth() {
 }
 
 #[test]
-fn nothing_is_left_undone_in_silence() {
+fn ineffective_actions_report_a_reason() {
     for (text, why) in [
         (
             "option lease drift 1%\nat 1s campaign follower",
@@ -229,20 +230,21 @@ fn nothing_is_left_undone_in_silence() {
 }
 
 #[test]
-fn a_server_may_have_to_load_several_snapshots() {
+fn recovery_allows_time_to_load_several_snapshots() {
     assert!(recovers(include_str!(
         "reported/two-snapshots-to-load.raft"
     )));
 }
 
 #[test]
-fn the_swarm_cuts_the_power_at_the_worst_moment() {
-    let has_two_leaders = |seed: &u64| {
-        let drawn = swarm::scenario(*seed, &swarm::Profile::default());
-        let scenario = Scenario::parse(&format!("{drawn}rule vote-after-write off\n")).expect("it");
+fn fuzzer_finds_the_power_cut_that_erases_votes() {
+    let violates_election_safety = |seed: &u64| {
+        let generated = swarm::scenario(*seed, &swarm::SwarmProfile::default());
+        let scenario =
+            Scenario::parse(&format!("{generated}rule vote-after-write off\n")).expect("it");
         let wanted = Property::ElectionSafety;
-        let found = swarm::play_for(Arc::new(scenario), *seed, Some(wanted)).violations;
+        let found = swarm::run_scenario_until(Arc::new(scenario), *seed, Some(wanted)).violations;
         found.iter().any(|it| it.property == wanted)
     };
-    assert!((0..200).filter(has_two_leaders).count() >= 3);
+    assert!((0..200).filter(violates_election_safety).count() >= 3);
 }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use raftworks_sim::fuzz::swarm;
 use raftworks_sim::trace::{
-    Applied, CLAIMS, Claim, Judgement, LogPart, Missing, Observation, ObservedRole, Review,
-    SnapshotEnd, Verdict, Voters, Watch,
+    AppliedCommand, ClusterObserver, INVARIANTS, Invariant, InvariantResult, InvariantStatus,
+    LogSuffix, MissingData, Observation, ObservedRole, ObservedVoters, SnapshotEnd, TraceChecker,
 };
 use raftworks_sim::{Run, Scenario};
 
@@ -50,7 +50,7 @@ fn votes(server: &str, in_term: u64, candidate: &str) -> Observation {
 fn log(server: &str, from: u64, terms: &[u64]) -> Observation {
     let terms = terms.to_vec();
     Observation {
-        log: Some(LogPart { from, terms }),
+        log: Some(LogSuffix { from, terms }),
         ..of(server)
     }
 }
@@ -71,7 +71,7 @@ fn commits(server: &str, index: u64) -> Observation {
 
 fn applies(server: &str, index: u64, value: &str) -> Observation {
     Observation {
-        applied: vec![Applied {
+        applied: vec![AppliedCommand {
             index,
             value: Arc::from(value),
         }],
@@ -95,12 +95,12 @@ fn restarts(server: &str) -> Observation {
 }
 
 /// Returns the startup observation of one server in an empty three-server cluster.
-fn begins(server: &str) -> Observation {
+fn starts_empty(server: &str) -> Observation {
     let voters = ["a", "b", "c"].map(Arc::from).to_vec();
     Observation {
         voted_for: Some(None),
         log: log(server, 1, &[]).log,
-        members: Some([Voters::majority(voters)].into()),
+        members: Some([ObservedVoters::majority(voters)].into()),
         ..Observation {
             term: Some(0),
             ..restarts(server)
@@ -109,8 +109,8 @@ fn begins(server: &str) -> Observation {
 }
 
 /// Returns a trace in which servers a, b and c start, followed by `and_then`.
-fn three(and_then: &[Observation]) -> Vec<Observation> {
-    let mut all = vec![begins("a"), begins("b"), begins("c")];
+fn three_servers(and_then: &[Observation]) -> Vec<Observation> {
+    let mut all = vec![starts_empty("a"), starts_empty("b"), starts_empty("c")];
     all.extend_from_slice(and_then);
     all
 }
@@ -122,8 +122,8 @@ fn installs(server: &str, index: u64, term: u64) -> Observation {
     }
 }
 
-fn judge(observations: &[Observation]) -> Vec<Judgement> {
-    let mut review = Review::new();
+fn check_trace(observations: &[Observation]) -> Vec<InvariantResult> {
+    let mut review = TraceChecker::new();
     for (observation, line) in observations.iter().zip(1..) {
         review.observe(line, observation);
     }
@@ -131,35 +131,38 @@ fn judge(observations: &[Observation]) -> Vec<Judgement> {
 }
 
 /// Returns each violated invariant with the line of its first violation.
-fn violated(observations: &[Observation]) -> Vec<(Claim, u64)> {
-    let judgements = judge(observations).into_iter();
+fn violated(observations: &[Observation]) -> Vec<(Invariant, u64)> {
+    let judgements = check_trace(observations).into_iter();
     let violated = judgements.filter_map(|judgement| match judgement.verdict {
-        Verdict::Violated { breaches } => Some((judgement.claim, breaches[0].line)),
+        InvariantStatus::Violated {
+            violations: breaches,
+        } => Some((judgement.invariant, breaches[0].line)),
         _ => None,
     });
     violated.collect()
 }
 
-fn held(observations: &[Observation]) -> Vec<Claim> {
-    let judgements = judge(observations).into_iter();
-    let held = judgements.filter(|judgement| matches!(judgement.verdict, Verdict::Held { .. }));
-    held.map(|judgement| judgement.claim).collect()
+fn held(observations: &[Observation]) -> Vec<Invariant> {
+    let judgements = check_trace(observations).into_iter();
+    let held =
+        judgements.filter(|judgement| matches!(judgement.verdict, InvariantStatus::Held { .. }));
+    held.map(|judgement| judgement.invariant).collect()
 }
 
 #[test]
-fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
-    let cases: [(Claim, Vec<Observation>); 17] = [
+fn each_invariant_is_violated_in_isolation_at_the_expected_line() {
+    let cases: [(Invariant, Vec<Observation>); 17] = [
         (
-            Claim::ElectionSafety,
+            Invariant::ElectionSafety,
             vec![leads("a", 1), term("a", 2), leads("b", 1)],
         ),
         (
-            Claim::ElectedByMajority,
-            three(&[votes("a", 1, "a"), votes("b", 1, "b"), leads("a", 1)]),
+            Invariant::ElectedByMajority,
+            three_servers(&[votes("a", 1, "a"), votes("b", 1, "b"), leads("a", 1)]),
         ),
         (
-            Claim::CommittedByMajority,
-            three(&[
+            Invariant::CommittedByMajority,
+            three_servers(&[
                 votes("a", 1, "a"),
                 votes("b", 1, "a"),
                 leads("a", 1),
@@ -168,8 +171,8 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
             ]),
         ),
         (
-            Claim::CommittedByMajority,
-            three(&[
+            Invariant::CommittedByMajority,
+            three_servers(&[
                 log("b", 1, &[1]),
                 votes("a", 2, "a"),
                 votes("c", 2, "a"),
@@ -179,20 +182,20 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
             ]),
         ),
         (
-            Claim::OneVote,
+            Invariant::OneVote,
             vec![votes("a", 1, "b"), restarts("a"), votes("a", 1, "c")],
         ),
-        (Claim::TermsGrow, vec![term("a", 3), term("a", 2)]),
+        (Invariant::TermMonotonic, vec![term("a", 3), term("a", 2)]),
         (
-            Claim::LeaderAppendOnly,
+            Invariant::LeaderAppendOnly,
             vec![leads("a", 1), log("a", 1, &[1, 1]), log("a", 2, &[])],
         ),
         (
-            Claim::LeaderAppendOnly,
+            Invariant::LeaderAppendOnly,
             vec![leads("a", 1), ends("a", 5), ends("a", 4)],
         ),
         (
-            Claim::LogMatching,
+            Invariant::LogMatching,
             vec![
                 log("a", 1, &[1, 2]),
                 log("b", 1, &[1]),
@@ -200,11 +203,11 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
             ],
         ),
         (
-            Claim::LogMatching,
+            Invariant::LogMatching,
             vec![installs("a", 7, 2), log("a", 8, &[3]), log("b", 7, &[1, 3])],
         ),
         (
-            Claim::LeaderCompleteness,
+            Invariant::LeaderCompleteness,
             vec![
                 leads("a", 1),
                 log("a", 1, &[1, 1]),
@@ -214,7 +217,7 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
             ],
         ),
         (
-            Claim::CommitsAgree,
+            Invariant::CommitsAgree,
             vec![
                 term("a", 2),
                 log("a", 1, &[1]),
@@ -223,18 +226,24 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
                 commits("b", 1),
             ],
         ),
-        (Claim::CommitGrows, vec![commits("a", 5), commits("a", 4)]),
-        (Claim::IndicesInOrder, vec![ends("a", 3), commits("a", 4)]),
         (
-            Claim::IndicesInOrder,
+            Invariant::CommitIndexMonotonic,
+            vec![commits("a", 5), commits("a", 4)],
+        ),
+        (
+            Invariant::IndicesInOrder,
+            vec![ends("a", 3), commits("a", 4)],
+        ),
+        (
+            Invariant::IndicesInOrder,
             vec![commits("a", 3), applies("a", 4, "x")],
         ),
         (
-            Claim::IndicesInOrder,
+            Invariant::IndicesInOrder,
             vec![applies("a", 4, "x"), applies("a", 3, "y")],
         ),
         (
-            Claim::StateMachineSafety,
+            Invariant::StateMachineSafety,
             vec![applies("a", 1, "x=1"), applies("b", 1, "x=2")],
         ),
     ];
@@ -246,7 +255,7 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
             "{observations:#?}"
         );
     }
-    for claim in CLAIMS {
+    for claim in INVARIANTS {
         assert!(
             cases.iter().any(|(other, _)| *other == claim),
             "{claim:?} has no case"
@@ -256,7 +265,7 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
 
 /// These traces look suspicious but are legal in Raft.
 #[test]
-fn what_raft_allows_is_no_violation() {
+fn legal_traces_have_no_violations() {
     let cases: [(&str, Vec<Observation>); 9] = [
         (
             "a commit index is no promise beyond a restart",
@@ -345,43 +354,43 @@ fn at(time_us: u64, seen: Observation) -> Observation {
 /// A sampled server may have done things that the trace omits. An observation that comes later,
 /// with no timestamp or an equal one, may also describe something that happened earlier.
 #[test]
-fn a_majority_that_nobody_can_rule_out_is_no_violation() {
+fn unverifiable_majority_is_inconclusive() {
     let elected = [votes("a", 1, "a"), votes("b", 1, "a"), leads("a", 1)];
     let commits = [log("a", 1, &[1]), commits("a", 1)];
-    let told = |and_then: &[&[Observation]]| three(&and_then.concat());
-    let untimed = told(&[&elected, &commits, &[log("b", 1, &[1])]]);
-    let unwatched = told(&[&[sampled("c")], &elected, &commits]);
-    let has = |index, name| Missing::Entry {
+    let trace_of = |and_then: &[&[Observation]]| three_servers(&and_then.concat());
+    let untimed = trace_of(&[&elected, &commits, &[log("b", 1, &[1])]]);
+    let unwatched = trace_of(&[&[sampled("c")], &elected, &commits]);
+    let has = |index, name| MissingData::Entry {
         index,
         of: vec![Arc::from(name)],
     };
-    for (observations, expected) in [(untimed, Missing::Order), (unwatched, has(1, "c"))] {
+    for (observations, expected) in [(untimed, MissingData::Order), (unwatched, has(1, "c"))] {
         assert_eq!(violated(&observations), []);
-        let judgements = judge(&observations).into_iter();
-        let mut untold = judgements.filter_map(|judgement| judgement.untold);
-        let only = untold.next().expect("it cannot be told");
-        assert_eq!((only.times, only.missing), (1, expected));
-        assert_eq!(untold.next(), None);
+        let judgements = check_trace(&observations).into_iter();
+        let mut inconclusive = judgements.filter_map(|judgement| judgement.inconclusive);
+        let only = inconclusive.next().expect("it cannot be told");
+        assert_eq!((only.count, only.missing), (1, expected));
+        assert_eq!(inconclusive.next(), None);
     }
 
     let timed = |of_b: u64| {
-        let mut all = three(&elected);
+        let mut all = three_servers(&elected);
         all.extend(commits.clone().map(|seen| at(10, seen)));
         all.push(at(of_b, log("b", 1, &[1])));
         violated(&all)
     };
     assert_eq!(timed(10), [], "at the same time");
-    assert_eq!(timed(11), [(Claim::CommittedByMajority, 8)], "later");
+    assert_eq!(timed(11), [(Invariant::CommittedByMajority, 8)], "later");
 }
 
 /// In a joint configuration, a quorum needs a majority of both the old and the new voters.
 #[test]
-fn both_groups_elect_a_leader_and_commit() {
+fn joint_configuration_needs_both_majorities_to_elect() {
     let groups = [["a", "b", "c"], ["a", "d", "e"]];
-    let groups = groups.map(|names| Voters::majority(names.map(Arc::from).to_vec()));
+    let groups = groups.map(|names| ObservedVoters::majority(names.map(Arc::from).to_vec()));
     let joint = |name| Observation {
         members: Some(groups.clone().into()),
-        ..begins(name)
+        ..starts_empty(name)
     };
     let begin = ["a", "b", "c", "d", "e"].map(joint);
     let outcome = |second: &str, third: &str| {
@@ -395,18 +404,18 @@ fn both_groups_elect_a_leader_and_commit() {
         violated(&all)
     };
     assert_eq!(outcome("b", "d"), []);
-    assert_eq!(outcome("b", "c"), [(Claim::ElectedByMajority, 9)]);
-    assert_eq!(outcome("e", "d"), [(Claim::ElectedByMajority, 9)]);
+    assert_eq!(outcome("b", "c"), [(Invariant::ElectedByMajority, 9)]);
+    assert_eq!(outcome("e", "d"), [(Invariant::ElectedByMajority, 9)]);
 }
 
 /// An invariant is reported as holding only if the trace has the data to check it.
 #[test]
-fn what_is_not_said_is_not_judged() {
+fn invariants_without_data_are_not_checked() {
     assert_eq!(held(&[]), []);
-    assert_eq!(held(&[leads("a", 1)]), [Claim::ElectionSafety]);
+    assert_eq!(held(&[leads("a", 1)]), [Invariant::ElectionSafety]);
     assert_eq!(
         held(&[commits("a", 1), commits("a", 2)]),
-        [Claim::CommitGrows]
+        [Invariant::CommitIndexMonotonic]
     );
     // A last index reveals nothing about the contents of the log.
     let ends = [
@@ -416,36 +425,36 @@ fn what_is_not_said_is_not_judged() {
         ends("b", 4),
         leads("b", 2),
     ];
-    assert!(!held(&ends).contains(&Claim::LeaderCompleteness));
-    assert!(!held(&ends).contains(&Claim::CommitsAgree));
+    assert!(!held(&ends).contains(&Invariant::LeaderCompleteness));
+    assert!(!held(&ends).contains(&Invariant::CommitsAgree));
 }
 
 /// Extreme terms and indexes must not cause an overflow.
 #[test]
-fn hostile_observations_are_judged_and_nothing_overflows() {
-    let most = (1 << 62) - 1;
+fn extreme_values_do_not_overflow() {
+    let max = (1 << 62) - 1;
     let hostile = [
-        log("a", most, &[most; 3]),
-        ends("a", most),
-        commits("a", most),
-        applies("a", most, ""),
-        installs("a", most, most),
+        log("a", max, &[max; 3]),
+        ends("a", max),
+        commits("a", max),
+        applies("a", max, ""),
+        installs("a", max, max),
         log("a", 0, &[0]),
-        leads("a", most),
+        leads("a", max),
         ends("a", 0),
         leads("b", 0),
-        log("b", most, &[]),
+        log("b", max, &[]),
         commits("b", 0),
     ];
     assert!(!violated(&hostile).is_empty());
 }
 
 /// Runs a scenario to its end and passes its observations to the trace checker.
-fn judged(scenario: Scenario, seed: u64) -> (Run, Vec<Judgement>) {
+fn run_and_check(scenario: Scenario, seed: u64) -> (Run, Vec<InvariantResult>) {
     let until = scenario.until;
     let mut run = Run::new(Arc::new(scenario), seed);
-    let mut review = Review::new();
-    let (mut watch, first) = Watch::new(run.world());
+    let mut review = TraceChecker::new();
+    let (mut watch, first) = ClusterObserver::new(run.world());
     for seen in &first {
         review.observe(0, seen);
     }
@@ -460,15 +469,15 @@ fn judged(scenario: Scenario, seed: u64) -> (Run, Vec<Judgement>) {
 /// The initial logs violate Log Matching. The trace checker and the simulator's own checker must
 /// both detect it.
 #[test]
-fn a_run_that_is_broken_is_seen_to_be() {
+fn both_checkers_detect_inconsistent_logs() {
     let text = "servers 2\nlog 1: 1 2\nlog 2: 2 2\nuntil 1s\n";
-    let (run, judgements) = judged(Scenario::parse(text).expect("a scenario"), 1);
+    let (run, judgements) = run_and_check(Scenario::parse(text).expect("a scenario"), 1);
     let matching = judgements
         .iter()
-        .find(|j| j.claim == Claim::LogMatching)
+        .find(|j| j.invariant == Invariant::LogMatching)
         .expect("it");
     assert!(
-        matches!(matching.verdict, Verdict::Violated { .. }),
+        matches!(matching.verdict, InvariantStatus::Violated { .. }),
         "{matching}"
     );
     let inside = run.world().violations();
@@ -482,20 +491,20 @@ fn a_run_that_is_broken_is_seen_to_be() {
 /// On fuzzed runs, the trace checker must report no violations and evaluate every invariant at
 /// least once.
 #[test]
-fn a_swarm_is_judged_clean_from_outside() {
-    let mut all: Vec<Claim> = Vec::new();
+fn fuzzed_runs_pass_the_trace_checker() {
+    let mut all: Vec<Invariant> = Vec::new();
     for seed in 0..25 {
-        let scenario = swarm::scenario(seed, &swarm::Profile::default());
-        for judgement in judged(scenario, seed).1 {
+        let scenario = swarm::scenario(seed, &swarm::SwarmProfile::default());
+        for judgement in run_and_check(scenario, seed).1 {
             match judgement.verdict {
-                Verdict::Violated { .. } => panic!("seed {seed}: {judgement}"),
-                Verdict::Held { .. } if !all.contains(&judgement.claim) => {
-                    all.push(judgement.claim);
+                InvariantStatus::Violated { .. } => panic!("seed {seed}: {judgement}"),
+                InvariantStatus::Held { .. } if !all.contains(&judgement.invariant) => {
+                    all.push(judgement.invariant);
                 }
                 _ => {}
             }
         }
     }
     all.sort_unstable();
-    assert_eq!(all, CLAIMS, "what no run lets be judged is not tested");
+    assert_eq!(all, INVARIANTS, "what no run lets be judged is not tested");
 }

@@ -8,34 +8,34 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use raftworks_sim::fuzz::swarm::{self, Profile};
-use raftworks_sim::scenario::{Judge, Verdict};
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
+use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::{Rule, Run, Scenario, World};
 
 /// The result of running a scenario to its end.
-struct Outcome {
+struct RunResult {
     /// Names of the violated properties, in order of violation.
     violated: Vec<&'static str>,
-    verdicts: Vec<Verdict>,
-    finding: Option<String>,
+    verdicts: Vec<ExpectationResult>,
+    abort_reason: Option<String>,
 }
 
-fn run_to_the_end(scenario: Scenario) -> Outcome {
+fn run_to_the_end(scenario: Scenario) -> RunResult {
     let scenario = Arc::new(scenario);
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-    let mut judge = Judge::new(Arc::clone(&scenario));
+    let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
     judge.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
         judge.observe(run.world());
     }
     let world = run.world();
-    Outcome {
+    RunResult {
         violated: world
             .violations()
             .iter()
             .map(|violation| violation.property.name())
             .collect(),
-        finding: world.finding().map(ToString::to_string),
+        abort_reason: world.abort_reason().map(ToString::to_string),
         verdicts: judge.finish(world),
     }
 }
@@ -50,7 +50,7 @@ fn text_for(rule: Rule) -> String {
 }
 
 /// Returns the scenario for `rule` with the rule disabled, and the control with it enabled.
-fn both(rule: Rule) -> (Scenario, Scenario) {
+fn scenario_and_control(rule: Rule) -> (Scenario, Scenario) {
     let text = text_for(rule);
     let line = format!("rule {} off", rule.name());
     assert!(text.lines().any(|other| other == line), "{}", rule.name());
@@ -61,14 +61,14 @@ fn both(rule: Rule) -> (Scenario, Scenario) {
 }
 
 /// A row of the rule tables: the rule, the first property that fails without it, and a later one.
-struct Row {
+struct RuleRow {
     rule: Rule,
     first: String,
     then: String,
 }
 
 /// Parses the tables in `docs/rules.md`.
-fn rows() -> Vec<Row> {
+fn rows() -> Vec<RuleRow> {
     let document = include_str!("../../docs/rules.md");
     let rows = document.lines().filter(|line| line.starts_with("| `"));
     let rows = rows.map(|line| {
@@ -79,7 +79,7 @@ fn rows() -> Vec<Row> {
             cells.len() == 8 && cells[1..7].iter().all(|cell| !cell.is_empty()),
             "{line}"
         );
-        Row {
+        RuleRow {
             rule,
             first: cells[4].to_owned(),
             then: cells[5].to_owned(),
@@ -89,61 +89,61 @@ fn rows() -> Vec<Row> {
 }
 
 #[test]
-fn the_document_has_every_rule_once_in_order() {
+fn every_rule_is_documented_once_and_in_order() {
     let documented: Vec<Rule> = rows().iter().map(|row| row.rule).collect();
     assert_eq!(documented, Rule::all());
 }
 
 /// Runs a rule's scenario and its control, and returns any differences from the documented outcome.
-fn complaints(row: &Row) -> Vec<String> {
-    let (without, with) = both(row.rule);
+fn discrepancies(row: &RuleRow) -> Vec<String> {
+    let (without, with) = scenario_and_control(row.rule);
     let (without, with) = (run_to_the_end(without), run_to_the_end(with));
-    let mut wrong = Vec::new();
-    let mut need = |so: bool, what: String| {
-        if !so {
-            wrong.push(format!("{}: {what}", row.rule.name()));
+    let mut errors = Vec::new();
+    let mut require = |condition: bool, message: String| {
+        if !condition {
+            errors.push(format!("{}: {message}", row.rule.name()));
         }
     };
-    let failed = |verdicts: &[Verdict]| -> Vec<String> {
+    let failed = |verdicts: &[ExpectationResult]| -> Vec<String> {
         let failed = verdicts.iter().filter(|verdict| !verdict.holds);
         failed.map(|verdict| verdict.text.clone()).collect()
     };
-    need(
+    require(
         with.violated.is_empty(),
         format!("with the rule: {:?}", with.violated),
     );
-    need(
-        with.finding.is_none(),
-        format!("with the rule: {:?}", with.finding),
+    require(
+        with.abort_reason.is_none(),
+        format!("with the rule: {:?}", with.abort_reason),
     );
     let missed = failed(&with.verdicts);
-    need(
+    require(
         missed.is_empty(),
         format!("with the rule, these fail: {missed:?}"),
     );
     let violated = &without.violated;
     if row.first == "*liveness*" {
         let missed = failed(&without.verdicts);
-        need(
+        require(
             !missed.is_empty(),
             "without the rule, all comes out".to_owned(),
         );
-        need(
+        require(
             violated.is_empty(),
             format!("without the rule: {violated:?}"),
         );
     } else {
         let first = violated.first() == Some(&&*row.first);
         let then = row.then == "\u{2014}" || violated.contains(&&*row.then);
-        need(first && then, format!("without the rule: {violated:?}"));
+        require(first && then, format!("without the rule: {violated:?}"));
     }
-    wrong
+    errors
 }
 
 #[test]
-fn each_rule_matters() {
-    let wrong: Vec<String> = rows().iter().flat_map(complaints).collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+fn disabling_each_rule_causes_the_documented_failure() {
+    let errors: Vec<String> = rows().iter().flat_map(discrepancies).collect();
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
 }
 
 /// A server with rules disabled may misbehave, but it must not panic, even if the run continues
@@ -151,19 +151,19 @@ fn each_rule_matters() {
 ///
 /// To try more seeds, run `RULES_SEEDS=500 cargo test -p raftworks-sim rules::disabled_rules`.
 #[test]
-fn no_missing_rule_makes_a_server_panic() {
+fn disabled_rules_never_cause_a_panic() {
     let given = std::env::var("RULES_SEEDS").ok();
     let seeds = given.and_then(|n| n.parse().ok()).unwrap_or(2_u64);
-    let profile = Profile {
+    let profile = SwarmProfile {
         chaos_us: 3_000_000,
-        ..Profile::default()
+        ..SwarmProfile::default()
     };
     let all = Rule::all();
     let each = all.iter().map(std::slice::from_ref).chain([&all[..]]);
-    for (missing, place) in each.zip(0_u64..) {
-        for seed in (0..seeds).map(|seed| place + 100 * seed) {
+    for (disabled, index) in each.zip(0_u64..) {
+        for seed in (0..seeds).map(|seed| index + 100 * seed) {
             let mut scenario = swarm::scenario(seed, &profile);
-            for &rule in missing {
+            for &rule in disabled {
                 scenario.cluster.options.rules.switch(rule, false);
             }
             let run = || {
@@ -175,7 +175,7 @@ fn no_missing_rule_makes_a_server_panic() {
             let events = std::panic::catch_unwind(run);
             assert!(
                 events.is_ok_and(|n| n > 0),
-                "seed {seed}, without {missing:?}"
+                "seed {seed}, without {disabled:?}"
             );
         }
     }
@@ -184,7 +184,7 @@ fn no_missing_rule_makes_a_server_panic() {
 /// Raft does not tolerate Byzantine servers. With three servers, one that votes twice can elect two
 /// leaders. With four, any two majorities share two servers, so one is not enough.
 #[test]
-fn one_server_that_votes_twice_is_enough_for_an_odd_number() {
+fn one_double_voter_breaks_election_safety_with_three_servers_but_not_four() {
     let text = |servers: u64| {
         format!(
             "servers {servers}\nserver 3 rule one-vote off\nlatency 10ms\ndisk 1ms\nuntil 1s\n\

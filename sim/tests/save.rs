@@ -49,10 +49,10 @@ fn digest_of(text: &str) -> String {
 }
 
 #[test]
-fn a_saved_scenario_does_the_same() {
+fn exported_scenario_reproduces_the_run() {
     let mut run = run();
     let saved = export::as_scenario(&run);
-    assert_eq!(saved.differs_at, None, "{}", saved.text);
+    assert_eq!(saved.diverges_at, None, "{}", saved.text);
     run.seek_time(Time(3_000_000));
     assert_eq!(
         digest_of(&saved.text),
@@ -79,7 +79,7 @@ fn a_saved_scenario_does_the_same() {
 /// If the language cannot express the order of events, the exported text names the event at which
 /// it diverges.
 #[test]
-fn what_a_scenario_cannot_say_is_said() {
+fn export_reports_where_it_diverges() {
     let scenario = Arc::new(Scenario::parse(TEXT).expect("a scenario"));
     let mut run = Run::new(scenario, 12);
     // Act just after an event, at the same instant. A scenario step at that time would run before
@@ -88,7 +88,7 @@ fn what_a_scenario_cannot_say_is_said() {
     let now = run.world().now();
     run.act(now, parse_action("crash 2").expect("an action"));
     let saved = export::as_scenario(&run);
-    let event = saved.differs_at.expect("it is another run");
+    let event = saved.diverges_at.expect("it is another run");
     assert!(event <= 300 && event > 280, "{event}");
     assert!(
         saved
@@ -100,7 +100,7 @@ fn what_a_scenario_cannot_say_is_said() {
 
 /// The exported test must match the golden file included above.
 #[test]
-fn a_saved_test_is_the_one_that_is_compiled_here() {
+fn exported_test_matches_the_golden_file() {
     let text = export::as_test(&run(), "2 of a kind: cut & heal!");
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/run.rs.txt");
     let text = format!(

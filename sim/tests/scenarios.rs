@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use raftworks_core::Time;
-use raftworks_sim::scenario::{Judge, Order, Step, parse_action};
+use raftworks_sim::scenario::{Directive, ExpectationChecker, ScenarioStep, parse_action};
 use raftworks_sim::{Action, Run, Scenario, World};
 
 use crate::files::scenario_files;
@@ -21,52 +21,52 @@ fn scenarios() -> Vec<(String, Arc<Scenario>)> {
 }
 
 /// Runs a scenario to its end and returns a description of each failure.
-fn faults(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
+fn failures_of(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
     let mut run = Run::new(Arc::clone(scenario), seed);
-    let mut judge = Judge::new(Arc::clone(scenario));
-    let mut said = BTreeSet::new();
+    let mut judge = ExpectationChecker::new(Arc::clone(scenario));
+    let mut shown = BTreeSet::new();
     let mut watch = |world: &World| {
         judge.observe(world);
-        said.extend(world.caption().map(|caption| Arc::clone(&caption.text)));
+        shown.extend(world.caption().map(|caption| Arc::clone(&caption.text)));
     };
     watch(run.world());
     while run.next_event_by(scenario.until).is_some() {
         watch(run.world());
     }
-    let mut faults: Vec<String> = Vec::new();
+    let mut failures: Vec<String> = Vec::new();
     for verdict in judge.finish(run.world()) {
         if !verdict.holds {
             let (line, detail, text) = (verdict.line, verdict.detail(), verdict.text);
-            faults.push(format!("line {line}: {text} (seen: {detail})"));
+            failures.push(format!("line {line}: {text} (seen: {detail})"));
         }
     }
-    let violations = scenario.unexpected(run.world().violations());
-    faults.extend(violations.map(ToString::to_string));
-    faults.extend(run.world().finding().map(ToString::to_string));
+    let violations = scenario.unexpected_violations(run.world().violations());
+    failures.extend(violations.map(ToString::to_string));
+    failures.extend(run.world().abort_reason().map(ToString::to_string));
     for step in &scenario.steps {
         // For a quiz step, the first text is the question itself.
         if step
-            .order
+            .directive
             .texts()
             .first()
-            .is_some_and(|text| !said.contains(*text))
+            .is_some_and(|text| !shown.contains(*text))
         {
-            faults.push(format!("line {} was never said", step.line));
+            failures.push(format!("line {} was never said", step.line));
         }
     }
-    faults
+    failures
 }
 
 #[test]
-fn every_scenario_comes_out_with_its_own_seed_and_with_others() {
+fn every_scenario_passes_with_many_seeds() {
     let scenarios = scenarios();
     assert!(scenarios.len() >= 5, "only {} scenarios", scenarios.len());
     let mut failed = Vec::new();
     for (name, scenario) in &scenarios {
         for seed in std::iter::once(scenario.seed).chain(1000..1000 + OTHER_SEEDS) {
-            for fault in faults(scenario, seed) {
+            for failure in failures_of(scenario, seed) {
                 failed.push(format!(
-                    "raftworks run scenarios/{name}.raft --seed {seed}\n    {fault}"
+                    "raftworks run scenarios/{name}.raft --seed {seed}\n    {failure}"
                 ));
             }
         }
@@ -75,11 +75,11 @@ fn every_scenario_comes_out_with_its_own_seed_and_with_others() {
 }
 
 #[test]
-fn every_scenario_has_a_title_a_lesson_and_expectations() {
+fn every_scenario_has_a_title_description_and_expectations() {
     for (name, scenario) in scenarios() {
         assert!(!scenario.title.is_empty(), "{name} has no title");
         assert!(
-            !scenario.about.is_empty(),
+            !scenario.description.is_empty(),
             "{name} does not say what it is about"
         );
         assert!(!scenario.expectations.is_empty(), "{name} expects nothing");
@@ -88,14 +88,14 @@ fn every_scenario_has_a_title_a_lesson_and_expectations() {
 
 /// Guards against a vacuous test: false expectations must be reported as failures.
 #[test]
-fn a_wrong_expectation_is_noticed() {
+fn false_expectations_are_reported() {
     let text = "servers 3\nexpect never leader from 0s to 2s\nexpect term 99 by 1s\n";
     let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
-    assert_eq!(faults(&scenario, 1).len(), 2);
+    assert_eq!(failures_of(&scenario, 1).len(), 2);
 }
 
 /// Actions that a user might repeatedly perform on any scenario.
-const TROUBLE: [&str; 10] = [
+const USER_ACTIONS: [&str; 10] = [
     "crash leader",
     "crash 1",
     "crash 5",
@@ -111,22 +111,25 @@ const TROUBLE: [&str; 10] = [
 /// A user can interfere with any scenario, and Raft must stay safe. This also catches initial
 /// states that Raft could never have produced.
 #[test]
-fn no_reader_makes_a_scenario_violate_a_property() {
+fn user_actions_never_violate_a_property() {
     // Skip forced reconfigurations: if the old members came back, there would be two clusters.
-    let is_forced = |step: &Step| matches!(step.order, Order::Act(Action::ForceMembers { .. }));
+    let is_forced =
+        |step: &ScenarioStep| matches!(step.directive, Directive::Act(Action::ForceMembers { .. }));
     let mut all = scenarios();
     all.retain(|(_, scenario)| !scenario.steps.iter().any(is_forced));
     for (name, scenario) in all {
         for seed in 0..40_u64 {
             let mut run = Run::new(Arc::clone(&scenario), seed);
             for step in 0..60_u64 {
-                let choice = (seed + step * step + step * (seed / 10)) % TROUBLE.len() as u64;
+                let choice = (seed + step * step + step * (seed / 10)) % USER_ACTIONS.len() as u64;
                 let time = Time(1_000 + step * 70_000);
                 run.seek_time(time);
-                let action = parse_action(TROUBLE[choice as usize]).expect("an action");
+                let action = parse_action(USER_ACTIONS[choice as usize]).expect("an action");
                 run.act(time, action);
             }
-            let violation = scenario.unexpected(run.world().violations()).next();
+            let violation = scenario
+                .unexpected_violations(run.world().violations())
+                .next();
             assert!(violation.is_none(), "{name}, seed {seed}: {violation:?}");
         }
     }
@@ -134,7 +137,7 @@ fn no_reader_makes_a_scenario_violate_a_property() {
 
 /// The core's table of known bugs refers to scenarios for those bugs that need a full simulation.
 #[test]
-fn scenarios_that_the_core_names_exist() {
+fn scenarios_in_the_known_bug_table_exist() {
     let table = include_str!("../../core/tests/transcripts/README.md");
     let named = table
         .split('`')

@@ -3,18 +3,18 @@
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
-use raftworks_sim::scenario::{Order, Step};
+use raftworks_sim::scenario::{Directive, ScenarioStep};
 use raftworks_sim::{Run, Scenario};
 
 /// Returns the servers that `selector` matches after running `lines` for one second on seven
 /// servers.
-fn meant(lines: &str, selector: &str) -> Vec<u64> {
+fn selected(lines: &str, selector: &str) -> Vec<u64> {
     let text = format!("servers 7\nuntil 2s\n{lines}\nat 1s name {selector} as them\n");
     let scenario = Arc::new(Scenario::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}")));
     let mut run = Run::new(Arc::clone(&scenario), 7);
     run.seek_time(Time(1_000_000));
-    let Some(Step {
-        order: Order::Name { who, .. },
+    let Some(ScenarioStep {
+        directive: Directive::Name { who, .. },
         ..
     }) = scenario.steps.last()
     else {
@@ -28,69 +28,69 @@ fn meant(lines: &str, selector: &str) -> Vec<u64> {
 const MEMBERS: &str = "members 1 2 3 4 5 learners 6 witnesses 5\nat 10ms timeout 3";
 
 #[test]
-fn members_are_those_of_the_leader() {
-    assert_eq!(meant(MEMBERS, "leader"), [3]);
-    assert_eq!(meant(MEMBERS, "voters"), [1, 2, 3, 4, 5]);
-    assert_eq!(meant(MEMBERS, "learners"), [6]);
-    assert_eq!(meant(MEMBERS, "witnesses"), [5]);
+fn membership_selectors_use_the_leaders_configuration() {
+    assert_eq!(selected(MEMBERS, "leader"), [3]);
+    assert_eq!(selected(MEMBERS, "voters"), [1, 2, 3, 4, 5]);
+    assert_eq!(selected(MEMBERS, "learners"), [6]);
+    assert_eq!(selected(MEMBERS, "witnesses"), [5]);
     let changed = format!("{MEMBERS}\nat 300ms remove 2\nat 400ms partition 3 | rest");
-    assert_eq!(meant(&changed, "voters"), [1, 3, 4, 5]);
+    assert_eq!(selected(&changed, "voters"), [1, 3, 4, 5]);
 }
 
 #[test]
-fn a_majority_has_the_leader_and_who_is_up() {
-    assert_eq!(meant(MEMBERS, "majority"), [1, 2, 3]);
-    assert_eq!(meant(MEMBERS, "minority"), [4, 5]);
+fn majority_prefers_the_leader_and_running_servers() {
+    assert_eq!(selected(MEMBERS, "majority"), [1, 2, 3]);
+    assert_eq!(selected(MEMBERS, "minority"), [4, 5]);
     let crashed = format!("{MEMBERS}\nat 900ms crash 1");
-    assert_eq!(meant(&crashed, "majority"), [2, 3, 4]);
-    assert_eq!(meant(&crashed, "minority"), [1, 5]);
-    assert_eq!(meant(&crashed, "down"), [1]);
-    assert_eq!(meant(&crashed, "up"), [2, 3, 4, 5, 6, 7]);
+    assert_eq!(selected(&crashed, "majority"), [2, 3, 4]);
+    assert_eq!(selected(&crashed, "minority"), [1, 5]);
+    assert_eq!(selected(&crashed, "down"), [1]);
+    assert_eq!(selected(&crashed, "up"), [2, 3, 4, 5, 6, 7]);
     // Without a leader, the servers with the lowest IDs form the majority.
-    let nobody = "election-timeout 2s..3s";
-    assert_eq!(meant(nobody, "majority"), [1, 2, 3, 4]);
-    assert_eq!(meant(nobody, "minority"), [5, 6, 7]);
+    let leaderless = "election-timeout 2s..3s";
+    assert_eq!(selected(leaderless, "majority"), [1, 2, 3, 4]);
+    assert_eq!(selected(leaderless, "minority"), [5, 6, 7]);
 }
 
 #[test]
-fn logs_tell_who_has_what() {
+fn log_selectors_match_log_contents() {
     let logs = "election-timeout 5s..6s\nlog 1: 1 1 2\nlog 2: 1 1\nlog 3: 1 3\nlog 4: 1 1 2\n\
                 log 5: term 3\nlog 6: term 3\nlog 7: term 3\nat 500ms crash 4";
-    assert_eq!(meant(logs, "with 3"), [1, 4]);
-    assert_eq!(meant(logs, "without 3"), [2, 3, 5, 6, 7]);
-    assert_eq!(meant(logs, "with 0"), [1, 2, 3, 4, 5, 6, 7]);
+    assert_eq!(selected(logs, "with 3"), [1, 4]);
+    assert_eq!(selected(logs, "without 3"), [2, 3, 5, 6, 7]);
+    assert_eq!(selected(logs, "with 0"), [1, 2, 3, 4, 5, 6, 7]);
     assert_eq!(
-        meant(logs, "newest"),
+        selected(logs, "newest"),
         [3],
         "the last term counts before the length"
     );
-    assert_eq!(meant(logs, "oldest"), [5]);
+    assert_eq!(selected(logs, "oldest"), [5]);
     // Entries that a snapshot covers still count as present.
     let compacted = format!("{MEMBERS}\nat 300ms write x=1\nat 600ms snapshot all");
-    assert_eq!(meant(&compacted, "with 2"), [1, 2, 3, 4, 5, 6]);
-    assert_eq!(meant(&compacted, "without 2"), [7]);
+    assert_eq!(selected(&compacted, "with 2"), [1, 2, 3, 4, 5, 6]);
+    assert_eq!(selected(&compacted, "without 2"), [7]);
 }
 
 #[test]
-fn what_servers_do_tells_who_they_are() {
+fn role_selectors_match_server_states() {
     let alone = format!("{MEMBERS}\nat 500ms pause 6\nat 600ms partition 1 | rest");
-    assert_eq!(meant(&alone, "paused"), [6]);
-    assert_eq!(meant(&alone, "candidates"), [1]);
-    assert_eq!(meant(&alone, "followers"), [1, 2, 4, 5, 6, 7]);
+    assert_eq!(selected(&alone, "paused"), [6]);
+    assert_eq!(selected(&alone, "candidates"), [1]);
+    assert_eq!(selected(&alone, "followers"), [1, 2, 4, 5, 6, 7]);
 }
 
 #[test]
-fn several_words_mean_all_of_them() {
-    assert_eq!(meant(MEMBERS, "5 1 leader"), [1, 3, 5]);
-    assert_eq!(meant(MEMBERS, "server 2 witnesses 2"), [2, 5]);
+fn selector_lists_match_the_union() {
+    assert_eq!(selected(MEMBERS, "5 1 leader"), [1, 3, 5]);
+    assert_eq!(selected(MEMBERS, "server 2 witnesses 2"), [2, 5]);
     let crashed = format!("{MEMBERS}\nat 900ms crash leader 1");
-    assert_eq!(meant(&crashed, "down"), [1, 3]);
+    assert_eq!(selected(&crashed, "down"), [1, 3]);
 }
 
 #[test]
-fn members_that_come_or_go_can_be_told_by_what_they_do() {
+fn membership_changes_accept_selectors() {
     let changed = format!("{MEMBERS}\nat 300ms remove leader");
-    assert_eq!(meant(&changed, "voters"), [1, 2, 4, 5]);
+    assert_eq!(selected(&changed, "voters"), [1, 2, 4, 5]);
     let changed = format!("{MEMBERS}\nat 300ms name learners as ours\nat 400ms add voter ours");
-    assert_eq!(meant(&changed, "voters"), [1, 2, 3, 4, 5, 6]);
+    assert_eq!(selected(&changed, "voters"), [1, 2, 3, 4, 5, 6]);
 }

@@ -1,14 +1,16 @@
 //! Checks that every setting of the Raft core can be changed through the simulator, and therefore
 //! from scenarios and the playground.
 
-use raftworks_sim::{Backoff, ClusterSettings, LIMITS, Limit, Own, ServerId, Setting, Span};
+use raftworks_sim::{
+    Backoff, ClusterSettings, DelayDistribution, LIMITS, Limit, ServerId, ServerOverride, Setting,
+};
 
 /// Returns the name and value of each core setting of server 2. The exhaustive pattern stops
 /// compiling when the core gains a field.
 fn fields(cluster: &ClusterSettings) -> Vec<(&'static str, String)> {
     let raftworks_core::Config {
         // Disabled rules have their own controls in the playground.
-        broken: _,
+        disabled_rules: _,
         // A server's ID is fixed.
         id: _,
         election_timeout_min_us,
@@ -39,7 +41,7 @@ fn fields(cluster: &ClusterSettings) -> Vec<(&'static str, String)> {
         max_snapshot_parts_in_flight,
         max_snapshots_in_flight,
         max_snapshot_bytes,
-    } = cluster.config_of(ServerId(2));
+    } = cluster.server_config(ServerId(2));
     vec![
         (
             "election_timeout_min_us",
@@ -91,8 +93,8 @@ fn fields(cluster: &ClusterSettings) -> Vec<(&'static str, String)> {
 }
 
 #[test]
-fn every_setting_of_the_core_can_be_set() {
-    let plain = ClusterSettings::default();
+fn every_core_setting_is_configurable() {
+    let defaults = ClusterSettings::default();
     let mut all = vec![
         Setting::PreVote(true),
         Setting::CheckQuorum(true),
@@ -107,26 +109,29 @@ fn every_setting_of_the_core_can_be_set() {
         Setting::Chunk(7),
         Setting::Priority(ServerId(2), 7),
         Setting::ReadTimeout(7),
-        Setting::Own(ServerId(2), Own::Campaign(false)),
-        Setting::ElectionTimeout(Span::between(70_000, 80_000)),
+        Setting::Override(ServerId(2), ServerOverride::Campaign(false)),
+        Setting::ElectionTimeout(DelayDistribution::between(70_000, 80_000)),
         Setting::Heartbeat(7_000),
     ];
     // The simulator enforces this limit before a message reaches the core.
-    let of_core = LIMITS
+    let core_limits = LIMITS
         .into_iter()
         .filter(|it| *it != Limit::MessagesPerSecond);
-    all.extend(of_core.map(|limit| Setting::Limit(limit, 7)));
-    let mut untouched = fields(&plain);
+    all.extend(core_limits.map(|limit| Setting::Limit(limit, 7)));
+    let mut untouched = fields(&defaults);
     for setting in all {
-        let mut cluster = plain.clone();
+        let mut cluster = defaults.clone();
         cluster.set(setting);
-        let checked = cluster.config_of(ServerId(2)).check();
+        let checked = cluster.server_config(ServerId(2)).check();
         checked.unwrap_or_else(|error| panic!("{setting:?}: {error}"));
         let changed = fields(&cluster);
         let same = |field: &(&str, String)| changed.contains(field);
         let before = untouched.len();
-        let still = fields(&plain).iter().filter(|field| same(field)).count();
-        assert!(still < fields(&plain).len(), "{setting:?} changes nothing");
+        let still = fields(&defaults).iter().filter(|field| same(field)).count();
+        assert!(
+            still < fields(&defaults).len(),
+            "{setting:?} changes nothing"
+        );
         untouched.retain(same);
         assert!(untouched.len() <= before);
     }

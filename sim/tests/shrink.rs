@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::liveness::Demand;
-use raftworks_sim::fuzz::shrink::{Shrinker, Target};
-use raftworks_sim::fuzz::swarm::{self, Profile};
-use raftworks_sim::scenario::{Judge, Order, When};
+use raftworks_sim::check::liveness::LivenessRequirement;
+use raftworks_sim::fuzz::shrink::{ShrinkTarget, Shrinker};
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
+use raftworks_sim::scenario::{Directive, ExpectationChecker, Schedule};
 use raftworks_sim::{Action, Rule, Scenario, Time, World};
 
 /// Wipes three of five disks, which Raft cannot survive, among many irrelevant steps and settings.
@@ -45,14 +45,15 @@ const LOGS: &str = "servers 5\nseed 77\nuntil 3s\nlog 1: 1 2\nlog 2: 2 2\nlog 3:
                     client pause 10ms..20ms timeout 200ms\nat 1s crash leader\n\
                     then after 100ms restart down\n";
 
-fn broken(text: &str) -> (Arc<Scenario>, Target) {
+fn failing_scenario(text: &str) -> (Arc<Scenario>, ShrinkTarget) {
     let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
-    let target = Target::first_in(&scenario, scenario.seed).expect("something goes wrong");
+    let target =
+        ShrinkTarget::first_failure(&scenario, scenario.seed).expect("something goes wrong");
     (scenario, target)
 }
 
-fn small(text: &str) -> Shrinker {
-    let (scenario, target) = broken(text);
+fn shrink_fully(text: &str) -> Shrinker {
+    let (scenario, target) = failing_scenario(text);
     let mut shrinker = Shrinker::new(&scenario, scenario.seed, target).expect("it reproduces");
     for _ in 0..10_000 {
         if shrinker.step(50) {
@@ -67,27 +68,27 @@ fn small(text: &str) -> Shrinker {
 }
 
 /// Returns whether `scenario` prints as valid text and still reproduces `target`.
-fn does_it(scenario: &Scenario, target: Target) -> bool {
-    let readable = Scenario::parse(&scenario.to_string()).is_ok();
-    readable && Shrinker::new(scenario, scenario.seed, target).is_some()
+fn reproduces(scenario: &Scenario, target: ShrinkTarget) -> bool {
+    let parses = Scenario::parse(&scenario.to_string()).is_ok();
+    parses && Shrinker::new(scenario, scenario.seed, target).is_some()
 }
 
 #[test]
-fn the_result_is_a_text_that_reproduces_and_is_much_smaller() {
-    for (text, most_steps) in [(WIPED, 5), (LOGS, 0)] {
-        let (before, target) = broken(text);
-        let shrinker = small(text);
+fn result_parses_reproduces_and_is_smaller() {
+    for (text, max_steps) in [(WIPED, 5), (LOGS, 0)] {
+        let (before, target) = failing_scenario(text);
+        let shrinker = shrink_fully(text);
         let best = shrinker.best();
         let printed = best.to_string();
         let read = Scenario::parse(&printed).expect("what is printed is read");
-        assert!(does_it(&read, target), "{printed}");
+        assert!(reproduces(&read, target), "{printed}");
         // A stricter property may detect the same fault before the target does. The generated test
         // then lists both.
         assert!(
-            Target::first_in(&Arc::new(read), best.seed).is_some(),
+            ShrinkTarget::first_failure(&Arc::new(read), best.seed).is_some(),
             "{printed}"
         );
-        assert!(best.steps.len() <= most_steps, "{printed}");
+        assert!(best.steps.len() <= max_steps, "{printed}");
         assert!(best.cluster.servers < before.cluster.servers, "{printed}");
         assert!(
             best.cluster.clients.len() < before.cluster.clients.len(),
@@ -104,76 +105,78 @@ fn the_result_is_a_text_that_reproduces_and_is_much_smaller() {
             "{printed}"
         );
         assert!(best.until < before.until, "{printed}");
-        assert!(shrinker.found().time <= best.until, "{printed}");
+        assert!(shrinker.reproduction().time <= best.until, "{printed}");
     }
 }
 
 #[test]
-fn no_step_server_or_client_can_be_left_out() {
+fn result_has_no_removable_step_server_or_client() {
     for text in [WIPED, LOGS] {
-        let shrinker = small(text);
+        let shrinker = shrink_fully(text);
         let (best, target) = (shrinker.best(), shrinker.target());
-        for place in 0..best.steps.len() {
+        for index in 0..best.steps.len() {
             let mut without = Scenario::clone(best);
-            without.steps.remove(place);
+            without.steps.remove(index);
             assert!(
-                !does_it(&without, target),
-                "step {place} is not needed:\n{best}"
+                !reproduces(&without, target),
+                "step {index} is not needed:\n{best}"
             );
         }
-        for place in 0..best.cluster.clients.len() {
+        for index in 0..best.cluster.clients.len() {
             let mut without = Scenario::clone(best);
-            without.cluster.clients.remove(place);
+            without.cluster.clients.remove(index);
             assert!(
-                !does_it(&without, target),
-                "client {place} is not needed:\n{best}"
+                !reproduces(&without, target),
+                "client {index} is not needed:\n{best}"
             );
         }
-        for place in 0..best.cluster.logs.len() {
+        for index in 0..best.cluster.logs.len() {
             let mut without = Scenario::clone(best);
-            without.cluster.logs.remove(place);
+            without.cluster.logs.remove(index);
             assert!(
-                !does_it(&without, target),
-                "log {place} is not needed:\n{best}"
+                !reproduces(&without, target),
+                "log {index} is not needed:\n{best}"
             );
         }
         let mut fewer = Scenario::clone(best);
         fewer.cluster.servers -= 1;
         assert!(
-            !does_it(&fewer, target),
+            !reproduces(&fewer, target),
             "the last server is not needed:\n{best}"
         );
     }
 }
 
 #[test]
-fn times_are_round_where_they_can_be() {
-    let shrinker = small(WIPED);
+fn times_are_rounded_where_possible() {
+    let shrinker = shrink_fully(WIPED);
     let best = shrinker.best();
-    for (place, step) in best.steps.iter().enumerate() {
-        let When::At(time) = step.when else { continue };
+    for (index, step) in best.steps.iter().enumerate() {
+        let Schedule::At(time) = step.when else {
+            continue;
+        };
         if time.0.is_multiple_of(1_000_000) {
             continue;
         }
         let mut rounder = Scenario::clone(best);
         rounder.until = Time(best.until.0 + 1_000_000);
-        rounder.steps[place].when = When::At(Time((time.0 + 500_000) / 1_000_000 * 1_000_000));
+        rounder.steps[index].when = Schedule::At(Time((time.0 + 500_000) / 1_000_000 * 1_000_000));
         assert!(
-            !does_it(&rounder, shrinker.target()),
-            "step {place} could be rounder:\n{best}"
+            !reproduces(&rounder, shrinker.target()),
+            "step {index} could be rounder:\n{best}"
         );
     }
 }
 
 /// The shrunk scenario can be used as a regression test as it is.
 #[test]
-fn the_result_expects_what_goes_wrong_in_it() {
+fn generated_test_expects_the_violation() {
     for text in [WIPED, LOGS] {
-        let text = small(text).as_test().to_string();
+        let text = shrink_fully(text).as_test().to_string();
         let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
         assert_eq!(scenario.expectations.len(), 1, "{text}");
         let mut world = World::new(Arc::clone(&scenario), scenario.seed);
-        let mut judge = Judge::new(Arc::clone(&scenario));
+        let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
         judge.observe(&world);
         while world.next_event_by(scenario.until).is_some() {
             judge.observe(&world);
@@ -182,42 +185,46 @@ fn the_result_expects_what_goes_wrong_in_it() {
             judge.finish(&world).iter().all(|verdict| verdict.holds),
             "{text}"
         );
-        assert_eq!(scenario.unexpected(world.violations()).count(), 0, "{text}");
+        assert_eq!(
+            scenario.unexpected_violations(world.violations()).count(),
+            0,
+            "{text}"
+        );
     }
 }
 
 /// The result must not depend on how the search is divided into steps.
 #[test]
-fn a_search_can_be_interrupted_at_any_time() {
-    let (scenario, target) = broken(WIPED);
-    let mut by_ones = Shrinker::new(&scenario, scenario.seed, target).expect("it reproduces");
+fn result_is_independent_of_the_step_budget() {
+    let (scenario, target) = failing_scenario(WIPED);
+    let mut stepwise = Shrinker::new(&scenario, scenario.seed, target).expect("it reproduces");
     let mut kept = 0;
     for _ in 0..100_000 {
-        if by_ones.step(1) {
+        if stepwise.step(1) {
             break;
         }
-        if by_ones.kept() > kept {
-            kept = by_ones.kept();
+        if stepwise.accepted() > kept {
+            kept = stepwise.accepted();
             assert!(
-                does_it(by_ones.best(), target),
+                reproduces(stepwise.best(), target),
                 "each step of the way reproduces"
             );
         }
     }
-    let at_once = small(WIPED);
-    assert!(by_ones.is_done() && kept > 5, "{kept}");
-    assert_eq!(by_ones.best(), at_once.best());
-    assert_eq!(by_ones.runs(), at_once.runs());
+    let at_once = shrink_fully(WIPED);
+    assert!(stepwise.is_done() && kept > 5, "{kept}");
+    assert_eq!(stepwise.best(), at_once.best());
+    assert_eq!(stepwise.runs(), at_once.runs());
 }
 
 /// Random losses and duplications become explicit steps, and only the necessary ones are kept.
 #[test]
-fn chance_becomes_steps_when_it_matters() {
+fn random_message_faults_become_explicit_steps() {
     // The wiped servers elect a leader even though messages are lost and duplicated.
     let text = "servers 3\nseed 5\nuntil 8s\nloss 20%\nduplicate 30%\n\
                 client pause 20ms..60ms timeout 250ms\n\
                 at 2s wipe 1\nat 2s wipe 2\nat 2s isolate 3\nat 2.1s restart down\n";
-    let shrinker = small(text);
+    let shrinker = shrink_fully(text);
     let best = shrinker.best();
     assert_eq!(
         (best.cluster.link.loss_ppm, best.cluster.link.duplicate_ppm),
@@ -226,32 +233,32 @@ fn chance_becomes_steps_when_it_matters() {
     );
     let chosen = best.steps.iter().filter(|step| {
         matches!(
-            step.order,
-            Order::Act(Action::Drop(_) | Action::Duplicate(_))
+            step.directive,
+            Directive::Act(Action::Drop(_) | Action::Duplicate(_))
         )
     });
     assert!(chosen.count() <= 6, "{best}");
 }
 
 #[test]
-fn what_does_nothing_wrong_is_not_begun_with() {
+fn shrinker_rejects_a_scenario_that_does_not_reproduce() {
     let good = Arc::new(Scenario::parse("servers 3\nuntil 2s\n").expect("a scenario"));
-    assert_eq!(Target::first_in(&good, 1), None);
-    let (broken, target) = broken(LOGS);
+    assert_eq!(ShrinkTarget::first_failure(&good, 1), None);
+    let (failing, target) = failing_scenario(LOGS);
     assert!(Shrinker::new(&good, 1, target).is_none());
-    let other = Target::StandsStill;
+    let other = ShrinkTarget::TimeStalled;
     assert!(
-        Shrinker::new(&broken, broken.seed, other).is_none(),
+        Shrinker::new(&failing, failing.seed, other).is_none(),
         "it does something else"
     );
 }
 
 /// The failure found while fuzzing a seed must match the one found by running its scenario.
 #[test]
-fn a_run_of_a_swarm_has_the_same_target_as_its_scenario() {
-    let profile = Profile {
+fn fuzzed_run_and_its_scenario_have_the_same_target() {
+    let profile = SwarmProfile {
         chaos_us: 2_000_000,
-        ..Profile::default()
+        ..SwarmProfile::default()
     };
     let one_vote = Rule::find("one-vote").expect("a rule");
     let mut found = Vec::new();
@@ -259,39 +266,51 @@ fn a_run_of_a_swarm_has_the_same_target_as_its_scenario() {
         let mut scenario = swarm::scenario(seed, &profile);
         scenario.cluster.options.rules.switch(one_vote, false);
         let scenario = Arc::new(scenario);
-        let played = Target::reached_in(&swarm::play(Arc::clone(&scenario), seed));
-        assert_eq!(played, Target::first_in(&scenario, seed), "seed {seed}");
-        found.extend(played.map(Target::name));
+        let played =
+            ShrinkTarget::from_swarm_result(&swarm::run_scenario(Arc::clone(&scenario), seed));
+        assert_eq!(
+            played,
+            ShrinkTarget::first_failure(&scenario, seed),
+            "seed {seed}"
+        );
+        found.extend(played.map(ShrinkTarget::name));
     }
     assert!(found.contains(&"One Vote per Term"), "{found:?}");
 }
 
 /// A client colocated with the last server must not prevent that server's removal.
 #[test]
-fn a_client_beside_a_server_goes_along() {
+fn colocated_client_does_not_block_server_removal() {
     let text =
         "servers 5\nuntil 3s\nclient near 5 pause 20ms duplicate 100%\nrule apply-once off\n";
-    let small = small(text);
-    let cluster = &small.best().cluster;
+    let shrinker = shrink_fully(text);
+    let cluster = &shrinker.best().cluster;
     assert!(
         cluster.servers < 5 && !cluster.clients.is_empty(),
         "{}",
-        small.best()
+        shrinker.best()
     );
 }
 
 /// Shrinking must not disable leases: the client would then get no responses, which is a different
 /// liveness failure.
 #[test]
-fn a_cluster_that_does_not_recover_goes_on_missing_the_same() {
+fn shrinking_preserves_the_failed_liveness_requirement() {
     let text = "servers 3\nuntil 20s\noption lease drift 1%\nrule next-moves-back off\n\
                 client pause 20ms reads 50% lease\n\
                 at 0s isolate 3\nat 1s crash leader\nat 1100ms restart down\nat 2s settle\n";
-    let (scenario, target) = broken(text);
+    let (scenario, target) = failing_scenario(text);
     let mut shrinker = Shrinker::new(&scenario, scenario.seed, target).expect("it fails");
-    assert_eq!(shrinker.found().missed, Some(Demand::Convergence));
+    assert_eq!(
+        shrinker.reproduction().missed,
+        Some(LivenessRequirement::Convergence)
+    );
     while !shrinker.step(100) {}
     let best = shrinker.best();
-    assert_eq!(shrinker.found().missed, Some(Demand::Convergence), "{best}");
-    assert!(shrinker.kept() > 0);
+    assert_eq!(
+        shrinker.reproduction().missed,
+        Some(LivenessRequirement::Convergence),
+        "{best}"
+    );
+    assert!(shrinker.accepted() > 0);
 }

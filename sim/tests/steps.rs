@@ -27,7 +27,7 @@ fn violated(name: &str) -> Vec<Property> {
 }
 
 #[test]
-fn a_missing_rule_is_caught_at_its_step() {
+fn disabled_rule_violates_its_own_property_first() {
     let steps = [
         ("apply-committed", "I14"),
         ("commit-majority", "I9"),
@@ -45,14 +45,14 @@ fn a_missing_rule_is_caught_at_its_step() {
         ("vote-up-to-date", "I4"),
         ("votes-of-this-term", "I5"),
     ];
-    let mut wrong = Vec::new();
+    let mut mismatches = Vec::new();
     for (rule, number) in steps {
         let violated = violated(rule);
         let first = violated.first().map_or("nothing", |p| p.number());
         if first != number {
             let all: Vec<_> = violated.iter().map(|property| property.number()).collect();
-            wrong.push(format!("(\"{rule}\", \"{number}\"): {all:?}"));
+            mismatches.push(format!("(\"{rule}\", \"{number}\"): {all:?}"));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }

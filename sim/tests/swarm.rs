@@ -5,11 +5,11 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::liveness::Verdict;
-use raftworks_sim::fuzz::swarm::{self, Outcome};
+use raftworks_sim::check::liveness::LivenessVerdict;
+use raftworks_sim::fuzz::swarm::{self, SwarmResult};
 use raftworks_sim::{
-    ClusterSettings, Coverage, Own, Profile, Property, Protection, Rule, Scenario, ServerId,
-    Setting, Span,
+    ClusterSettings, Coverage, DelayDistribution, Property, Protection, Rule, Scenario, ServerId,
+    ServerOverride, Setting, SwarmProfile,
 };
 
 /// Returns the seed range from `SWARM_SEEDS`, or `0..120` by default.
@@ -22,9 +22,9 @@ fn seeds() -> std::ops::Range<u64> {
 }
 
 /// Describes the failures in `outcome` on one line.
-fn complaint(outcome: &Outcome) -> String {
+fn describe_failure(outcome: &SwarmResult) -> String {
     let violations = outcome.violations.iter().map(ToString::to_string);
-    let finding = outcome.finding.iter().map(ToString::to_string);
+    let finding = outcome.abort_reason.iter().map(ToString::to_string);
     let proofs = outcome.proofs.iter().map(ToString::to_string);
     let liveness = match &outcome.liveness {
         Some(verdict) => verdict.to_string(),
@@ -36,9 +36,9 @@ fn complaint(outcome: &Outcome) -> String {
 
 #[test]
 fn no_seed_fails() {
-    let profile = Profile::default();
+    let profile = SwarmProfile::default();
     let mut coverage = Coverage::default();
-    let (mut events, mut unpromised) = (0, 0);
+    let (mut events, mut not_guaranteed) = (0, 0);
     let mut failures = Vec::new();
     for seed in seeds() {
         let run = || swarm::run(seed, &profile);
@@ -48,12 +48,12 @@ fn no_seed_fails() {
         };
         events += outcome.events;
         coverage.merge(&outcome.coverage);
-        unpromised += u64::from(outcome.liveness.as_ref().is_some_and(|v| !v.promised));
-        if !outcome.is_good() {
-            failures.push(format!("seed {seed}: {}", complaint(&outcome)));
+        not_guaranteed += u64::from(outcome.liveness.as_ref().is_some_and(|v| !v.guaranteed));
+        if !outcome.passed() {
+            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
     }
-    println!("{events} events, {unpromised} seeds without a promise");
+    println!("{events} events, {not_guaranteed} seeds without a promise");
     for (what, times) in coverage.counts() {
         println!("{times:>9} {what}");
     }
@@ -74,13 +74,16 @@ fn no_seed_fails() {
     ] {
         assert!(exercised(word), "no seed exercised {word}");
     }
-    let few = (seeds().end - seeds().start) / 50;
-    assert!(unpromised <= few, "{unpromised} seeds without a promise");
+    let max_not_guaranteed = (seeds().end - seeds().start) / 50;
+    assert!(
+        not_guaranteed <= max_not_guaranteed,
+        "{not_guaranteed} seeds without a promise"
+    );
 }
 
 /// Returns the scenario for `seed` with message signatures enabled.
-fn signed(seed: u64) -> Scenario {
-    let mut scenario = swarm::scenario(seed, &Profile::default());
+fn signed_scenario(seed: u64) -> Scenario {
+    let mut scenario = swarm::scenario(seed, &SwarmProfile::default());
     let signatures = Setting::Protection(Protection::Signatures);
     scenario.cluster.set(signatures);
     scenario
@@ -88,30 +91,30 @@ fn signed(seed: u64) -> Scenario {
 
 /// `raftworks fuzz --protection signatures` runs the same check with more seeds.
 #[test]
-fn signatures_convict_nobody_who_is_honest() {
+fn signatures_never_accuse_an_honest_server() {
     let mut failures = Vec::new();
     for seed in seeds() {
-        let outcome = swarm::play(Arc::new(signed(seed)), seed);
-        if !outcome.is_good() {
-            failures.push(format!("seed {seed}: {}", complaint(&outcome)));
+        let outcome = swarm::run_scenario(Arc::new(signed_scenario(seed)), seed);
+        if !outcome.passed() {
+            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
-fn signatures_convict_who_votes_twice() {
-    let convicts = |seed: &u64| {
-        let mut scenario = signed(*seed);
+fn signatures_prove_double_voting() {
+    let proves_equivocation = |seed: &u64| {
+        let mut scenario = signed_scenario(*seed);
         let rule = Rule::find("one-vote").unwrap();
         scenario.cluster.set(Setting::Rule(rule, false));
         // The second vote is still in flight when the violation is detected, so target another
         // property to keep the run going.
-        let goes_on = Some(Property::LogMatching);
-        let outcome = swarm::play_for(Arc::new(scenario), *seed, goes_on);
-        !outcome.proofs.is_empty() && !outcome.is_good()
+        let stop_at = Some(Property::LogMatching);
+        let outcome = swarm::run_scenario_until(Arc::new(scenario), *seed, stop_at);
+        !outcome.proofs.is_empty() && !outcome.passed()
     };
-    assert!((0..40).any(|seed| convicts(&seed)));
+    assert!((0..40).any(|seed| proves_equivocation(&seed)));
 }
 
 /// Gives servers differing settings and slow state machines, without changing the rest of the
@@ -123,17 +126,23 @@ fn diversify(cluster: &mut ClusterSettings, seed: u64) {
         Setting::CheckDisk(seed.is_multiple_of(2)),
         Setting::Apply(seed % 4 * 500),
         Setting::Load(seed % 3 * 50_000),
-        Setting::Own(one, Own::Apply(5_000)),
-        Setting::Own(other, Own::CheckQuorum(seed.is_multiple_of(5))),
+        Setting::Override(one, ServerOverride::Apply(5_000)),
+        Setting::Override(other, ServerOverride::CheckQuorum(seed.is_multiple_of(5))),
     ];
     if cluster.servers > 2 {
-        all.push(Setting::Own(one, Own::Campaign(false)));
+        all.push(Setting::Override(one, ServerOverride::Campaign(false)));
     }
     // Leases require the same election timeout on every server.
     if cluster.options.lease_drift_ppm.is_none() {
-        let patient = Span::between(300_000, 700_000);
-        all.push(Setting::Own(other, Own::ElectionTimeout(patient)));
-        all.push(Setting::Own(other, Own::PreVote(seed.is_multiple_of(3))));
+        let long_timeout = DelayDistribution::between(300_000, 700_000);
+        all.push(Setting::Override(
+            other,
+            ServerOverride::ElectionTimeout(long_timeout),
+        ));
+        all.push(Setting::Override(
+            other,
+            ServerOverride::PreVote(seed.is_multiple_of(3)),
+        ));
     }
     for setting in all {
         cluster.set(setting);
@@ -141,40 +150,40 @@ fn diversify(cluster: &mut ClusterSettings, seed: u64) {
 }
 
 #[test]
-fn servers_of_different_kinds_keep_every_promise() {
-    let (mut failures, mut promised) = (Vec::new(), 0);
+fn heterogeneous_clusters_are_safe_and_live() {
+    let (mut failures, mut guaranteed) = (Vec::new(), 0);
     for seed in seeds() {
-        let mut scenario = swarm::scenario(seed, &Profile::default());
+        let mut scenario = swarm::scenario(seed, &SwarmProfile::default());
         diversify(&mut scenario.cluster, seed);
-        let outcome = swarm::play(Arc::new(scenario), seed);
-        promised += u64::from(outcome.liveness.as_ref().is_some_and(|v| v.promised));
+        let outcome = swarm::run_scenario(Arc::new(scenario), seed);
+        guaranteed += u64::from(outcome.liveness.as_ref().is_some_and(|v| v.guaranteed));
         // There is no liveness verdict if too few of the remaining servers may start elections.
-        let recovered = outcome.liveness.as_ref().is_none_or(Verdict::holds);
-        if !recovered || !outcome.violations.is_empty() || outcome.finding.is_some() {
-            failures.push(format!("seed {seed}: {}", complaint(&outcome)));
+        let recovered = outcome.liveness.as_ref().is_none_or(LivenessVerdict::holds);
+        if !recovered || !outcome.violations.is_empty() || outcome.abort_reason.is_some() {
+            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let half = (seeds().end - seeds().start) / 2;
-    assert!(promised >= half, "{promised} seeds with a promise");
+    assert!(guaranteed >= half, "{guaranteed} seeds with a promise");
 }
 
 #[test]
-fn a_seed_is_the_same_run_for_ever_and_from_its_text() {
-    let profile = Profile::default();
+fn run_is_reproducible_from_its_seed_or_scenario_text() {
+    let profile = SwarmProfile::default();
     for seed in 0..10 {
         let outcome = swarm::run(seed, &profile);
         assert_eq!(swarm::run(seed, &profile), outcome);
         let text = swarm::scenario(seed, &profile).to_string();
         let read = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-        let again = swarm::play(Arc::new(read), seed);
+        let again = swarm::run_scenario(Arc::new(read), seed);
         assert_eq!(again.digest, outcome.digest, "{text}");
     }
 }
 
 #[test]
-fn seeds_differ() {
-    let profile = Profile::default();
+fn seeds_generate_varied_cluster_sizes() {
+    let profile = SwarmProfile::default();
     let mut sizes: Vec<u64> = (0..60)
         .map(|seed| swarm::scenario(seed, &profile).cluster.servers)
         .collect();

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::replay::export;
-use raftworks_sim::scenario::{Topic, parse_action};
+use raftworks_sim::scenario::{CaptionTopic, parse_action};
 use raftworks_sim::{
     Action, Author, Caption, EventKind, MarkKind, Run, Scenario, Selector, ServerId, Time,
 };
@@ -16,16 +16,16 @@ fn run_of(text: &str) -> Run {
 }
 
 /// Runs until `until` and returns the captions shown, each of which is a separate event.
-fn told(run: &mut Run, until: Time) -> Vec<Caption> {
-    let mut told = Vec::new();
+fn captions_until(run: &mut Run, until: Time) -> Vec<Caption> {
+    let mut captions = Vec::new();
     while let Some(event) = run.next_event_by(until) {
         if matches!(event.kind, EventKind::Narrated) {
             let caption = run.world().caption().expect("something was said");
             assert_eq!(caption.time, run.world().now());
-            told.push(caption.clone());
+            captions.push(caption.clone());
         }
     }
-    told
+    captions
 }
 
 fn texts(captions: &[Caption]) -> Vec<&str> {
@@ -33,7 +33,7 @@ fn texts(captions: &[Caption]) -> Vec<&str> {
 }
 
 /// Steps until the scenario invites the user to act.
-fn to_invitation(run: &mut Run) {
+fn run_to_invitation(run: &mut Run) {
     while run.world().invitation().is_none() {
         run.step_forward().expect("an invitation comes");
     }
@@ -51,50 +51,58 @@ fn up(run: &Run) -> Vec<ServerId> {
 
 /// Captions with the same time appear one after another, each before the step that follows it.
 #[test]
-fn every_text_is_seen() {
+fn every_caption_is_a_separate_event() {
     let mut run = run_of(
         "servers 3\nseed 4\nat 0s say \"A\"\nthen say \"B\"\nat 1s name leader as old\n\
          then say \"C\"\nthen crash old\nthen say \"D\"\nat 1s say \"E\"\n",
     );
-    assert_eq!(texts(&told(&mut run, Time(999_999))), ["A", "B"]);
+    assert_eq!(texts(&captions_until(&mut run, Time(999_999))), ["A", "B"]);
     run.step_forward();
     let said = run.world().caption().map(|caption| &*caption.text);
     assert_eq!((said, up(&run).len()), (Some("C"), 3));
     let event = run.step_forward().expect("the crash");
     assert!(matches!(event.kind, EventKind::Acted { .. }), "{event:?}");
-    assert_eq!(texts(&told(&mut run, Time(1_000_000))), ["D", "E"]);
+    assert_eq!(
+        texts(&captions_until(&mut run, Time(1_000_000))),
+        ["D", "E"]
+    );
 }
 
 #[test]
-fn a_text_says_what_it_is_about_and_who_was_right_to_bet_on() {
+fn captions_carry_their_topic_bet_and_winners() {
     let mut run = run_of(
         "servers 5\nseed 3\nwhen leader say \"A\" about patience bet leader\nthen say \"B\"\n\
          then ask \"C\" about logs right \"1\" wrong \"2\" because \"3\"\nthen remember \"D\"\n",
     );
-    let told = told(&mut run, Time(1_000_000));
-    assert_eq!(texts(&told), ["A", "B", "C", "D"]);
-    let about: Vec<_> = told.iter().map(|caption| caption.about).collect();
+    let captions = captions_until(&mut run, Time(1_000_000));
+    assert_eq!(texts(&captions), ["A", "B", "C", "D"]);
+    let about: Vec<_> = captions.iter().map(|caption| caption.about).collect();
     assert_eq!(
         about,
-        [Some(Topic::Patience), None, Some(Topic::Logs), None]
+        [
+            Some(CaptionTopic::ElectionTimer),
+            None,
+            Some(CaptionTopic::Logs),
+            None
+        ]
     );
-    assert_eq!(told[0].bet, Some(Selector::Leader));
+    assert_eq!(captions[0].bet, Some(Selector::Leader));
     let leader: Vec<_> = run.world().leader().into_iter().collect();
-    let winners: Vec<_> = told.iter().map(|caption| &*caption.winners).collect();
+    let winners: Vec<_> = captions.iter().map(|caption| &*caption.winners).collect();
     assert_eq!(winners, [&[], &*leader, &[], &[]]);
-    assert!(told[2].question.is_some() && told[3].remember && !told[2].remember);
+    assert!(captions[2].question.is_some() && captions[3].remember && !captions[2].remember);
 }
 
-const INVITING: &str = "servers 5\nseed 3\nuntil 2s\nwhen leader name leader as old\n\
+const WITH_INVITATIONS: &str = "servers 5\nseed 3\nuntil 2s\nwhen leader name leader as old\n\
      then say \"Crash a follower.\"\nthen invite crash followers\nthen say \"Gone.\"\n\
      then after 100ms invite write x=1 to old\nthen when reply remember \"Done.\"\n";
 
 /// If the user ignores an invitation, the scenario performs the action itself, as it does in the
 /// CLI.
 #[test]
-fn an_invitation_that_nobody_accepts_is_the_scenarios_own_line() {
-    let mut run = run_of(INVITING);
-    to_invitation(&mut run);
+fn ignored_invitation_runs_the_scripted_action() {
+    let mut run = run_of(WITH_INVITATIONS);
+    run_to_invitation(&mut run);
     let leader = run.world().leader().expect("a leader");
     let invitation = run.world().invitation().expect("an invitation");
     assert_eq!(invitation.action, parse_action("crash followers").unwrap());
@@ -107,27 +115,33 @@ fn an_invitation_that_nobody_accepts_is_the_scenarios_own_line() {
     assert_eq!(*author, Author::Scenario);
     assert_eq!(*action, Action::Crash(Selector::Server(others[0])));
     assert_eq!(up(&run).len(), 4);
-    assert_eq!(texts(&told(&mut run, Time(2_000_000))), ["Gone.", "Done."]);
+    assert_eq!(
+        texts(&captions_until(&mut run, Time(2_000_000))),
+        ["Gone.", "Done."]
+    );
 }
 
 /// The user can choose any of the selected servers, and the script then continues.
 #[test]
-fn what_the_reader_does_takes_the_place_of_the_line() {
-    let mut run = run_of(INVITING);
-    to_invitation(&mut run);
+fn accepted_invitation_replaces_the_scripted_action() {
+    let mut run = run_of(WITH_INVITATIONS);
+    run_to_invitation(&mut run);
     let (moment, invitation) = (run.moment(), run.world().invitation().unwrap());
     for &server in &invitation.servers {
         run.seek(moment);
         let now = run.world().now();
-        run.act(now, invitation.action.clone().aimed_at(server));
+        run.act(now, invitation.action.clone().with_target(server));
         assert_eq!(run.world().invitation(), None);
         assert!(!up(&run).contains(&server));
-        to_invitation(&mut run);
+        run_to_invitation(&mut run);
         assert_eq!(up(&run).len(), 4, "the script left its own line out");
         // The client already considers `old` the leader, so the write needs no explicit target.
-        assert!(run.world().invites(&parse_action("write y=7").unwrap()));
+        assert!(
+            run.world()
+                .fulfills_invitation(&parse_action("write y=7").unwrap())
+        );
         act(&mut run, "write y=7");
-        assert_eq!(texts(&told(&mut run, Time(2_000_000))), ["Done."]);
+        assert_eq!(texts(&captions_until(&mut run, Time(2_000_000))), ["Done."]);
         let mut again = Run::replay(
             Arc::clone(run.scenario()),
             run.seed(),
@@ -136,15 +150,15 @@ fn what_the_reader_does_takes_the_place_of_the_line() {
         again.seek(run.moment());
         assert_eq!(again.world().digest(), run.world().digest());
         let saved = export::as_scenario(&run);
-        assert_eq!(saved.differs_at, None, "{}", saved.text);
+        assert_eq!(saved.diverges_at, None, "{}", saved.text);
     }
 }
 
 /// An unrelated action does not count as accepting the invitation.
 #[test]
-fn what_nobody_asked_for_leaves_the_invitation_as_it_is() {
-    let mut run = run_of(INVITING);
-    to_invitation(&mut run);
+fn unrelated_action_does_not_accept_the_invitation() {
+    let mut run = run_of(WITH_INVITATIONS);
+    run_to_invitation(&mut run);
     let moment = run.moment();
     let leader = run.world().leader().expect("a leader");
     let first = run.world().invitation().unwrap().servers[0];
@@ -156,10 +170,13 @@ fn what_nobody_asked_for_leaves_the_invitation_as_it_is() {
         "write x=1".to_owned(),
     ] {
         run.seek(moment);
-        assert!(!run.world().invites(&parse_action(&action).unwrap()));
+        assert!(
+            !run.world()
+                .fulfills_invitation(&parse_action(&action).unwrap())
+        );
         act(&mut run, &action);
         assert!(
-            told(&mut run.clone(), run.world().now()).len() == 1,
+            captions_until(&mut run.clone(), run.world().now()).len() == 1,
             "{action}"
         );
     }
@@ -168,7 +185,7 @@ fn what_nobody_asked_for_leaves_the_invitation_as_it_is() {
 }
 
 #[test]
-fn an_invitation_for_more_than_one_server_is_for_just_that() {
+fn multi_server_invitation_accepts_only_matching_actions() {
     for (invited, good, bad) in [
         ("heal", "heal", "partition 1 | 2"),
         ("cut 1 -> 2", "cut 1 -> 2", "cut 2 -> 1"),
@@ -183,7 +200,10 @@ fn an_invitation_for_more_than_one_server_is_for_just_that() {
             "servers 3\nat 0s cut 2 -> 3\nthen invite {invited}\nthen say \"A\"\n"
         ));
         run.step_forward();
-        let invites = |action: &str| run.world().invites(&parse_action(action).unwrap());
+        let invites = |action: &str| {
+            run.world()
+                .fulfills_invitation(&parse_action(action).unwrap())
+        };
         assert_eq!((invites(good), invites(bad)), (true, false), "{invited}");
     }
 }
@@ -191,19 +211,19 @@ fn an_invitation_for_more_than_one_server_is_for_just_that() {
 /// After a takeover, the script performs no actions and shows no captions, including in replays and
 /// exports.
 #[test]
-fn a_reader_can_take_over() {
+fn take_over_stops_the_script() {
     let text = "servers 3\nseed 3\nuntil 2s\nwhen leader say \"A\"\nthen after 100ms crash leader\n\
                 then say \"B\"\nwhen step-down say \"C\"\nat 1500ms restart all\n";
     let mut run = run_of(text);
-    assert_eq!(texts(&told(&mut run, Time(250_000))), ["A"]);
+    assert_eq!(texts(&captions_until(&mut run, Time(250_000))), ["A"]);
     let mut alone = run.fork();
-    assert_eq!(texts(&told(&mut alone, Time(2_000_000)))[0], "B");
+    assert_eq!(texts(&captions_until(&mut alone, Time(2_000_000)))[0], "B");
     act(&mut run, "take-over");
     assert!(run.world().caption().is_none());
     act(&mut run, "crash 1");
-    assert!(told(&mut run, Time(2_000_000)).is_empty());
+    assert!(captions_until(&mut run, Time(2_000_000)).is_empty());
     assert_eq!(up(&run), [2, 3].map(ServerId));
-    let said = run.marks().filter(|mark| mark.kind == MarkKind::Said);
+    let said = run.marks().filter(|mark| mark.kind == MarkKind::Caption);
     assert_eq!(
         said.count(),
         1,
@@ -217,5 +237,5 @@ fn a_reader_can_take_over() {
     again.seek(run.moment());
     assert_eq!(again.world().digest(), run.world().digest());
     let saved = export::as_scenario(&run);
-    assert_eq!(saved.differs_at, None, "{}", saved.text);
+    assert_eq!(saved.diverges_at, None, "{}", saved.text);
 }

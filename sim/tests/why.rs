@@ -4,38 +4,42 @@
 use std::sync::Arc;
 
 use raftworks_sim::analysis::causes::{
-    Fact, Need, Obstacle, Question, Step, about_client, about_cluster, about_server, ask,
+    CausalFact, CausalQuery, ExplanationStep, Obstacle, QuorumPurpose, client_queries,
+    cluster_queries, explain, server_queries,
 };
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    ClientId, EventKind, Index, Marks, Note, Role, Run, Scenario, ServerId, Time, What,
+    ClientId, EventFlags, EventKind, EventTag, Index, Note, Role, Run, Scenario, ServerId, Time,
 };
 
 fn run_of(text: &str, until_us: u64) -> Run {
     let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{error}"));
     let seed = scenario.seed;
-    let mut run = Run::new(Arc::new(scenario), seed).with_outline();
+    let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
     run.seek_time(Time(until_us));
     run
 }
 
-fn happened(steps: &[Step], is_it: impl Fn(&EventKind, &[(ServerId, Note)]) -> bool) -> bool {
+fn mentions_event(
+    steps: &[ExplanationStep],
+    predicate: impl Fn(&EventKind, &[(ServerId, Note)]) -> bool,
+) -> bool {
     steps.iter().any(|step| match &step.fact {
-        Fact::Happened(event) => is_it(&event.kind, &event.notes),
+        CausalFact::Happened(event) => predicate(&event.kind, &event.notes),
         _ => false,
     })
 }
 
-fn missing(steps: &[Step]) -> Vec<(u64, Obstacle)> {
+fn missing(steps: &[ExplanationStep]) -> Vec<(u64, Obstacle)> {
     let missing = steps.iter().filter_map(|step| match step.fact {
-        Fact::Missing { server, obstacle } => Some((server.0, obstacle)),
+        CausalFact::Missing { server, obstacle } => Some((server.0, obstacle)),
         _ => None,
     });
     missing.collect()
 }
 
 /// Asserts that the explanation is not empty and refers only to past events.
-fn check(run: &Run, steps: &[Step]) {
+fn assert_valid(run: &Run, steps: &[ExplanationStep]) {
     assert!(!steps.is_empty());
     for step in steps {
         assert!(
@@ -46,9 +50,9 @@ fn check(run: &Run, steps: &[Step]) {
 }
 
 #[test]
-fn an_election_is_explained_by_the_silence_and_the_crash_before_it() {
+fn election_is_explained_by_missed_heartbeats_and_the_leader_crash() {
     let mut run = run_of("servers 3\nat 500ms crash leader\nuntil 2s\n", 500_000);
-    let old = run.outline().unwrap().briefs().len() as u64;
+    let old = run.event_index().unwrap().summaries().len() as u64;
     while !run
         .world()
         .last_event()
@@ -61,13 +65,13 @@ fn an_election_is_explained_by_the_silence_and_the_crash_before_it() {
     }
     let event = run.world().last_event().unwrap();
     let server = event.notes[0].0;
-    let steps = ask(&run, Question::Election(server));
-    check(&run, &steps);
+    let steps = explain(&run, CausalQuery::Election(server));
+    assert_valid(&run, &steps);
     assert!(
-        matches!(steps[1].fact, Fact::HeardNothing { .. }),
+        matches!(steps[1].fact, CausalFact::TimedOut { .. }),
         "{steps:?}"
     );
-    assert!(happened(&steps, |kind, _| matches!(
+    assert!(mentions_event(&steps, |kind, _| matches!(
         kind,
         EventKind::Acted { .. }
     )));
@@ -78,7 +82,7 @@ fn an_election_is_explained_by_the_silence_and_the_crash_before_it() {
 }
 
 #[test]
-fn a_refused_vote_is_explained_by_what_the_voter_did_before() {
+fn refused_vote_is_explained_by_the_voters_earlier_decision() {
     let mut run = run_of(
         "servers 5\nelection-timeout 150ms..160ms\nlatency 8ms..30ms\n",
         0,
@@ -87,13 +91,13 @@ fn a_refused_vote_is_explained_by_what_the_voter_did_before() {
     while run.moment() < 3_000 && seen < 5 {
         run.step_forward();
         let refused = run
-            .outline()
+            .event_index()
             .unwrap()
-            .briefs()
+            .summaries()
             .last()
             .unwrap()
-            .marks
-            .has(Marks::REFUSED);
+            .flags
+            .intersects(EventFlags::REFUSED);
         if !refused {
             continue;
         }
@@ -105,8 +109,8 @@ fn a_refused_vote_is_explained_by_what_the_voter_did_before() {
             .notes
             .iter()
             .find_map(|(id, note)| matches!(note, Note::VoteRefused { .. }).then_some(*id));
-        let steps = ask(&run, Question::Refusal(voter.unwrap()));
-        check(&run, &steps);
+        let steps = explain(&run, CausalQuery::Refusal(voter.unwrap()));
+        assert_valid(&run, &steps);
         let before = |kind: &EventKind, notes: &[(ServerId, Note)]| {
             !matches!(kind, EventKind::Delivered { message, .. } if message.kind == raftworks_sim::MessageKind::RequestVote && notes.is_empty())
                 && notes.iter().any(|(_, note)| {
@@ -118,25 +122,28 @@ fn a_refused_vote_is_explained_by_what_the_voter_did_before() {
                     )
                 })
         };
-        assert!(steps.len() > 1 && happened(&steps, before), "{steps:?}");
+        assert!(
+            steps.len() > 1 && mentions_event(&steps, before),
+            "{steps:?}"
+        );
     }
     assert!(seen > 0, "votes were refused");
 }
 
 #[test]
-fn a_candidate_in_a_minority_learns_who_is_missing_and_why() {
+fn minority_candidate_is_explained_by_unreachable_voters() {
     let text = "servers 5\nat 500ms partition 1 2 | rest\nat 500ms crash 2\nuntil 3s\n";
     let mut run = run_of(text, 2_000_000);
     while run.world().hosts()[0].node().role() != Role::Candidate {
         run.step_forward();
     }
-    assert!(about_server(&run, ServerId(1)).contains(&Question::NotElected(ServerId(1))));
-    let steps = ask(&run, Question::NotElected(ServerId(1)));
-    check(&run, &steps);
+    assert!(server_queries(&run, ServerId(1)).contains(&CausalQuery::NotElected(ServerId(1))));
+    let steps = explain(&run, CausalQuery::NotElected(ServerId(1)));
+    assert_valid(&run, &steps);
     assert!(matches!(
         &steps[0].fact,
-        Fact::Quorum {
-            need: Need::Elect(_),
+        CausalFact::Quorum {
+            need: QuorumPurpose::Elect(_),
             needed: 3,
             ..
         }
@@ -151,34 +158,34 @@ fn a_candidate_in_a_minority_learns_who_is_missing_and_why() {
         3
     );
     let linked = steps.iter().filter_map(|step| step.event);
-    let whats: Vec<What> = linked
+    let tags: Vec<EventTag> = linked
         .map(|event| {
-            run.outline()
+            run.event_index()
                 .unwrap()
-                .briefs()
+                .summaries()
                 .get(event as usize)
                 .unwrap()
-                .what
+                .tag
         })
         .collect();
     assert!(
-        whats.contains(&What::Crash) && whats.contains(&What::Cut),
-        "{whats:?}"
+        tags.contains(&EventTag::Crash) && tags.contains(&EventTag::Cut),
+        "{tags:?}"
     );
 }
 
 #[test]
-fn an_entry_that_a_majority_has_is_not_committed_when_it_is_of_an_old_term() {
+fn uncommitted_entry_on_a_majority_is_explained_by_its_old_term() {
     // As in Figure 8, the leader of term 3 replicates an entry from term 2 before its own no-op
     // entry reaches a majority.
     let text = "servers 3\noption batch 1\noption window 1\nlog 1: 1 2\nlog 2: 1\nlog 3: 1\nat 0ms partition 3 | rest\nat 0ms timeout 1\n";
     let mut run = run_of(text, 0);
     let old_term = |run: &Run| {
-        let steps = ask(run, Question::Entry(Index(2)));
+        let steps = explain(run, CausalQuery::Entry(Index(2)));
         steps.iter().any(|step| {
             matches!(
                 step.fact,
-                Fact::OldTerm {
+                CausalFact::OldTerm {
                     index: Index(2),
                     ..
                 }
@@ -192,9 +199,9 @@ fn an_entry_that_a_majority_has_is_not_committed_when_it_is_of_an_old_term() {
     }
     assert!(seen, "there was such a moment");
     run.seek_time(Time(500_000));
-    let steps = ask(&run, Question::Entry(Index(2)));
-    assert!(matches!(steps[0].fact, Fact::Committed { .. }));
-    assert!(happened(&steps, |_, notes| {
+    let steps = explain(&run, CausalQuery::Entry(Index(2)));
+    assert!(matches!(steps[0].fact, CausalFact::Committed { .. }));
+    assert!(mentions_event(&steps, |_, notes| {
         notes
             .iter()
             .any(|(_, note)| matches!(note, Note::CommitAdvanced { .. }))
@@ -202,7 +209,7 @@ fn an_entry_that_a_majority_has_is_not_committed_when_it_is_of_an_old_term() {
 }
 
 #[test]
-fn an_entry_without_a_majority_names_who_lacks_it_and_what_would_help() {
+fn entry_without_a_majority_lists_missing_servers_and_a_remedy() {
     let text = "servers 5\nat 800ms crash followers\nuntil 3s\n";
     let mut run = run_of(text, 900_000);
     let at = run.world().now();
@@ -215,17 +222,17 @@ fn an_entry_without_a_majority_names_who_lacks_it_and_what_would_help() {
         .unwrap();
     let index = leader.node().log().last().index;
     assert!(
-        about_cluster(&run).contains(&Question::Entry(index)),
+        cluster_queries(&run).contains(&CausalQuery::Entry(index)),
         "{:?}",
-        about_cluster(&run)
+        cluster_queries(&run)
     );
     for question in [
-        Question::Entry(index),
-        Question::Silence,
-        Question::Waiting(ClientId(0)),
+        CausalQuery::Entry(index),
+        CausalQuery::NoProgress,
+        CausalQuery::Waiting(ClientId(0)),
     ] {
-        let steps = ask(&run, question);
-        check(&run, &steps);
+        let steps = explain(&run, question);
+        assert_valid(&run, &steps);
         assert_eq!(missing(&steps).len(), 4, "{question:?}: {steps:?}");
         assert!(
             missing(&steps)
@@ -233,16 +240,16 @@ fn an_entry_without_a_majority_names_who_lacks_it_and_what_would_help() {
                 .all(|(_, why)| *why == Obstacle::Down)
         );
         let remedy = steps.iter().find_map(|step| match &step.fact {
-            Fact::Remedy { servers, enough } => Some((servers.len(), *enough)),
+            CausalFact::Remedy { servers, enough } => Some((servers.len(), *enough)),
             _ => None,
         });
         assert_eq!(remedy, Some((4, 2)), "{question:?}");
     }
     // Following the suggested remedy restores progress.
-    let back = ask(&run, Question::Silence)
+    let back = explain(&run, CausalQuery::NoProgress)
         .into_iter()
         .find_map(|step| match step.fact {
-            Fact::Remedy { servers, .. } => Some(servers),
+            CausalFact::Remedy { servers, .. } => Some(servers),
             _ => None,
         });
     for server in &back.unwrap()[..2] {
@@ -251,12 +258,12 @@ fn an_entry_without_a_majority_names_who_lacks_it_and_what_would_help() {
     }
     run.seek_time(Time(2_500_000));
     assert!(matches!(
-        ask(&run, Question::Silence)[0].fact,
-        Fact::Works { .. }
+        explain(&run, CausalQuery::NoProgress)[0].fact,
+        CausalFact::Available { .. }
     ));
     assert!(matches!(
-        ask(&run, Question::Entry(index))[0].fact,
-        Fact::Committed { .. }
+        explain(&run, CausalQuery::Entry(index))[0].fact,
+        CausalFact::Committed { .. }
     ));
 }
 
@@ -268,7 +275,7 @@ fn overwritten_entries_and_deposed_leaders_lead_back_to_the_partition() {
         .world()
         .hosts()
         .iter()
-        .find(|host| host.leads())
+        .find(|host| host.is_leader())
         .unwrap()
         .id();
     for _ in 0..3 {
@@ -280,14 +287,14 @@ fn overwritten_entries_and_deposed_leaders_lead_back_to_the_partition() {
         run.seek_time(Time(at.0 + 10_000));
     }
     run.seek_time(Time(3_000_000));
-    let questions = about_server(&run, old);
+    let questions = server_queries(&run, old);
     assert!(
-        questions.contains(&Question::SteppedDown(old)),
+        questions.contains(&CausalQuery::SteppedDown(old)),
         "{questions:?}"
     );
-    let steps = ask(&run, Question::SteppedDown(old));
-    check(&run, &steps);
-    assert!(happened(&steps, |_, notes| {
+    let steps = explain(&run, CausalQuery::SteppedDown(old));
+    assert_valid(&run, &steps);
+    assert!(mentions_event(&steps, |_, notes| {
         notes
             .iter()
             .any(|(id, note)| *id == old && matches!(note, Note::SteppedDown { .. }))
@@ -296,23 +303,23 @@ fn overwritten_entries_and_deposed_leaders_lead_back_to_the_partition() {
         steps.len() > 1,
         "a message made it so, and it left somewhere"
     );
-    if questions.contains(&Question::Overwritten(old)) {
-        let steps = ask(&run, Question::Overwritten(old));
-        check(&run, &steps);
+    if questions.contains(&CausalQuery::Overwritten(old)) {
+        let steps = explain(&run, CausalQuery::Overwritten(old));
+        assert_valid(&run, &steps);
         assert!(steps.len() > 1);
     }
 }
 
 #[test]
-fn without_a_majority_nobody_can_win_and_the_answer_says_who_is_needed() {
+fn lost_quorum_lists_the_servers_needed_to_elect_a_leader() {
     let text = "servers 5\nat 100ms crash 1\nat 100ms crash 2\nat 100ms crash 3\nuntil 2s\n";
     let run = run_of(text, 1_500_000);
-    let steps = ask(&run, Question::Silence);
-    check(&run, &steps);
+    let steps = explain(&run, CausalQuery::NoProgress);
+    assert_valid(&run, &steps);
     assert!(
         steps
             .iter()
-            .any(|step| matches!(step.fact, Fact::NobodyCanWin))
+            .any(|step| matches!(step.fact, CausalFact::NoElectableServer))
     );
     let down: Vec<u64> = missing(&steps)
         .into_iter()
@@ -322,44 +329,44 @@ fn without_a_majority_nobody_can_win_and_the_answer_says_who_is_needed() {
     assert!(
         steps
             .iter()
-            .any(|step| matches!(&step.fact, Fact::Remedy { enough: 1, .. }))
+            .any(|step| matches!(&step.fact, CausalFact::Remedy { enough: 1, .. }))
     );
     let fresh = run_of("servers 3\n", 0);
-    let steps = ask(&fresh, Question::Silence);
+    let steps = explain(&fresh, CausalQuery::NoProgress);
     assert!(
         steps
             .iter()
-            .any(|step| matches!(step.fact, Fact::ElectionComes { .. }))
+            .any(|step| matches!(step.fact, CausalFact::ElectionPending { .. }))
     );
 }
 
 #[test]
-fn a_stale_read_is_explained_by_what_the_server_had_applied() {
+fn stale_read_is_explained_by_the_applied_index() {
     let text = "servers 3\nclient pause 5ms\nat 600ms partition 3 | rest\nuntil 3s\n";
     let mut run = run_of(text, 1_200_000);
-    let lonely = run.world().hosts()[2].id();
+    let isolated = run.world().hosts()[2].id();
     let at = run.world().now();
     run.act(
         at,
-        parse_action(&format!("read x stale to {lonely}")).unwrap(),
+        parse_action(&format!("read x stale to {isolated}")).unwrap(),
     );
     run.seek_time(Time(1_300_000));
-    assert!(about_client(&run, ClientId(0)).contains(&Question::Stale(ClientId(0))));
-    let steps = ask(&run, Question::Stale(ClientId(0)));
-    check(&run, &steps);
+    assert!(client_queries(&run, ClientId(0)).contains(&CausalQuery::Stale(ClientId(0))));
+    let steps = explain(&run, CausalQuery::Stale(ClientId(0)));
+    assert_valid(&run, &steps);
     assert!(matches!(
         steps[0].fact,
-        Fact::ReadSaw { applied, committed, unconfirmed: true } if applied < committed
+        CausalFact::ReadObserved { applied, committed, unconfirmed: true } if applied < committed
     ));
 }
 
 #[test]
-fn every_event_of_a_long_run_can_be_asked_about() {
+fn queries_throughout_a_long_run_are_answered() {
     let text = "servers 5\nclient pause 5ms\nloss 5%\noption pre-vote on\nat 400ms crash leader\n\
                 at 900ms restart down\nat 1200ms partition 1 2 | rest\nat 1700ms heal\n";
     let mut run = run_of(text, 2_500_000);
     for number in (0..run.frontier()).step_by(7) {
-        let steps = ask(&run, Question::Event(number));
+        let steps = explain(&run, CausalQuery::Event(number));
         assert_eq!(steps[0].event, Some(number));
         assert!(
             steps
@@ -369,10 +376,12 @@ fn every_event_of_a_long_run_can_be_asked_about() {
     }
     for moment in (0..run.frontier()).step_by(300) {
         run.seek(moment);
-        let servers = (1..=5).map(ServerId).flat_map(|id| about_server(&run, id));
-        let clients = (0..2).map(ClientId).flat_map(|id| about_client(&run, id));
-        for question in servers.chain(clients).chain(about_cluster(&run)) {
-            let steps = ask(&run, question);
+        let servers = (1..=5)
+            .map(ServerId)
+            .flat_map(|id| server_queries(&run, id));
+        let clients = (0..2).map(ClientId).flat_map(|id| client_queries(&run, id));
+        for question in servers.chain(clients).chain(cluster_queries(&run)) {
+            let steps = explain(&run, question);
             assert!(!steps.is_empty(), "{question:?} at {moment}");
             assert!(
                 steps
@@ -386,32 +395,35 @@ fn every_event_of_a_long_run_can_be_asked_about() {
 /// The election timer starts again on restart, so the explanation ignores the time before the
 /// crash.
 #[test]
-fn after_a_restart_only_what_happened_since_counts() {
+fn explanation_ignores_timers_from_before_a_restart() {
     let text = "servers 3\nat 1s crash 1\nat 1s partition 1 | rest\nat 1500ms restart 1\n";
     let run = run_of(text, 1_900_000);
-    let steps = ask(&run, Question::Election(ServerId(1)));
-    check(&run, &steps);
+    let steps = explain(&run, CausalQuery::Election(ServerId(1)));
+    assert_valid(&run, &steps);
     let since = steps.iter().find_map(|step| match step.fact {
-        Fact::HeardNothing { since, .. } => Some(since),
+        CausalFact::TimedOut { since, .. } => Some(since),
         _ => None,
     });
     assert_eq!(since, Some(Time(1_500_000)), "{steps:?}");
     let run = run_of(text, 1_510_000);
-    assert_eq!(about_server(&run, ServerId(1)), []);
+    assert_eq!(server_queries(&run, ServerId(1)), []);
 }
 
 #[test]
-fn what_is_committed_stays_so_when_all_are_down() {
+fn entry_stays_committed_when_all_servers_are_down() {
     let run = run_of("servers 3\nat 1s crash all\n", 1_100_000);
     for id in (1..=3).map(ServerId) {
-        assert_eq!(about_server(&run, id), [Question::Down(id)]);
-        let steps = ask(&run, Question::Down(id));
-        check(&run, &steps);
-        assert!(happened(&steps, |kind, _| matches!(
+        assert_eq!(server_queries(&run, id), [CausalQuery::Down(id)]);
+        let steps = explain(&run, CausalQuery::Down(id));
+        assert_valid(&run, &steps);
+        assert!(mentions_event(&steps, |kind, _| matches!(
             kind,
             EventKind::Acted { .. }
         )));
     }
-    let steps = ask(&run, Question::Entry(Index(1)));
-    assert!(matches!(steps[0].fact, Fact::Committed { .. }), "{steps:?}");
+    let steps = explain(&run, CausalQuery::Entry(Index(1)));
+    assert!(
+        matches!(steps[0].fact, CausalFact::Committed { .. }),
+        "{steps:?}"
+    );
 }

@@ -10,35 +10,35 @@ mod failure;
 mod steps;
 mod stuck;
 
-pub use failure::{failure_without, worst};
+pub use failure::{property_violated_without, worst_violation};
 
 use raftworks_sim::{
-    Detail, Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation,
+    Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
 };
 
 use crate::t;
-use crate::{told, words};
-use steps::{About, Moment};
+use crate::{localize, words};
+use steps::{KeyEvent, ViolationFocus};
 
 /// An explanation of a failed run, ready for display.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Broken {
+pub struct Counterexample {
     /// One-sentence description of the failure.
     pub headline: String,
     /// The consequence of the failure, followed by the rule that prevents it or the meaning of the
     /// violated property.
-    pub more: String,
+    pub details: String,
     /// Text that names the violated property, or reports that the cluster makes no progress.
     pub property: String,
     /// The events that led to the failure, in order. The failure itself is last.
-    pub steps: Vec<StepView>,
+    pub steps: Vec<CounterexampleStep>,
     /// Servers to highlight, each with its label.
-    pub wrong: Vec<(ServerId, String)>,
+    pub highlighted_servers: Vec<(ServerId, String)>,
     /// Messages to draw, as `(from, to, label, is_faulty)`.
     pub arrows: Vec<(ServerId, ServerId, String, bool)>,
 }
 
-impl Broken {
+impl Counterexample {
     /// Returns the number of the failing event, at which playback stops.
     pub fn failed_at(&self) -> u64 {
         self.steps.last().map_or(0, |step| step.event)
@@ -47,7 +47,7 @@ impl Broken {
 
 /// One event in a [`Counterexample`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct StepView {
+pub struct CounterexampleStep {
     /// The event number.
     pub event: u64,
     /// Virtual time of the event, in microseconds.
@@ -55,7 +55,7 @@ pub struct StepView {
     /// Description of the event.
     pub sentence: String,
     /// Explanation of which rule forbids this step. Set only on the decisive step.
-    pub says_no: Option<String>,
+    pub objection: Option<String>,
 }
 
 /// Returns the number of the event at which the run fails and playback should stop, if any.
@@ -65,10 +65,10 @@ pub struct StepView {
 /// no harm does not count as a failure.
 ///
 /// This can take milliseconds. Call it after a new violation, not on every frame.
-pub fn failure(run: &Run) -> Option<u64> {
-    match failure::found(run) {
+pub fn failure_event(run: &Run) -> Option<u64> {
+    match failure::failing_violation(run) {
         Some(violation) => Some(violation.event),
-        None => stuck::stuck(run).and_then(|_| end(run)),
+        None => stuck::find_stall(run).and_then(|_| last_scenario_event(run)),
     }
 }
 
@@ -85,43 +85,51 @@ pub fn failure(run: &Run) -> Option<u64> {
 /// let rule = Rule::find("one-vote").unwrap();
 /// let scenario = Scenario::parse(example(rule)).unwrap();
 /// let (seed, until) = (scenario.seed, scenario.until);
-/// let mut run = Run::new(Arc::new(scenario), seed).with_outline();
+/// let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
 /// run.seek_time(until);
 ///
 /// let counterexample = broken(&run).unwrap();
 /// assert!(counterexample.steps.len() >= 2);
 /// ```
-pub fn broken(run: &Run) -> Option<Broken> {
-    match failure::found(run) {
+pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
+    match failure::failing_violation(run) {
         Some(found) => {
             let mut run = run.fork();
             run.seek(found.event + 1);
-            Some(violated(&run, &found))
+            Some(explain_violation(&run, &found))
         }
-        None => stood_still(run),
+        None => explain_stall(run),
     }
 }
 
-fn violated(run: &Run, found: &Violation) -> Broken {
-    let missing = decisive::decisive(run, found);
-    let first = run.latest().violations().first().unwrap_or(found);
-    let lie = missing
+fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
+    let disabled_rule = decisive::find_decisive_event(run, violation);
+    let first = run.latest().violations().first().unwrap_or(violation);
+    let lie = disabled_rule
         .is_none()
-        .then(|| steps::last_lie(run, found.event))
+        .then(|| steps::last_lie(run, violation.event))
         .flatten();
-    let guilty = missing.map_or(lie.unwrap_or(first.event), |(_, event)| event);
-    let moments = steps::moments(run, &About::new(&found.detail), guilty, found.event);
-    let (headline, then) = words::failure(&found.detail);
-    let mut wrong = marked(&found.detail);
-    let lied = moments
+    let decisive_event = disabled_rule.map_or(lie.unwrap_or(first.event), |(_, event)| event);
+    let events = steps::key_events(
+        run,
+        &ViolationFocus::new(&violation.detail),
+        decisive_event,
+        violation.event,
+    );
+    let (headline, consequence) = words::failure(&violation.detail);
+    let mut highlighted_servers = servers_to_highlight(&violation.detail);
+    let lied = events
         .iter()
         .find(|moment| lie == Some(moment.event.number));
-    let meaning = words::property_text(found.property).meaning;
-    let (more, fault, says_no) = match (missing, lied) {
+    let meaning = words::property_text(violation.property).meaning;
+    let (more, fault, objection) = match (disabled_rule, lied) {
         (Some((rule, _)), _) => {
-            let (server, fault, mark) = fault(&moments, guilty, rule);
-            if wrong.iter().all(|(other, _)| *other != server) {
-                wrong.push((server, mark));
+            let (server, fault, mark) = fault(&events, decisive_event, rule);
+            if highlighted_servers
+                .iter()
+                .all(|(other, _)| *other != server)
+            {
+                highlighted_servers.push((server, mark));
             }
             (words::prevents(rule), fault, words::rule_says_no(rule))
         }
@@ -139,64 +147,74 @@ fn violated(run: &Run, found: &Violation) -> Broken {
             words::raft_says_no(first.property),
         ),
     };
-    let mut steps = steps(&moments, guilty, &fault, &says_no);
-    if let Some(last) = moments.last() {
-        tell_failure(&mut steps, &last.event, &found.detail);
+    let mut steps = steps(&events, decisive_event, &fault, &objection);
+    if let Some(last) = events.last() {
+        describe_failure(&mut steps, &last.event, &violation.detail);
     }
-    Broken {
+    Counterexample {
         headline,
-        more: format!("{then} {more}").trim_start().to_owned(),
+        details: format!("{consequence} {more}").trim_start().to_owned(),
         property: t!(
             "counterexample-is-violated",
-            property = found.property.name()
+            property = violation.property.name()
         ),
-        arrows: arrows(&moments, guilty),
+        arrows: arrows(&events, decisive_event),
         steps,
-        wrong,
+        highlighted_servers,
     }
 }
 
 /// Builds the counterexample for a run that violates no property but makes no progress.
-fn stood_still(run: &Run) -> Option<Broken> {
-    let (rule, guilty) = stuck::stuck(run)?;
-    let moments = steps::moments(run, &About::default(), guilty, end(run)?);
-    let (server, fault, mark) = fault(&moments, guilty, rule);
-    let mut steps = steps(&moments, guilty, &fault, &words::rule_says_no(rule));
-    if let Some(last) = steps.last_mut().filter(|last| last.says_no.is_none()) {
+fn explain_stall(run: &Run) -> Option<Counterexample> {
+    let (rule, decisive_event) = stuck::find_stall(run)?;
+    let events = steps::key_events(
+        run,
+        &ViolationFocus::default(),
+        decisive_event,
+        last_scenario_event(run)?,
+    );
+    let (server, fault, mark) = fault(&events, decisive_event, rule);
+    let mut steps = steps(&events, decisive_event, &fault, &words::rule_says_no(rule));
+    if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
         t!("counterexample-stays-so").clone_into(&mut last.sentence);
     }
     let scenario = run.scenario();
-    let about = told(run.world(), &scenario.about);
-    Some(Broken {
-        headline: format!("{}.", told(run.world(), &scenario.title)),
-        more: format!("{about} {}", words::prevents(rule)),
+    let about = localize(run.world(), &scenario.description);
+    Some(Counterexample {
+        headline: format!("{}.", localize(run.world(), &scenario.title)),
+        details: format!("{about} {}", words::prevents(rule)),
         property: t!("counterexample-stands-still").to_owned(),
-        arrows: arrows(&moments, guilty),
+        arrows: arrows(&events, decisive_event),
         steps,
-        wrong: vec![(server, mark)],
+        highlighted_servers: vec![(server, mark)],
     })
 }
 
 /// Returns the number of the last event before the scenario's end time.
-fn end(run: &Run) -> Option<u64> {
-    let events = run.outline()?.moment_at(run.scenario().until);
+fn last_scenario_event(run: &Run) -> Option<u64> {
+    let events = run.event_index()?.moment_at(run.scenario().until);
     events.checked_sub(1)
 }
 
 /// Converts events to steps. The decisive step is described by `fault` and `objection` instead of
 /// its usual caption.
-fn steps(moments: &[Moment], guilty: u64, fault: &str, says_no: &str) -> Vec<StepView> {
-    let all = moments.iter().map(|moment| {
-        let is_guilty = moment.event.number == guilty;
-        StepView {
+fn steps(
+    events: &[KeyEvent],
+    decisive_event: u64,
+    fault: &str,
+    objection: &str,
+) -> Vec<CounterexampleStep> {
+    let all = events.iter().map(|moment| {
+        let is_decisive = moment.event.number == decisive_event;
+        CounterexampleStep {
             event: moment.event.number,
             time_us: moment.event.time.0,
-            sentence: if is_guilty {
+            sentence: if is_decisive {
                 fault.to_owned()
             } else {
                 words::event_sentence(&moment.event).text
             },
-            says_no: is_guilty.then(|| says_no.to_owned()),
+            objection: is_decisive.then(|| objection.to_owned()),
         }
     });
     all.collect()
@@ -204,47 +222,51 @@ fn steps(moments: &[Moment], guilty: u64, fault: &str, says_no: &str) -> Vec<Ste
 
 /// Describes the failure in the last step, for failures that the event's own caption does not
 /// reveal. If the last step is the decisive one, appends a separate step for the same event.
-fn tell_failure(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
-    let failure = match seen {
-        Detail::TwoLeaders { second, term, .. } => {
+fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: &ViolationDetail) {
+    let description = match detail {
+        ViolationDetail::TwoLeaders { second, term, .. } => {
             t!("counterexample-leads-too", server = second, term)
         }
-        Detail::AppliedDifferently { server, index } | Detail::StatesDiffer { server, index } => {
+        ViolationDetail::AppliedDifferently { server, index }
+        | ViolationDetail::StatesDiffer { server, index } => {
             t!("counterexample-applies-other", server, index)
         }
-        Detail::ChangedTwice { index, .. } => t!("counterexample-applies-again", index),
+        ViolationDetail::AppliedTwice { index, .. } => t!("counterexample-applies-again", index),
         _ => return,
     };
     match steps.last_mut() {
-        Some(last) if last.says_no.is_none() => last.sentence = failure,
-        _ => steps.push(StepView {
+        Some(last) if last.objection.is_none() => last.sentence = description,
+        _ => steps.push(CounterexampleStep {
             event: event.number,
             time_us: event.time.0,
-            sentence: failure,
-            says_no: None,
+            sentence: description,
+            objection: None,
         }),
     }
 }
 
 /// Returns the server that broke `rule` in the decisive event, a description of what it did, and
 /// its label.
-fn fault(moments: &[Moment], guilty: u64, rule: Rule) -> (ServerId, String, String) {
-    let moment = moments.iter().find(|moment| moment.event.number == guilty);
-    let server = moment.and_then(Moment::server).unwrap_or(ServerId(1));
+fn fault(events: &[KeyEvent], decisive_event: u64, rule: Rule) -> (ServerId, String, String) {
+    let moment = events
+        .iter()
+        .find(|moment| moment.event.number == decisive_event);
+    let server = moment.and_then(KeyEvent::server).unwrap_or(ServerId(1));
     let (sentence, label) = words::fault_text(rule, server);
     (server, sentence, label.to_owned())
 }
 
 /// Returns the servers on which the violation is visible, each with its label.
-fn marked(seen: &Detail) -> Vec<(ServerId, String)> {
-    match *seen {
-        Detail::TwoLeaders { first, second, .. } => [first, second]
+fn servers_to_highlight(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
+    match *detail {
+        ViolationDetail::TwoLeaders { first, second, .. } => [first, second]
             .map(|leader| (leader, t!("counterexample-leader").to_owned()))
             .to_vec(),
-        Detail::LeaderLacks { leader, index, .. } => {
+        ViolationDetail::LeaderLacks { leader, index, .. } => {
             vec![(leader, t!("counterexample-lacks", index))]
         }
-        Detail::AppliedDifferently { server, index } | Detail::StatesDiffer { server, index } => {
+        ViolationDetail::AppliedDifferently { server, index }
+        | ViolationDetail::StatesDiffer { server, index } => {
             vec![(server, t!("counterexample-other-entry", index))]
         }
         _ => Vec::new(),
@@ -253,11 +275,11 @@ fn marked(seen: &Detail) -> Vec<(ServerId, String)> {
 
 /// Returns arrows for the votes granted in `events` and for the message delivered in the decisive
 /// event.
-fn arrows(moments: &[Moment], guilty: u64) -> Vec<(ServerId, ServerId, String, bool)> {
+fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, String, bool)> {
     let mut votes: Vec<(ServerId, Term)> = Vec::new();
     let mut arrows: Vec<(ServerId, ServerId, String, bool)> = Vec::new();
-    for moment in moments {
-        let is_guilty = moment.event.number == guilty;
+    for moment in events {
+        let is_decisive = moment.event.number == decisive_event;
         let mut notes = moment.event.notes.iter();
         let vote = notes.find_map(|(voter, note)| match *note {
             Note::VoteGranted { candidate, term } => Some((*voter, candidate, term)),
@@ -271,8 +293,8 @@ fn arrows(moments: &[Moment], guilty: u64) -> Vec<(ServerId, ServerId, String, b
                 t!("counterexample-a-vote")
             };
             votes.push((voter, term));
-            arrows.push((voter, candidate, label.to_owned(), is_guilty || again));
-        } else if is_guilty
+            arrows.push((voter, candidate, label.to_owned(), is_decisive || again));
+        } else if is_decisive
             && let EventKind::Delivered { message, .. } = &moment.event.kind
             && let Some((from, to)) = message.servers()
         {

@@ -6,54 +6,54 @@
 
 mod search;
 
-pub use search::{all, found};
+pub use search::{all_commands, matching_commands};
 
 use raftworks_sim::{Action, Fault, Host, LinkChange, Rule, Selector, ServerId, World};
 
 use crate::Selection;
 use crate::command_name;
-use crate::page::{Change, Dialog, Panel, Projection, Room};
-use crate::picture::film::Subject;
+use crate::page::{Dialog, MainView, Panel, Tab, UiChange};
+use crate::picture::film::ImageSubject;
 use crate::words::{self, Named};
 
 /// An operation that the user can trigger.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Command {
+pub enum UiCommand {
     /// Applies the actions to the cluster now, asking for confirmation if they would make it
     /// unavailable.
     Act(Vec<Action>),
     /// Applies the actions without asking for confirmation.
-    Insist(Vec<Action>),
+    ForceAct(Vec<Action>),
     /// Controls playback.
-    Time(Move),
+    Playback(PlaybackCommand),
     /// Changes the state of the user interface.
-    Page(Change),
+    Ui(UiChange),
     /// Opens the built-in scenario with this key.
-    Scenario(&'static str),
+    OpenScenario(&'static str),
     /// Disables a Raft rule to show what goes wrong without it.
-    TakeAway(Rule),
+    DisableRule(Rule),
     /// Restarts the scenario from the beginning.
     Restart {
         /// Whether to use a new seed instead of repeating the same run.
-        fresh: bool,
+        new_seed: bool,
     },
     /// Switches to the branch with this ID.
-    Branch(u32),
+    SwitchBranch(u32),
     /// Cycles through the light, dark and system themes.
-    Theme,
+    CycleTheme,
     /// Switches to the next language.
-    Language,
+    CycleLanguage,
     /// Opens the book.
-    Docs,
+    OpenDocs,
     /// Saves a view as an image file.
-    Save(Subject, File),
+    SaveImage(ImageSubject, ImageFormat),
     /// Opens the form for submitting a client write.
-    Write,
+    OpenWriteForm,
 }
 
 /// File format of a saved image.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum File {
+pub enum ImageFormat {
     /// SVG vector image.
     Svg,
     /// PNG raster image.
@@ -62,7 +62,7 @@ pub enum File {
 
 /// A command that moves the playhead, changes the playback speed, or undoes or redoes an action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Move {
+pub enum PlaybackCommand {
     /// Toggles between playing and paused.
     Toggle,
     /// Steps forward by one event or caption.
@@ -91,243 +91,302 @@ pub enum Move {
 
 /// Category of a command. The palette sorts its results in the order of the variants.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Kind {
+pub enum CommandCategory {
     /// Acts on the cluster.
-    Do,
+    Action,
     /// Controls playback or changes the view.
-    Show,
+    View,
     /// Opens a chapter of the course.
-    Learn,
+    Chapter,
     /// Disables or re-enables a rule.
-    BreakIt,
+    Rule,
     /// Opens an example scenario.
     Scenario,
 }
 
 /// A [`UiCommand`] with the metadata needed to list it in a menu or in the command palette.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Offer {
+pub struct CommandItem {
     /// Label in the current language.
     pub name: String,
     /// Additional search keywords.
-    pub also: &'static str,
+    pub keywords: &'static str,
     /// English label and keywords, so that English terms match in every language. Empty if the
     /// current language is English.
-    pub english: String,
+    pub english_keywords: String,
     /// Keyboard shortcut, or empty if there is none.
-    pub key: &'static str,
+    pub shortcut: &'static str,
     /// Category, used to sort search results.
-    pub kind: Kind,
+    pub category: CommandCategory,
     /// The command to execute.
-    pub command: Command,
+    pub command: UiCommand,
 }
 
-impl Offer {
-    fn new(named: &Named, key: &'static str, kind: Kind, command: Command) -> Offer {
-        Offer {
+impl CommandItem {
+    fn new(
+        named: &Named,
+        shortcut: &'static str,
+        category: CommandCategory,
+        command: UiCommand,
+    ) -> CommandItem {
+        CommandItem {
             name: named.name.to_owned(),
-            also: named.also,
-            english: String::new(),
-            key,
-            kind,
+            keywords: named.also,
+            english_keywords: String::new(),
+            shortcut,
+            category,
             command,
         }
     }
 
     /// Creates an item that applies `actions` to the cluster.
-    fn act(named: &Named, key: &'static str, actions: impl IntoIterator<Item = Action>) -> Offer {
-        let command = Command::Act(actions.into_iter().collect());
-        Offer::new(named, key, Kind::Do, command)
+    fn act(
+        named: &Named,
+        shortcut: &'static str,
+        actions: impl IntoIterator<Item = Action>,
+    ) -> CommandItem {
+        let command = UiCommand::Act(actions.into_iter().collect());
+        CommandItem::new(named, shortcut, CommandCategory::Action, command)
     }
 }
 
 /// Returns the commands that are available regardless of the selection.
-pub fn always() -> Vec<Offer> {
-    let time = |named, key, to| Offer::new(named, key, Kind::Show, Command::Time(to));
-    let page = |named, key, change| Offer::new(named, key, Kind::Show, Command::Page(change));
-    let does = |named, key, command| Offer::new(named, key, Kind::Show, command);
-    let to_do = |named, key, command| Offer::new(named, key, Kind::Do, command);
+pub fn global_commands() -> Vec<CommandItem> {
+    let playback_item = |named, key, to| {
+        CommandItem::new(named, key, CommandCategory::View, UiCommand::Playback(to))
+    };
+    let ui_item = |named, key, change| {
+        CommandItem::new(named, key, CommandCategory::View, UiCommand::Ui(change))
+    };
+    let view_item =
+        |named, key, command| CommandItem::new(named, key, CommandCategory::View, command);
+    let action_item =
+        |named, key, command| CommandItem::new(named, key, CommandCategory::Action, command);
     vec![
-        to_do(&command_name!("command-write"), "W", Command::Write),
-        to_do(
+        action_item(
+            &command_name!("command-write"),
+            "W",
+            UiCommand::OpenWriteForm,
+        ),
+        action_item(
             &command_name!("command-partition"),
             "X",
-            Command::Page(Change::Partition),
+            UiCommand::Ui(UiChange::StartPartition),
         ),
-        Offer::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
-        to_do(
+        CommandItem::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
+        action_item(
             &command_name!("command-undo"),
             "U",
-            Command::Time(Move::Undo),
+            UiCommand::Playback(PlaybackCommand::Undo),
         ),
-        to_do(
+        action_item(
             &command_name!("command-redo"),
             "Shift+U",
-            Command::Time(Move::Redo),
+            UiCommand::Playback(PlaybackCommand::Redo),
         ),
-        to_do(
+        action_item(
             &command_name!("command-links"),
             "N",
-            Command::Page(Change::Controls(Selection::Cluster)),
+            UiCommand::Ui(UiChange::ShowControls(Selection::Cluster)),
         ),
-        page(
+        ui_item(
             &command_name!("command-members"),
             "",
-            Change::Panel(Panel::Members),
+            UiChange::ShowPanel(Panel::Members),
         ),
-        page(
+        ui_item(
             &command_name!("command-options"),
             "O",
-            Change::Panel(Panel::Options),
+            UiChange::ShowPanel(Panel::Options),
         ),
-        time(&command_name!("command-play"), "Space", Move::Toggle),
-        time(&command_name!("command-forward"), "→", Move::Forward),
-        time(&command_name!("command-back"), "←", Move::Back),
-        time(&command_name!("command-next"), "Shift+→", Move::Next),
-        time(
+        playback_item(
+            &command_name!("command-play"),
+            "Space",
+            PlaybackCommand::Toggle,
+        ),
+        playback_item(
+            &command_name!("command-forward"),
+            "→",
+            PlaybackCommand::Forward,
+        ),
+        playback_item(&command_name!("command-back"), "←", PlaybackCommand::Back),
+        playback_item(
+            &command_name!("command-next"),
+            "Shift+→",
+            PlaybackCommand::Next,
+        ),
+        playback_item(
             &command_name!("command-previous"),
             "Shift+←",
-            Move::Previous,
+            PlaybackCommand::Previous,
         ),
-        time(&command_name!("command-first"), "Home", Move::First),
-        time(&command_name!("command-latest"), "End", Move::Latest),
-        time(&command_name!("command-faster"), "]", Move::Faster),
-        time(&command_name!("command-slower"), "[", Move::Slower),
-        time(
+        playback_item(
+            &command_name!("command-first"),
+            "Home",
+            PlaybackCommand::First,
+        ),
+        playback_item(
+            &command_name!("command-latest"),
+            "End",
+            PlaybackCommand::Latest,
+        ),
+        playback_item(
+            &command_name!("command-faster"),
+            "]",
+            PlaybackCommand::Faster,
+        ),
+        playback_item(
+            &command_name!("command-slower"),
+            "[",
+            PlaybackCommand::Slower,
+        ),
+        playback_item(
             &command_name!("command-reading-pace"),
             "",
-            Move::ReadingPace,
+            PlaybackCommand::ReadingPace,
         ),
-        page(
+        ui_item(
             &command_name!("command-learn"),
             "",
-            Change::Room(Room::Learn),
+            UiChange::SwitchTab(Tab::Learn),
         ),
-        page(
+        ui_item(
             &command_name!("command-explore"),
             "",
-            Change::Room(Room::Explore),
+            UiChange::SwitchTab(Tab::Explore),
         ),
-        page(
+        ui_item(
             &command_name!("command-break-it"),
             "",
-            Change::Room(Room::BreakIt),
+            UiChange::SwitchTab(Tab::BreakIt),
         ),
-        page(&command_name!("command-labs"), "", Change::Room(Room::Labs)),
-        page(
+        ui_item(
+            &command_name!("command-labs"),
+            "",
+            UiChange::SwitchTab(Tab::Labs),
+        ),
+        ui_item(
             &command_name!("command-contents"),
             "",
-            Change::Open(Dialog::Contents),
+            UiChange::OpenDialog(Dialog::Contents),
         ),
-        page(
+        ui_item(
             &command_name!("command-ring"),
             "",
-            Change::Projection(Projection::Ring),
+            UiChange::SetMainView(MainView::Ring),
         ),
-        page(
+        ui_item(
             &command_name!("command-sequence"),
             "V",
-            Change::Projection(Projection::Sequence),
+            UiChange::SetMainView(MainView::Sequence),
         ),
-        page(
+        ui_item(
             &command_name!("command-compare"),
             "",
-            Change::Projection(Projection::Compare),
+            UiChange::SetMainView(MainView::Compare),
         ),
-        page(
+        ui_item(
             &command_name!("command-logs"),
             "",
-            Change::Panel(Panel::Logs),
+            UiChange::ShowPanel(Panel::Logs),
         ),
-        page(
+        ui_item(
             &command_name!("command-events"),
             "",
-            Change::Panel(Panel::Events),
+            UiChange::ShowPanel(Panel::Events),
         ),
-        page(
+        ui_item(
             &command_name!("command-values"),
             "",
-            Change::Panel(Panel::Values),
+            UiChange::ShowPanel(Panel::Values),
         ),
-        page(
+        ui_item(
             &command_name!("command-requests"),
             "",
-            Change::Panel(Panel::Requests),
+            UiChange::ShowPanel(Panel::Requests),
         ),
-        page(
+        ui_item(
             &command_name!("command-coming"),
             "",
-            Change::Panel(Panel::Next),
+            UiChange::ShowPanel(Panel::Next),
         ),
-        page(
+        ui_item(
             &command_name!("command-metrics"),
             "",
-            Change::Panel(Panel::Metrics),
+            UiChange::ShowPanel(Panel::Metrics),
         ),
-        page(
+        ui_item(
             &command_name!("command-properties"),
             "",
-            Change::Panel(Panel::Properties),
+            UiChange::ShowPanel(Panel::Properties),
         ),
-        page(&command_name!("command-lecture"), "F", Change::Lecture),
-        page(
+        ui_item(
+            &command_name!("command-lecture"),
+            "F",
+            UiChange::TogglePresentation,
+        ),
+        ui_item(
             &command_name!("command-share"),
             "S",
-            Change::Open(Dialog::Share),
+            UiChange::OpenDialog(Dialog::Share),
         ),
-        page(
+        ui_item(
             &command_name!("command-edit"),
             "E",
-            Change::Open(Dialog::Edit),
+            UiChange::OpenDialog(Dialog::Edit),
         ),
-        does(
+        view_item(
             &command_name!("command-again"),
             "R",
-            Command::Restart { fresh: false },
+            UiCommand::Restart { new_seed: false },
         ),
-        does(
+        view_item(
             &command_name!("command-other-timing"),
             "Shift+R",
-            Command::Restart { fresh: true },
+            UiCommand::Restart { new_seed: true },
         ),
-        page(
+        ui_item(
             &command_name!("command-traces"),
             "",
-            Change::Open(Dialog::Traces),
+            UiChange::OpenDialog(Dialog::Traces),
         ),
-        does(
+        view_item(
             &command_name!("command-save-svg"),
             "",
-            Command::Save(Subject::Cluster, File::Svg),
+            UiCommand::SaveImage(ImageSubject::Cluster, ImageFormat::Svg),
         ),
-        does(
+        view_item(
             &command_name!("command-save-png"),
             "",
-            Command::Save(Subject::Cluster, File::Png),
+            UiCommand::SaveImage(ImageSubject::Cluster, ImageFormat::Png),
         ),
-        does(
+        view_item(
             &command_name!("command-save-logs-svg"),
             "",
-            Command::Save(Subject::Logs, File::Svg),
+            UiCommand::SaveImage(ImageSubject::Logs, ImageFormat::Svg),
         ),
-        does(
+        view_item(
             &command_name!("command-save-logs-png"),
             "",
-            Command::Save(Subject::Logs, File::Png),
+            UiCommand::SaveImage(ImageSubject::Logs, ImageFormat::Png),
         ),
-        does(&command_name!("command-theme"), "", Command::Theme),
-        does(&command_name!("command-language"), "", Command::Language),
-        does(&command_name!("command-docs"), "", Command::Docs),
-        page(
+        view_item(&command_name!("command-theme"), "", UiCommand::CycleTheme),
+        view_item(
+            &command_name!("command-language"),
+            "",
+            UiCommand::CycleLanguage,
+        ),
+        view_item(&command_name!("command-docs"), "", UiCommand::OpenDocs),
+        ui_item(
             &command_name!("command-help"),
             "?",
-            Change::Open(Dialog::Help),
+            UiChange::OpenDialog(Dialog::Help),
         ),
     ]
 }
 
 /// Returns the button label for `action`.
-pub fn verb_of(action: &Action) -> String {
+pub fn action_label(action: &Action) -> String {
     let named = match action {
         Action::Crash(_) => command_name!("command-crash"),
         Action::Restart(_) => command_name!("command-restart"),
@@ -345,11 +404,11 @@ pub fn verb_of(action: &Action) -> String {
 }
 
 /// Returns the global commands whose labels `choose` selects, in the selected order.
-pub fn offers(names: &[Named]) -> Vec<Offer> {
-    let all = always();
+pub fn select_global_commands(names: &[Named]) -> Vec<CommandItem> {
+    let all = global_commands();
     let found = names
         .iter()
-        .filter_map(|named| all.iter().find(|offer| offer.name == named.name));
+        .filter_map(|named| all.iter().find(|item| item.name == named.name));
     found.cloned().collect()
 }
 
@@ -358,9 +417,11 @@ pub fn offers(names: &[Named]) -> Vec<Offer> {
 /// The key is that of the user's last completed operation, or `x`. The value is one more than the
 /// highest number that any server stores under that key.
 pub fn next_write(world: &World) -> (String, String) {
-    let reader = world.clients().first();
-    let last = reader.and_then(|client| client.last_completed());
-    let key = last.map_or("x", |(ask, _)| ask.key()).to_owned();
+    let user = world.clients().first();
+    let last = user.and_then(|client| client.last_completed());
+    let key = last
+        .map_or("x", |(invocation, _)| invocation.key())
+        .to_owned();
     let numbers = world.hosts().iter();
     let numbers = numbers.filter_map(|host| host.store().get(&key)?.parse::<u64>().ok());
     let next = numbers.max().unwrap_or(0).saturating_add(1);
@@ -370,34 +431,34 @@ pub fn next_write(world: &World) -> (String, String) {
 /// Returns the context menu for `selection`: at most four commands, the most useful first.
 ///
 /// The remaining controls are in the panel that [`UiChange::ShowControls`] opens.
-pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
+pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
     match selection {
-        Selection::Server(id) => world.host(id).map_or(Vec::new(), of_server),
-        Selection::Link(a, b) => of_link(world, a, b),
+        Selection::Server(id) => world.host(id).map_or(Vec::new(), server_commands),
+        Selection::Link(a, b) => link_commands(world, a, b),
         Selection::Message(id) => {
             // The message may have been delivered since it was selected, or the run may have been
             // rewound.
-            let Some(flight) = world.flight(id) else {
+            let Some(flight) = world.in_flight_message(id) else {
                 return Vec::new();
             };
-            let stop = if flight.held_at.is_some() {
-                Offer::act(
+            let hold_or_release = if flight.held_at.is_some() {
+                CommandItem::act(
                     &command_name!("command-release"),
                     "G",
                     [Action::Release(id)],
                 )
             } else {
-                Offer::act(&command_name!("command-hold"), "G", [Action::Hold(id)])
+                CommandItem::act(&command_name!("command-hold"), "G", [Action::Hold(id)])
             };
             vec![
-                Offer::act(&command_name!("command-lose"), "C", [Action::Drop(id)]),
-                stop,
-                Offer::act(
+                CommandItem::act(&command_name!("command-lose"), "C", [Action::Drop(id)]),
+                hold_or_release,
+                CommandItem::act(
                     &command_name!("command-deliver"),
                     "T",
                     [Action::Fault(Fault::Deliver(id))],
                 ),
-                Offer::act(
+                CommandItem::act(
                     &command_name!("command-duplicate"),
                     "D",
                     [Action::Duplicate(id)],
@@ -405,84 +466,92 @@ pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
             ]
         }
         Selection::Client(0) => {
-            let waits = world
+            let is_waiting = world
                 .clients()
                 .first()
                 .is_some_and(|it| it.current().is_some());
-            let mut verbs = vec![Offer::new(
+            let mut context_commands = vec![CommandItem::new(
                 &command_name!("command-write"),
                 "W",
-                Kind::Do,
-                Command::Write,
+                CommandCategory::Action,
+                UiCommand::OpenWriteForm,
             )];
-            if waits {
-                verbs.push(Offer::act(
+            if is_waiting {
+                context_commands.push(CommandItem::act(
                     &command_name!("command-send-again"),
                     "",
                     [Action::SendAgain { to: None }],
                 ));
-                verbs.push(Offer::act(
+                context_commands.push(CommandItem::act(
                     &command_name!("command-stop-waiting"),
                     "",
                     [Action::Abandon],
                 ));
             }
-            verbs
+            context_commands
         }
         Selection::Client(_) | Selection::Cluster | Selection::Nothing => Vec::new(),
     }
 }
 
-fn of_server(host: &Host) -> Vec<Offer> {
+fn server_commands(host: &Host) -> Vec<CommandItem> {
     let id = host.id();
-    let who = || Selector::Server(id);
-    let crash = Offer::act(&command_name!("command-crash"), "C", [Action::Crash(who())]);
-    let cut_off = Offer::act(&command_name!("command-cut-off"), "I", cut_off(id));
+    let target = || Selector::Server(id);
+    let crash = CommandItem::act(
+        &command_name!("command-crash"),
+        "C",
+        [Action::Crash(target())],
+    );
+    let isolate = CommandItem::act(&command_name!("command-cut-off"), "I", isolate(id));
     if !host.is_up() {
         return vec![
-            Offer::act(
+            CommandItem::act(
                 &command_name!("command-restart"),
                 "C",
-                [Action::Restart(who())],
+                [Action::Restart(target())],
             ),
-            Offer::act(&command_name!("command-wipe"), "", [Action::Wipe(who())]),
+            CommandItem::act(&command_name!("command-wipe"), "", [Action::Wipe(target())]),
         ];
     }
     if host.is_paused() {
         return vec![
-            Offer::act(
+            CommandItem::act(
                 &command_name!("command-resume"),
                 "P",
-                [Action::Resume(who())],
+                [Action::Resume(target())],
             ),
             crash,
-            cut_off,
+            isolate,
         ];
     }
-    let pause = Offer::act(&command_name!("command-pause"), "P", [Action::Pause(who())]);
-    let last = if host.leads() {
-        Offer::act(
+    let pause = CommandItem::act(
+        &command_name!("command-pause"),
+        "P",
+        [Action::Pause(target())],
+    );
+    let last = if host.is_leader() {
+        CommandItem::act(
             &command_name!("command-snapshot"),
             "T",
-            [Action::Snapshot(who())],
+            [Action::Snapshot(target())],
         )
     } else {
-        Offer::act(
+        CommandItem::act(
             &command_name!("command-start-election"),
             "T",
-            [Action::Campaign(who())],
+            [Action::Campaign(target())],
         )
     };
-    vec![crash, pause, cut_off, last]
+    vec![crash, pause, isolate, last]
 }
 
 /// Returns the actions that cut all links to and from a server and leave the other links unchanged.
-fn cut_off(id: ServerId) -> [Action; 2] {
+fn isolate(id: ServerId) -> [Action; 2] {
     let (it, all) = (|| Selector::Server(id), || Selector::All);
     [(it(), all()), (all(), it())].map(|(from, to)| Action::Cut { from, to })
 }
 
-fn of_link(world: &World, a: ServerId, b: ServerId) -> Vec<Offer> {
+fn link_commands(world: &World, a: ServerId, b: ServerId) -> Vec<CommandItem> {
     let (one, other) = (|| Selector::Server(a), || Selector::Server(b));
     let is_cut = |from, to| world.link(from, to).is_some_and(|link| link.cut);
     let change = |change: LinkChange| {
@@ -491,17 +560,17 @@ fn of_link(world: &World, a: ServerId, b: ServerId) -> Vec<Offer> {
     let first = if is_cut(a, b) || is_cut(b, a) {
         let restore = [(one(), other()), (other(), one())];
         let restore = restore.map(|(from, to)| Action::Restore { from, to });
-        Offer::act(&command_name!("command-restore"), "C", restore)
+        CommandItem::act(&command_name!("command-restore"), "C", restore)
     } else {
         let cut = [(one(), other()), (other(), one())];
-        Offer::act(
+        CommandItem::act(
             &command_name!("command-cut"),
             "C",
             cut.map(|(from, to)| Action::Cut { from, to }),
         )
     };
     let slow = LinkChange {
-        latency: Some(raftworks_sim::Span::between(80_000, 120_000)),
+        latency: Some(raftworks_sim::DelayDistribution::between(80_000, 120_000)),
         ..LinkChange::default()
     };
     let lossy = LinkChange {
@@ -510,7 +579,7 @@ fn of_link(world: &World, a: ServerId, b: ServerId) -> Vec<Offer> {
     };
     vec![
         first,
-        Offer::act(
+        CommandItem::act(
             &command_name!("command-one-way"),
             "",
             [Action::Cut {
@@ -518,8 +587,8 @@ fn of_link(world: &World, a: ServerId, b: ServerId) -> Vec<Offer> {
                 to: other(),
             }],
         ),
-        Offer::act(&command_name!("command-slow"), "", change(slow)),
-        Offer::act(&command_name!("command-lose-some"), "", change(lossy)),
+        CommandItem::act(&command_name!("command-slow"), "", change(slow)),
+        CommandItem::act(&command_name!("command-lose-some"), "", change(lossy)),
     ]
 }
 

@@ -1,10 +1,10 @@
 //! Side-by-side comparison of two runs: the event at which they diverge, and the server state that
 //! differs at their playheads.
 
-use raftworks_sim::{ClusterSettings, Host, Run, ServerId, Setting, Span};
+use raftworks_sim::{ClusterSettings, DelayDistribution, Host, Run, ServerId, Setting};
 
 use crate::t;
-use crate::tree::{Branch, SavedRun, Tree};
+use crate::tree::{Branch, BranchTree, SavedRun};
 use crate::words;
 
 /// An entry in the list of branches.
@@ -17,25 +17,25 @@ pub struct BranchView {
     /// Number of ancestors in the branch tree.
     pub depth: usize,
     /// Name of the parent branch and time of the fork, in microseconds.
-    pub left: Option<(String, u64)>,
+    pub forked_from: Option<(String, u64)>,
     /// Whether this is the current branch.
     pub current: bool,
 }
 
 /// Lists all branches, oldest first. `run` is the run of the current branch.
-pub fn branches(tree: &Tree<SavedRun>, run: &Run) -> Vec<BranchView> {
+pub fn branches(tree: &BranchTree<SavedRun>, run: &Run) -> Vec<BranchView> {
     let branches = tree.branches().iter();
     let view = branches.map(|branch| {
         let run = branch.stored.as_ref().map_or(run, |stored| &stored.run);
-        let left = branch.fork.and_then(|fork| {
-            let brief = run.outline()?.briefs().get(fork.moment as usize)?;
-            Some((name_of(tree.get(fork.of)?), brief.time.0))
+        let forked_from = branch.fork.and_then(|fork| {
+            let brief = run.event_index()?.summaries().get(fork.moment as usize)?;
+            Some((branch_name(tree.get(fork.parent)?), brief.time.0))
         });
         BranchView {
             id: branch.id,
-            name: name_of(branch),
+            name: branch_name(branch),
             depth: tree.depth(branch.id),
-            left,
+            forked_from,
             current: branch.id == tree.current(),
         }
     });
@@ -43,7 +43,7 @@ pub fn branches(tree: &Tree<SavedRun>, run: &Run) -> Vec<BranchView> {
 }
 
 /// Returns a branch's display name, or the localized word for "original" if it is unnamed.
-pub fn name_of<R>(branch: &Branch<R>) -> String {
+pub fn branch_name<R>(branch: &Branch<R>) -> String {
     if branch.name.is_empty() {
         t!("branch-original").to_owned()
     } else {
@@ -53,7 +53,7 @@ pub fn name_of<R>(branch: &Branch<R>) -> String {
 
 /// A field of a server's state that differs between the two runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Difference {
+pub struct StateDifference {
     /// The server whose state differs.
     pub server: ServerId,
     /// Name of the field.
@@ -68,21 +68,21 @@ pub struct Difference {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CompareView {
     /// Index of the first event that differs, if any.
-    pub first: Option<u64>,
+    pub first_divergence: Option<u64>,
     /// State differences at the playheads, grouped by server.
-    pub now: Vec<Difference>,
+    pub differences: Vec<StateDifference>,
 }
 
 /// Compares two runs, each at its own playhead.
 pub fn compare(here: &Run, there: &Run) -> CompareView {
-    let outlines = here.outline().zip(there.outline());
-    let first = outlines.and_then(|(here, there)| here.first_difference(there));
+    let outlines = here.event_index().zip(there.event_index());
+    let first_divergence = outlines.and_then(|(here, there)| here.first_difference(there));
     let pairs = here.world().hosts().iter().zip(there.world().hosts());
-    let now = pairs.flat_map(|(here, there)| {
+    let differences = pairs.flat_map(|(here, there)| {
         let fields = fields(here).into_iter().zip(fields(there));
         let different = fields.filter(|((_, here), (_, there))| here != there);
         let server = here.id();
-        let rows = different.map(|((field, here), (_, there))| Difference {
+        let rows = different.map(|((field, here), (_, there))| StateDifference {
             server,
             field,
             here,
@@ -91,8 +91,8 @@ pub fn compare(here: &Run, there: &Run) -> CompareView {
         rows.collect::<Vec<_>>()
     });
     CompareView {
-        first,
-        now: now.collect(),
+        first_divergence,
+        differences: differences.collect(),
     }
 }
 
@@ -125,13 +125,15 @@ fn fields(host: &Host) -> Vec<(&'static str, String)> {
 pub fn variants(settings: &ClusterSettings) -> Vec<Setting> {
     let options = &settings.options;
     let timeout = settings.election_timeout;
-    let times = |n: u64, by: u64| Span::between(timeout.min_us * n / by, timeout.max_us * n / by);
+    let scaled = |n: u64, by: u64| {
+        DelayDistribution::between(timeout.min_us * n / by, timeout.max_us * n / by)
+    };
     vec![
         Setting::PreVote(!options.pre_vote),
         Setting::CheckQuorum(!options.check_quorum),
         Setting::Stickiness(!options.stickiness),
-        Setting::ElectionTimeout(times(2, 1)),
-        Setting::ElectionTimeout(times(1, 2)),
+        Setting::ElectionTimeout(scaled(2, 1)),
+        Setting::ElectionTimeout(scaled(1, 2)),
         Setting::Batch(if options.batch == 1 { 64 } else { 1 }),
     ]
 }
@@ -141,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_variant_is_another_cluster() {
+    fn every_variant_changes_the_settings() {
         let settings = ClusterSettings::default();
         for setting in variants(&settings) {
             let mut varied = settings.clone();

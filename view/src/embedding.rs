@@ -13,7 +13,7 @@ const EVENTS_PER_PAUSE: u32 = 64;
 
 /// A view shown next to the caption.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum View {
+pub enum EmbedView {
     /// The cluster view.
     Picture,
     /// The message sequence diagram.
@@ -25,16 +25,16 @@ pub enum View {
 }
 
 /// The values of the `views` attribute.
-pub const VIEWS: [(&str, View); 4] = [
-    ("picture", View::Picture),
-    ("logs", View::Panel(Panel::Logs)),
-    ("sequence", View::Sequence),
-    ("requests", View::Panel(Panel::Requests)),
+pub const VIEWS: [(&str, EmbedView); 4] = [
+    ("picture", EmbedView::Picture),
+    ("logs", EmbedView::Panel(Panel::Logs)),
+    ("sequence", EmbedView::Sequence),
+    ("requests", EmbedView::Panel(Panel::Requests)),
 ];
 
 /// The controls offered to the user.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Controls {
+pub enum EmbedControls {
     /// Playback controls and fault injection. Playback waits at `invite` and `bet`.
     #[default]
     Full,
@@ -45,26 +45,26 @@ pub enum Controls {
 }
 
 /// The values of the `controls` attribute.
-pub const CONTROLS: [(&str, Controls); 3] = [
-    ("full", Controls::Full),
-    ("basic", Controls::Basic),
-    ("none", Controls::None),
+pub const CONTROLS: [(&str, EmbedControls); 3] = [
+    ("full", EmbedControls::Full),
+    ("basic", EmbedControls::Basic),
+    ("none", EmbedControls::None),
 ];
 
 /// The layout of an embedded player.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Embedding {
     /// The views, from top to bottom.
-    pub views: Vec<View>,
+    pub views: Vec<EmbedView>,
     /// The controls offered to the user.
-    pub controls: Controls,
+    pub controls: EmbedControls,
 }
 
 impl Default for Embedding {
     fn default() -> Embedding {
         Embedding {
-            views: vec![View::Picture],
-            controls: Controls::default(),
+            views: vec![EmbedView::Picture],
+            controls: EmbedControls::default(),
         }
     }
 }

@@ -12,7 +12,7 @@ use std::borrow::Cow;
 /// direction, are replaced with a visible escape such as `\u001b`. JSON has the same
 /// notation, so escaping a JSON document does not change its meaning.
 pub fn terminal(text: &str) -> Cow<'_, str> {
-    replace(text, |c| is_unprintable(c).then(|| visible(c)))
+    replace(text, |c| is_unprintable(c).then(|| unicode_escape(c)))
 }
 
 /// Escapes text for display in an SVG or HTML element, or in a double-quoted attribute.
@@ -21,8 +21,8 @@ pub fn terminal(text: &str) -> Cow<'_, str> {
 /// [`terminal`]. Use [`html`] for data that a program reads back.
 pub fn xml(text: &str) -> Cow<'_, str> {
     replace(text, |c| match c {
-        '\t' | '\n' => Some(reference(c)),
-        _ if is_unprintable(c) => Some(visible(c)),
+        '\t' | '\n' => Some(character_reference(c)),
+        _ if is_unprintable(c) => Some(unicode_escape(c)),
         _ => entity(c),
     })
 }
@@ -35,7 +35,7 @@ pub fn xml(text: &str) -> Cow<'_, str> {
 pub fn html(text: &str) -> Cow<'_, str> {
     replace(text, |c| match c {
         '\0' => Some(char::REPLACEMENT_CHARACTER.to_string()),
-        '\t' | '\n' | '\r' | '\'' | '{' => Some(reference(c)),
+        '\t' | '\n' | '\r' | '\'' | '{' => Some(character_reference(c)),
         _ => entity(c),
     })
 }
@@ -47,8 +47,8 @@ pub fn markdown(text: &str) -> Cow<'_, str> {
         '\t' | '\n' | '\r' => Some(" ".to_owned()),
         '\\' | '`' | '*' | '_' | '[' | ']' => Some(format!("\\{c}")),
         // Not every Markdown dialect accepts a backslash before these.
-        '{' | '|' | '~' | '$' => Some(reference(c)),
-        _ if is_unprintable(c) => Some(visible(c)),
+        '{' | '|' | '~' | '$' => Some(character_reference(c)),
+        _ if is_unprintable(c) => Some(unicode_escape(c)),
         _ => entity(c),
     })
 }
@@ -69,7 +69,7 @@ pub fn svg_data_url(svg: &str) -> String {
 pub fn script_string(text: &str) -> String {
     let escaped = replace(text, |c| {
         let is_special = matches!(c, '"' | '\\' | '<' | '{' | '\u{2028}' | '\u{2029}');
-        (is_special || c.is_control()).then(|| visible(c))
+        (is_special || c.is_control()).then(|| unicode_escape(c))
     });
     format!("\"{escaped}\"")
 }
@@ -109,11 +109,11 @@ fn is_unprintable(c: char) -> bool {
     }
 }
 
-fn visible(c: char) -> String {
+fn unicode_escape(c: char) -> String {
     format!("\\u{:04x}", u32::from(c))
 }
 
-fn reference(c: char) -> String {
+fn character_reference(c: char) -> String {
     format!("&#{};", u32::from(c))
 }
 

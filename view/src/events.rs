@@ -8,20 +8,20 @@ use std::collections::BTreeMap;
 use raftworks_sim::Run;
 
 use super::Selection;
-use super::pointed::Pointed;
+use super::pointed::HoverTarget;
 use super::query::class_of;
-use super::rows::Rows;
+use super::rows::VirtualList;
 use crate::i18n::{self, Language};
 use crate::words;
 
 /// The caption cache is cleared when it grows beyond this size.
-const MOST_SENTENCES: usize = 400;
+const MAX_CACHED_CAPTIONS: usize = 400;
 
 /// Cache of the captions of recently displayed events, by event number.
 #[derive(Clone, Debug, Default)]
-pub struct Sentences {
+pub struct CaptionCache {
     generation: (u64, Language),
-    known: BTreeMap<u64, String>,
+    by_event: BTreeMap<u64, String>,
 }
 
 /// One row of the event list.
@@ -40,11 +40,11 @@ pub struct EventRow {
     /// The event's caption.
     pub text: String,
     /// Whether the event comes after the playhead.
-    pub later: bool,
+    pub is_future: bool,
     /// Whether this is the last event before the playhead.
-    pub now: bool,
+    pub is_current: bool,
     /// The servers and log entries to highlight on hover.
-    pub of: Pointed,
+    pub hover_target: HoverTarget,
     /// The selection to make when the user jumps to this event.
     pub selection: Selection,
 }
@@ -62,27 +62,28 @@ pub struct EventsView {
     pub rows: Vec<EventRow>,
 }
 
-impl Sentences {
+impl CaptionCache {
     /// Replays the run to cache any missing captions. `numbers` must be in ascending order.
-    fn learn(&mut self, run: &Run, generation: u64, numbers: &[u64]) {
+    fn fill(&mut self, run: &Run, generation: u64, numbers: &[u64]) {
         let generation = (generation, i18n::language());
-        if self.generation != generation || self.known.len() > MOST_SENTENCES {
-            self.known.clear();
+        if self.generation != generation || self.by_event.len() > MAX_CACHED_CAPTIONS {
+            self.by_event.clear();
             self.generation = generation;
         }
         let missing = numbers
             .iter()
-            .filter(|number| !self.known.contains_key(number));
+            .filter(|number| !self.by_event.contains_key(number));
         let missing: Vec<u64> = missing.copied().collect();
         let Some(&first) = missing.first() else {
             return;
         };
-        let mut walk = run.walk(first);
+        let mut walk = run.cursor_at(first);
         for number in missing {
-            walk.leap(run, number);
+            walk.skip_to_checkpoint(run, number);
             while walk.moment() <= number && walk.step(run).is_some() {}
             if let Some(event) = walk.world().last_event() {
-                self.known.insert(number, words::event_sentence(event).text);
+                self.by_event
+                    .insert(number, words::event_sentence(event).text);
             }
         }
     }
@@ -96,10 +97,10 @@ pub fn events(
     run: &Run,
     matches: Option<&[u32]>,
     (first, count, row_px): (Option<u64>, u64, f64),
-    sentences: &mut Sentences,
+    captions: &mut CaptionCache,
     generation: u64,
 ) -> EventsView {
-    let Some(outline) = run.outline() else {
+    let Some(outline) = run.event_index() else {
         return EventsView::default();
     };
     let total = matches.map_or(run.frontier(), |matches| matches.len() as u64);
@@ -108,37 +109,37 @@ pub fn events(
         Some(all) => all.partition_point(|&it| u64::from(it) < run.moment()) as u64,
     };
     let current = before.checked_sub(1);
-    let rows = Rows {
+    let rows = VirtualList {
         total,
-        count,
+        visible: count,
         row_px,
     };
-    let first = first.unwrap_or_else(|| rows.around(current.unwrap_or(0)));
-    let first = first.min(rows.last_first());
-    let places = first..(first + count).min(total);
+    let first = first.unwrap_or_else(|| rows.centre_on(current.unwrap_or(0)));
+    let first = first.min(rows.max_first_row());
+    let row_range = first..(first + count).min(total);
     let number_of = |row: u64| match matches {
         None => row,
         Some(all) => all.get(row as usize).map_or(0, |&number| number.into()),
     };
-    let numbers: Vec<u64> = places.clone().map(number_of).collect();
-    sentences.learn(run, generation, &numbers);
+    let numbers: Vec<u64> = row_range.clone().map(number_of).collect();
+    captions.fill(run, generation, &numbers);
     let servers = run.world().hosts().len();
-    let rows = places.zip(numbers).filter_map(|(row, number)| {
-        let brief = outline.briefs().get(number as usize)?;
-        let lane = brief.lane().map(|lane| words::lane(lane, servers));
+    let rows = row_range.zip(numbers).filter_map(|(row, number)| {
+        let summary = outline.summaries().get(number as usize)?;
+        let lane = summary.lane().map(|lane| words::lane(lane, servers));
         Some(EventRow {
             row,
             number,
-            time: i18n::time(brief.time.0),
-            class: class_of(brief),
+            time: i18n::time(summary.time.0),
+            class: class_of(summary),
             lane: lane.unwrap_or_default(),
-            text: sentences.known.get(&number).cloned().unwrap_or_default(),
-            later: number >= run.moment(),
-            now: number + 1 == run.moment(),
-            of: Pointed::event(brief),
-            selection: brief
-                .lane()
-                .map_or(Selection::Nothing, |lane| Selection::lane(lane, servers)),
+            text: captions.by_event.get(&number).cloned().unwrap_or_default(),
+            is_future: number >= run.moment(),
+            is_current: number + 1 == run.moment(),
+            hover_target: HoverTarget::from_event(summary),
+            selection: summary.lane().map_or(Selection::Nothing, |lane| {
+                Selection::from_lane(lane, servers)
+            }),
         })
     });
     EventsView {
@@ -151,24 +152,24 @@ pub fn events(
 
 #[cfg(test)]
 mod tests {
-    use super::super::query::read;
+    use super::super::query::parse_query;
     use super::super::run_of;
-    use super::super::search::Scan;
+    use super::super::search::EventSearch;
     use super::*;
 
     const WINDOW: (Option<u64>, u64, f64) = (None, 12, 28.0);
 
     #[test]
-    fn the_list_follows_the_playhead_and_says_what_the_caption_says() {
+    fn list_follows_the_playhead_and_matches_event_captions() {
         let mut run = run_of("servers 3\nclient pause 5ms\n", 3_000_000);
-        let mut sentences = Sentences::default();
+        let mut captions = CaptionCache::default();
         for moment in [0, 1, 2_500, 2_501, run.frontier()] {
             run.seek(moment);
-            let view = events(&run, None, WINDOW, &mut sentences, 0);
+            let view = events(&run, None, WINDOW, &mut captions, 0);
             assert_eq!(view.total, run.frontier());
             // At the end of the list, one row fewer may be shown so that the last is fully visible.
             assert!((11..=12).contains(&view.rows.len()));
-            let now: Vec<&EventRow> = view.rows.iter().filter(|row| row.now).collect();
+            let now: Vec<&EventRow> = view.rows.iter().filter(|row| row.is_current).collect();
             assert_eq!(now.len(), usize::from(moment > 0));
             for row in now {
                 let event = run.world().last_event().unwrap();
@@ -176,7 +177,7 @@ mod tests {
                 assert_eq!((row.number + 1, Some(row.row)), (moment, view.current));
             }
             for row in &view.rows {
-                assert_eq!(row.later, row.number >= moment);
+                assert_eq!(row.is_future, row.number >= moment);
                 let event = run.event_at(row.number).unwrap();
                 assert_eq!(row.text, words::event_sentence(&event).text);
             }
@@ -184,21 +185,21 @@ mod tests {
     }
 
     #[test]
-    fn matches_are_listed_alone_and_another_generation_has_other_sentences() {
+    fn lists_only_matches_and_new_generation_clears_the_cache() {
         let mut run = run_of("servers 3\nclient pause 5ms\n", 3_000_000);
-        let mut scan = Scan::new(read("kind:commit").unwrap());
+        let mut scan = EventSearch::new(parse_query("kind:commit").unwrap());
         while !scan.advance(&run, u64::MAX) {}
-        let mut sentences = Sentences::default();
-        let list = |run: &Run, sentences: &mut Sentences, generation| {
+        let mut captions = CaptionCache::default();
+        let list = |run: &Run, captions: &mut CaptionCache, generation| {
             events(
                 run,
                 Some(scan.matches()),
                 (Some(3), 5, 28.0),
-                sentences,
+                captions,
                 generation,
             )
         };
-        let view = list(&run, &mut sentences, 0);
+        let view = list(&run, &mut captions, 0);
         assert_eq!(view.total, scan.matches().len() as u64);
         let numbers: Vec<u64> = view.rows.iter().map(|row| row.number).collect();
         let expected: Vec<u64> = scan.matches()[3..8].iter().map(|&it| it.into()).collect();
@@ -209,9 +210,9 @@ mod tests {
                 .all(|row| row.class == "commit" && row.text.contains("ommit"))
         );
         // With another seed, the same numbers refer to different events.
-        run = Run::new(std::sync::Arc::clone(run.scenario()), 99).with_outline();
+        run = Run::new(std::sync::Arc::clone(run.scenario()), 99).with_event_index();
         run.seek(3_000);
-        let other = list(&run, &mut sentences, 1);
+        let other = list(&run, &mut captions, 1);
         for row in &other.rows {
             let event = run.event_at(row.number).unwrap();
             assert_eq!(row.text, words::event_sentence(&event).text);
@@ -220,17 +221,17 @@ mod tests {
 
     /// The cost of one screenful is independent of the length of the run.
     #[test]
-    fn a_hundred_thousand_events_are_listed_a_screen_at_a_time() {
+    fn long_run_builds_only_the_visible_rows() {
         let mut run = run_of("servers 5\nclient pause 0ms\n", 0);
         run.seek(100_000);
         assert!(run.frontier() >= 100_000);
-        let mut sentences = Sentences::default();
+        let mut captions = CaptionCache::default();
         for first in [0, 40_000, 99_000] {
-            let view = events(&run, None, (Some(first), 20, 28.0), &mut sentences, 0);
+            let view = events(&run, None, (Some(first), 20, 28.0), &mut captions, 0);
             assert_eq!(view.rows.len(), 20);
             assert_eq!(view.rows[0].number, first);
             assert!(view.rows.iter().all(|row| !row.text.is_empty()));
         }
-        assert!(sentences.known.len() <= 60);
+        assert!(captions.by_event.len() <= 60);
     }
 }

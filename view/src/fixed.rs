@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_rounded_and_short() {
+    fn rounds_and_drops_trailing_zeros() {
         let table = [
             (Fixed(1.0, 1), "1"),
             (Fixed(-0.96, 1), "-1"),

@@ -4,72 +4,72 @@
 //! The check simulates two copies of the cluster for a short time, one with the action and one
 //! without. It warns only about problems that the action causes.
 
-use raftworks_sim::check::availability::{Outlook, Standing};
+use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
 use raftworks_sim::{Action, Host, Index, Run, ServerId, Term, World};
 
-use crate::command::verb_of;
-use crate::situation::situation;
+use crate::command::action_label;
+use crate::situation::cluster_status;
 use crate::t;
 use crate::words::situations::remedy;
 
 /// How long to simulate each copy, in virtual microseconds. Membership changes need time to take
 /// effect.
-const TRIED_US: u64 = 1_000_000;
+const DRY_RUN_US: u64 = 1_000_000;
 /// Maximum number of events to simulate on each copy.
-const TRIED_EVENTS: u32 = 5_000;
+const MAX_DRY_RUN_EVENTS: u32 = 5_000;
 
 /// A warning against performing some actions now.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Gate {
+pub struct PreflightWarning {
     /// The predicted outcome.
     pub headline: &'static str,
     /// Explanation of the state that the cluster would be in.
-    pub more: String,
+    pub details: String,
     /// A button label and an action that, if performed first, would keep the cluster available.
-    pub first: Option<(String, Action)>,
+    pub precaution: Option<(String, Action)>,
     /// A button label and the original actions, for proceeding despite the warning.
-    pub anyway: (String, Vec<Action>),
+    pub proceed_anyway: (String, Vec<Action>),
     /// The server that would be crashed or paused, if any.
-    pub at: Option<ServerId>,
+    pub server: Option<ServerId>,
 }
 
 /// Returns a copy of `world` that has run for a short time after `actions`.
-fn after(world: &World, actions: &[Action]) -> World {
-    let mut tried = world.clone();
-    let until = tried.now().0 + TRIED_US;
+fn dry_run(world: &World, actions: &[Action]) -> World {
+    let mut copy = world.clone();
+    let until = copy.now().0 + DRY_RUN_US;
     // Stop the scenario's script, so that it injects no faults of its own.
-    let now = tried.now();
-    tried.act(now, Action::TakeOver);
+    let now = copy.now();
+    copy.act(now, Action::TakeOver);
     for action in actions {
-        let now = tried.now();
-        tried.act(now, action.clone());
+        let now = copy.now();
+        copy.act(now, action.clone());
     }
-    for _ in 0..TRIED_EVENTS {
-        if tried.next_time().is_none_or(|time| time.0 > until) {
+    for _ in 0..MAX_DRY_RUN_EVENTS {
+        if copy.next_time().is_none_or(|time| time.0 > until) {
             break;
         }
-        tried.step();
+        copy.step();
     }
-    tried
+    copy
 }
 
 /// Returns whether the cluster can neither commit nor elect a leader that could.
-fn is_stuck(world: &World) -> bool {
-    Outlook::new(world).standing() == Standing::Stuck
+fn is_unavailable(world: &World) -> bool {
+    QuorumAnalysis::new(world).availability() == Availability::Unavailable
 }
 
 /// Returns the index and term of the last entry known to be committed.
-fn committed(world: &World) -> Option<(Index, Term)> {
-    let knows = world.hosts().iter().max_by_key(|host| host.committed())?;
-    let index = knows.committed();
-    Some((index, knows.node().log().term_at(index)?))
+fn last_committed(world: &World) -> Option<(Index, Term)> {
+    let most_advanced = world.hosts().iter().max_by_key(|host| host.committed())?;
+    let index = most_advanced.committed();
+    Some((index, most_advanced.node().log().term_at(index)?))
 }
 
 /// Returns whether a server that lacks this entry could lead, or whether several leaders can commit
 /// at once.
-fn is_in_danger(world: &World, (index, term): (Index, Term)) -> bool {
-    let outlook = Outlook::new(world);
-    let commits = |host: &&Host| host.leads() && outlook.commits(host);
+fn is_at_risk(world: &World, (index, term): (Index, Term)) -> bool {
+    let outlook = QuorumAnalysis::new(world);
+    let commits = |host: &&Host| host.is_leader() && outlook.can_commit(host);
     let mut could_lead = world.hosts().iter().filter(|host| {
         let (log, commit_index) = (host.node().log(), host.node().commit_index());
         // The term of a compacted entry is unknown, so rely on the commit index.
@@ -94,55 +94,58 @@ fn is_in_danger(world: &World, (index, term): (Index, Term)) -> bool {
 /// use raftworks_view::gate::gate;
 ///
 /// let scenario = Scenario::parse("servers 3\nat 1s crash 3\n").unwrap();
-/// let mut run = Run::new(Arc::new(scenario), 1).with_outline();
+/// let mut run = Run::new(Arc::new(scenario), 1).with_event_index();
 /// run.seek_time(Time(2_000_000));
 ///
 /// // A second crash would leave no majority.
 /// assert!(gate(&run, &[parse_action("crash 2").unwrap()]).is_some());
 /// assert!(gate(&run, &[parse_action("restart 3").unwrap()]).is_none());
 /// ```
-pub fn gate(run: &Run, actions: &[Action]) -> Option<Gate> {
+pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
     if actions.iter().all(Action::is_request) {
         return None;
     }
     let world = run.world();
-    let then = after(world, actions);
-    let endangered = committed(world).filter(|known| is_in_danger(&then, *known));
-    let stops = is_stuck(&then);
+    let with_actions = dry_run(world, actions);
+    let endangered = last_committed(world).filter(|known| is_at_risk(&with_actions, *known));
+    let stops = is_unavailable(&with_actions);
     if !stops && endangered.is_none() {
         return None;
     }
-    let otherwise = after(world, &[]);
-    let is_lost = endangered.is_some_and(|known| !is_in_danger(&otherwise, known));
-    if !is_lost && (!stops || is_stuck(&otherwise)) {
+    let without_actions = dry_run(world, &[]);
+    let is_lost = endangered.is_some_and(|known| !is_at_risk(&without_actions, known));
+    if !is_lost && (!stops || is_unavailable(&without_actions)) {
         return None;
     }
-    let mut helpful = Outlook::new(&then).remedies().into_iter();
-    let first = helpful.find(|first| {
-        let done = [std::slice::from_ref(first), actions].concat();
-        !is_lost && !actions.contains(first) && !is_stuck(&after(world, &done))
+    let mut remedies = QuorumAnalysis::new(&with_actions).remedies().into_iter();
+    let precaution = remedies.find(|precaution| {
+        let done = [std::slice::from_ref(precaution), actions].concat();
+        !is_lost && !actions.contains(precaution) && !is_unavailable(&dry_run(world, &done))
     });
     let mut done = run.fork();
     for action in actions {
         let now = done.world().now();
         done.act(now, action.clone());
     }
-    let (headline, more) = if is_lost {
+    let (headline, details) = if is_lost {
         (t!("status-could-be-lost"), t!("status-why-lost").to_owned())
     } else {
-        (t!("status-nobody-could-write"), situation(&done).headline)
+        (
+            t!("status-nobody-could-write"),
+            cluster_status(&done).headline,
+        )
     };
-    let label = actions.first().map_or_else(String::new, verb_of);
-    let at = actions.iter().find_map(|action| match action {
+    let label = actions.first().map_or_else(String::new, action_label);
+    let server = actions.iter().find_map(|action| match action {
         Action::Crash(who) | Action::Pause(who) => world.resolve(who).first().copied(),
         _ => None,
     });
-    Some(Gate {
+    Some(PreflightWarning {
         headline,
-        more,
-        first: first.map(|action| (t!("status-first", remedy = remedy(&action)), action)),
-        anyway: (t!("status-anyway", label), actions.to_vec()),
-        at,
+        details,
+        precaution: precaution.map(|action| (t!("status-first", remedy = remedy(&action)), action)),
+        proceed_anyway: (t!("status-anyway", label), actions.to_vec()),
+        server,
     })
 }
 
@@ -152,34 +155,34 @@ mod tests {
     use crate::run_of;
     use raftworks_sim::scenario::parse_action;
 
-    fn asked(text: &str, action: &str) -> Option<Gate> {
-        gate(&run_of(text, 2_000_000), &[parse_action(action).unwrap()])
+    fn warning_for(text: &str, action: &str) -> Option<PreflightWarning> {
+        preflight(&run_of(text, 2_000_000), &[parse_action(action).unwrap()])
     }
 
     #[test]
-    fn a_crash_is_stopped_only_where_it_stops_the_cluster() {
+    fn crash_warns_only_if_it_makes_the_cluster_unavailable() {
         let five = "servers 5\n";
-        assert_eq!(asked(five, "crash leader"), None);
-        assert_eq!(asked(five, "crash 3"), None);
+        assert_eq!(warning_for(five, "crash leader"), None);
+        assert_eq!(warning_for(five, "crash 3"), None);
         let two_down = "servers 5\nat 1s crash 4\nat 1s crash 5\n";
-        let gate = asked(two_down, "crash leader").unwrap();
-        assert_eq!(gate.headline, "Then nobody can write.");
-        let (label, first) = gate.first.unwrap();
+        let preflight = warning_for(two_down, "crash leader").unwrap();
+        assert_eq!(preflight.headline, "Then nobody can write.");
+        let (label, first) = preflight.precaution.unwrap();
         assert!(matches!(first, Action::Restart(_)), "{label}");
         assert!(label.ends_with(" first"), "{label}");
-        assert!(gate.at.is_some());
+        assert!(preflight.server.is_some());
         // The cluster is already unavailable, so there is nothing to warn about.
         assert_eq!(
-            asked("servers 3\nat 1s crash 2\nat 1s crash 3\n", "crash 1"),
+            warning_for("servers 3\nat 1s crash 2\nat 1s crash 3\n", "crash 1"),
             None
         );
     }
 
     #[test]
-    fn what_is_committed_is_not_given_up_unasked() {
+    fn warns_if_committed_entries_could_be_lost() {
         let lost = |text: &str, action: &str| {
-            let gate = asked(text, action);
-            gate.is_some_and(|gate| gate.headline == t!("status-could-be-lost"))
+            let preflight = warning_for(text, action);
+            preflight.is_some_and(|preflight| preflight.headline == t!("status-could-be-lost"))
         };
         // The other servers continue, so there are two leaders.
         assert!(lost("servers 5\n", "force members 1 on 1"));
@@ -190,14 +193,14 @@ mod tests {
         assert!(!lost(lags, "force members 1 on 1"));
         let spare = "servers 4\nmembers 1 2 3\nclient pause 20ms\n";
         for harmless in ["crash leader", "wipe 2", "add learner 4", "transfer 2"] {
-            assert_eq!(asked(spare, harmless), None, "{harmless}");
+            assert_eq!(warning_for(spare, harmless), None, "{harmless}");
         }
     }
 
     #[test]
-    fn a_cut_is_judged_by_its_sides() {
-        assert_eq!(asked("servers 5\n", "partition 1 2 | rest"), None);
-        assert!(asked("servers 4\n", "partition 1 2 | rest").is_some());
-        assert_eq!(asked("servers 4\n", "write x=1"), None);
+    fn partition_warns_only_if_no_side_has_a_quorum() {
+        assert_eq!(warning_for("servers 5\n", "partition 1 2 | rest"), None);
+        assert!(warning_for("servers 4\n", "partition 1 2 | rest").is_some());
+        assert_eq!(warning_for("servers 4\n", "write x=1"), None);
     }
 }

@@ -13,15 +13,15 @@ use crate::words;
 
 /// A named value in the inspector.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Field {
+pub struct InspectorField {
     /// The field's name. Fields that appear in the Raft paper use the paper's name.
     pub name: Cow<'static, str>,
     /// The formatted value.
     pub value: String,
 }
 
-fn field(name: &'static str, value: &(impl ToString + ?Sized)) -> Field {
-    Field {
+fn field(name: &'static str, value: &(impl ToString + ?Sized)) -> InspectorField {
+    InspectorField {
         name: name.into(),
         value: value.to_string(),
     }
@@ -46,7 +46,7 @@ pub enum InspectorView {
         /// CSS class for the color of the server's term.
         term_class: String,
         /// The server's Raft state.
-        fields: Vec<Field>,
+        fields: Vec<InspectorField>,
         /// The key-value pairs in the server's state machine.
         state: Vec<(String, String)>,
     },
@@ -55,7 +55,7 @@ pub enum InspectorView {
         /// Heading with the message's kind and number.
         title: String,
         /// The message's fields.
-        fields: Vec<Field>,
+        fields: Vec<InspectorField>,
     },
     /// A link between two servers.
     Link {
@@ -69,7 +69,7 @@ pub enum InspectorView {
         /// The client's name.
         title: String,
         /// The client's state.
-        fields: Vec<Field>,
+        fields: Vec<InspectorField>,
     },
     /// The whole cluster.
     Cluster,
@@ -77,21 +77,21 @@ pub enum InspectorView {
 
 /// A compact card with a title and a few fields.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct About {
+pub struct InfoCard {
     /// The card's heading.
     pub title: String,
     /// CSS class for the term color, or empty if no term applies.
     pub term_class: String,
     /// The fields to show.
-    pub fields: Vec<Field>,
+    pub fields: Vec<InspectorField>,
 }
 
 /// Maximum number of fields in an [`InfoCard`] for a selection.
-const MOST_FIELDS: usize = 6;
+const MAX_SUMMARY_FIELDS: usize = 6;
 
 /// Returns a short summary of the selected server, message or client, or `None` for any other
 /// selection.
-pub fn about(world: &World, now_us: u64, selection: Selection) -> Option<About> {
+pub fn selection_summary(world: &World, now_us: u64, selection: Selection) -> Option<InfoCard> {
     let (title, term_class, mut fields) = match inspector(world, now_us, selection) {
         InspectorView::Server {
             title,
@@ -99,8 +99,9 @@ pub fn about(world: &World, now_us: u64, selection: Selection) -> Option<About> 
             fields,
             ..
         } => {
-            let matters = |field: &Field| MATTERS.contains(&&*field.name);
-            let (first, _): (Vec<Field>, Vec<Field>) = fields.into_iter().partition(matters);
+            let in_summary = |field: &InspectorField| SUMMARY_FIELDS.contains(&&*field.name);
+            let (first, _): (Vec<InspectorField>, Vec<InspectorField>) =
+                fields.into_iter().partition(in_summary);
             (title, term_class, first)
         }
         InspectorView::Message { title, fields } | InspectorView::Client { title, fields } => {
@@ -111,8 +112,8 @@ pub fn about(world: &World, now_us: u64, selection: Selection) -> Option<About> 
             return None;
         }
     };
-    fields.truncate(MOST_FIELDS);
-    Some(About {
+    fields.truncate(MAX_SUMMARY_FIELDS);
+    Some(InfoCard {
         title,
         term_class,
         fields,
@@ -121,7 +122,7 @@ pub fn about(world: &World, now_us: u64, selection: Selection) -> Option<About> 
 
 /// The server fields included in a summary. The paper's names are not translated, so they can be
 /// matched in any language.
-const MATTERS: [&str; 4] = ["currentTerm", "votedFor", "commitIndex", "lastApplied"];
+const SUMMARY_FIELDS: [&str; 4] = ["currentTerm", "votedFor", "commitIndex", "lastApplied"];
 
 /// Returns the inspector's contents for `selection` at virtual time `now_us`.
 pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorView {
@@ -131,7 +132,7 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
             Some(host) => server(host, now_us),
             None => InspectorView::Nothing,
         },
-        Selection::Message(id) => match world.flight(id) {
+        Selection::Message(id) => match world.in_flight_message(id) {
             Some(flight) => message::message(flight, now_us),
             None => InspectorView::Gone {
                 title: words::message(id),
@@ -198,10 +199,10 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
         ));
     }
     if let Some(until) = core.lease_until() {
-        let left = until.0.saturating_sub(now_us) / 10_000 * 10;
+        let remaining = until.0.saturating_sub(now_us) / 10_000 * 10;
         fields.push(field(
             t!("inspector-lease"),
-            &t!("inspector-lease-for", ms = left),
+            &t!("inspector-lease-for", ms = remaining),
         ));
     }
     if host.is_up() && !host.is_paused() {
@@ -209,7 +210,7 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
     }
     if core.role() == Role::Leader && host.is_up() {
         for progress in core.followers() {
-            fields.push(Field {
+            fields.push(InspectorField {
                 name: t!("inspector-server", server = progress.id).into(),
                 value: t!(
                     "inspector-progress",
@@ -241,17 +242,20 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
 
 /// Returns the time until the next heartbeat or election timeout, or `None` if the server has no
 /// timer running.
-fn timer(host: &Host, now_us: u64) -> Option<Field> {
+fn timer(host: &Host, now_us: u64) -> Option<InspectorField> {
     let core = host.node();
-    let now = host.clock().shows(Time(now_us));
-    let left = core.timer()?.0.saturating_sub(now.0);
+    let now = host.clock().local_time(Time(now_us));
+    let remaining = core.timer()?.0.saturating_sub(now.0);
     let name = if core.is_leader() {
         t!("inspector-next-heartbeat")
     } else {
         t!("inspector-election-timeout")
     };
     // Round down to 10 ms. The ring around the server shows finer progress.
-    Some(field(name, &t!("inspector-in-ms", ms = left / 10_000 * 10)))
+    Some(field(
+        name,
+        &t!("inspector-in-ms", ms = remaining / 10_000 * 10),
+    ))
 }
 
 fn client(world: &World, id: u32) -> InspectorView {
@@ -267,7 +271,7 @@ fn client(world: &World, id: u32) -> InspectorView {
         fields.push(field(t!("inspector-waits-for"), &operation.invocation));
         fields.push(field(
             t!("inspector-asked"),
-            &t!("inspector-server", server = operation.asked),
+            &t!("inspector-server", server = operation.target),
         ));
         fields.push(field(t!("inspector-attempts"), &operation.attempts));
     }
@@ -277,7 +281,7 @@ fn client(world: &World, id: u32) -> InspectorView {
             &&format!("{invocation}: {}", words::answer_name(answer)),
         ));
     }
-    let waiting = client.waiting().count();
+    let waiting = client.queued().count();
     if waiting > 0 {
         fields.push(field(
             t!("inspector-after-that"),
@@ -296,7 +300,7 @@ mod tests {
     use super::*;
     use raftworks_sim::MessageId;
 
-    fn value(fields: &[Field], name: &str) -> Option<String> {
+    fn value(fields: &[InspectorField], name: &str) -> Option<String> {
         fields
             .iter()
             .find(|f| f.name == name)
@@ -332,13 +336,13 @@ mod tests {
     }
 
     #[test]
-    fn every_message_on_the_way_shows_the_papers_fields() {
+    fn in_flight_messages_show_the_papers_fields() {
         let mut run = run_of(crate::scenarios::LIST[0].text(), 0);
         let mut names = std::collections::BTreeSet::new();
         for _ in 0..600 {
             run.step_forward();
             let world = run.world();
-            for flight in world.flights() {
+            for flight in world.in_flight_messages() {
                 let selection = Selection::Message(flight.id);
                 match inspector(world, world.now().0, selection) {
                     InspectorView::Message { fields, .. } => {
@@ -361,9 +365,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_gone_is_named() {
+    fn message_no_longer_in_flight_is_shown_as_gone() {
         let run = run_of("servers 3\n", 1_100_000);
-        let flight = run.world().flights().next().unwrap().id;
+        let flight = run.world().in_flight_messages().next().unwrap().id;
         let gone = MessageId {
             number: 9_999,
             ..flight

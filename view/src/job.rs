@@ -3,13 +3,13 @@
 //! The search forks the run at the playhead and fuzzes each fork until it violates the property
 //! that the rule protects. It then shrinks that run. It is slow, so it runs in Web Workers.
 
-use raftworks_sim::fuzz::fork_search::{Found, Futures, Trouble};
-use raftworks_sim::fuzz::shrink::{Shrinker, Target};
+use raftworks_sim::fuzz::fork_search::{FailingFork, FaultCategory, ForkSearch};
+use raftworks_sim::fuzz::shrink::{ShrinkTarget, Shrinker};
 use raftworks_sim::replay::export;
 use raftworks_sim::{Action, Property, Rule, Run, Setting, Time};
 use serde::{Deserialize, Serialize};
 
-use crate::broken::failure_without;
+use crate::broken::property_violated_without;
 use crate::link;
 
 /// After so many events the cluster does not fail easily.
@@ -53,7 +53,7 @@ pub enum CounterexampleProgress {
 struct Job {
     run: Run,
     property: Property,
-    futures: Futures,
+    futures: ForkSearch,
     shrinker: Option<Shrinker>,
 }
 
@@ -61,7 +61,7 @@ impl Job {
     /// Begins; `None` when the order cannot be read, or the rule prevents no harm.
     fn new(order: &CounterexampleQuery) -> Option<Job> {
         let rule = Rule::find(&order.rule)?;
-        let property = failure_without(rule)?;
+        let property = property_violated_without(rule)?;
         let link = link::decode(&order.link).ok()?;
         let mut run = link.run().ok()?;
         run.act(
@@ -69,12 +69,18 @@ impl Job {
             Action::Switch(Setting::Rule(rule, false)),
         );
         let at = run.world().now();
-        let futures = Futures::new(&run, at, SPAN_US, Trouble::ALL.to_vec(), Some(property));
+        let futures = ForkSearch::new(
+            &run,
+            at,
+            SPAN_US,
+            FaultCategory::ALL.to_vec(),
+            Some(property),
+        );
         let first = u64::from(order.worker) * SHARE + u64::from(order.attempt) * (SHARE >> 16);
         Some(Job {
             run,
             property,
-            futures: futures.after(first),
+            futures: futures.skip_forks(first),
             shrinker: None,
         })
     }
@@ -87,14 +93,14 @@ impl Job {
             }
         } else if self.futures.events() >= MOST_EVENTS {
             return CounterexampleProgress::NotFound;
-        } else if let Some(found) = self.futures.go_on(AT_ONCE) {
+        } else if let Some(found) = self.futures.advance(AT_ONCE) {
             self.shrinker = self.begin_to_shrink(&found);
         }
-        CounterexampleProgress::Running(self.futures.tried())
+        CounterexampleProgress::Running(self.futures.completed_forks())
     }
 
     /// Nothing for what cannot be made small: another one is looked for then.
-    fn begin_to_shrink(&self, found: &Found) -> Option<Shrinker> {
+    fn begin_to_shrink(&self, found: &FailingFork) -> Option<Shrinker> {
         if found.violation.event > MOST_TO_SHRINK {
             return None;
         }
@@ -105,8 +111,8 @@ impl Job {
         scenario.expectations.clear();
         scenario.translations.clear();
         scenario.title.clear();
-        scenario.about.clear();
-        Shrinker::new(&scenario, run.seed(), Target::Violates(self.property))
+        scenario.description.clear();
+        Shrinker::new(&scenario, run.seed(), ShrinkTarget::Violates(self.property))
     }
 }
 
@@ -129,18 +135,18 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::link::{Link, Source};
+    use crate::link::{ScenarioSource, ShareLink};
     use raftworks_sim::Scenario;
 
     fn order(rule: &str, worker: u32) -> CounterexampleQuery {
         let text = "servers 3\nclient pause 20ms\n".to_owned();
-        let link = Link {
-            source: Source::Text(text),
+        let link = ShareLink {
+            source: ScenarioSource::Text(text),
             seed: 1,
             moment: 200,
             time_us: 0,
             actions: Vec::new(),
-            made: None,
+            provenance: None,
         };
         CounterexampleQuery {
             rule: rule.to_owned(),
@@ -163,7 +169,7 @@ mod tests {
         };
         let scenario = Arc::new(Scenario::parse(&text).unwrap());
         let (seed, until) = (scenario.seed, scenario.until);
-        let mut run = Run::new(scenario, seed).with_outline();
+        let mut run = Run::new(scenario, seed).with_event_index();
         run.seek_time(until);
         let mut all = run.world().violations().iter();
         assert!(all.any(|violation| violation.property == Property::ElectionSafety));

@@ -89,7 +89,7 @@ pub enum Selection {
 
 impl Selection {
     /// Returns the server or client that owns `lane`. The first `servers` lanes belong to servers.
-    pub fn lane(lane: usize, servers: usize) -> Selection {
+    pub fn from_lane(lane: usize, servers: usize) -> Selection {
         match lane.checked_sub(servers) {
             None => Selection::Server(ServerId(lane as u64 + 1)),
             Some(client) => Selection::Client(client as u32),
@@ -110,11 +110,11 @@ pub fn term_class(term: Term) -> String {
 
 /// Truncates `text` to `max_chars` characters, the last of which is an ellipsis if anything was
 /// removed. `max_chars` must be at least 1.
-pub fn shorten(text: &str, most: usize) -> String {
-    if text.chars().count() <= most {
+pub fn shorten(text: &str, max_chars: usize) -> String {
+    if text.chars().count() <= max_chars {
         return text.to_owned();
     }
-    let short: String = text.chars().take(most - 1).collect();
+    let short: String = text.chars().take(max_chars - 1).collect();
     short + "…"
 }
 
@@ -131,16 +131,18 @@ pub struct CaptionView {
 
 /// Translates a text from the scenario into the current language, if the scenario provides a
 /// translation.
-pub fn told(world: &World, text: &str) -> Arc<str> {
+pub fn localize(world: &World, text: &str) -> Arc<str> {
     let language = i18n::language().code();
-    Arc::from(world.scenario().in_language(language, text))
+    Arc::from(world.scenario().localize(language, text))
 }
 
 /// Returns the current caption and a description of the latest event.
 pub fn caption(world: &World) -> CaptionView {
     let last = world.last_event();
     CaptionView {
-        text: world.caption().map(|caption| told(world, &caption.text)),
+        text: world
+            .caption()
+            .map(|caption| localize(world, &caption.text)),
         event: last.map_or_else(words::nothing_yet, words::event_sentence),
         number: last.map(|event| event.number),
     }
@@ -156,14 +158,14 @@ pub struct PropertyView {
     /// Localized explanation of the property.
     pub meaning: &'static str,
     /// Additional search keywords.
-    pub also: &'static str,
+    pub keywords: &'static str,
     /// Whether this is one of the guarantees that the Raft paper names. These are shown by name;
     /// the supporting invariants are shown by number.
     pub is_theorem: bool,
     /// Whether a violation is only a warning.
-    pub warns: bool,
+    pub is_warning: bool,
     /// The first violation, as the index of the event that caused it and a description.
-    pub violated: Option<(u64, String)>,
+    pub first_violation: Option<(u64, String)>,
 }
 
 /// Returns every property with its status in `world`.
@@ -177,11 +179,11 @@ pub fn properties(world: &World) -> Vec<PropertyView> {
             PropertyView {
                 number: property.number(),
                 is_theorem: property.is_theorem(),
-                warns: property.severity() == raftworks_sim::Severity::Warning,
+                is_warning: property.severity() == raftworks_sim::Severity::Warning,
                 name: property.name(),
                 meaning: text.meaning,
-                also: text.also,
-                violated: first.map(|v| (v.event, words::detail(&v.detail))),
+                keywords: text.also,
+                first_violation: first.map(|v| (v.event, words::detail(&v.detail))),
             }
         })
         .collect()
@@ -201,9 +203,9 @@ pub struct HeaderView {
 /// Returns the header contents for `run`.
 pub fn header(run: &Run) -> HeaderView {
     HeaderView {
-        title: told(run.world(), &run.scenario().title).to_string(),
+        title: localize(run.world(), &run.scenario().title).to_string(),
         seed: run.seed(),
-        modified: rules::modified(run.world()),
+        modified: rules::modified_badge(run.world()),
     }
 }
 
@@ -211,7 +213,7 @@ pub fn header(run: &Run) -> HeaderView {
 pub(crate) fn run_of(text: &str, until_us: u64) -> Run {
     let scenario = raftworks_sim::Scenario::parse(text).unwrap();
     let seed = scenario.seed;
-    let mut run = Run::new(std::sync::Arc::new(scenario), seed).with_outline();
+    let mut run = Run::new(std::sync::Arc::new(scenario), seed).with_event_index();
     run.seek_time(raftworks_sim::Time(until_us));
     run
 }
@@ -221,7 +223,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_caption_tells_the_story_and_the_event() {
+    fn caption_has_scenario_text_and_latest_event() {
         let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
         let run = run_of(text, 0);
         assert_eq!(caption(run.world()).text, None);
@@ -251,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn terms_share_colours_only_when_they_are_far_apart() {
+    fn term_colours_repeat_every_eight_terms() {
         assert_eq!(term_class(Term(0)), "t0");
         let classes: std::collections::BTreeSet<String> =
             (1..=8).map(|n| term_class(Term(n))).collect();
@@ -266,13 +268,17 @@ mod tests {
             properties(run.world()).len(),
             raftworks_sim::PROPERTIES.len()
         );
-        assert!(properties(run.world()).iter().all(|p| p.violated.is_none()));
+        assert!(
+            properties(run.world())
+                .iter()
+                .all(|p| p.first_violation.is_none())
+        );
         // No Raft execution can produce these two initial logs.
         let broken = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
         let views = properties(broken.world());
         let bad = views
             .iter()
-            .filter(|p| p.violated.is_some())
+            .filter(|p| p.first_violation.is_some())
             .map(|p| p.name);
         assert_eq!(bad.collect::<Vec<_>>(), ["Log Matching"]);
     }

@@ -25,15 +25,15 @@ use raftworks_sim::scenario::{ParseError, parse_run_action};
 use raftworks_sim::{Run, RunAction, Scenario};
 
 use crate::i18n;
-use crate::page::Room;
+use crate::page::Tab;
 use crate::{scenarios, words};
 
-pub use embed::{Embed, decode_embed, decode_embed_with_pauses};
+pub use embed::{EmbedSettings, decode_embed, decode_embed_with_pauses};
 
 /// The format version that [`encode`] writes.
 pub const VERSION: &str = "2";
 /// Name of the query parameter that selects the language, as in `?lang=de`.
-pub const LANGUAGE: &str = "lang";
+pub const LANGUAGE_PARAMETER: &str = "lang";
 /// Maximum length of a fragment, in bytes.
 pub const MAX_BYTES: usize = 256 * 1024;
 /// Maximum number of actions in a link.
@@ -41,23 +41,23 @@ pub const MAX_ACTIONS: usize = 1_000;
 /// Maximum playhead position in a link, in events.
 const MAX_MOMENT: u64 = 2_000_000;
 /// Length of a digest in hexadecimal digits.
-const DIGEST_LETTERS: usize = 16;
+const DIGEST_LEN: usize = 16;
 const MAX_TIME_US: u64 = 36_000_000_000;
 
 /// The origin of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Source {
+pub enum ScenarioSource {
     /// A built-in scenario, identified by its key.
-    Shipped(&'static str),
+    BuiltIn(&'static str),
     /// Source text that the user wrote or opened.
     Text(String),
 }
 
 /// The contents of a share link.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Link {
+pub struct ShareLink {
     /// The scenario to run.
-    pub source: Source,
+    pub source: ScenarioSource,
     /// The run's seed.
     pub seed: u64,
     /// Number of events before the playhead.
@@ -67,37 +67,39 @@ pub struct Link {
     /// The user's actions, including those after the playhead.
     pub actions: Vec<RunAction>,
     /// Version and digest of the original run, used to detect a replay that diverges.
-    pub made: Option<Made>,
+    pub provenance: Option<Provenance>,
 }
 
 /// Identifies the run that a link's author saw.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Made {
+pub struct Provenance {
     /// The Raftworks version that created the link.
     pub engine: String,
     /// Digest of all events before the playhead.
     pub digest: String,
 }
 
-impl Source {
+impl ScenarioSource {
     /// Returns the built-in scenario whose source equals `text`, or otherwise wraps the text.
-    pub fn of(text: String) -> Source {
-        let shipped = scenarios::LIST.iter().find(|file| file.text() == text);
-        shipped.map_or(Source::Text(text), |file| Source::Shipped(file.key))
+    pub fn from_text(text: String) -> ScenarioSource {
+        let built_in = scenarios::LIST.iter().find(|file| file.text() == text);
+        built_in.map_or(ScenarioSource::Text(text), |file| {
+            ScenarioSource::BuiltIn(file.key)
+        })
     }
 }
 
-impl Link {
+impl ShareLink {
     /// Creates a link to the current position of `run`. It includes later actions, so playback
     /// continues identically.
-    pub fn to(run: &Run, source: Source, time_us: u64) -> Link {
-        Link {
+    pub fn from_run(run: &Run, source: ScenarioSource, time_us: u64) -> ShareLink {
+        ShareLink {
             source,
             seed: run.seed(),
             moment: run.moment(),
             time_us,
             actions: run.actions().to_vec(),
-            made: Some(Made {
+            provenance: Some(Provenance {
                 engine: env!("CARGO_PKG_VERSION").to_owned(),
                 digest: run.world().digest().to_string(),
             }),
@@ -106,10 +108,13 @@ impl Link {
 
     /// Returns the Raftworks version that created the link if the recorded digest differs from that
     /// of `run`, which must be at the linked position.
-    pub fn differs(&self, run: &Run) -> Option<&str> {
+    pub fn mismatched_version(&self, run: &Run) -> Option<&str> {
         let digest = run.world().digest().to_string();
-        let made = self.made.as_ref().filter(|made| made.digest != digest);
-        made.map(|made| made.engine.as_str())
+        let provenance = self
+            .provenance
+            .as_ref()
+            .filter(|provenance| provenance.digest != digest);
+        provenance.map(|provenance| provenance.engine.as_str())
     }
 
     /// Replays the run up to the linked event, which can take seconds.
@@ -122,12 +127,12 @@ impl Link {
     /// Returns the run before its first event.
     pub fn unplayed_run(&self) -> Result<Run, LinkError> {
         let text = match &self.source {
-            Source::Shipped(key) => scenarios::find(key).map_or("", |file| file.text()),
-            Source::Text(text) => text,
+            ScenarioSource::BuiltIn(key) => scenarios::find(key).map_or("", |file| file.text()),
+            ScenarioSource::Text(text) => text,
         };
-        let scenario = Scenario::parse(text).map_err(LinkError::BadText)?;
+        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
         let run = Run::replay(Arc::new(scenario), self.seed, self.actions.clone());
-        Ok(run.with_outline())
+        Ok(run.with_event_index())
     }
 }
 
@@ -135,7 +140,7 @@ impl Link {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LinkError {
     /// The link is truncated: it names an engine version but lacks a complete digest.
-    CutOff,
+    Truncated,
     /// The link is longer than [`MAX_BYTES`].
     TooLong {
         /// Actual length, in bytes.
@@ -152,16 +157,16 @@ pub enum LinkError {
         name: &'static str,
     },
     /// A parameter has an invalid value.
-    BadPart {
+    BadParameter {
         /// Name of the parameter.
         name: String,
         /// The invalid value, truncated for display.
         found: String,
         /// Description of the valid values.
-        expected: Wanted,
+        expected: ExpectedValue,
     },
     /// The scenario text does not parse.
-    BadText(ParseError),
+    BadScenario(ParseError),
     /// An action does not parse.
     BadAction {
         /// One-based position of the action in the link.
@@ -175,7 +180,7 @@ pub enum LinkError {
 
 /// The values that a link parameter accepts, for error messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Wanted {
+pub enum ExpectedValue {
     /// The key of a built-in scenario.
     Scenario,
     /// A number in this inclusive range.
@@ -203,16 +208,16 @@ impl fmt::Display for LinkError {
 impl std::error::Error for LinkError {}
 
 /// Encodes a link as a URL fragment, without the leading `#`.
-pub fn encode(link: &Link) -> String {
+pub fn encode(link: &ShareLink) -> String {
     let mut pairs = Serializer::new(String::new());
     pairs.append_pair("v", VERSION);
     // The engine version comes early and the digest last, so that `decode` can detect truncation.
-    if let Some(made) = &link.made {
-        pairs.append_pair("engine", &made.engine);
+    if let Some(provenance) = &link.provenance {
+        pairs.append_pair("engine", &provenance.engine);
     }
     match &link.source {
-        Source::Shipped(key) => pairs.append_pair("scenario", key),
-        Source::Text(text) => pairs.append_pair("text", text),
+        ScenarioSource::BuiltIn(key) => pairs.append_pair("scenario", key),
+        ScenarioSource::Text(text) => pairs.append_pair("text", text),
     };
     pairs.append_pair("seed", &link.seed.to_string());
     pairs.append_pair("at", &link.moment.to_string());
@@ -220,8 +225,8 @@ pub fn encode(link: &Link) -> String {
     for action in &link.actions {
         pairs.append_pair("do", &action.to_string());
     }
-    if let Some(made) = &link.made {
-        pairs.append_pair("digest", &made.digest);
+    if let Some(provenance) = &link.provenance {
+        pairs.append_pair("digest", &provenance.digest);
     }
     pairs.finish()
 }
@@ -232,7 +237,7 @@ pub fn encode(link: &Link) -> String {
 /// # Errors
 ///
 /// Returns a [`LinkError`] if the link is too long, truncated, malformed or of an unknown version.
-pub fn decode(fragment: &str) -> Result<Link, LinkError> {
+pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
     let pairs = pairs(fragment.trim_start_matches('#'))?;
     match value(&pairs, "v") {
         Some(VERSION) => {}
@@ -249,64 +254,64 @@ pub fn decode(fragment: &str) -> Result<Link, LinkError> {
     let time_us = number(&pairs, "time", MAX_TIME_US)?.unwrap_or(0);
     let texts = pairs.iter().filter(|(name, _)| name == "do");
     let mut actions: Vec<RunAction> = Vec::new();
-    for (place, (_, text)) in texts.enumerate() {
-        if place >= MAX_ACTIONS {
+    for (index, (_, text)) in texts.enumerate() {
+        if index >= MAX_ACTIONS {
             return Err(LinkError::TooManyActions);
         }
-        let number = place + 1;
+        let number = index + 1;
         let action = parse_run_action(text);
         let action = action.map_err(|error| LinkError::BadAction { number, error })?;
         if actions
             .last()
             .is_some_and(|last| last.number >= action.number)
         {
-            return Err(LinkError::BadPart {
+            return Err(LinkError::BadParameter {
                 name: "do".to_owned(),
                 found: shorten(text),
-                expected: Wanted::ActionsInOrder,
+                expected: ExpectedValue::ActionsInOrder,
             });
         }
         actions.push(action);
     }
-    let digest = value(&pairs, "digest").filter(|digest| digest.len() == DIGEST_LETTERS);
-    let made = match (value(&pairs, "engine"), digest) {
-        (Some(_), None) => return Err(LinkError::CutOff),
-        (engine, digest) => engine.zip(digest).map(|(engine, digest)| Made {
+    let digest = value(&pairs, "digest").filter(|digest| digest.len() == DIGEST_LEN);
+    let provenance = match (value(&pairs, "engine"), digest) {
+        (Some(_), None) => return Err(LinkError::Truncated),
+        (engine, digest) => engine.zip(digest).map(|(engine, digest)| Provenance {
             engine: shorten(engine),
             digest: digest.to_owned(),
         }),
     };
-    Ok(Link {
+    Ok(ShareLink {
         source,
         seed,
         moment,
         time_us,
         actions,
-        made,
+        provenance,
     })
 }
 
 /// Returns the tab that the fragment's `room` parameter names, if any.
-pub fn room(fragment: &str, labs: &[Room]) -> Option<Room> {
+pub fn tab(fragment: &str, labs: &[Tab]) -> Option<Tab> {
     let pairs = pairs(fragment).ok()?;
-    Room::find(value(&pairs, "room")?, labs)
+    Tab::from_key(value(&pairs, "room")?, labs)
 }
 
 /// Returns the language that a URL's query string requests, if any.
 pub fn language(query: &str) -> Option<i18n::Language> {
-    i18n::Language::from_tag(value(&pairs(query).ok()?, LANGUAGE)?)
+    i18n::Language::from_tag(value(&pairs(query).ok()?, LANGUAGE_PARAMETER)?)
 }
 
 /// Returns whether the fragment requests that playback start immediately.
-pub fn plays(fragment: &str) -> bool {
+pub fn requests_autoplay(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "play").is_some())
 }
 
 /// Fragment suffix that enables presentation mode.
-pub const LECTURE: &str = "&lecture=1";
+pub const PRESENTATION_SUFFIX: &str = "&lecture=1";
 
 /// Returns whether the fragment enables presentation mode.
-pub fn is_lecture(fragment: &str) -> bool {
+pub fn is_presentation(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "lecture") == Some("1"))
 }
 
@@ -314,30 +319,30 @@ pub fn is_lecture(fragment: &str) -> bool {
 ///
 /// In the *Learn* tab the recorded actions are dropped, because the chapter asks the user to
 /// perform them.
-pub fn from_start(room: Room, link: Link) -> String {
-    let is_told = room == Room::Learn;
-    let from_start = Link {
+pub fn from_start(tab: Tab, link: ShareLink) -> String {
+    let is_course = tab == Tab::Learn;
+    let from_start = ShareLink {
         moment: 0,
         time_us: 0,
-        actions: if is_told { Vec::new() } else { link.actions },
-        made: None,
+        actions: if is_course { Vec::new() } else { link.actions },
+        provenance: None,
         ..link
     };
-    in_room(room, "play=1", &encode(&from_start))
+    with_tab(tab, "play=1", &encode(&from_start))
 }
 
 /// Returns whether the fragment names a tab but no run. Such a link switches tabs and keeps the
 /// current run.
-pub fn names_room_alone(fragment: &str, labs: &[Room]) -> bool {
+pub fn names_only_a_tab(fragment: &str, labs: &[Tab]) -> bool {
     let names_run = |(name, _): &(String, String)| matches!(&**name, "v" | "scenario" | "text");
     let is_alone = |pairs: Pairs| !pairs.iter().any(names_run);
-    room(fragment, labs).is_some() && pairs(fragment).is_ok_and(is_alone)
+    tab(fragment, labs).is_some() && pairs(fragment).is_ok_and(is_alone)
 }
 
 /// Builds a fragment from a tab, a lab's query parameters and an encoded link. Empty parts are
 /// omitted.
-pub fn in_room(room: Room, lab_query: &str, moment: &str) -> String {
-    let parts = [&["room=", room.key()].concat(), lab_query, moment];
+pub fn with_tab(tab: Tab, lab_query: &str, encoded_link: &str) -> String {
+    let parts = [&["room=", tab.key()].concat(), lab_query, encoded_link];
     let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
     parts.join("&")
 }
@@ -360,31 +365,31 @@ pub fn value<'a>(pairs: &'a Pairs, name: &str) -> Option<&'a str> {
     pair.map(|(_, value)| value.as_str())
 }
 
-fn number(pairs: &Pairs, name: &str, most: u64) -> Result<Option<u64>, LinkError> {
+fn number(pairs: &Pairs, name: &str, max: u64) -> Result<Option<u64>, LinkError> {
     let Some(text) = value(pairs, name) else {
         return Ok(None);
     };
-    let number = text.parse().ok().filter(|&number: &u64| number <= most);
-    number.map(Some).ok_or_else(|| LinkError::BadPart {
+    let number = text.parse().ok().filter(|&number: &u64| number <= max);
+    number.map(Some).ok_or_else(|| LinkError::BadParameter {
         name: name.to_owned(),
         found: shorten(text),
-        expected: Wanted::NumberBetween(0, most),
+        expected: ExpectedValue::NumberBetween(0, max),
     })
 }
 
-fn source(pairs: &Pairs) -> Result<(Source, Scenario), LinkError> {
+fn source(pairs: &Pairs) -> Result<(ScenarioSource, Scenario), LinkError> {
     if let Some(text) = value(pairs, "text") {
-        let scenario = Scenario::parse(text).map_err(LinkError::BadText)?;
-        return Ok((Source::Text(text.to_owned()), scenario));
+        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
+        return Ok((ScenarioSource::Text(text.to_owned()), scenario));
     }
     let key = value(pairs, "scenario").ok_or(LinkError::Missing { name: "scenario" })?;
-    let file = scenarios::find(key).ok_or_else(|| LinkError::BadPart {
+    let file = scenarios::find(key).ok_or_else(|| LinkError::BadParameter {
         name: "scenario".to_owned(),
         found: shorten(key),
-        expected: Wanted::Scenario,
+        expected: ExpectedValue::Scenario,
     })?;
-    let scenario = Scenario::parse(file.text()).map_err(LinkError::BadText)?;
-    Ok((Source::Shipped(file.key), scenario))
+    let scenario = Scenario::parse(file.text()).map_err(LinkError::BadScenario)?;
+    Ok((ScenarioSource::BuiltIn(file.key), scenario))
 }
 
 /// Encodes parameters as a query string.
@@ -404,14 +409,14 @@ mod tests {
     use raftworks_sim::Time;
     use raftworks_sim::scenario::parse_action;
 
-    fn refused(fragment: &str) -> String {
+    fn error_message(fragment: &str) -> String {
         decode(fragment).expect_err(fragment).to_string()
     }
 
     #[test]
-    fn a_link_is_readable_and_reads_back() {
-        let link = Link {
-            source: Source::Shipped("leader-crash"),
+    fn link_is_readable_and_round_trips() {
+        let link = ShareLink {
+            source: ScenarioSource::BuiltIn("leader-crash"),
             seed: 11,
             moment: 813,
             time_us: 1_204_600,
@@ -420,7 +425,7 @@ mod tests {
                 time: Time(1_204_511),
                 action: parse_action("drop append 3 from 2 to 5 in term 4").unwrap(),
             }],
-            made: None,
+            provenance: None,
         };
         let text = encode(&link);
         assert_eq!(
@@ -432,59 +437,72 @@ mod tests {
     }
 
     #[test]
-    fn a_link_knows_what_its_author_saw() {
+    fn digest_detects_a_diverging_replay() {
         let text = "servers 3\nclient pause 20ms\n".to_owned();
         let run = crate::run_of(&text, 600_000);
-        let link = decode(&encode(&Link::to(&run, Source::of(text), 600_000))).unwrap();
+        let link = decode(&encode(&ShareLink::from_run(
+            &run,
+            ScenarioSource::from_text(text),
+            600_000,
+        )))
+        .unwrap();
         let again = link.run().unwrap();
-        assert_eq!((again.moment(), link.differs(&again)), (run.moment(), None));
-        let made = Made {
+        assert_eq!(
+            (again.moment(), link.mismatched_version(&again)),
+            (run.moment(), None)
+        );
+        let provenance = Provenance {
             engine: "0.0.1".to_owned(),
             digest: "0".repeat(16),
         };
-        let older = Link {
-            made: Some(made),
+        let older = ShareLink {
+            provenance: Some(provenance),
             ..link
         };
-        assert_eq!(older.differs(&again), Some("0.0.1"));
+        assert_eq!(older.mismatched_version(&again), Some("0.0.1"));
     }
 
     #[test]
-    fn what_cannot_be_read_is_refused_with_a_reason() {
-        assert!(refused(&"x".repeat(300_000)).contains("300000 bytes"));
-        assert!(refused("v=1&scenario=welcome").contains("version \u{201c}1\u{201d}"));
-        assert!(refused("v=3&scenario=welcome").contains("version \u{201c}3\u{201d}"));
-        assert!(refused("scenario=welcome").contains("does not say \u{201c}v\u{201d}"));
-        assert!(refused("v=2").contains("does not say \u{201c}scenario\u{201d}"));
-        assert!(refused("v=2&scenario=nothing").contains("one of one-leader, votes"));
-        assert!(refused("v=2&scenario=welcome&at=soon").contains("expected a number"));
-        assert!(refused("v=2&scenario=welcome&at=99999999999").contains("to 2000000"));
-        assert!(refused("v=2&scenario=welcome&do=1+at+5ms+crsh+3").contains("action 1, line 1"));
+    fn invalid_links_are_rejected_with_a_reason() {
+        assert!(error_message(&"x".repeat(300_000)).contains("300000 bytes"));
+        assert!(error_message("v=1&scenario=welcome").contains("version \u{201c}1\u{201d}"));
+        assert!(error_message("v=3&scenario=welcome").contains("version \u{201c}3\u{201d}"));
+        assert!(error_message("scenario=welcome").contains("does not say \u{201c}v\u{201d}"));
+        assert!(error_message("v=2").contains("does not say \u{201c}scenario\u{201d}"));
+        assert!(error_message("v=2&scenario=nothing").contains("one of one-leader, votes"));
+        assert!(error_message("v=2&scenario=welcome&at=soon").contains("expected a number"));
+        assert!(error_message("v=2&scenario=welcome&at=99999999999").contains("to 2000000"));
+        assert!(
+            error_message("v=2&scenario=welcome&do=1+at+5ms+crsh+3").contains("action 1, line 1")
+        );
         let reversed = "v=2&scenario=welcome&do=5+at+5ms+heal&do=4+at+4ms+heal";
-        assert!(refused(reversed).contains("in the order of their events"));
-        assert!(refused("v=2&text=servers+many").contains("line 1, column 9"));
+        assert!(error_message(reversed).contains("in the order of their events"));
+        assert!(error_message("v=2&text=servers+many").contains("line 1, column 9"));
         let many = "&do=1+at+1s+heal".repeat(1_000);
-        assert!(refused(&format!("v=2&scenario=welcome{many}")).len() > 10);
+        assert!(error_message(&format!("v=2&scenario=welcome{many}")).len() > 10);
     }
 
     #[test]
-    fn a_room_needs_no_run() {
-        let names_room_alone = |fragment| names_room_alone(fragment, &[Room::Lab("speed")]);
-        assert!(names_room_alone("room=labs") && names_room_alone("room=speed&ask=speed+latency"));
+    fn fragment_may_name_only_a_tab() {
+        let names_only_a_tab = |fragment| names_only_a_tab(fragment, &[Tab::Lab("speed")]);
+        assert!(names_only_a_tab("room=labs") && names_only_a_tab("room=speed&ask=speed+latency"));
         for other in [
             "",
             "room=cellar",
             "room=labs&v=2&scenario=welcome",
             "v=2&scenario=welcome",
         ] {
-            assert!(!names_room_alone(other), "{other}");
+            assert!(!names_only_a_tab(other), "{other}");
         }
     }
 
     #[test]
-    fn a_lecture_is_a_parameter_like_any_other() {
-        assert!(is_lecture("lecture=1&room=learn") && is_lecture(&format!("v=2{LECTURE}")));
-        assert!(!is_lecture("v=2&lecture=10") && !is_lecture("v=2"));
+    fn presentation_parameter_is_found_in_any_position() {
+        assert!(
+            is_presentation("lecture=1&room=learn")
+                && is_presentation(&format!("v=2{PRESENTATION_SUFFIX}"))
+        );
+        assert!(!is_presentation("v=2&lecture=10") && !is_presentation("v=2"));
     }
 
     proptest! {
@@ -497,8 +515,8 @@ mod tests {
         #[test]
         fn texts_and_seeds_read_back(seed in any::<u64>(), moment in 0..=MAX_MOMENT, word in "[a-zA-Z0-9 +&=%#;]{0,40}") {
             let text = format!("title \"{word}\"\nservers 3\n");
-            let link = Link {
-                source: Source::Text(text), seed, moment, time_us: moment, actions: Vec::new(), made: None,
+            let link = ShareLink {
+                source: ScenarioSource::Text(text), seed, moment, time_us: moment, actions: Vec::new(), provenance: None,
             };
             prop_assert_eq!(decode(&encode(&link)), Ok(link));
         }

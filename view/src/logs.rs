@@ -10,7 +10,7 @@ use crate::words;
 /// One index of one server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
-pub struct CellView {
+pub struct LogCell {
     /// The log index.
     pub index: u64,
     /// The entry at this index, if the log has one.
@@ -48,7 +48,7 @@ pub struct EntryView {
 
 /// One server's row in the log table.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct RowView {
+pub struct LogRow {
     /// The server's id.
     pub id: ServerId,
     /// Short label for the server's role. Empty for a follower.
@@ -59,14 +59,14 @@ pub struct RowView {
     /// and `nextIndex` for it.
     pub title: String,
     /// The cells in the column window. Empty if the row is not visible.
-    pub cells: Vec<CellView>,
+    pub cells: Vec<LogCell>,
 }
 
 /// The visible part of the log table.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogsView {
     /// One row per server.
-    pub rows: Vec<RowView>,
+    pub rows: Vec<LogRow>,
     /// The log index of the first column.
     pub first: u64,
     /// The highest log index on any server.
@@ -92,14 +92,14 @@ pub fn logs(
     world: &World,
     first: Option<u64>,
     columns: u64,
-    shown: &std::ops::Range<usize>,
+    visible_rows: &std::ops::Range<usize>,
 ) -> LogsView {
     let longest = longest(world);
     // Leave one empty column at the end for the next entry.
     let latest = (longest + 2).saturating_sub(columns).max(1);
     let first = first.unwrap_or(latest).clamp(1, latest);
     LogsView {
-        rows: rows(world, first, columns, shown),
+        rows: rows(world, first, columns, visible_rows),
         first,
         longest,
         columns,
@@ -112,21 +112,25 @@ pub fn rows(
     world: &World,
     first: u64,
     columns: u64,
-    shown: &std::ops::Range<usize>,
-) -> Vec<RowView> {
+    visible_rows: &std::ops::Range<usize>,
+) -> Vec<LogRow> {
     let leader = world.leader().and_then(|id| world.host(id));
     let hosts = world.hosts().iter().enumerate();
-    let rows = hosts.map(|(place, host)| {
-        let columns = if shown.contains(&place) { columns } else { 0 };
+    let rows = hosts.map(|(position, host)| {
+        let columns = if visible_rows.contains(&position) {
+            columns
+        } else {
+            0
+        };
         row(host, leader, first, columns)
     });
     rows.collect()
 }
 
-fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView {
+fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> LogRow {
     let server = host.node();
     let progress = leader.and_then(|leader| leader.node().follower(host.id()));
-    let cells = (first..first + columns).map(|index| CellView {
+    let cells = (first..first + columns).map(|index| LogCell {
         index,
         entry: entry(host, Index(index)),
         in_snapshot: index <= server.log().base().index.0,
@@ -141,9 +145,9 @@ fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView 
         server.log().last().index,
     ];
     let known = progress.map(|p| [p.match_index.0, p.next_index.0]);
-    RowView {
+    LogRow {
         id: host.id(),
-        role: role_of(host),
+        role: role_label(host),
         up: host.is_up(),
         title: words::log_reached(reached.map(|index| index.0), known),
         cells: cells.collect(),
@@ -151,7 +155,7 @@ fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView 
 }
 
 /// Returns a short label for a server's role, or for being down. Followers get an empty label.
-pub(crate) fn role_of(host: &Host) -> &'static str {
+pub(crate) fn role_label(host: &Host) -> &'static str {
     match (host.is_up(), host.node().role()) {
         (false, _) => t!("cluster-down"),
         (true, Role::Follower) => "",
@@ -166,7 +170,7 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
     let entry = server.log().get(index)?;
     let committed = index <= host.committed();
     let durable = index <= server.stable_index();
-    let what = words::payload(&entry.payload);
+    let payload = words::payload(&entry.payload);
     let kind = match entry.payload {
         Payload::Command(_) => "",
         Payload::Noop => "noop",
@@ -185,13 +189,7 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
         applied: index <= server.last_applied(),
         durable,
         kind,
-        title: t!(
-            "cluster-entry",
-            index,
-            term = entry.term,
-            payload = what,
-            state
-        ),
+        title: t!("cluster-entry", index, term = entry.term, payload, state),
     })
 }
 
@@ -201,7 +199,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cells_say_what_is_committed_durable_and_next() {
+    fn cells_mark_committed_durable_and_next_entries() {
         let run = run_of("servers 3\nclient pause 50ms\nuntil 2s\n", 1_500_000);
         let view = logs(run.world(), None, 14, &(0..9));
         assert_eq!(view.rows.len(), 3);
@@ -209,8 +207,8 @@ mod tests {
         let row = &view.rows[leader.0 as usize - 1];
         assert_eq!(row.role, "leader");
         assert!(row.cells.iter().all(|cell| !cell.is_match && !cell.is_next));
-        let mut shown = row.cells.iter().filter_map(|cell| cell.entry.as_ref());
-        assert!(shown.any(|entry| entry.committed && entry.applied && entry.durable));
+        let mut entries = row.cells.iter().filter_map(|cell| cell.entry.as_ref());
+        assert!(entries.any(|entry| entry.committed && entry.applied && entry.durable));
         for row in view.rows.iter().filter(|row| row.id != leader) {
             assert_eq!(row.cells.iter().filter(|cell| cell.is_next).count(), 1);
         }
@@ -228,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn of_many_servers_only_rows_in_sight_have_cells() {
+    fn only_visible_rows_have_cells() {
         let run = run_of("servers 25\nclient pause 20ms\n", 1_500_000);
         let view = logs(run.world(), None, 14, &(5..15));
         let with_cells = view.rows.iter().filter(|row| !row.cells.is_empty());
@@ -237,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn the_window_follows_the_end_and_stays_within() {
+    fn window_follows_the_end_of_the_log_and_is_clamped() {
         let run = run_of("servers 3\nclient pause 5ms\n", 5_000_000);
         let view = logs(run.world(), None, 10, &(0..9));
         assert!(view.longest > 50);

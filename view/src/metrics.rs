@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use raftworks_sim::{Marks, Run, Service, What};
+use raftworks_sim::{AvailabilityChange, EventFlags, EventTag, Run};
 
 use super::fixed::{Fixed, tenths};
 use super::timeline::WIDTH;
@@ -17,47 +17,47 @@ pub const HEIGHT: f64 = 40.0;
 /// Target number of columns in a chart.
 const COLUMNS: u64 = 150;
 /// Initial width of a bucket, in microseconds.
-const SLOT_US: u64 = 20_000;
+const INITIAL_BUCKET_US: u64 = 20_000;
 /// Maximum number of buckets. Beyond it, adjacent pairs are merged.
-const MOST_SLOTS: usize = 20_000;
+const MAX_BUCKETS: usize = 20_000;
 /// Length of the trailing window over which the current value is computed.
-const NOW_US: u64 = 1_000_000;
+const CURRENT_WINDOW_US: u64 = 1_000_000;
 const MINUTE_US: f64 = 60_000_000.0;
 
 /// Counters for one interval of virtual time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Slot {
+struct Bucket {
     messages: u32,
     elections: u32,
     commits: u32,
-    waited_us: u64,
+    total_latency_us: u64,
 }
 
-impl Slot {
-    fn add(&mut self, other: &Slot) {
+impl Bucket {
+    fn add(&mut self, other: &Bucket) {
         self.messages += other.messages;
         self.elections += other.elections;
         self.commits += other.commits;
-        self.waited_us += other.waited_us;
+        self.total_latency_us += other.total_latency_us;
     }
 }
 
 /// Incrementally updated counters from which the charts of a run are drawn.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Metrics {
+pub struct MetricsCollector {
     generation: u64,
-    slot_us: u64,
-    slots: Vec<Slot>,
+    bucket_us: u64,
+    buckets: Vec<Bucket>,
     events: usize,
     commits: usize,
 }
 
-impl Default for Metrics {
-    fn default() -> Metrics {
-        Metrics {
+impl Default for MetricsCollector {
+    fn default() -> MetricsCollector {
+        MetricsCollector {
             generation: 0,
-            slot_us: SLOT_US,
-            slots: Vec::new(),
+            bucket_us: INITIAL_BUCKET_US,
+            buckets: Vec::new(),
             events: 0,
             commits: 0,
         }
@@ -66,7 +66,7 @@ impl Default for Metrics {
 
 /// The quantity that a chart plots.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Chart {
+pub enum Metric {
     /// Fraction of time during which there is a leader.
     Leader,
     /// Fraction of time during which a write could commit.
@@ -80,168 +80,188 @@ pub enum Chart {
 }
 
 /// All metrics, in display order.
-pub const CHARTS: [Chart; 5] = [
-    Chart::Leader,
-    Chart::Availability,
-    Chart::Latency,
-    Chart::Elections,
-    Chart::Messages,
+pub const METRICS: [Metric; 5] = [
+    Metric::Leader,
+    Metric::Availability,
+    Metric::Latency,
+    Metric::Elections,
+    Metric::Messages,
 ];
 
 /// A chart, ready to draw.
 #[derive(Clone, PartialEq, Debug)]
-pub struct ChartView {
+pub struct MetricChart {
     /// The plotted metric.
-    pub chart: Chart,
+    pub metric: Metric,
     /// SVG path of the area under the curve.
     pub path: String,
     /// Label for the top of the y-axis.
-    pub most: String,
+    pub max: String,
     /// Formatted value for the last second before the playhead.
-    pub now: String,
+    pub current: String,
     /// Formatted value from the start of the run to the playhead.
-    pub so_far: String,
+    pub overall: String,
 }
 
 /// The charts of the metrics panel.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MetricsView {
     /// Virtual time at the right edge of the charts, in microseconds.
-    pub whole_us: u64,
+    pub duration_us: u64,
     /// One chart per metric.
-    pub charts: Vec<ChartView>,
+    pub charts: Vec<MetricChart>,
 }
 
-impl Metrics {
+impl MetricsCollector {
     /// Counts the events added since the last call. Starts over if `generation` has changed.
-    pub fn follow(&mut self, run: &Run, generation: u64) {
-        let Some(outline) = run.outline() else {
+    pub fn update(&mut self, run: &Run, generation: u64) {
+        let Some(outline) = run.event_index() else {
             return;
         };
         if self.generation != generation {
-            *self = Metrics {
+            *self = MetricsCollector {
                 generation,
-                ..Metrics::default()
+                ..MetricsCollector::default()
             };
         }
-        let (briefs, commits) = (outline.briefs(), outline.pulse().commits());
-        for brief in briefs.iter_from(self.events) {
-            let message = matches!(brief.what, What::Delivered | What::Lost | What::Missed);
-            let election = brief.marks.has(Marks::ELECTION);
+        let (summaries, commits) = (outline.summaries(), outline.metrics().commits());
+        for summary in summaries.iter_from(self.events) {
+            let message = matches!(
+                summary.tag,
+                EventTag::Delivered | EventTag::Lost | EventTag::ReceiverDown
+            );
+            let election = summary.flags.intersects(EventFlags::ELECTION);
             if message || election {
-                let slot = self.slot(brief.time.0);
-                slot.messages += u32::from(message);
-                slot.elections += u32::from(election);
+                let bucket = self.bucket(summary.time.0);
+                bucket.messages += u32::from(message);
+                bucket.elections += u32::from(election);
             }
         }
-        self.events = briefs.len();
+        self.events = summaries.len();
         for commit in commits.iter_from(self.commits) {
-            if let Some(waited_us) = commit.waited_us {
-                let slot = self.slot(commit.time.0);
-                slot.commits += 1;
-                slot.waited_us += waited_us;
+            if let Some(waited_us) = commit.latency_us {
+                let bucket = self.bucket(commit.time.0);
+                bucket.commits += 1;
+                bucket.total_latency_us += waited_us;
             }
         }
         self.commits = commits.len();
     }
 
-    fn slot(&mut self, time_us: u64) -> &mut Slot {
-        while time_us / self.slot_us >= MOST_SLOTS as u64 {
-            let pairs = self.slots.chunks(2).map(|pair| {
-                let mut sum = Slot::default();
-                for slot in pair {
-                    sum.add(slot);
+    fn bucket(&mut self, time_us: u64) -> &mut Bucket {
+        while time_us / self.bucket_us >= MAX_BUCKETS as u64 {
+            let pairs = self.buckets.chunks(2).map(|pair| {
+                let mut sum = Bucket::default();
+                for bucket in pair {
+                    sum.add(bucket);
                 }
                 sum
             });
-            self.slots = pairs.collect();
-            self.slot_us *= 2;
+            self.buckets = pairs.collect();
+            self.bucket_us *= 2;
         }
-        let place = (time_us / self.slot_us) as usize;
-        if self.slots.len() <= place {
-            self.slots.resize(place + 1, Slot::default());
+        let index = (time_us / self.bucket_us) as usize;
+        if self.buckets.len() <= index {
+            self.buckets.resize(index + 1, Bucket::default());
         }
-        &mut self.slots[place]
+        &mut self.buckets[index]
     }
 
     /// Returns the sum of the buckets that overlap the interval, and their total width in
     /// microseconds.
-    fn sum(&self, from_us: u64, to_us: u64) -> (Slot, f64) {
-        let first = from_us / self.slot_us;
-        let last = (to_us.saturating_sub(1) / self.slot_us).max(first);
-        let mut sum = Slot::default();
-        let slots = self.slots.iter().skip(first as usize);
-        for slot in slots.take((last - first + 1) as usize) {
-            sum.add(slot);
+    fn sum(&self, from_us: u64, to_us: u64) -> (Bucket, f64) {
+        let first = from_us / self.bucket_us;
+        let last = (to_us.saturating_sub(1) / self.bucket_us).max(first);
+        let mut sum = Bucket::default();
+        let buckets = self.buckets.iter().skip(first as usize);
+        for bucket in buckets.take((last - first + 1) as usize) {
+            sum.add(bucket);
         }
-        (sum, ((last - first + 1) * self.slot_us) as f64)
+        (sum, ((last - first + 1) * self.bucket_us) as f64)
     }
 
     /// Returns the charts for the time range `0..duration_us`, with the playhead at `now_us`. Call
     /// [`Self::update`] first.
-    pub fn view(&self, run: &Run, whole_us: u64, now_us: u64) -> MetricsView {
-        let services: Vec<Service> = run.outline().map_or_else(Vec::new, |outline| {
-            outline.pulse().services().iter().copied().collect()
-        });
+    pub fn view(&self, run: &Run, duration_us: u64, now_us: u64) -> MetricsView {
+        let services: Vec<AvailabilityChange> =
+            run.event_index().map_or_else(Vec::new, |outline| {
+                outline
+                    .metrics()
+                    .availability_changes()
+                    .iter()
+                    .copied()
+                    .collect()
+            });
         let frontier_us = run.frontier_time().0;
-        let column_us = (whole_us / COLUMNS).max(self.slot_us);
-        let value = |chart: Chart, from_us: u64, to_us: u64| match chart {
-            Chart::Leader => Some(share(&services, |it| it.leader, from_us, to_us)),
-            Chart::Availability => Some(share(&services, |it| it.available, from_us, to_us)),
+        let column_us = (duration_us / COLUMNS).max(self.bucket_us);
+        let value = |metric: Metric, from_us: u64, to_us: u64| match metric {
+            Metric::Leader => Some(time_fraction(&services, |it| it.has_leader, from_us, to_us)),
+            Metric::Availability => {
+                Some(time_fraction(&services, |it| it.available, from_us, to_us))
+            }
             _ => {
-                let (sum, long_us) = self.sum(from_us, to_us);
-                let per_minute = |count: u32| Some(f64::from(count) * MINUTE_US / long_us);
-                match chart {
-                    Chart::Latency if sum.commits == 0 => None,
-                    Chart::Latency => Some(sum.waited_us as f64 / f64::from(sum.commits)),
-                    Chart::Elections => per_minute(sum.elections),
+                let (sum, width_us) = self.sum(from_us, to_us);
+                let per_minute = |count: u32| Some(f64::from(count) * MINUTE_US / width_us);
+                match metric {
+                    Metric::Latency if sum.commits == 0 => None,
+                    Metric::Latency => Some(sum.total_latency_us as f64 / f64::from(sum.commits)),
+                    Metric::Elections => per_minute(sum.elections),
                     _ => per_minute(sum.messages),
                 }
             }
         };
-        let charts = CHARTS.into_iter().map(|chart| {
+        let charts = METRICS.into_iter().map(|metric| {
             let columns = (0..frontier_us.div_ceil(column_us)).map(|column| {
                 let from_us = column * column_us;
                 let to_us = (from_us + column_us).min(frontier_us).max(from_us + 1);
-                (from_us, to_us, value(chart, from_us, to_us))
+                (from_us, to_us, value(metric, from_us, to_us))
             });
             let columns: Vec<_> = columns.collect();
             let values = columns.iter().filter_map(|column| column.2);
-            let most = match chart {
-                Chart::Leader | Chart::Availability => 1.0,
+            let max = match metric {
+                Metric::Leader | Metric::Availability => 1.0,
                 _ => round_up(values.fold(0.0, f64::max)),
             };
-            let told = |value: Option<f64>| {
-                value.map_or(words::NO_VALUE.to_owned(), |it| words::measure(chart, it))
+            let formatted = |value: Option<f64>| {
+                value.map_or(words::NO_VALUE.to_owned(), |it| words::measure(metric, it))
             };
-            ChartView {
-                chart,
-                path: path(&columns, most, whole_us),
-                most: words::measure(chart, most),
-                now: told(value(chart, now_us.saturating_sub(NOW_US), now_us.max(1))),
-                so_far: told(value(chart, 0, now_us.max(1))),
+            MetricChart {
+                metric,
+                path: path(&columns, max, duration_us),
+                max: words::measure(metric, max),
+                current: formatted(value(
+                    metric,
+                    now_us.saturating_sub(CURRENT_WINDOW_US),
+                    now_us.max(1),
+                )),
+                overall: formatted(value(metric, 0, now_us.max(1))),
             }
         });
         MetricsView {
-            whole_us,
+            duration_us,
             charts: charts.collect(),
         }
     }
 }
 
 /// Returns the fraction of the interval during which `holds` was true.
-fn share(services: &[Service], so: impl Fn(&Service) -> bool, from_us: u64, to_us: u64) -> f64 {
+fn time_fraction(
+    services: &[AvailabilityChange],
+    holds: impl Fn(&AvailabilityChange) -> bool,
+    from_us: u64,
+    to_us: u64,
+) -> f64 {
     let first = services.partition_point(|it| it.time.0 <= from_us);
     let mut sum = 0;
-    for place in first.saturating_sub(1)..services.len() {
-        let begins = services[place].time.0.max(from_us);
+    for index in first.saturating_sub(1)..services.len() {
+        let begins = services[index].time.0.max(from_us);
         if begins >= to_us {
             break;
         }
         let ends = services
-            .get(place + 1)
+            .get(index + 1)
             .map_or(to_us, |next| next.time.0.min(to_us));
-        if so(&services[place]) {
+        if holds(&services[index]) {
             sum += ends.saturating_sub(begins);
         }
     }
@@ -249,11 +269,11 @@ fn share(services: &[Service], so: impl Fn(&Service) -> bool, from_us: u64, to_u
 }
 
 /// Rounds up to 1, 2 or 5 times a power of ten.
-fn round_up(most: f64) -> f64 {
+fn round_up(max: f64) -> f64 {
     let mut step = 1.0;
     loop {
         for factor in [1.0, 2.0, 5.0] {
-            if most <= step * factor {
+            if max <= step * factor {
                 return step * factor;
             }
         }
@@ -262,14 +282,14 @@ fn round_up(most: f64) -> f64 {
 }
 
 /// Returns the SVG path of a filled step chart.
-fn path(columns: &[(u64, u64, Option<f64>)], most: f64, whole_us: u64) -> String {
-    let x = |us: u64| tenths(us as f64 / whole_us.max(1) as f64 * WIDTH);
+fn path(columns: &[(u64, u64, Option<f64>)], max: f64, duration_us: u64) -> String {
+    let x = |us: u64| tenths(us as f64 / duration_us.max(1) as f64 * WIDTH);
     let mut path = String::new();
     for &(from_us, to_us, value) in columns {
         let Some(value) = value.filter(|value| *value > 0.0) else {
             continue;
         };
-        let y = tenths(HEIGHT - (value / most).min(1.0) * (HEIGHT - 2.0));
+        let y = tenths(HEIGHT - (value / max).min(1.0) * (HEIGHT - 2.0));
         let _ = write!(
             path,
             "M{} {HEIGHT}V{y}H{}V{HEIGHT}",
@@ -290,93 +310,93 @@ mod tests {
 
     const TEXT: &str = "servers 3\nclient pause 20ms\nat 2s partition leader | rest\nat 4s heal\nat 6s crash all\nuntil 8s\n";
 
-    fn counted(run: &Run) -> Metrics {
-        let mut metrics = Metrics::default();
-        metrics.follow(run, 0);
+    fn counted(run: &Run) -> MetricsCollector {
+        let mut metrics = MetricsCollector::default();
+        metrics.update(run, 0);
         metrics
     }
 
     #[test]
-    fn counting_along_and_counting_at_once_are_the_same() {
+    fn incremental_and_batch_counts_agree() {
         let mut run = run_of(TEXT, 0);
-        let mut along = Metrics::default();
+        let mut incremental = MetricsCollector::default();
         for step in 1..=80 {
             run.seek_time(Time(step * 100_000));
-            along.follow(&run, 0);
+            incremental.update(&run, 0);
             if step % 10 == 0 {
                 // Seeking backwards does not change the counts.
                 run.seek_time(Time(step * 10_000));
-                along.follow(&run, 0);
+                incremental.update(&run, 0);
             }
         }
-        assert_eq!(along, counted(&run));
+        assert_eq!(incremental, counted(&run));
         // A new generation is counted from scratch.
         run.seek_time(Time(1_000_000));
         run.act(Time(1_000_000), parse_action("crash all").unwrap());
-        along.follow(&run, 1);
-        let once = Metrics {
+        incremental.update(&run, 1);
+        let once = MetricsCollector {
             generation: 1,
             ..counted(&run)
         };
-        assert_eq!(along, once);
+        assert_eq!(incremental, once);
     }
 
     #[test]
-    fn slots_join_and_lose_nothing() {
-        let mut metrics = Metrics::default();
+    fn merging_buckets_preserves_counts() {
+        let mut metrics = MetricsCollector::default();
         let times = (0..2_000_u64).map(|n| n * 997_123);
         for time in times {
-            metrics.slot(time).messages += 1;
+            metrics.bucket(time).messages += 1;
         }
-        assert!(metrics.slots.len() <= MOST_SLOTS && metrics.slot_us > SLOT_US);
-        let all: u32 = metrics.slots.iter().map(|slot| slot.messages).sum();
+        assert!(metrics.buckets.len() <= MAX_BUCKETS && metrics.bucket_us > INITIAL_BUCKET_US);
+        let all: u32 = metrics.buckets.iter().map(|bucket| bucket.messages).sum();
         assert_eq!(all, 2_000);
     }
 
     #[test]
-    fn charts_say_what_happened() {
+    fn charts_reflect_partition_and_crashes() {
         let run = run_of(TEXT, 8_000_000);
         let metrics = counted(&run);
-        let at = |us: u64, chart: Chart| {
+        let at = |us: u64, metric: Metric| {
             let view = metrics.view(&run, 8_000_000, us);
             view.charts
                 .into_iter()
-                .find(|it| it.chart == chart)
+                .find(|it| it.metric == metric)
                 .unwrap()
         };
-        assert_eq!(at(2_000_000, Chart::Leader).now, "100 %");
-        assert_eq!(at(7_500_000, Chart::Leader).now, "0 %");
+        assert_eq!(at(2_000_000, Metric::Leader).current, "100 %");
+        assert_eq!(at(7_500_000, Metric::Leader).current, "0 %");
         // The isolated leader cannot commit, so the cluster is unavailable until the others elect a
         // new one.
-        let services = run.outline().unwrap().pulse().services();
+        let services = run.event_index().unwrap().metrics().availability_changes();
         let gap = services
             .iter()
-            .find(|it| it.leader && !it.available)
+            .find(|it| it.has_leader && !it.available)
             .unwrap();
         assert!(gap.time.0 >= 2_000_000);
-        let whole = at(8_000_000, Chart::Availability);
-        let own: f64 = whole.so_far.trim_end_matches(" %").parse().unwrap();
+        let whole = at(8_000_000, Metric::Availability);
+        let own: f64 = whole.overall.trim_end_matches(" %").parse().unwrap();
         assert!((40.0..75.0).contains(&own), "{own}");
-        assert_eq!(at(7_900_000, Chart::Latency).now, words::NO_VALUE);
-        assert_ne!(at(1_900_000, Chart::Latency).now, words::NO_VALUE);
-        assert!(at(1_900_000, Chart::Messages).path.starts_with('M'));
-        let briefs = run.outline().unwrap().briefs().iter();
-        let elections = briefs
-            .filter(|brief| brief.marks.has(Marks::ELECTION))
+        assert_eq!(at(7_900_000, Metric::Latency).current, words::NO_VALUE);
+        assert_ne!(at(1_900_000, Metric::Latency).current, words::NO_VALUE);
+        assert!(at(1_900_000, Metric::Messages).path.starts_with('M'));
+        let summaries = run.event_index().unwrap().summaries().iter();
+        let elections = summaries
+            .filter(|summary| summary.flags.intersects(EventFlags::ELECTION))
             .count() as f64;
-        let told = at(8_000_000, Chart::Elections).so_far;
+        let formatted = at(8_000_000, Metric::Elections).overall;
         assert_eq!(
-            told,
-            words::measure(Chart::Elections, elections * 60.0 / 8.0)
+            formatted,
+            words::measure(Metric::Elections, elections * 60.0 / 8.0)
         );
     }
 
     #[test]
-    fn a_chart_has_no_more_columns_than_can_be_seen() {
+    fn column_count_is_bounded() {
         let run = run_of("servers 3\nclient pause 5ms\nuntil 1s\n", 60_000_000);
         let view = counted(&run).view(&run, 60_000_000, 1);
-        for chart in view.charts {
-            assert!(chart.path.matches('M').count() as u64 <= COLUMNS + 1);
+        for metric in view.charts {
+            assert!(metric.path.matches('M').count() as u64 <= COLUMNS + 1);
         }
     }
 }

@@ -2,21 +2,22 @@
 //! pending disk writes, timers and scheduled actions.
 
 use raftworks_sim::{
-    Action, Address, Coming, Fate, Fault, MessageId, Run, Selector, ServerId, Upcoming,
+    Action, Address, DeliveryOutcome, Fault, MessageId, Run, Selector, ServerId, UpcomingEvent,
+    UpcomingKind,
 };
 
-use super::pointed::Pointed;
+use super::pointed::HoverTarget;
 use super::{Selection, term_class};
 use crate::i18n;
 use crate::t;
 use crate::words;
 
 /// Maximum number of upcoming simulator events to list.
-const MOST_ROWS: usize = 80;
+const MAX_ROWS: usize = 80;
 
 /// An event that will happen unless the user intervenes.
 #[derive(Clone, PartialEq, Debug)]
-pub struct NextRow {
+pub struct UpcomingRow {
     /// Unique key of the row.
     pub key: String,
     /// Virtual microseconds until the event, or `None` if it has no scheduled time, like a held
@@ -33,14 +34,14 @@ pub struct NextRow {
     /// The selection to make when the row is clicked.
     pub selection: Selection,
     /// The servers and log entries to highlight on hover.
-    pub of: Option<Pointed>,
+    pub hover_target: Option<HoverTarget>,
     /// The row's buttons, each with its action.
-    pub acts: Vec<(NextAct, Action)>,
+    pub buttons: Vec<(UpcomingButton, Action)>,
 }
 
 /// A button on an upcoming event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum NextAct {
+pub enum UpcomingButton {
     /// Triggers the event now.
     Now,
     /// Holds the message in flight.
@@ -53,21 +54,21 @@ pub enum NextAct {
 
 /// The list of upcoming events.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct NextView {
+pub struct UpcomingView {
     /// The rows in time order. Events without a scheduled time come last.
-    pub rows: Vec<NextRow>,
+    pub rows: Vec<UpcomingRow>,
     /// Number of further events that are not listed.
-    pub more: usize,
+    pub omitted: usize,
 }
 
 /// Returns the events that are pending at the playhead, with delays measured from `now_us`.
-pub fn next(run: &Run, now_us: u64) -> NextView {
-    let mut coming = run.world().upcoming();
-    let more = coming.len().saturating_sub(MOST_ROWS);
-    coming.truncate(MOST_ROWS);
-    let mut rows: Vec<NextRow> = coming
+pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
+    let mut upcoming = run.world().upcoming();
+    let omitted = upcoming.len().saturating_sub(MAX_ROWS);
+    upcoming.truncate(MAX_ROWS);
+    let mut rows: Vec<UpcomingRow> = upcoming
         .iter()
-        .map(|coming| row(run, now_us, coming))
+        .map(|upcoming| row(run, now_us, upcoming))
         .collect();
     // After a rewind, the user's recorded actions will be replayed, so list them too.
     let moment = run.moment();
@@ -76,25 +77,25 @@ pub fn next(run: &Run, now_us: u64) -> NextView {
         .iter()
         .filter(|action| action.number >= moment)
     {
-        let before = |row: &NextRow| row.in_us.is_some_and(|us| now_us + us < action.time.0);
-        let place = if action.number == moment {
+        let before = |row: &UpcomingRow| row.in_us.is_some_and(|us| now_us + us < action.time.0);
+        let index = if action.number == moment {
             0
         } else {
             rows.iter()
                 .position(|row| !before(row))
                 .unwrap_or(rows.len())
         };
-        let mut own = blank(format!("own-{}", action.number), "plan");
-        own.in_us = Some(action.time.0.saturating_sub(now_us));
-        own.time = i18n::time(action.time.0);
-        own.text = words::your_action(&action.action);
-        rows.insert(place, own);
+        let mut user_row = empty_row(format!("own-{}", action.number), "plan");
+        user_row.in_us = Some(action.time.0.saturating_sub(now_us));
+        user_row.time = i18n::time(action.time.0);
+        user_row.text = words::your_action(&action.action);
+        rows.insert(index, user_row);
     }
-    NextView { rows, more }
+    UpcomingView { rows, omitted }
 }
 
-fn blank(key: String, class: &'static str) -> NextRow {
-    NextRow {
+fn empty_row(key: String, class: &'static str) -> UpcomingRow {
+    UpcomingRow {
         key,
         in_us: None,
         time: String::new(),
@@ -102,34 +103,34 @@ fn blank(key: String, class: &'static str) -> NextRow {
         term_class: String::new(),
         text: String::new(),
         selection: Selection::Nothing,
-        of: None,
-        acts: Vec::new(),
+        hover_target: None,
+        buttons: Vec::new(),
     }
 }
 
-fn row(run: &Run, now_us: u64, coming: &Upcoming) -> NextRow {
-    let mut row = match &coming.what {
-        Coming::Step(step) => {
-            let mut row = blank(format!("step-{}", step.line), "plan");
-            row.text = words::planned_step(step, |text| super::told(run.world(), text));
+fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
+    let mut row = match &upcoming.kind {
+        UpcomingKind::Step(step) => {
+            let mut row = empty_row(format!("step-{}", step.line), "plan");
+            row.text = words::planned_step(step, |text| super::localize(run.world(), text));
             row
         }
-        Coming::Write(server, write) => {
-            let mut row = blank(format!("write-{server}-{}", write.0), "write");
+        UpcomingKind::Write(server, write) => {
+            let mut row = empty_row(format!("write-{server}-{}", write.0), "write");
             row.text = t!("panel-coming-write", server);
             row.selection = Selection::Server(*server);
             row
         }
-        Coming::Applied(server) => {
-            let mut row = blank(format!("applied-{server}"), "write");
+        UpcomingKind::Applied(server) => {
+            let mut row = empty_row(format!("applied-{server}"), "write");
             row.text = t!("panel-coming-applied", server);
             row.selection = Selection::Server(*server);
             row
         }
-        Coming::Deadline(server) => deadline(run, *server),
-        Coming::Message(id) => message(run, *id),
-        Coming::Client(client) => {
-            let mut row = blank(format!("client-{}", client.0), "client");
+        UpcomingKind::Deadline(server) => deadline(run, *server),
+        UpcomingKind::Message(id) => message(run, *id),
+        UpcomingKind::Client(client) => {
+            let mut row = empty_row(format!("client-{}", client.0), "client");
             let waits = run.world().clients().get(client.0 as usize);
             let waits = waits.is_some_and(|client| client.current().is_some());
             row.text = words::coming_client(client.0, waits);
@@ -138,37 +139,37 @@ fn row(run: &Run, now_us: u64, coming: &Upcoming) -> NextRow {
         }
     };
     let servers = run.world().hosts().len();
-    row.of = match &coming.what {
-        Coming::Message(id) => {
-            let flight = run.world().flight(*id);
-            flight.map(|flight| Pointed::flight(flight, servers))
+    row.hover_target = match &upcoming.kind {
+        UpcomingKind::Message(id) => {
+            let flight = run.world().in_flight_message(*id);
+            flight.map(|flight| HoverTarget::from_message(flight, servers))
         }
-        _ => Pointed::selection(row.selection, servers),
+        _ => HoverTarget::from_selection(row.selection, servers),
     };
-    row.in_us = coming.at.map(|at| at.0.saturating_sub(now_us));
-    row.time = coming.at.map(|at| i18n::time(at.0)).unwrap_or_default();
+    row.in_us = upcoming.at.map(|at| at.0.saturating_sub(now_us));
+    row.time = upcoming.at.map(|at| i18n::time(at.0)).unwrap_or_default();
     row
 }
 
-fn deadline(run: &Run, server: ServerId) -> NextRow {
-    let mut row = blank(format!("deadline-{server}"), "timer");
+fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
+    let mut row = empty_row(format!("deadline-{server}"), "timer");
     let leads = run
         .world()
         .host(server)
-        .is_some_and(raftworks_sim::Host::leads);
+        .is_some_and(raftworks_sim::Host::is_leader);
     row.text = words::coming_deadline(server, leads);
     row.selection = Selection::Server(server);
     if !leads {
         let now = Action::TimeOut(Selector::Server(server));
-        row.acts.push((NextAct::Now, now));
+        row.buttons.push((UpcomingButton::Now, now));
     }
     row
 }
 
-fn message(run: &Run, id: MessageId) -> NextRow {
-    let mut row = blank(id.to_string(), "message");
+fn message(run: &Run, id: MessageId) -> UpcomingRow {
+    let mut row = empty_row(id.to_string(), "message");
     row.selection = Selection::Message(id);
-    let Some(flight) = run.world().flight(id) else {
+    let Some(flight) = run.world().in_flight_message(id) else {
         return row;
     };
     row.text = words::coming_message(flight);
@@ -176,14 +177,14 @@ fn message(run: &Run, id: MessageId) -> NextRow {
         (Address::Server(_), Address::Server(_)) => term_class(id.term),
         _ => "of-client".to_owned(),
     };
-    row.acts
-        .push((NextAct::Now, Action::Fault(Fault::Deliver(id))));
-    row.acts.push(match flight.held_at {
-        Some(_) => (NextAct::Release, Action::Release(id)),
-        None => (NextAct::Hold, Action::Hold(id)),
+    row.buttons
+        .push((UpcomingButton::Now, Action::Fault(Fault::Deliver(id))));
+    row.buttons.push(match flight.held_at {
+        Some(_) => (UpcomingButton::Release, Action::Release(id)),
+        None => (UpcomingButton::Hold, Action::Hold(id)),
     });
-    if flight.fate == Fate::Arrives {
-        row.acts.push((NextAct::Drop, Action::Drop(id)));
+    if flight.outcome == DeliveryOutcome::Arrives {
+        row.buttons.push((UpcomingButton::Drop, Action::Drop(id)));
     }
     row
 }
@@ -198,12 +199,12 @@ mod tests {
     const TEXT: &str = "servers 3\nclient pause 20ms\nat 600ms crash leader\n";
 
     #[test]
-    fn what_comes_first_happens_first_and_every_act_can_be_done() {
+    fn first_row_is_the_next_event_and_every_button_works() {
         let mut run = run_of(TEXT, 0);
         let mut done = [0; 3];
         while run.world().now().0 < 900_000 {
             let now = run.world().now().0;
-            let view = next(&run, now);
+            let view = upcoming_events(&run, now);
             assert!(
                 view.rows
                     .windows(2)
@@ -221,7 +222,7 @@ mod tests {
                 view.rows
             );
             for row in view.rows.iter().filter(|_| run.moment() % 50 == 7) {
-                for (act, action) in &row.acts {
+                for (act, action) in &row.buttons {
                     let mut other = run.clone();
                     let event = other.act(run.world().now(), action.clone()).unwrap();
                     let EventKind::Acted { skipped, .. } = &event.kind else {
@@ -242,36 +243,39 @@ mod tests {
     fn delivering_now_makes_a_message_the_next_one() {
         let mut run = run_of(TEXT, 400_000);
         let late = |run: &Run| {
-            let rows = next(run, run.world().now().0).rows;
+            let rows = upcoming_events(run, run.world().now().0).rows;
             let mut messages = rows.into_iter().filter(|row| row.class == "message");
             messages.next_back().unwrap()
         };
-        while late_is_first(&run) {
+        while fewer_than_two_messages(&run) {
             run.step_forward();
         }
         let row = late(&run);
-        run.act(run.world().now(), row.acts[0].1.clone());
-        assert_eq!(next(&run, run.world().now().0).rows[0].key, row.key);
+        run.act(run.world().now(), row.buttons[0].1.clone());
+        assert_eq!(
+            upcoming_events(&run, run.world().now().0).rows[0].key,
+            row.key
+        );
     }
 
-    fn late_is_first(run: &Run) -> bool {
-        let rows = next(run, run.world().now().0).rows;
+    fn fewer_than_two_messages(run: &Run) -> bool {
+        let rows = upcoming_events(run, run.world().now().0).rows;
         rows.iter().filter(|row| row.class == "message").count() < 2
     }
 
     #[test]
-    fn in_the_past_the_readers_own_actions_come_again() {
+    fn recorded_user_actions_are_listed_after_a_rewind() {
         let mut run = run_of(TEXT, 300_000);
         let at = run.moment();
         run.act(run.world().now(), parse_action("crash 2").unwrap());
         run.seek(at);
-        let first = &next(&run, run.world().now().0).rows[0];
+        let first = &upcoming_events(&run, run.world().now().0).rows[0];
         assert!(
             first.class == "plan" && first.text.contains("Crash of server 2"),
             "{first:?}"
         );
         run.seek(at - 5);
-        let rows = next(&run, run.world().now().0).rows;
+        let rows = upcoming_events(&run, run.world().now().0).rows;
         assert!(
             rows.iter()
                 .any(|row| row.text.contains("Crash of server 2"))

@@ -19,7 +19,7 @@ pub fn application_speed(scenario: &raftworks_sim::Scenario) -> f64 {
 
 /// The policy that determines the playback speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Pace {
+pub enum PlaybackRate {
     /// Adapts the speed so that each caption stays on screen long enough to be read.
     Reading,
     /// A constant speed, in simulated seconds per second.
@@ -27,18 +27,18 @@ pub enum Pace {
 }
 
 /// The preset speeds offered to the user.
-pub const FIXED: [f64; 5] = [0.005, 0.02, DEFAULT_SPEED, 0.2, 1.0];
+pub const PRESET_SPEEDS: [f64; 5] = [0.005, 0.02, DEFAULT_SPEED, 0.2, 1.0];
 
 /// Maximum speed at reading pace, so that the animation can still be followed.
-const FASTEST_READING: f64 = 0.25;
+const MAX_READING_SPEED: f64 = 0.25;
 /// Minimum speed at reading pace.
-const SLOWEST_READING: f64 = 0.004;
+const MIN_READING_SPEED: f64 = 0.004;
 
 /// Returns the speed at which the `until_next_us` before the next caption take `reading_ms` of
 /// wall-clock time, clamped to a watchable range.
-pub fn reading_speed(until_next_us: u64, needs_ms: f64) -> f64 {
-    let speed = until_next_us as f64 / 1_000.0 / needs_ms;
-    speed.clamp(SLOWEST_READING, FASTEST_READING)
+pub fn reading_speed(until_next_us: u64, reading_ms: f64) -> f64 {
+    let speed = until_next_us as f64 / 1_000.0 / reading_ms;
+    speed.clamp(MIN_READING_SPEED, MAX_READING_SPEED)
 }
 
 /// Maximum wall-clock time counted per frame, in milliseconds. It keeps the run from jumping after
@@ -67,7 +67,7 @@ pub const SLIDER_STEPS: u32 = 50;
 const DECADE: [f64; 10] = [1.0, 1.3, 1.6, 2.0, 2.5, 3.2, 4.0, 5.0, 6.3, 8.0];
 
 /// Returns the speed at a slider position.
-pub fn speed_of(step: u32) -> f64 {
+pub fn slider_to_speed(step: u32) -> f64 {
     let decade = match step / 10 {
         0 => 0.001,
         1 => 0.01,
@@ -82,9 +82,9 @@ pub fn speed_of(step: u32) -> f64 {
 }
 
 /// Returns the lowest slider position whose speed is at least `speed`, or the last position.
-pub fn slider_of(speed: f64) -> u32 {
-    let close = 1e-9;
-    let above = (0..=SLIDER_STEPS).find(|&step| speed_of(step) >= speed - close);
+pub fn speed_to_slider(speed: f64) -> u32 {
+    let epsilon = 1e-9;
+    let above = (0..=SLIDER_STEPS).find(|&step| slider_to_speed(step) >= speed - epsilon);
     above.unwrap_or(SLIDER_STEPS)
 }
 
@@ -94,12 +94,12 @@ pub fn next_speed(speed: f64, faster: bool) -> f64 {
         0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0,
         100.0,
     ];
-    let close = 1e-9;
+    let epsilon = 1e-9;
     if faster {
-        let next = STEPS.into_iter().find(|&step| step > speed + close);
+        let next = STEPS.into_iter().find(|&step| step > speed + epsilon);
         next.unwrap_or(MAX_SPEED)
     } else {
-        let next = STEPS.into_iter().rev().find(|&step| step < speed - close);
+        let next = STEPS.into_iter().rev().find(|&step| step < speed - epsilon);
         next.unwrap_or(MIN_SPEED)
     }
 }
@@ -113,25 +113,27 @@ mod tests {
     }
 
     #[test]
-    fn a_frame_moves_time_and_a_stall_does_not_jump() {
+    fn frame_advances_time_and_stall_is_capped() {
         assert!(close(advance_us(16.0, 0.05), 800.0));
         assert!(close(advance_us(60_000.0, 1.0), 100_000.0));
         assert!(close(advance_us(-5.0, 1.0), 0.0));
     }
 
     #[test]
-    fn the_slider_covers_five_decades_and_returns_what_was_set() {
-        assert!(close(speed_of(0), MIN_SPEED) && close(speed_of(SLIDER_STEPS), MAX_SPEED));
-        assert!((0..SLIDER_STEPS).all(|step| speed_of(step) < speed_of(step + 1)));
+    fn slider_covers_speed_range_and_round_trips() {
+        assert!(
+            close(slider_to_speed(0), MIN_SPEED) && close(slider_to_speed(SLIDER_STEPS), MAX_SPEED)
+        );
+        assert!((0..SLIDER_STEPS).all(|step| slider_to_speed(step) < slider_to_speed(step + 1)));
         for step in 0..=SLIDER_STEPS {
-            assert_eq!(slider_of(speed_of(step)), step);
+            assert_eq!(speed_to_slider(slider_to_speed(step)), step);
         }
         assert!(close(clamp_speed(f64::NAN), DEFAULT_SPEED));
         assert!(close(clamp_speed(1e9), MAX_SPEED));
     }
 
     #[test]
-    fn steps_go_up_and_down_and_stay_within() {
+    fn next_speed_steps_within_bounds() {
         assert!(close(next_speed(0.05, true), 0.1));
         assert!(close(next_speed(0.05, false), 0.02));
         assert!(close(next_speed(0.03, true), 0.05));

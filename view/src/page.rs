@@ -8,15 +8,15 @@ use std::any::Any;
 use std::rc::Rc;
 
 use raftworks_sim::ServerId;
-use raftworks_sim::analysis::causes::Question;
+use raftworks_sim::analysis::causes::CausalQuery;
 
 use crate::Selection;
-use crate::embedding::{Controls, Embedding};
-use crate::gate::Gate;
+use crate::embedding::{EmbedControls, Embedding};
+use crate::gate::PreflightWarning;
 
 /// A tab of the playground, or one of the labs within the *Labs* tab. Switching tabs keeps the run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Room {
+pub enum Tab {
     /// The ten-chapter course.
     #[default]
     Learn,
@@ -31,34 +31,34 @@ pub enum Room {
 }
 
 /// The tabs shown in the header, in order.
-pub const ROOMS: [Room; 4] = [Room::Learn, Room::Explore, Room::BreakIt, Room::Labs];
+pub const HEADER_TABS: [Tab; 4] = [Tab::Learn, Tab::Explore, Tab::BreakIt, Tab::Labs];
 
-impl Room {
+impl Tab {
     /// Returns the identifier used in links and tests.
     pub fn key(self) -> &'static str {
         match self {
-            Room::Learn => "learn",
-            Room::Explore => "explore",
-            Room::BreakIt => "break-it",
-            Room::Labs => "labs",
-            Room::Lab(key) => key,
+            Tab::Learn => "learn",
+            Tab::Explore => "explore",
+            Tab::BreakIt => "break-it",
+            Tab::Labs => "labs",
+            Tab::Lab(key) => key,
         }
     }
 
     /// Returns the tab, or the one of `labs`, that has this name in URLs.
-    pub fn find(key: &str, labs: &[Room]) -> Option<Room> {
-        let mut all = ROOMS.iter().chain(labs).copied();
-        all.find(|room| room.key() == key)
+    pub fn from_key(key: &str, labs: &[Tab]) -> Option<Tab> {
+        let mut all = HEADER_TABS.iter().chain(labs).copied();
+        all.find(|tab| tab.key() == key)
     }
 
     /// Returns whether the header highlights `tab` while `self` is active.
-    pub fn is_in(self, room: Room) -> bool {
-        self == room || (self.has_own_picture() && room == Room::Labs)
+    pub fn belongs_to(self, tab: Tab) -> bool {
+        self == tab || (self.is_standalone_lab() && tab == Tab::Labs)
     }
 
     /// Returns whether this is a lab that replaces the cluster view.
-    pub fn has_own_picture(self) -> bool {
-        matches!(self, Room::Lab(_))
+    pub fn is_standalone_lab(self) -> bool {
+        matches!(self, Tab::Lab(_))
     }
 }
 
@@ -89,7 +89,7 @@ pub enum Panel {
 }
 
 /// The panels listed in the panel's tab bar. The others open from the elements they relate to.
-pub const TABS: [Panel; 6] = [
+pub const TABBED_PANELS: [Panel; 6] = [
     Panel::Logs,
     Panel::Events,
     Panel::Values,
@@ -118,7 +118,7 @@ impl Panel {
 
 /// The main visualization of the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Projection {
+pub enum MainView {
     /// The cluster view: servers arranged in a ring, at the playhead.
     #[default]
     Ring,
@@ -132,7 +132,7 @@ pub enum Projection {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Dialog {
     /// The command palette.
-    Find,
+    Palette,
     /// The table of contents: chapters, scenarios and rules.
     Contents,
     /// The scenario editor.
@@ -149,7 +149,7 @@ pub enum Dialog {
 #[derive(Clone, Debug)]
 pub struct LabState {
     /// The lab.
-    pub room: Room,
+    pub tab: Tab,
     /// The parameters as a URL query string, which is empty for the defaults.
     pub query: String,
     /// The same parameters in the lab's own type, so that it need not parse `query`.
@@ -158,7 +158,7 @@ pub struct LabState {
 
 impl PartialEq for LabState {
     fn eq(&self, other: &LabState) -> bool {
-        self.room == other.room && self.query == other.query
+        self.tab == other.tab && self.query == other.query
     }
 }
 
@@ -166,108 +166,108 @@ impl Eq for LabState {}
 
 /// The state of the playground's user interface.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Page {
+pub struct AppState {
     /// The active tab.
-    pub room: Room,
+    pub tab: Tab,
     /// The panel below the caption.
     pub panel: Panel,
     /// The main visualization.
-    pub projection: Projection,
+    pub main_view: MainView,
     /// The selection, shared by all views.
     pub selection: Selection,
     /// Whether an action was just applied to the selection. This hides the context menu so that it
     /// does not cover the effect.
-    pub is_done: bool,
+    pub is_menu_dismissed: bool,
     /// Actions that await the user's confirmation, with the warning to show.
-    pub gate: Option<Rc<Gate>>,
+    pub confirmation: Option<Rc<PreflightWarning>>,
     /// The open dialog, if any.
     pub dialog: Option<Dialog>,
     /// While the user is defining a partition, the servers on one side of it, sorted by ID.
-    pub side: Option<Vec<ServerId>>,
+    pub partition_side: Option<Vec<ServerId>>,
     /// The state of each lab whose parameters differ from their defaults.
     pub lab_states: Vec<LabState>,
     /// The most recently visited lab.
-    pub lab: Room,
+    pub last_lab: Tab,
     /// Query parameters of a link to a lab, kept until the lab has parsed them.
-    pub followed: Option<Rc<str>>,
+    pub pending_lab_query: Option<Rc<str>>,
     /// The "why" question whose answer is on display.
-    pub question: Option<Question>,
+    pub question: Option<CausalQuery>,
     /// Whether presentation mode is on. It shows only the cluster view, the caption and the
     /// timeline.
-    pub is_lecture: bool,
+    pub is_presenting: bool,
     /// The layout, if the player is embedded in another page.
     pub embedding: Option<Embedding>,
     /// Whether the panel is open as a bottom sheet, on screens too narrow to show it beside the
     /// cluster view.
-    pub is_sheet_up: bool,
+    pub is_sheet_open: bool,
 }
 
 /// An update to the [`AppState`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Change {
+pub enum UiChange {
     /// Switches to a tab.
-    Room(Room),
+    SwitchTab(Tab),
     /// Shows a panel.
-    Panel(Panel),
+    ShowPanel(Panel),
     /// Switches the main visualization.
-    Projection(Projection),
+    SetMainView(MainView),
     /// Selects an element. While a partition is being defined, moves a server to the other side
     /// instead.
     Select(Selection),
     /// Records that an action was applied to the selection.
-    Done,
+    ActionApplied,
     /// Shows or dismisses the confirmation prompt for risky actions.
-    Gate(Option<Rc<Gate>>),
+    SetConfirmation(Option<Rc<PreflightWarning>>),
     /// Selects an element and shows all of its controls.
-    Controls(Selection),
+    ShowControls(Selection),
     /// Opens a dialog.
-    Open(Dialog),
+    OpenDialog(Dialog),
     /// Closes the dialog.
-    Close,
+    CloseDialog,
     /// Starts defining a partition.
-    Partition,
+    StartPartition,
     /// Stops defining a partition.
     EndPartition,
     /// Set the parameters of a lab.
-    Lab(LabState),
+    OpenQuorumLab(LabState),
     /// Stores a link's query parameters until the lab can parse them, or clears them.
-    Follow(Option<Rc<str>>),
+    SetPendingLabQuery(Option<Rc<str>>),
     /// Closes the bottom sheet.
-    LowerSheet,
+    CloseSheet,
     /// Shows or dismisses the answer to a "why" question.
-    Ask(Option<Question>),
+    AskWhy(Option<CausalQuery>),
     /// Toggles presentation mode.
-    Lecture,
+    TogglePresentation,
     /// Dismisses the topmost prompt, dialog, mode, panel or selection, as the Escape key does.
     Back,
 }
 
-impl Page {
+impl AppState {
     /// Returns whether the player is embedded in another page.
     pub fn is_embed(&self) -> bool {
         self.embedding.is_some()
     }
 
     /// Returns whether the selection's context menu should be shown.
-    pub fn has_verbs(&self) -> bool {
+    pub fn shows_context_menu(&self) -> bool {
         let embedding = self.embedding.as_ref();
-        let may_act = embedding.is_none_or(|it| it.controls == Controls::Full);
-        may_act && !self.is_lecture && !self.is_done
+        let may_act = embedding.is_none_or(|it| it.controls == EmbedControls::Full);
+        may_act && !self.is_presenting && !self.is_menu_dismissed
     }
 
     /// Returns whether a click in the cluster view goes to the open lab instead of selecting.
     pub fn lab_handles_clicks(&self) -> bool {
-        self.room == Room::Labs && self.panel == Panel::default()
+        self.tab == Tab::Labs && self.panel == Panel::default()
     }
 
     /// Returns the state of a lab, or `None` if it has its default parameters.
-    pub fn lab_state(&self, room: Room) -> Option<&LabState> {
-        self.lab_states.iter().find(|state| state.room == room)
+    pub fn lab_state(&self, tab: Tab) -> Option<&LabState> {
+        self.lab_states.iter().find(|state| state.tab == tab)
     }
 
     /// Replaces the state of a lab.
     pub fn set_lab_state(&mut self, state: LabState) {
-        self.lab_states.retain(|other| other.room != state.room);
+        self.lab_states.retain(|other| other.tab != state.tab);
         if !state.query.is_empty() {
             self.lab_states.push(state);
         }
@@ -275,86 +275,89 @@ impl Page {
 
     /// Returns the query string of the open lab, which is empty outside the labs.
     pub fn lab_query(&self) -> &str {
-        self.lab_state(self.room).map_or("", |state| &state.query)
+        self.lab_state(self.tab).map_or("", |state| &state.query)
     }
 
     /// Returns the state that results from applying `change`.
     #[must_use]
-    pub fn after(&self, change: &Change) -> Page {
+    pub fn with_change(&self, change: &UiChange) -> AppState {
         let mut page = self.clone();
         // Any other interaction dismisses a pending confirmation.
-        page.gate = None;
-        page.followed = None;
+        page.confirmation = None;
+        page.pending_lab_query = None;
         match *change {
-            Change::Room(room) => {
+            UiChange::SwitchTab(tab) => {
                 // Returning to *Labs* reopens the lab that the user last visited.
-                let returns = room == Room::Labs && !self.room.is_in(Room::Labs);
-                let room = if returns && self.lab.has_own_picture() {
-                    self.lab
+                let returns = tab == Tab::Labs && !self.tab.belongs_to(Tab::Labs);
+                let tab = if returns && self.last_lab.is_standalone_lab() {
+                    self.last_lab
                 } else {
-                    room
+                    tab
                 };
-                if room.is_in(Room::Labs) {
-                    page.lab = room;
+                if tab.belongs_to(Tab::Labs) {
+                    page.last_lab = tab;
                 }
-                page.room = room;
+                page.tab = tab;
                 page.dialog = None;
                 page.question = None;
-                page.is_sheet_up = false;
-                if room == Room::Labs {
+                page.is_sheet_open = false;
+                if tab == Tab::Labs {
                     // The quorum lab takes its input from clicks on the servers in the ring.
-                    page.projection = Projection::Ring;
+                    page.main_view = MainView::Ring;
                 }
-                if room != Room::Explore {
+                if tab != Tab::Explore {
                     page.selection = Selection::Nothing;
                     page.panel = Panel::default();
                 }
             }
-            Change::Panel(panel) => {
+            UiChange::ShowPanel(panel) => {
                 page.panel = panel;
                 page.dialog = None;
-                page.is_sheet_up = true;
+                page.is_sheet_open = true;
             }
-            Change::Projection(projection) => page.projection = projection,
-            Change::Select(selection) => page.select(selection),
-            Change::Done => page.is_done = true,
-            Change::Gate(ref gate) => page.gate.clone_from(gate),
-            Change::Controls(selection) => {
+            UiChange::SetMainView(main_view) => page.main_view = main_view,
+            UiChange::Select(selection) => page.select(selection),
+            UiChange::ActionApplied => page.is_menu_dismissed = true,
+            UiChange::SetConfirmation(ref confirmation) => {
+                page.confirmation.clone_from(confirmation)
+            }
+            UiChange::ShowControls(selection) => {
                 page.selection = selection;
                 page.panel = Panel::Controls;
-                page.is_sheet_up = true;
+                page.is_sheet_open = true;
             }
-            Change::Open(dialog) => page.dialog = Some(dialog),
-            Change::Close => page.dialog = None,
-            Change::Partition => {
-                page.side = Some(Vec::new());
+            UiChange::OpenDialog(dialog) => page.dialog = Some(dialog),
+            UiChange::CloseDialog => page.dialog = None,
+            UiChange::StartPartition => {
+                page.partition_side = Some(Vec::new());
                 page.selection = Selection::Nothing;
-                page.projection = Projection::Ring;
+                page.main_view = MainView::Ring;
             }
-            Change::EndPartition => page.side = None,
-            Change::Lab(ref state) => page.set_lab_state(state.clone()),
-            Change::Follow(ref link) => page.followed.clone_from(link),
-            Change::LowerSheet => {
-                page.is_sheet_up = false;
+            UiChange::EndPartition => page.partition_side = None,
+            UiChange::OpenQuorumLab(ref state) => page.set_lab_state(state.clone()),
+            UiChange::SetPendingLabQuery(ref link) => page.pending_lab_query.clone_from(link),
+            UiChange::CloseSheet => {
+                page.is_sheet_open = false;
                 page.panel = Panel::default();
             }
-            Change::Ask(ref question) => page.question.clone_from(question),
-            Change::Lecture => page.is_lecture = !page.is_lecture,
-            Change::Back if self.gate.is_some() => {}
-            Change::Back => page.go_back(),
+            UiChange::AskWhy(ref question) => page.question.clone_from(question),
+            UiChange::TogglePresentation => page.is_presenting = !page.is_presenting,
+            UiChange::Back if self.confirmation.is_some() => {}
+            UiChange::Back => page.go_back(),
         }
         page
     }
 
     fn select(&mut self, selection: Selection) {
-        if let (Some(side), Selection::Server(id)) = (&mut self.side, selection) {
-            return toggle(side, id);
+        if let (Some(partition_side), Selection::Server(id)) = (&mut self.partition_side, selection)
+        {
+            return toggle_server(partition_side, id);
         }
         if self.lab_handles_clicks() {
             return;
         }
         self.selection = selection;
-        self.is_done = false;
+        self.is_menu_dismissed = false;
         self.question = None;
         if self.panel == Panel::Controls {
             self.panel = Panel::default();
@@ -362,15 +365,15 @@ impl Page {
     }
 
     fn go_back(&mut self) {
-        if self.dialog.take().is_some() || self.side.take().is_some() {
+        if self.dialog.take().is_some() || self.partition_side.take().is_some() {
             return;
         }
-        self.is_sheet_up = false;
-        if self.is_lecture {
-            self.is_lecture = false;
+        self.is_sheet_open = false;
+        if self.is_presenting {
+            self.is_presenting = false;
         } else if self.question.is_some() {
             self.question = None;
-        } else if !crate::page::TABS.contains(&self.panel) {
+        } else if !crate::page::TABBED_PANELS.contains(&self.panel) {
             self.panel = Panel::default();
         } else {
             self.selection = Selection::Nothing;
@@ -379,12 +382,12 @@ impl Page {
 }
 
 /// Inserts `id` into the sorted list, or removes it if it is already present.
-pub fn toggle(side: &mut Vec<ServerId>, id: ServerId) {
-    match side.binary_search(&id) {
-        Ok(place) => {
-            side.remove(place);
+pub fn toggle_server(partition_side: &mut Vec<ServerId>, id: ServerId) {
+    match partition_side.binary_search(&id) {
+        Ok(index) => {
+            partition_side.remove(index);
         }
-        Err(place) => side.insert(place, id),
+        Err(index) => partition_side.insert(index, id),
     }
 }
 
@@ -392,53 +395,55 @@ pub fn toggle(side: &mut Vec<ServerId>, id: ServerId) {
 mod tests {
     use super::*;
 
-    fn after(changes: impl IntoIterator<Item = Change>) -> Page {
-        let start = Page::default();
+    fn after(changes: impl IntoIterator<Item = UiChange>) -> AppState {
+        let start = AppState::default();
         changes
             .into_iter()
-            .fold(start, |page, change| page.after(&change))
+            .fold(start, |state, change| state.with_change(&change))
     }
 
     #[test]
-    fn while_a_partition_is_drawn_a_server_changes_sides() {
-        let server = |id| Change::Select(Selection::Server(ServerId(id)));
-        let page = after([Change::Partition, server(3), server(1), server(3)]);
-        assert_eq!(page.side, Some(vec![ServerId(1)]));
-        assert_eq!(page.selection, Selection::Nothing);
-        let page = page.after(&Change::EndPartition).after(&server(3));
-        assert_eq!(page.selection, Selection::Server(ServerId(3)));
+    fn selecting_a_server_toggles_its_side_while_partitioning() {
+        let server = |id| UiChange::Select(Selection::Server(ServerId(id)));
+        let state = after([UiChange::StartPartition, server(3), server(1), server(3)]);
+        assert_eq!(state.partition_side, Some(vec![ServerId(1)]));
+        assert_eq!(state.selection, Selection::Nothing);
+        let state = state
+            .with_change(&UiChange::EndPartition)
+            .with_change(&server(3));
+        assert_eq!(state.selection, Selection::Server(ServerId(3)));
     }
 
     #[test]
-    fn escape_takes_one_thing_back_at_a_time() {
+    fn back_dismisses_one_layer_at_a_time() {
         let server = Selection::Server(ServerId(2));
-        let mut page = after([
-            Change::Room(Room::Explore),
-            Change::Controls(server),
-            Change::Ask(Some(Question::Silence)),
-            Change::Open(Dialog::Help),
+        let mut state = after([
+            UiChange::SwitchTab(Tab::Explore),
+            UiChange::ShowControls(server),
+            UiChange::AskWhy(Some(CausalQuery::NoProgress)),
+            UiChange::OpenDialog(Dialog::Help),
         ]);
         let mut steps = 0;
-        while page != after([Change::Room(Room::Explore)]) {
-            page = page.after(&Change::Back);
+        while state != after([UiChange::SwitchTab(Tab::Explore)]) {
+            state = state.with_change(&UiChange::Back);
             steps += 1;
         }
         assert_eq!(steps, 4);
     }
 
     #[test]
-    fn another_room_asks_another_question_of_the_same_cluster() {
+    fn switching_tabs_clears_selection_and_keeps_main_view() {
         let server = Selection::Server(ServerId(2));
-        let page = after([
-            Change::Room(Room::Explore),
-            Change::Select(server),
-            Change::Projection(Projection::Sequence),
-            Change::Room(Room::BreakIt),
+        let state = after([
+            UiChange::SwitchTab(Tab::Explore),
+            UiChange::Select(server),
+            UiChange::SetMainView(MainView::Sequence),
+            UiChange::SwitchTab(Tab::BreakIt),
         ]);
-        assert_eq!(page.selection, Selection::Nothing);
-        assert_eq!(page.projection, Projection::Sequence);
-        for room in ROOMS {
-            assert_eq!(Room::find(room.key(), &[]), Some(room));
+        assert_eq!(state.selection, Selection::Nothing);
+        assert_eq!(state.main_view, MainView::Sequence);
+        for tab in HEADER_TABS {
+            assert_eq!(Tab::from_key(tab.key(), &[]), Some(tab));
         }
     }
 }

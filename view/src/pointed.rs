@@ -8,14 +8,16 @@
 use std::fmt;
 use std::str::FromStr;
 
-use raftworks_sim::{Address, Body, Brief, Flight, Marks, MessageKind, Packet};
+use raftworks_sim::{
+    Address, Body, EventFlags, EventSummary, InFlightMessage, MessageKind, Packet,
+};
 
 use super::Selection;
 use super::diagram::lane_of;
 
 /// Returns the lane of a server or client. Servers come first, then clients.
-pub(crate) fn lane_of_end(end: Address, servers: usize) -> usize {
-    match end {
+pub(crate) fn lane_of_address(address: Address, servers: usize) -> usize {
+    match address {
         Address::Server(id) => lane_of(id),
         Address::Client(id) => servers + id.0 as usize,
     }
@@ -23,36 +25,36 @@ pub(crate) fn lane_of_end(end: Address, servers: usize) -> usize {
 
 /// The lanes and log entries that a UI element represents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Pointed {
+pub struct HoverTarget {
     /// Bit set of lanes: servers first, then clients.
     lanes: u64,
     /// Inclusive range of log indexes, if the element shows entries.
     entries: Option<(u64, u64)>,
 }
 
-impl Pointed {
+impl HoverTarget {
     /// Creates a target for one server or client. Lanes from 64 up yield an empty target.
-    pub fn lane(lane: usize) -> Pointed {
+    pub fn lane(lane: usize) -> HoverTarget {
         let bit = u32::try_from(lane)
             .ok()
             .and_then(|lane| 1_u64.checked_shl(lane));
-        Pointed {
+        HoverTarget {
             lanes: bit.unwrap_or(0),
             entries: None,
         }
     }
 
     /// Creates a target for a link or message between two lanes.
-    pub fn between(a: usize, b: usize) -> Pointed {
-        Pointed {
-            lanes: Pointed::lane(a).lanes | Pointed::lane(b).lanes,
+    pub fn between(a: usize, b: usize) -> HoverTarget {
+        HoverTarget {
+            lanes: HoverTarget::lane(a).lanes | HoverTarget::lane(b).lanes,
             entries: None,
         }
     }
 
     /// Creates a target for a log index on all servers.
-    pub fn index(index: u64) -> Pointed {
-        Pointed {
+    pub fn index(index: u64) -> HoverTarget {
+        HoverTarget {
             lanes: 0,
             entries: Some((index, index)),
         }
@@ -60,8 +62,8 @@ impl Pointed {
 
     /// Returns this target with the entries `first..=last`, or with none if that range is empty.
     #[must_use]
-    pub fn with(self, first: u64, last: u64) -> Pointed {
-        Pointed {
+    pub fn with_entries(self, first: u64, last: u64) -> HoverTarget {
+        HoverTarget {
             entries: (first <= last).then_some((first, last)),
             ..self
         }
@@ -69,27 +71,27 @@ impl Pointed {
 
     /// Creates a target for `selection`, or returns `None` if nothing or the whole cluster is
     /// selected.
-    pub fn selection(selection: Selection, servers: usize) -> Option<Pointed> {
-        let lane = |end| lane_of_end(end, servers);
+    pub fn from_selection(selection: Selection, servers: usize) -> Option<HoverTarget> {
+        let lane = |address| lane_of_address(address, servers);
         match selection {
-            Selection::Server(id) => Some(Pointed::lane(lane_of(id))),
-            Selection::Client(id) => Some(Pointed::lane(servers + id as usize)),
-            Selection::Link(a, b) => Some(Pointed::between(lane_of(a), lane_of(b))),
-            Selection::Message(id) => Some(Pointed::between(lane(id.from), lane(id.to))),
+            Selection::Server(id) => Some(HoverTarget::lane(lane_of(id))),
+            Selection::Client(id) => Some(HoverTarget::lane(servers + id as usize)),
+            Selection::Link(a, b) => Some(HoverTarget::between(lane_of(a), lane_of(b))),
+            Selection::Message(id) => Some(HoverTarget::between(lane(id.from), lane(id.to))),
             Selection::Cluster | Selection::Nothing => None,
         }
     }
 
     /// Creates a target for an in-flight message and the entries that it carries.
-    pub fn flight(flight: &Flight, servers: usize) -> Pointed {
+    pub fn from_message(flight: &InFlightMessage, servers: usize) -> HoverTarget {
         let message = Selection::Message(flight.id);
-        let ends = Pointed::selection(message, servers).unwrap_or_default();
+        let ends = HoverTarget::from_selection(message, servers).unwrap_or_default();
         let Packet::Raft(message) = &flight.packet else {
             return ends;
         };
         match &message.body {
             Body::AppendEntries { entries, .. } => match (entries.first(), entries.last()) {
-                (Some(first), Some(last)) => ends.with(first.index.0, last.index.0),
+                (Some(first), Some(last)) => ends.with_entries(first.index.0, last.index.0),
                 _ => ends,
             },
             _ => ends,
@@ -98,33 +100,36 @@ impl Pointed {
 
     /// Creates a target for the lanes that an event involves and the entries that its message
     /// carried.
-    pub fn event(brief: &Brief) -> Pointed {
-        let mut pointed = Pointed {
-            lanes: u64::from(brief.concerned()),
+    pub fn from_event(summary: &EventSummary) -> HoverTarget {
+        let mut target = HoverTarget {
+            lanes: u64::from(summary.target_mask()),
             entries: None,
         };
-        for lane in [brief.lane(), brief.other()].into_iter().flatten() {
-            pointed.lanes |= Pointed::lane(lane).lanes;
-        }
-        let carried = u64::from(brief.count());
-        if brief.message() == Some(MessageKind::AppendEntries)
-            && carried > 0
-            && !brief.marks.has(Marks::ACTION)
+        for lane in [summary.lane(), summary.sender_lane()]
+            .into_iter()
+            .flatten()
         {
-            pointed = pointed.with(
-                brief.index() + 1 - carried.min(brief.index()),
-                brief.index(),
+            target.lanes |= HoverTarget::lane(lane).lanes;
+        }
+        let carried = u64::from(summary.count());
+        if summary.message() == Some(MessageKind::AppendEntries)
+            && carried > 0
+            && !summary.flags.intersects(EventFlags::ACTION)
+        {
+            target = target.with_entries(
+                summary.index() + 1 - carried.min(summary.index()),
+                summary.index(),
             );
         }
-        pointed
+        target
     }
 
     /// Returns whether hovering over `self` highlights `other`.
     ///
     /// In general, an element highlights the elements that contain it and those that it contains.
     /// As an exception, a server does not highlight every entry in its log.
-    pub fn lights(self, other: Pointed) -> bool {
-        let alone = |it: Pointed| it.lanes.is_power_of_two();
+    pub fn highlights(self, other: HoverTarget) -> bool {
+        let is_single_lane = |it: HoverTarget| it.lanes.is_power_of_two();
         let lanes = if self.lanes == 0 || other.lanes == 0 {
             self.entries.is_some() && other.entries.is_some()
         } else {
@@ -135,15 +140,15 @@ impl Pointed {
             && match (self.entries, other.entries) {
                 (Some(ours), Some(theirs)) => ours.0 <= theirs.1 && theirs.0 <= ours.1,
                 (None, None) => true,
-                (None, Some(_)) => alone(self) && !alone(other),
-                (Some(_), None) => alone(other),
+                (None, Some(_)) => is_single_lane(self) && !is_single_lane(other),
+                (Some(_), None) => is_single_lane(other),
             }
     }
 }
 
 /// Formats the target as a DOM attribute value: the lane bit set, then the first and last index, if
 /// any.
-impl fmt::Display for Pointed {
+impl fmt::Display for HoverTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.lanes.fmt(f)?;
         match self.entries {
@@ -154,15 +159,15 @@ impl fmt::Display for Pointed {
 }
 
 /// Parses the attribute value that `Display` writes.
-impl FromStr for Pointed {
+impl FromStr for HoverTarget {
     type Err = ();
 
-    fn from_str(text: &str) -> Result<Pointed, ()> {
+    fn from_str(text: &str) -> Result<HoverTarget, ()> {
         let mut numbers = text.split(' ').map(|word| word.parse().map_err(drop));
         let lanes = numbers.next().ok_or(())??;
         let first = numbers.next().transpose()?;
         let last = numbers.next().transpose()?;
-        Ok(Pointed {
+        Ok(HoverTarget {
             lanes,
             entries: first.zip(last),
         })
@@ -173,82 +178,91 @@ impl FromStr for Pointed {
 mod tests {
     use super::*;
 
-    fn lit(pointed: Pointed, others: &[Pointed]) -> Vec<bool> {
-        others.iter().map(|&other| pointed.lights(other)).collect()
+    fn highlighted(target: HoverTarget, others: &[HoverTarget]) -> Vec<bool> {
+        others
+            .iter()
+            .map(|&other| target.highlights(other))
+            .collect()
     }
 
     #[test]
-    fn a_server_lights_itself_and_its_messages() {
-        let server = Pointed::lane(2);
-        let message = Pointed::between(0, 2);
-        let others = [server, message, message.with(6, 8)];
-        assert_eq!(lit(server, &others), [true; 3]);
-        let dark = [
-            Pointed::lane(0),
-            Pointed::between(0, 1),
-            Pointed::index(6),
-            server.with(6, 6),
+    fn server_highlights_itself_and_its_messages() {
+        let server = HoverTarget::lane(2);
+        let message = HoverTarget::between(0, 2);
+        let others = [server, message, message.with_entries(6, 8)];
+        assert_eq!(highlighted(server, &others), [true; 3]);
+        let unrelated = [
+            HoverTarget::lane(0),
+            HoverTarget::between(0, 1),
+            HoverTarget::index(6),
+            server.with_entries(6, 6),
         ];
-        assert_eq!(lit(server, &dark), [false; 4]);
+        assert_eq!(highlighted(server, &unrelated), [false; 4]);
     }
 
     #[test]
-    fn a_message_lights_its_ends_and_what_it_carries() {
-        let message = Pointed::between(0, 2).with(6, 8);
-        let lights = [
-            Pointed::lane(0),
-            Pointed::lane(2),
-            Pointed::lane(2).with(7, 7),
-            Pointed::index(8),
+    fn message_highlights_its_endpoints_and_entries() {
+        let message = HoverTarget::between(0, 2).with_entries(6, 8);
+        let related = [
+            HoverTarget::lane(0),
+            HoverTarget::lane(2),
+            HoverTarget::lane(2).with_entries(7, 7),
+            HoverTarget::index(8),
         ];
-        assert_eq!(lit(message, &lights), [true; 4]);
-        let dark = [
-            Pointed::lane(1),
-            Pointed::lane(2).with(9, 9),
-            Pointed::between(0, 2),
-            Pointed::between(0, 1).with(6, 8),
+        assert_eq!(highlighted(message, &related), [true; 4]);
+        let unrelated = [
+            HoverTarget::lane(1),
+            HoverTarget::lane(2).with_entries(9, 9),
+            HoverTarget::between(0, 2),
+            HoverTarget::between(0, 1).with_entries(6, 8),
         ];
-        assert_eq!(lit(message, &dark), [false; 4]);
+        assert_eq!(highlighted(message, &unrelated), [false; 4]);
     }
 
     #[test]
-    fn a_heartbeat_lights_its_ends_and_no_entry() {
-        let heartbeat = Pointed::between(0, 2);
-        let others = [Pointed::lane(0), Pointed::lane(2).with(7, 7)];
-        assert_eq!(lit(heartbeat, &others), [true, false]);
+    fn heartbeat_highlights_its_endpoints_but_no_entry() {
+        let heartbeat = HoverTarget::between(0, 2);
+        let others = [
+            HoverTarget::lane(0),
+            HoverTarget::lane(2).with_entries(7, 7),
+        ];
+        assert_eq!(highlighted(heartbeat, &others), [true, false]);
     }
 
     #[test]
-    fn an_entry_lights_its_server_its_column_and_the_messages_that_carry_it() {
-        let entry = Pointed::lane(2).with(7, 7);
-        let lights = [
-            Pointed::lane(2),
-            Pointed::index(7),
-            Pointed::between(0, 2).with(6, 8),
+    fn entry_highlights_its_server_index_and_messages() {
+        let entry = HoverTarget::lane(2).with_entries(7, 7);
+        let related = [
+            HoverTarget::lane(2),
+            HoverTarget::index(7),
+            HoverTarget::between(0, 2).with_entries(6, 8),
         ];
-        assert_eq!(lit(entry, &lights), [true; 3]);
-        let dark = [
-            Pointed::between(0, 2),
-            Pointed::lane(1).with(7, 7),
-            Pointed::lane(1),
+        assert_eq!(highlighted(entry, &related), [true; 3]);
+        let unrelated = [
+            HoverTarget::between(0, 2),
+            HoverTarget::lane(1).with_entries(7, 7),
+            HoverTarget::lane(1),
         ];
-        assert_eq!(lit(entry, &dark), [false; 3]);
+        assert_eq!(highlighted(entry, &unrelated), [false; 3]);
         // An index highlights the entry at that index on every server.
-        let column = [Pointed::lane(1).with(7, 7), Pointed::lane(1)];
-        assert_eq!(lit(Pointed::index(7), &column), [true, false]);
+        let column = [
+            HoverTarget::lane(1).with_entries(7, 7),
+            HoverTarget::lane(1),
+        ];
+        assert_eq!(highlighted(HoverTarget::index(7), &column), [true, false]);
     }
 
     #[test]
-    fn an_attribute_is_read_as_it_was_written() {
-        for pointed in [
-            Pointed::lane(4),
-            Pointed::between(0, 33).with(6, 8),
-            Pointed::index(120),
+    fn attribute_round_trips() {
+        for target in [
+            HoverTarget::lane(4),
+            HoverTarget::between(0, 33).with_entries(6, 8),
+            HoverTarget::index(120),
         ] {
-            assert_eq!(pointed.to_string().parse(), Ok(pointed));
+            assert_eq!(target.to_string().parse(), Ok(target));
         }
         for text in ["", "x", "1 2 x", "-1"] {
-            assert_eq!(text.parse::<Pointed>(), Err(()), "{text}");
+            assert_eq!(text.parse::<HoverTarget>(), Err(()), "{text}");
         }
     }
 }

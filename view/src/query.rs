@@ -13,22 +13,24 @@
 //! let query = read("kind:commit server:1..3").unwrap();
 //! assert!(!query.is_empty());
 //!
-//! // There is no such key.
+//! // Forward is no such key.
 //! assert_eq!(read("sevrer:3").unwrap_err().part, "sevrer");
 //! ```
 
 mod read;
 
-use raftworks_sim::check::coverage::{all_decisions, decision_words};
-use raftworks_sim::{Body, Brief, Event, EventKind, LossReason, Marks, Note, Packet, What};
+use raftworks_sim::check::coverage::{all_decisions, decision_labels};
+use raftworks_sim::{
+    Body, Event, EventFlags, EventKind, EventSummary, EventTag, LossReason, Note, Packet,
+};
 
 use crate::i18n::fold_case;
 
-pub use read::{Problem, QueryError, complete, read, value_of, with_value};
+pub use read::{QueryError, QueryErrorKind, complete, parse_query, value_of, with_value};
 
 /// The attribute of an event that a condition tests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Key {
+pub enum FilterKey {
     /// The event's class, or a decision made in it.
     Kind,
     /// The server on which the event happened, or one that it affects.
@@ -48,80 +50,90 @@ pub enum Key {
 }
 
 /// All keys, with their spelling in a query.
-pub const KEYS: [(&str, Key); 8] = [
-    ("kind", Key::Kind),
-    ("server", Key::Server),
-    ("partner", Key::Partner),
-    ("client", Key::Client),
-    ("term", Key::Term),
-    ("index", Key::Index),
-    ("reason", Key::Reason),
-    ("refusal", Key::Refusal),
+pub const FILTER_KEYS: [(&str, FilterKey); 8] = [
+    ("kind", FilterKey::Kind),
+    ("server", FilterKey::Server),
+    ("partner", FilterKey::Partner),
+    ("client", FilterKey::Client),
+    ("term", FilterKey::Term),
+    ("index", FilterKey::Index),
+    ("reason", FilterKey::Reason),
+    ("refusal", FilterKey::Refusal),
 ];
 
 /// A class of events. An event belongs to it if it has any of the listed marks, message kinds or
 /// tags.
-struct Class {
+struct EventClass {
     name: &'static str,
     marks: u16,
     /// One bit per message kind, plus one for heartbeats.
     messages: u16,
-    whats: u16,
+    tags: u16,
 }
 
 /// The bit that represents an `AppendEntries` request without entries.
-const HEARTBEAT: u16 = 15;
+const HEARTBEAT_BIT: u16 = 15;
 
-const fn class(name: &'static str, marks: Marks, messages: u16, whats: &[What]) -> Class {
-    let (mut set, mut place) = (0, 0);
-    while place < whats.len() {
-        set |= 1 << whats[place] as u16;
-        place += 1;
+const fn class(
+    name: &'static str,
+    marks: EventFlags,
+    messages: u16,
+    tags: &[EventTag],
+) -> EventClass {
+    let (mut set, mut index) = (0, 0);
+    while index < tags.len() {
+        set |= 1 << tags[index] as u16;
+        index += 1;
     }
-    Class {
+    EventClass {
         name,
         marks: marks.0,
         messages,
-        whats: set,
+        tags: set,
     }
 }
 
-const NO: Marks = Marks(0);
+const NO_MARKS: EventFlags = EventFlags(0);
 
 /// The classes in order of precedence. An event is labeled with the first class that contains it.
-const CLASSES: [Class; 21] = [
-    class("violation", Marks::VIOLATION, 0, &[]),
-    class("fault", Marks::ACTION, 0, &[]),
-    class("leader", Marks::LEADER, 0, &[]),
-    class("step-down", Marks::STEP_DOWN, 0, &[]),
-    class("election", Marks::ELECTION, 0, &[]),
-    class("removed", Marks::REMOVED, 0, &[]),
-    class("commit", Marks::COMMIT, 0, &[]),
-    class("lost", NO, 0, &[What::Lost, What::Missed]),
-    class("vote", Marks::VOTE, 0b1_0000_0011, &[]),
-    class("pre-vote", NO, 0b11_0000, &[]),
-    class("refused", Marks::REFUSED, 0, &[]),
-    class("snapshot", NO, 0b1100_0000, &[]),
-    class("read", NO, 0b110_0000_0000, &[]),
-    class("key", NO, 0b110_0000_0000_0000, &[]),
-    class("answer", Marks::REPLY, 0, &[]),
-    class("client", NO, 0b1_1000_0000_0000, &[What::Client]),
-    class("heartbeat", NO, 1 << HEARTBEAT, &[]),
-    class("append", NO, 0b1100, &[]),
-    class("disk", NO, 0, &[What::Written]),
-    class("timeout", NO, 0, &[What::Deadline]),
-    class("story", Marks::SAID, 0, &[What::Narrated]),
+const CLASSES: [EventClass; 21] = [
+    class("violation", EventFlags::VIOLATION, 0, &[]),
+    class("fault", EventFlags::ACTION, 0, &[]),
+    class("leader", EventFlags::LEADER, 0, &[]),
+    class("step-down", EventFlags::STEP_DOWN, 0, &[]),
+    class("election", EventFlags::ELECTION, 0, &[]),
+    class("removed", EventFlags::REMOVED, 0, &[]),
+    class("commit", EventFlags::COMMIT, 0, &[]),
+    class(
+        "lost",
+        NO_MARKS,
+        0,
+        &[EventTag::Lost, EventTag::ReceiverDown],
+    ),
+    class("vote", EventFlags::VOTE, 0b1_0000_0011, &[]),
+    class("pre-vote", NO_MARKS, 0b11_0000, &[]),
+    class("refused", EventFlags::REFUSED, 0, &[]),
+    class("snapshot", NO_MARKS, 0b1100_0000, &[]),
+    class("read", NO_MARKS, 0b110_0000_0000, &[]),
+    class("key", NO_MARKS, 0b110_0000_0000_0000, &[]),
+    class("answer", EventFlags::REPLY, 0, &[]),
+    class("client", NO_MARKS, 0b1_1000_0000_0000, &[EventTag::Client]),
+    class("heartbeat", NO_MARKS, 1 << HEARTBEAT_BIT, &[]),
+    class("append", NO_MARKS, 0b1100, &[]),
+    class("disk", NO_MARKS, 0, &[EventTag::Written]),
+    class("timeout", NO_MARKS, 0, &[EventTag::Deadline]),
+    class("story", EventFlags::CAPTION, 0, &[EventTag::Narrated]),
 ];
 
-impl Class {
-    fn has(&self, brief: &Brief) -> bool {
-        let message = brief.message().map_or(0, |kind| {
-            let empty = kind == raftworks_sim::MessageKind::AppendEntries && brief.count() == 0;
-            1 << if empty { HEARTBEAT } else { kind as u16 }
+impl EventClass {
+    fn contains(&self, summary: &EventSummary) -> bool {
+        let message = summary.message().map_or(0, |kind| {
+            let empty = kind == raftworks_sim::MessageKind::AppendEntries && summary.count() == 0;
+            1 << if empty { HEARTBEAT_BIT } else { kind as u16 }
         });
-        brief.marks.has(Marks(self.marks))
+        summary.flags.intersects(EventFlags(self.marks))
             || self.messages & message != 0
-            || self.whats & (1 << brief.what as u16) != 0
+            || self.tags & (1 << summary.tag as u16) != 0
     }
 }
 
@@ -131,8 +143,8 @@ pub fn classes() -> impl Iterator<Item = &'static str> {
 }
 
 /// Returns the name of the most significant class that contains the event.
-pub fn class_of(brief: &Brief) -> &'static str {
-    let first = CLASSES.iter().find(|class| class.has(brief));
+pub fn class_of(summary: &EventSummary) -> &'static str {
+    let first = CLASSES.iter().find(|class| class.contains(summary));
     first.map_or("", |class| class.name)
 }
 
@@ -141,27 +153,29 @@ pub fn decisions() -> impl Iterator<Item = &'static str> {
     let all = all_decisions();
     let names = all.iter().enumerate();
     names
-        .filter(move |(place, it)| *place == 0 || all[*place - 1].0 != it.0)
+        .filter(move |(index, it)| *index == 0 || all[*index - 1].0 != it.0)
         .map(|(_, (name, _))| *name)
 }
 
 /// Returns the sorted names of the reasons for decisions and message losses, or only those for
 /// refusals.
-pub fn reasons(refusals: bool) -> Vec<&'static str> {
+pub fn reasons(refusals_only: bool) -> Vec<&'static str> {
     let decisions = all_decisions().iter();
-    let decisions = decisions.filter(|(name, why)| {
-        !why.is_empty() && (!refusals || name.ends_with("-refused")) && *name != "timer-reset"
+    let decisions = decisions.filter(|(name, reason)| {
+        !reason.is_empty()
+            && (!refusals_only || name.ends_with("-refused"))
+            && *name != "timer-reset"
     });
-    let mut all: Vec<&str> = decisions.map(|(_, why)| *why).collect();
-    if !refusals {
-        all.extend(LOSSES.map(LossReason::word));
+    let mut all: Vec<&str> = decisions.map(|(_, reason)| *reason).collect();
+    if !refusals_only {
+        all.extend(LOSS_REASONS.map(LossReason::name));
     }
     all.sort_unstable();
     all.dedup();
     all
 }
 
-const LOSSES: [LossReason; 10] = [
+const LOSS_REASONS: [LossReason; 10] = [
     LossReason::Lost,
     LossReason::Cut,
     LossReason::Dropped,
@@ -169,30 +183,30 @@ const LOSSES: [LossReason; 10] = [
     LossReason::LinkFull,
     LossReason::Corrupt,
     LossReason::Forged,
-    LossReason::Repeated,
+    LossReason::Replayed,
     LossReason::TooOld,
-    LossReason::TooMany,
+    LossReason::RateLimited,
 ];
 
 /// Decisions that set a mark in the event summary, so that they can be prefiltered.
-const MARKED: [(&str, Marks); 12] = [
-    ("vote-refused", Marks::REFUSED),
-    ("pre-vote-refused", Marks::REFUSED),
-    ("append-refused", Marks::REFUSED),
-    ("read-refused", Marks::REFUSED),
-    ("election-started", Marks::ELECTION),
-    ("pre-election-started", Marks::ELECTION),
-    ("leader-elected", Marks::LEADER),
-    ("stepped-down", Marks::STEP_DOWN),
-    ("term-adopted", Marks::TERM),
-    ("entries-removed", Marks::REMOVED),
-    ("vote-granted", Marks::VOTE),
-    ("entries-appended", Marks::APPENDED),
+const MARKED_DECISIONS: [(&str, EventFlags); 12] = [
+    ("vote-refused", EventFlags::REFUSED),
+    ("pre-vote-refused", EventFlags::REFUSED),
+    ("append-refused", EventFlags::REFUSED),
+    ("read-refused", EventFlags::REFUSED),
+    ("election-started", EventFlags::ELECTION),
+    ("pre-election-started", EventFlags::ELECTION),
+    ("leader-elected", EventFlags::LEADER),
+    ("stepped-down", EventFlags::STEP_DOWN),
+    ("term-adopted", EventFlags::TERM),
+    ("entries-removed", EventFlags::REMOVED),
+    ("vote-granted", EventFlags::VOTE),
+    ("entries-appended", EventFlags::APPENDED),
 ];
 
 /// One value in a condition.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Value {
+pub(super) enum FilterValue {
     /// An index into `CLASSES`.
     Class(usize),
     /// The name of a decision or a reason.
@@ -205,18 +219,18 @@ pub(super) enum Value {
 
 /// One condition of a query. It matches if any of its values does.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Condition {
+pub(super) struct FilterCondition {
     /// The attribute to test, or `None` for free text.
-    pub key: Option<Key>,
+    pub key: Option<FilterKey>,
     /// Whether the condition is negated.
-    pub not: bool,
-    pub values: Vec<Value>,
+    pub negated: bool,
+    pub values: Vec<FilterValue>,
 }
 
 /// A parsed event filter.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Query {
-    pub(super) conditions: Vec<Condition>,
+    pub(super) conditions: Vec<FilterCondition>,
 }
 
 impl Query {
@@ -229,43 +243,54 @@ impl Query {
     pub fn needs_events(&self) -> bool {
         self.conditions
             .iter()
-            .any(|condition| !condition.is_plain())
+            .any(|condition| !condition.is_summary_only())
     }
 
     /// Returns whether an event can match, judging by its summary alone. `servers` is the number of
     /// servers in the run.
-    pub fn may_be(&self, brief: &Brief, servers: usize) -> bool {
+    pub fn may_match(&self, summary: &EventSummary, servers: usize) -> bool {
         self.conditions.iter().all(|condition| {
-            let any = |brief: &Brief| {
+            let any = |summary: &EventSummary| {
                 let mut values = condition.values.iter();
-                values.any(|value| condition.may(value, brief, servers))
+                values.any(|value| condition.value_may_match(value, summary, servers))
             };
-            match (condition.is_plain(), condition.not) {
-                (true, not) => any(brief) != not,
+            match (condition.is_summary_only(), condition.negated) {
+                (true, negated) => any(summary) != negated,
                 (false, true) => true,
-                (false, false) => any(brief),
+                (false, false) => any(summary),
             }
         })
     }
 
     /// Returns whether an event that passed [`Self::may_match`] matches the remaining conditions.
     /// `sentence` is called for the caption only if the query has free text.
-    pub fn is(&self, event: &Event, brief: &Brief, sentence: impl FnOnce() -> String) -> bool {
-        let full = || self.conditions.iter().filter(|it| !it.is_plain());
-        let facts = |not: bool| full().filter(move |it| it.not == not && it.is_of_facts());
+    pub fn matches(
+        &self,
+        event: &Event,
+        summary: &EventSummary,
+        sentence: impl FnOnce() -> String,
+    ) -> bool {
+        let full = || self.conditions.iter().filter(|it| !it.is_summary_only());
+        let decision_conditions =
+            |negated: bool| full().filter(move |it| it.negated == negated && it.tests_decisions());
         // All positive `kind`, `reason` and `refusal` conditions must match the same decision.
-        if !facts_of(event).any(|fact| facts(false).all(|it| it.holds(fact, brief)))
-            || facts_of(event).any(|fact| facts(true).any(|it| it.holds(fact, brief)))
-        {
+        if !decisions_of(event).any(|decision| {
+            decision_conditions(false).all(|it| it.matches_decision(decision, summary))
+        }) || decisions_of(event).any(|decision| {
+            decision_conditions(true).any(|it| it.matches_decision(decision, summary))
+        }) {
             return false;
         }
-        let about = |condition: &Condition| match condition.key {
-            Some(Key::Index) => condition.values.iter().any(|value| is_about(event, value)),
+        let about = |condition: &FilterCondition| match condition.key {
+            Some(FilterKey::Index) => condition
+                .values
+                .iter()
+                .any(|value| involves_index(event, value)),
             _ => true,
         };
         if !full()
-            .filter(|it| it.key == Some(Key::Index))
-            .all(|it| about(it) != it.not)
+            .filter(|it| it.key == Some(FilterKey::Index))
+            .all(|it| about(it) != it.negated)
         {
             return false;
         }
@@ -275,91 +300,101 @@ impl Query {
         }
         let sentence = fold_case(&sentence());
         texts.all(|it| {
-            let says = |value: &Value| matches!(value, Value::Text(text) if sentence.contains(text.as_str()));
-            it.values.iter().any(says) != it.not
+            let says = |value: &FilterValue| matches!(value, FilterValue::Text(text) if sentence.contains(text.as_str()));
+            it.values.iter().any(says) != it.negated
         })
     }
 }
 
 /// The name and reason of a decision or a message loss.
-type Fact = (&'static str, &'static str);
+type Decision = (&'static str, &'static str);
 
 /// Returns the decisions made in an event, followed by its message loss or an empty placeholder.
 /// The result is therefore never empty.
-fn facts_of(event: &Event) -> impl Iterator<Item = Fact> + '_ {
+fn decisions_of(event: &Event) -> impl Iterator<Item = Decision> + '_ {
     let last = match &event.kind {
-        EventKind::Lost { reason, .. } => ("lost", reason.word()),
+        EventKind::Lost { reason, .. } => ("lost", reason.name()),
         _ => ("", ""),
     };
     let notes = event.notes.iter();
-    notes.map(|(_, note)| decision_words(note)).chain([last])
+    notes.map(|(_, note)| decision_labels(note)).chain([last])
 }
 
-impl Condition {
+impl FilterCondition {
     /// Returns whether the event summary is enough to evaluate this condition.
-    fn is_plain(&self) -> bool {
+    fn is_summary_only(&self) -> bool {
         let words = self
             .values
             .iter()
-            .any(|value| matches!(value, Value::Word(_)));
-        self.key.is_some_and(|key| key != Key::Index) && !words
+            .any(|value| matches!(value, FilterValue::Word(_)));
+        self.key.is_some_and(|key| key != FilterKey::Index) && !words
     }
 
-    fn is_of_facts(&self) -> bool {
-        matches!(self.key, Some(Key::Kind | Key::Reason | Key::Refusal))
+    fn tests_decisions(&self) -> bool {
+        matches!(
+            self.key,
+            Some(FilterKey::Kind | FilterKey::Reason | FilterKey::Refusal)
+        )
     }
 
     /// Returns whether any of the values matches the decision or the event's class.
-    fn holds(&self, (name, why): Fact, brief: &Brief) -> bool {
+    fn matches_decision(&self, (name, reason): Decision, summary: &EventSummary) -> bool {
         self.values.iter().any(|value| match (self.key, value) {
-            (_, Value::Class(place)) => CLASSES[*place].has(brief),
-            (Some(Key::Kind), Value::Word(word)) => *word == name,
-            (Some(Key::Refusal), Value::Word(word)) => name.ends_with("-refused") && *word == why,
-            (_, Value::Word(word)) => *word == why,
+            (_, FilterValue::Class(index)) => CLASSES[*index].contains(summary),
+            (Some(FilterKey::Kind), FilterValue::Word(word)) => *word == name,
+            (Some(FilterKey::Refusal), FilterValue::Word(word)) => {
+                name.ends_with("-refused") && *word == reason
+            }
+            (_, FilterValue::Word(word)) => *word == reason,
             _ => false,
         })
     }
 
-    fn may(&self, value: &Value, brief: &Brief, servers: usize) -> bool {
-        let within = |number: Option<u64>, value: &Value| match value {
-            Value::Range(from, to) => number.is_some_and(|it| (*from..=*to).contains(&it)),
+    fn value_may_match(&self, value: &FilterValue, summary: &EventSummary, servers: usize) -> bool {
+        let within = |number: Option<u64>, value: &FilterValue| match value {
+            FilterValue::Range(from, to) => number.is_some_and(|it| (*from..=*to).contains(&it)),
             _ => false,
         };
         let lane = |lane: Option<usize>| lane.map(|lane| lane as u64);
-        let server = |place| {
-            lane(place)
+        let server = |index| {
+            lane(index)
                 .filter(|&it| it < servers as u64)
                 .map(|it| it + 1)
         };
-        let client = |place| lane(place).and_then(|it| it.checked_sub(servers as u64));
+        let client = |index| lane(index).and_then(|it| it.checked_sub(servers as u64));
         match (self.key, value) {
-            (Some(Key::Kind), Value::Class(place)) => CLASSES[*place].has(brief),
-            (Some(Key::Kind), Value::Word(word)) => {
-                let marked = MARKED.iter().find(|(name, _)| name == word);
-                marked.is_none_or(|(_, marks)| brief.marks.has(*marks))
+            (Some(FilterKey::Kind), FilterValue::Class(index)) => CLASSES[*index].contains(summary),
+            (Some(FilterKey::Kind), FilterValue::Word(word)) => {
+                let marked = MARKED_DECISIONS.iter().find(|(name, _)| name == word);
+                marked.is_none_or(|(_, marks)| summary.flags.intersects(*marks))
             }
-            (Some(Key::Refusal), _) => brief.marks.has(Marks::REFUSED),
-            (Some(Key::Server), Value::Range(..)) => {
-                let concerned = |id: u64| brief.concerned() & (1 << (id - 1)) != 0;
-                within(server(brief.lane()), value)
+            (Some(FilterKey::Refusal), _) => summary.flags.intersects(EventFlags::REFUSED),
+            (Some(FilterKey::Server), FilterValue::Range(..)) => {
+                let concerned = |id: u64| summary.target_mask() & (1 << (id - 1)) != 0;
+                within(server(summary.lane()), value)
                     || (1..=32).any(|id| concerned(id) && within(Some(id), value))
             }
-            (Some(Key::Partner), Value::Range(..)) => within(server(brief.other()), value),
-            (Some(Key::Client), Value::Range(..)) => {
-                within(client(brief.lane()), value) || within(client(brief.other()), value)
+            (Some(FilterKey::Partner), FilterValue::Range(..)) => {
+                within(server(summary.sender_lane()), value)
             }
-            (Some(Key::Term), Value::Range(..)) => within(Some(brief.term().0), value),
+            (Some(FilterKey::Client), FilterValue::Range(..)) => {
+                within(client(summary.lane()), value)
+                    || within(client(summary.sender_lane()), value)
+            }
+            (Some(FilterKey::Term), FilterValue::Range(..)) => {
+                within(Some(summary.term().0), value)
+            }
             _ => true,
         }
     }
 }
 
 /// Returns whether the event involves a log entry whose index is in the range `value`.
-fn is_about(event: &Event, value: &Value) -> bool {
-    let &Value::Range(from, to) = value else {
+fn involves_index(event: &Event, value: &FilterValue) -> bool {
+    let &FilterValue::Range(from, to) = value else {
         return false;
     };
-    let meets = |first: u64, last: u64| first <= to && from <= last;
+    let overlaps = |first: u64, last: u64| first <= to && from <= last;
     let packet = match &event.kind {
         EventKind::Delivered { packet, .. } => packet.as_ref(),
         EventKind::Lost { packet, .. } => Some(packet),
@@ -395,7 +430,7 @@ fn is_about(event: &Event, value: &Value) -> bool {
     carried
         .into_iter()
         .chain(noted)
-        .any(|(first, last)| meets(first, last))
+        .any(|(first, last)| overlaps(first, last))
 }
 
 #[cfg(test)]

@@ -4,66 +4,67 @@
 //! height is capped and scroll offsets map proportionally to rows.
 
 /// Maximum scrollable height, safely below the limits of browsers.
-const MOST_PX: f64 = 4_000_000.0;
+const MAX_HEIGHT_PX: f64 = 4_000_000.0;
 
 /// The dimensions of a virtualized list with rows of equal height.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Rows {
+pub struct VirtualList {
     /// Total number of rows.
     pub total: u64,
     /// Number of rows in the viewport, including a last row that may be only partly visible.
-    pub count: u64,
+    pub visible: u64,
     /// Height of a row, in pixels.
     pub row_px: f64,
 }
 
-impl Rows {
+impl VirtualList {
     /// Returns the scrollable height, in pixels.
     pub fn height_px(self) -> f64 {
-        (self.total as f64 * self.row_px).min(MOST_PX)
+        (self.total as f64 * self.row_px).min(MAX_HEIGHT_PX)
     }
 
     /// Returns whether the list is short enough to scroll without scaling.
     fn is_exact(self) -> bool {
-        self.total as f64 * self.row_px <= MOST_PX
+        self.total as f64 * self.row_px <= MAX_HEIGHT_PX
     }
 
     /// Returns the first visible row when the list is scrolled to the end.
-    pub fn last_first(self) -> u64 {
-        (self.total + 1).saturating_sub(self.count)
+    pub fn max_first_row(self) -> u64 {
+        (self.total + 1).saturating_sub(self.visible)
     }
 
     /// Returns the first visible row at the scroll offset `top_px`.
-    pub fn first_at(self, top_px: f64) -> u64 {
+    pub fn first_row_at(self, top_px: f64) -> u64 {
         let rows = if self.is_exact() {
             top_px / self.row_px
         } else {
-            let most = MOST_PX - (self.count.saturating_sub(1)) as f64 * self.row_px;
-            top_px / most * self.last_first() as f64
+            let max_offset_px =
+                MAX_HEIGHT_PX - (self.visible.saturating_sub(1)) as f64 * self.row_px;
+            top_px / max_offset_px * self.max_first_row() as f64
         };
-        (rows.round().max(0.0) as u64).min(self.last_first())
+        (rows.round().max(0.0) as u64).min(self.max_first_row())
     }
 
     /// Returns the scroll offset, in pixels, at which `first` is the first visible row.
-    pub fn top_of(self, first: u64) -> f64 {
+    pub fn scroll_offset_px(self, first: u64) -> f64 {
         if self.is_exact() {
             return first as f64 * self.row_px;
         }
-        let most = MOST_PX - (self.count.saturating_sub(1)) as f64 * self.row_px;
-        first as f64 / self.last_first().max(1) as f64 * most
+        let max_offset_px = MAX_HEIGHT_PX - (self.visible.saturating_sub(1)) as f64 * self.row_px;
+        first as f64 / self.max_first_row().max(1) as f64 * max_offset_px
     }
 
     /// Returns the first visible row that centres `row` in the viewport.
-    pub fn around(self, row: u64) -> u64 {
-        let above = self.count.saturating_sub(2) / 2;
-        row.saturating_sub(above).min(self.last_first())
+    pub fn centre_on(self, row: u64) -> u64 {
+        let above = self.visible.saturating_sub(2) / 2;
+        row.saturating_sub(above).min(self.max_first_row())
     }
 
     /// Returns the first visible row after scrolling from `first` just far enough to show all of
     /// `row`.
     pub fn reveal(self, first: u64, row: u64) -> u64 {
-        let whole = self.count.saturating_sub(1).max(1);
-        first.clamp((row + 1).saturating_sub(whole), row)
+        let fully_visible = self.visible.saturating_sub(1).max(1);
+        first.clamp((row + 1).saturating_sub(fully_visible), row)
     }
 }
 
@@ -72,31 +73,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_scroll_bar_and_the_rows_agree_at_any_length() {
+    fn scroll_offset_round_trips_at_any_length() {
         for total in [0, 5, 20, 1_000, 100_000, 5_000_000] {
-            let rows = Rows {
+            let rows = VirtualList {
                 total,
-                count: 17,
+                visible: 17,
                 row_px: 28.0,
             };
-            assert!(rows.height_px() <= MOST_PX);
-            for first in [0, 1, total / 3, total / 2, rows.last_first()] {
-                let first = first.min(rows.last_first());
-                assert_eq!(rows.first_at(rows.top_of(first)), first, "{total}");
+            assert!(rows.height_px() <= MAX_HEIGHT_PX);
+            for first in [0, 1, total / 3, total / 2, rows.max_first_row()] {
+                let first = first.min(rows.max_first_row());
+                assert_eq!(
+                    rows.first_row_at(rows.scroll_offset_px(first)),
+                    first,
+                    "{total}"
+                );
             }
-            assert_eq!(rows.first_at(rows.height_px()), rows.last_first());
+            assert_eq!(rows.first_row_at(rows.height_px()), rows.max_first_row());
         }
     }
 
     #[test]
-    fn a_row_is_kept_in_sight() {
-        let rows = Rows {
+    fn centring_and_revealing_keep_the_row_visible() {
+        let rows = VirtualList {
             total: 1_000,
-            count: 10,
+            visible: 10,
             row_px: 28.0,
         };
-        assert_eq!((rows.around(2), rows.around(500)), (0, 496));
-        assert_eq!(rows.around(999), 991);
+        assert_eq!((rows.centre_on(2), rows.centre_on(500)), (0, 496));
+        assert_eq!(rows.centre_on(999), 991);
         assert_eq!((rows.reveal(10, 12), rows.reveal(10, 5)), (10, 5));
         assert_eq!(rows.reveal(10, 30), 22);
     }

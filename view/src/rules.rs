@@ -7,7 +7,7 @@ pub use examples::example;
 
 use raftworks_sim::{Rule, World};
 
-use crate::scenarios::{chapters, shown_rule};
+use crate::scenarios::{chapter_count, chapter_rule};
 use crate::words::{self, RuleText};
 
 /// A rule and its current state.
@@ -24,16 +24,18 @@ pub struct RuleView {
 /// Returns all rules, grouped under headings. The first group holds the rules that the tutorial
 /// demonstrates.
 pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
-    let kept = world.settings().options.rules;
+    let enabled = world.settings().options.rules;
     let view = |rule: Rule| RuleView {
         rule,
-        on: kept.keep(rule),
+        on: enabled.is_enabled(rule),
         text: words::rule_text(rule),
     };
-    let shown: Vec<Rule> = (1..=chapters()).filter_map(shown_rule).collect();
-    let first = shown.iter().copied().map(view).collect();
+    let tutorial_rules: Vec<Rule> = (1..=chapter_count()).filter_map(chapter_rule).collect();
+    let first = tutorial_rules.iter().copied().map(view).collect();
     let mut groups: Vec<(&'static str, Vec<RuleView>)> = vec![(words::first_rules(), first)];
-    let others = Rule::all().into_iter().filter(|rule| !shown.contains(rule));
+    let others = Rule::all()
+        .into_iter()
+        .filter(|rule| !tutorial_rules.contains(rule));
     for rule in others {
         let view = view(rule);
         let heading = words::rule_group(rule.group());
@@ -47,8 +49,8 @@ pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
 
 /// Returns the badge text for a run in which a rule is or was disabled, or `None` for unmodified
 /// Raft.
-pub fn modified(world: &World) -> Option<String> {
-    words::modified(&world.rules_off(), &world.modified())
+pub fn modified_badge(world: &World) -> Option<String> {
+    words::modified(&world.disabled_rules(), &world.ever_disabled_rules())
 }
 
 #[cfg(test)]
@@ -72,9 +74,9 @@ mod tests {
     }
 
     #[test]
-    fn a_run_stays_marked_when_the_rule_is_on_again() {
+    fn badge_remains_after_the_rule_is_enabled_again() {
         let text = "servers 3\nat 10ms switch rule noop off\nat 20ms switch rule noop on\n";
-        let mark = |until_us: u64| modified(run_of(text, until_us).world());
+        let mark = |until_us: u64| modified_badge(run_of(text, until_us).world());
         assert_eq!(mark(5_000), None);
         assert_eq!(mark(15_000).as_deref(), Some("Raft without a rule"));
         let after = mark(25_000);

@@ -4,7 +4,7 @@ use raftworks_core::Rule as RaftRule;
 use raftworks_scenarios::{CHAPTERS, EXAMPLES};
 use raftworks_sim::Rule;
 
-use crate::command::Kind;
+use crate::command::CommandCategory;
 use crate::i18n;
 
 /// A built-in scenario.
@@ -13,17 +13,17 @@ pub struct ScenarioFile {
     /// Identifier used in links.
     pub key: &'static str,
     /// The category under which the scenario is listed.
-    pub shelf: Shelf,
+    pub category: ScenarioCategory,
     /// File name, without folder and extension.
     file: &'static str,
 }
 
 macro_rules! scenarios {
-    ($($shelf:ident: $($key:literal $(in $file:literal)?),* ;)*) => {
+    ($($category:ident: $($key:literal $(in $file:literal)?),* ;)*) => {
         /// All built-in scenarios: the course first, then each subject from easy to hard.
         pub const LIST: &[ScenarioFile] = &[$($(ScenarioFile {
             key: $key,
-            shelf: Shelf::$shelf,
+            category: ScenarioCategory::$category,
             file: [$($file,)? $key][0],
         }),*),*];
     };
@@ -77,7 +77,7 @@ scenarios! {
 
 /// A section of the list of built-in scenarios.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Shelf {
+pub enum ScenarioCategory {
     /// The chapters of the course, in order.
     Course,
     /// Leader election.
@@ -93,33 +93,33 @@ pub enum Shelf {
 }
 
 /// All categories, in the order of the table of contents.
-pub const SHELVES: [Shelf; 6] = [
-    Shelf::Course,
-    Shelf::Elections,
-    Shelf::Logs,
-    Shelf::Members,
-    Shelf::Clients,
-    Shelf::Faults,
+pub const SCENARIO_CATEGORIES: [ScenarioCategory; 6] = [
+    ScenarioCategory::Course,
+    ScenarioCategory::Elections,
+    ScenarioCategory::Logs,
+    ScenarioCategory::Members,
+    ScenarioCategory::Clients,
+    ScenarioCategory::Faults,
 ];
 
 /// Iterates over the scenarios in a category.
-pub fn on_shelf(shelf: Shelf) -> impl Iterator<Item = &'static ScenarioFile> {
-    LIST.iter().filter(move |file| file.shelf == shelf)
+pub fn in_category(category: ScenarioCategory) -> impl Iterator<Item = &'static ScenarioFile> {
+    LIST.iter().filter(move |file| file.category == category)
 }
 
 /// Returns the number of chapters in the course.
-pub fn chapters() -> usize {
-    on_shelf(Shelf::Course).count()
+pub fn chapter_count() -> usize {
+    in_category(ScenarioCategory::Course).count()
 }
 
 /// Returns a scenario's one-based chapter number, or `None` if it is not part of the course.
 pub fn chapter(key: &str) -> Option<usize> {
-    let place = on_shelf(Shelf::Course).position(|file| file.key == key);
-    place.map(|place| place + 1)
+    let index = in_category(ScenarioCategory::Course).position(|file| file.key == key);
+    index.map(|index| index + 1)
 }
 
 /// The Raft rule that each chapter teaches.
-const SHOWN: [RaftRule; 10] = [
+const CHAPTER_RULES: [RaftRule; 10] = [
     RaftRule::TimerAfterAppend,
     RaftRule::OneVote,
     RaftRule::MatchPrevious,
@@ -133,8 +133,11 @@ const SHOWN: [RaftRule; 10] = [
 ];
 
 /// Returns the rule that a chapter teaches. Chapters are numbered from 1.
-pub fn shown_rule(chapter: usize) -> Option<Rule> {
-    SHOWN.get(chapter.checked_sub(1)?).copied().map(Rule::Raft)
+pub fn chapter_rule(chapter: usize) -> Option<Rule> {
+    CHAPTER_RULES
+        .get(chapter.checked_sub(1)?)
+        .copied()
+        .map(Rule::Raft)
 }
 
 /// Returns a rule whose absence causes symptoms similar to those in this example scenario.
@@ -150,22 +153,22 @@ pub fn related_rule(key: &str) -> Option<Rule> {
 
 /// Returns the scenario for a one-based chapter number.
 pub fn chapter_file(number: usize) -> Option<&'static ScenarioFile> {
-    on_shelf(Shelf::Course).nth(number.checked_sub(1)?)
+    in_category(ScenarioCategory::Course).nth(number.checked_sub(1)?)
 }
 
 impl ScenarioFile {
     /// Returns the category under which the command palette lists this scenario.
-    pub fn kind(&self) -> Kind {
-        match self.shelf {
-            Shelf::Course => Kind::Learn,
-            _ => Kind::Scenario,
+    pub fn command_category(&self) -> CommandCategory {
+        match self.category {
+            ScenarioCategory::Course => CommandCategory::Chapter,
+            _ => CommandCategory::Scenario,
         }
     }
 
     /// Returns the scenario's source text.
     pub fn text(&self) -> &'static str {
-        let folder = match self.shelf {
-            Shelf::Course => CHAPTERS,
+        let folder = match self.category {
+            ScenarioCategory::Course => CHAPTERS,
             _ => EXAMPLES,
         };
         folder.get(self.file).unwrap_or_default()
@@ -197,7 +200,7 @@ mod tests {
     use raftworks_sim::Scenario;
 
     #[test]
-    fn every_scenario_file_is_in_the_list_and_reads() {
+    fn every_scenario_file_is_listed_and_parses() {
         assert_eq!(
             EXAMPLES.names().len() + CHAPTERS.names().len(),
             LIST.len(),
@@ -211,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn every_scenario_tells_all_of_its_texts_in_every_language() {
+    fn every_scenario_text_is_translated_into_every_language() {
         for file in LIST {
             let scenario = Scenario::parse(file.text()).unwrap();
             for language in i18n::LANGUAGES.into_iter().skip(1) {
@@ -221,7 +224,7 @@ mod tests {
                     assert!(other, "{}: {text}", file.key);
                 }
                 i18n::set_language(language);
-                let translated = scenario.in_language(language.code(), &scenario.title);
+                let translated = scenario.localize(language.code(), &scenario.title);
                 assert_eq!(translated, file.title());
                 i18n::set_language(i18n::Language::English);
             }

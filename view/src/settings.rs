@@ -3,15 +3,15 @@
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Action, Configuration, Host, MemberChange, MemberSettings, Members, Mode, Quorums, Refusal,
-    ServerId, Skipped, World,
+    Action, AdminRefusal, Configuration, Host, MemberChange, MemberSettings, Members, Mode,
+    Quorums, ServerId, SkipReason, World,
 };
 
 use crate::words;
 
 /// A server's role in a configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Part {
+pub enum MemberRole {
     /// Votes and stores the full log.
     Voter,
     /// Votes, but stores entries without their commands.
@@ -19,53 +19,58 @@ pub enum Part {
     /// Receives the log but does not vote.
     Learner,
     /// Is not in the configuration.
-    Outside,
+    NonMember,
 }
 
-impl Part {
+impl MemberRole {
     /// Returns the CSS class for this role.
     pub fn class(self) -> &'static str {
         match self {
-            Part::Voter => "voter",
-            Part::Witness => "witness",
-            Part::Learner => "learner",
-            Part::Outside => "outside",
+            MemberRole::Voter => "voter",
+            MemberRole::Witness => "witness",
+            MemberRole::Learner => "learner",
+            MemberRole::NonMember => "outside",
         }
     }
 }
 
 /// All membership roles.
-pub const PARTS: [Part; 4] = [Part::Voter, Part::Witness, Part::Learner, Part::Outside];
+pub const MEMBER_ROLES: [MemberRole; 4] = [
+    MemberRole::Voter,
+    MemberRole::Witness,
+    MemberRole::Learner,
+    MemberRole::NonMember,
+];
 
 /// Returns the role of server `id` in `configuration`.
-pub fn part(configuration: &Configuration, id: ServerId) -> Part {
+pub fn member_role(configuration: &Configuration, id: ServerId) -> MemberRole {
     if configuration.is_witness(id) {
-        Part::Witness
+        MemberRole::Witness
     } else if configuration.is_voter(id) {
-        Part::Voter
+        MemberRole::Voter
     } else if configuration.contains(id) {
-        Part::Learner
+        MemberRole::Learner
     } else {
-        Part::Outside
+        MemberRole::NonMember
     }
 }
 
 /// Returns the leader's configuration or, if there is no leader, that of the server with the most
 /// advanced log.
-pub fn governing(world: &World) -> Option<&Configuration> {
+pub fn effective_configuration(world: &World) -> Option<&Configuration> {
     let leader = world.leader().and_then(|id| world.host(id));
-    let furthest = || {
-        let knows = |host: &&Host| host.node().configuration().members().is_some();
-        let hosts = world.hosts().iter().filter(knows);
+    let most_advanced = || {
+        let has_configuration = |host: &&Host| host.node().configuration().members().is_some();
+        let hosts = world.hosts().iter().filter(has_configuration);
         hosts.max_by_key(|host| host.node().log().last())
     };
-    let host = leader.or_else(furthest)?;
+    let host = leader.or_else(most_advanced)?;
     Some(host.node().configuration())
 }
 
 /// Returns whether the leader has stopped counting server `id` because it lost acknowledged
 /// entries.
-pub fn regressed(world: &World, id: ServerId) -> bool {
+pub fn is_regressed(world: &World, id: ServerId) -> bool {
     let leader = world.leader().and_then(|leader| world.host(leader));
     let progress = leader.and_then(|leader| leader.node().follower(id));
     progress.is_some_and(|progress| progress.mode == Mode::Regressed)
@@ -75,7 +80,7 @@ pub fn regressed(world: &World, id: ServerId) -> bool {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MembersView {
     /// Each server's role. During joint consensus, this is its role in the new configuration.
-    pub parts: Vec<(ServerId, Part)>,
+    pub roles: Vec<(ServerId, MemberRole)>,
     /// The voters of the old configuration during joint consensus. Empty otherwise.
     pub outgoing: Vec<ServerId>,
     /// The election and commit quorum sizes.
@@ -88,19 +93,19 @@ pub struct MembersView {
 
 /// Returns the cluster's current membership.
 pub fn members(world: &World) -> MembersView {
-    let configuration = governing(world);
+    let configuration = effective_configuration(world);
     let members = configuration.and_then(Configuration::members);
     let of = |id: ServerId| match members {
-        Some(members) if members.witnesses().contains(&id) => Part::Witness,
-        Some(members) if members.voters().contains(&id) => Part::Voter,
-        Some(members) if members.learners().contains(&id) => Part::Learner,
-        _ => Part::Outside,
+        Some(members) if members.witnesses().contains(&id) => MemberRole::Witness,
+        Some(members) if members.voters().contains(&id) => MemberRole::Voter,
+        Some(members) if members.learners().contains(&id) => MemberRole::Learner,
+        _ => MemberRole::NonMember,
     };
     let hosts = world.hosts().iter();
     let majority = Quorums::majority(members.map_or(0, |members| members.voters().len()));
     let quorums = members.map_or(majority, Members::quorums);
     MembersView {
-        parts: hosts.map(|host| (host.id(), of(host.id()))).collect(),
+        roles: hosts.map(|host| (host.id(), of(host.id()))).collect(),
         outgoing: configuration
             .and_then(Configuration::outgoing)
             .map_or(Vec::new(), |outgoing| outgoing.voters().to_vec()),
@@ -116,12 +121,14 @@ pub fn members(world: &World) -> MembersView {
 /// # Errors
 ///
 /// Returns a localized message if the sizes do not parse or the configuration is invalid.
-pub fn chosen_members(
-    parts: &[(ServerId, Part)],
+pub fn parse_members(
+    roles: &[(ServerId, MemberRole)],
     (election, commit): (&str, &str),
 ) -> Result<MemberSettings, String> {
-    let list = |wanted: &[Part]| -> Vec<ServerId> {
-        let them = parts.iter().filter(|(_, part)| wanted.contains(part));
+    let list = |wanted: &[MemberRole]| -> Vec<ServerId> {
+        let them = roles
+            .iter()
+            .filter(|(_, member_role)| wanted.contains(member_role));
         them.map(|(id, _)| *id).collect()
     };
     let typed = !(election.is_empty() && commit.is_empty());
@@ -135,25 +142,25 @@ pub fn chosen_members(
         Err(error) => return Err(words::problem(&error)),
     };
     let members = MemberSettings {
-        voters: list(&[Part::Voter, Part::Witness]),
-        learners: list(&[Part::Learner]),
-        witnesses: list(&[Part::Witness]),
+        voters: list(&[MemberRole::Voter, MemberRole::Witness]),
+        learners: list(&[MemberRole::Learner]),
+        witnesses: list(&[MemberRole::Witness]),
         quorums,
     };
     match members.build() {
         Ok(_) => Ok(members),
-        Err(error) => Err(words::why_skipped(&Skipped::Refused(Refusal::Members(
-            error,
-        )))),
+        Err(error) => Err(words::why_skipped(&SkipReason::Refused(
+            AdminRefusal::Members(error),
+        ))),
     }
 }
 
 /// Returns a warning if the timer settings are likely to cause repeated elections.
-pub fn timer_warning(world: &World) -> Option<Warning> {
+pub fn timer_warning(world: &World) -> Option<TimerWarning> {
     let cluster = world.settings();
-    let shortest = cluster.election_timeout.min_us;
-    if cluster.heartbeat_us * 2 > shortest {
-        return Some(Warning::Heartbeat);
+    let min_timeout = cluster.election_timeout.min_us;
+    if cluster.heartbeat_us * 2 > min_timeout {
+        return Some(TimerWarning::Heartbeat);
     }
     let links = world.hosts().iter().flat_map(|from| {
         let to = world.hosts().iter();
@@ -161,15 +168,15 @@ pub fn timer_warning(world: &World) -> Option<Warning> {
     });
     let slowest = links.map(|link| link.settings.latency.max_us).max()?;
     let round_trip_us = 2 * slowest + 2 * cluster.disk.max_us;
-    (round_trip_us * 2 > shortest).then_some(Warning::RoundTrip {
+    (round_trip_us * 2 > min_timeout).then_some(TimerWarning::RoundTrip {
         round_trip_us,
-        shortest_us: shortest,
+        min_timeout_us: min_timeout,
     })
 }
 
 /// A reason why the timer settings may cause repeated elections.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Warning {
+pub enum TimerWarning {
     /// The heartbeat interval is so long that a single lost heartbeat can trigger an election.
     Heartbeat,
     /// The round-trip time is so long that votes may arrive after the election timeout.
@@ -177,7 +184,7 @@ pub enum Warning {
         /// The longest round trip, including a disk write on each side.
         round_trip_us: u64,
         /// The minimum election timeout.
-        shortest_us: u64,
+        min_timeout_us: u64,
     },
 }
 
@@ -187,13 +194,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn members_are_chosen_as_they_are() {
+    fn membership_round_trips_through_the_form() {
         let line = "1 2 3 learners 4 witnesses 3 quorums 2 2";
         let run = run_of(&format!("servers 5\nmembers {line}\n"), 0);
         let view = members(run.world());
-        assert_eq!(view.parts[2], (ServerId(3), Part::Witness));
-        assert_eq!(view.parts[4], (ServerId(5), Part::Outside));
-        let chosen = |quorums| chosen_members(&view.parts, quorums);
+        assert_eq!(view.roles[2], (ServerId(3), MemberRole::Witness));
+        assert_eq!(view.roles[4], (ServerId(5), MemberRole::NonMember));
+        let chosen = |quorums| parse_members(&view.roles, quorums);
         assert_eq!(chosen(("2", "2")).unwrap().to_string(), line);
         let majorities = chosen(("", "")).unwrap();
         assert_eq!(majorities.quorums, None);
@@ -203,16 +210,16 @@ mod tests {
     }
 
     #[test]
-    fn timers_that_cannot_work_are_told() {
+    fn unstable_timer_settings_produce_a_warning() {
         let warning = |text: &str| timer_warning(run_of(text, 0).world());
         assert_eq!(warning("servers 3\n"), None);
         assert_eq!(
             warning("servers 3\nheartbeat 100ms\n"),
-            Some(Warning::Heartbeat)
+            Some(TimerWarning::Heartbeat)
         );
         assert!(matches!(
             warning("servers 3\nlatency 60ms\n"),
-            Some(Warning::RoundTrip { round_trip_us, .. }) if round_trip_us >= 120_000
+            Some(TimerWarning::RoundTrip { round_trip_us, .. }) if round_trip_us >= 120_000
         ));
     }
 }

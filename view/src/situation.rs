@@ -7,7 +7,7 @@
 mod cluster;
 mod request;
 
-use raftworks_sim::check::availability::Standing;
+use raftworks_sim::check::availability::Availability;
 use raftworks_sim::{
     Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
 };
@@ -18,97 +18,105 @@ use crate::words::rule_text;
 use crate::words::situations::{
     Trouble, capital, leader_trouble, number, remedy, server_trouble, shared_trouble, who,
 };
-use cluster::Cluster;
-pub use request::what;
+use cluster::ClusterPerspective;
+pub use request::describe_request;
 
 /// A plain-language summary of the cluster's status.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Situation {
+pub struct ClusterStatus {
     /// The main statement, in one sentence or two short ones.
     pub headline: String,
     /// Further explanation.
-    pub more: String,
+    pub details: String,
     /// Suggested repairs as button labels and actions, best first.
-    pub help: Vec<(String, Action)>,
+    pub remedies: Vec<(String, Action)>,
     /// The servers that the summary refers to.
-    pub about: Vec<ServerId>,
+    pub servers: Vec<ServerId>,
     /// Whether writes are being committed and no client request is stalled.
-    pub serves: bool,
+    pub is_serving: bool,
 }
 
-impl Situation {
-    fn new(headline: String, more: &[String], about: Vec<ServerId>) -> Situation {
-        let said = more.iter().filter(|text| !text.is_empty());
-        let said: Vec<&str> = said.map(String::as_str).collect();
-        Situation {
+impl ClusterStatus {
+    fn new(headline: String, details: &[String], servers: Vec<ServerId>) -> ClusterStatus {
+        let sentences = details.iter().filter(|text| !text.is_empty());
+        let sentences: Vec<&str> = sentences.map(String::as_str).collect();
+        ClusterStatus {
             headline,
-            more: said.join(" "),
-            help: Vec::new(),
-            about,
-            serves: false,
+            details: sentences.join(" "),
+            remedies: Vec::new(),
+            servers,
+            is_serving: false,
         }
     }
 
-    fn with(mut self, help: impl IntoIterator<Item = Action>) -> Situation {
-        let help = help.into_iter().map(|action| (remedy(&action), action));
-        self.help.extend(help);
+    fn with_remedies(mut self, remedies: impl IntoIterator<Item = Action>) -> ClusterStatus {
+        let remedies = remedies.into_iter().map(|action| (remedy(&action), action));
+        self.remedies.extend(remedies);
         self
     }
 }
 
 /// Returns the cluster's status at the playhead.
-pub fn situation(run: &Run) -> Situation {
-    let Some(cluster) = Cluster::of(run.world()) else {
-        return Situation::default();
+pub fn cluster_status(run: &Run) -> ClusterStatus {
+    let Some(cluster) = ClusterPerspective::of(run.world()) else {
+        return ClusterStatus::default();
     };
     match cluster.standing {
-        Standing::Serves(leader) => {
-            let waits = request::unanswered(&cluster);
-            waits.unwrap_or_else(|| Situation {
-                serves: true,
-                ..served(&cluster, leader)
+        Availability::Available(leader) => {
+            let waits = request::stalled_request_status(&cluster);
+            waits.unwrap_or_else(|| ClusterStatus {
+                is_serving: true,
+                ..serving_status(&cluster, leader)
             })
         }
-        Standing::Electable(_) if !cluster.leads() => leaderless(&cluster),
+        Availability::Electable(_) if !cluster.leads() => leaderless_status(&cluster),
         // A disabled rule may let a leader commit without a majority, so report the rule instead of
         // claiming that nothing commits.
-        _ => without_rules(cluster.world)
+        _ => disabled_rules_status(cluster.world)
             .filter(|_| cluster.leads())
-            .unwrap_or_else(|| stuck(&cluster)),
+            .unwrap_or_else(|| unavailable_status(&cluster)),
     }
 }
 
 /// Describes a cluster whose leader can commit.
-fn served(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
-    let restless = cluster.restless();
-    let elections = disturbance(cluster.world, &restless);
-    if !cluster.out.is_empty() {
-        let more = [
+fn serving_status(cluster: &ClusterPerspective<'_>, leader: ServerId) -> ClusterStatus {
+    let disruptive = cluster.disruptive_servers();
+    let elections = disruption_text(cluster.world, &disruptive);
+    if !cluster.unavailable.is_empty() {
+        let details = [
             t!("status-serves", leader),
-            if restless.is_empty() {
-                spare(cluster)
+            if disruptive.is_empty() {
+                tolerance(cluster)
             } else {
                 elections
             },
-            in_vain(cluster),
+            stale_leader_text(cluster),
         ];
-        return Situation::new(missing(cluster, left(cluster)), &more, ids(&cluster.out))
-            .with(cluster.outlook.remedies());
+        return ClusterStatus::new(
+            missing(cluster, quorum_remains_text(cluster)),
+            &details,
+            ids(&cluster.unavailable),
+        )
+        .with_remedies(cluster.outlook.remedies());
     }
-    if let Some(&removed) = restless.first() {
-        let more = [elections, t!("status-serves", leader)];
+    if let Some(&removed) = disruptive.first() {
+        let details = [elections, t!("status-serves", leader)];
         let stop = Action::Crash(Selector::Server(removed));
-        return Situation::new(t!("status-removed", server = removed), &more, vec![removed])
-            .with([stop]);
+        return ClusterStatus::new(
+            t!("status-removed", server = removed),
+            &details,
+            vec![removed],
+        )
+        .with_remedies([stop]);
     }
-    without_rules(cluster.world)
-        .or_else(|| changing(cluster))
-        .or_else(|| learners_missing(cluster, leader))
-        .unwrap_or_else(|| well(cluster, leader))
+    disabled_rules_status(cluster.world)
+        .or_else(|| joint_consensus_status(cluster))
+        .or_else(|| missing_learners_status(cluster, leader))
+        .unwrap_or_else(|| healthy_status(cluster, leader))
 }
 
 /// Returns the text stating that the remaining voters form a quorum.
-fn left(cluster: &Cluster<'_>) -> &'static str {
+fn quorum_remains_text(cluster: &ClusterPerspective<'_>) -> &'static str {
     if cluster.has_majorities() {
         t!("status-majority-left")
     } else {
@@ -117,17 +125,17 @@ fn left(cluster: &Cluster<'_>) -> &'static str {
 }
 
 /// Describes a cluster in which every member is reachable.
-fn well(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
+fn healthy_status(cluster: &ClusterPerspective<'_>, leader: ServerId) -> ClusterStatus {
     if let Some(violation) = cluster.world.violations().first() {
         let violated = t!(
             "counterexample-is-violated",
             property = violation.property.name()
         );
-        return Situation::new(t!("status-leads", leader), &[violated + "."], vec![leader]);
+        return ClusterStatus::new(t!("status-leads", leader), &[violated + "."], vec![leader]);
     }
     if cluster.voters.len() == 1 {
-        let more = [t!("status-alone-more").to_owned()];
-        return Situation::new(t!("status-alone", leader), &more, vec![leader]);
+        let details = [t!("status-alone-more").to_owned()];
+        return ClusterStatus::new(t!("status-alone", leader), &details, vec![leader]);
     }
     let (quorums, all) = (cluster.quorums(), number(cluster.voters.len()));
     let (commit, elect) = (number(quorums.commit), number(quorums.election));
@@ -136,16 +144,16 @@ fn well(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
     } else {
         t!("status-elects-and-commits", commit, total = all, elect)
     };
-    let spare = cluster.voters.len() - quorums.commit.max(quorums.election);
-    let may_fail = match spare {
+    let tolerance = cluster.voters.len() - quorums.commit.max(quorums.election);
+    let may_fail = match tolerance {
         0 => t!("status-none-may-fail").to_owned(),
         _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
         1 => t!("status-one-may-fail").to_owned(),
-        _ => capital(&t!("status-many-may-fail", spare = number(spare))),
+        _ => capital(&t!("status-many-may-fail", spare = number(tolerance))),
     };
     let learners = cluster.members().map_or(&[][..], Members::learners);
     let witnesses = cluster.members().map_or(&[][..], Members::witnesses);
-    let more = [
+    let details = [
         capital(&rule),
         may_fail,
         match learners {
@@ -157,45 +165,46 @@ fn well(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
             ids => about_servers!(ids, "status-witness"),
         },
     ];
-    Situation::new(t!("status-healthy", leader), &more, vec![leader])
+    ClusterStatus::new(t!("status-healthy", leader), &details, vec![leader])
 }
 
 /// Describes how many more failures the cluster can tolerate.
-fn spare(cluster: &Cluster<'_>) -> String {
+fn tolerance(cluster: &ClusterPerspective<'_>) -> String {
     let quorums = cluster.quorums();
     if cluster.configuration().is_joint() {
-        return both_needed(cluster);
+        return joint_quorum_text(cluster);
     }
-    if !cluster.has_majorities() && cluster.left() <= quorums.election {
+    if !cluster.has_majorities() && cluster.available_voters() <= quorums.election {
         return t!("status-no-successor").to_owned();
     }
-    let spare = cluster.left().saturating_sub(quorums.commit);
-    match spare {
+    let tolerance = cluster.available_voters().saturating_sub(quorums.commit);
+    match tolerance {
         0 => t!("status-next-stops-all").to_owned(),
         _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
         1 => t!("status-one-more-may-fail").to_owned(),
-        _ => capital(&t!("status-many-more-may-fail", spare = number(spare))),
+        _ => capital(&t!("status-many-more-may-fail", spare = number(tolerance))),
     }
 }
 
 /// Describes a cluster that has no working leader but can elect one.
-fn leaderless(cluster: &Cluster<'_>) -> Situation {
-    if let Some((leader, trouble)) = cluster.unnoticed() {
+fn leaderless_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
+    if let Some((leader, trouble)) = cluster.undetected_leader_failure() {
         let headline = format!("{} {}", leader_trouble(trouble), t!("status-unnoticed"));
-        let several = match cluster.out.len() {
+        let several = match cluster.unavailable.len() {
             1 => String::new(),
-            _ => missing(cluster, left(cluster)),
+            _ => missing(cluster, quorum_remains_text(cluster)),
         };
-        let more = [
+        let details = [
             several,
             t!("status-will-notice").to_owned(),
-            in_vain(cluster),
+            stale_leader_text(cluster),
         ];
-        return Situation::new(headline, &more, vec![leader]).with(cluster.outlook.remedies());
+        return ClusterStatus::new(headline, &details, vec![leader])
+            .with_remedies(cluster.outlook.remedies());
     }
     let (needed, all) = (cluster.quorums().election, cluster.voters.len());
     let wins = if cluster.configuration().is_joint() {
-        both_needed(cluster)
+        joint_quorum_text(cluster)
     } else {
         t!(
             "status-votes-win",
@@ -205,20 +214,22 @@ fn leaderless(cluster: &Cluster<'_>) -> Situation {
     };
     let could = |id: &ServerId| cluster.outlook.could_win(*id);
     let winners: Vec<ServerId> = cluster.voters.iter().copied().filter(could).collect();
-    if let Some(waits) = nobody_asks(cluster, &winners) {
+    if let Some(waits) = blocked_election_status(cluster, &winners) {
         return waits;
     }
-    let (behind, rivals) = (cluster.behind(), cluster.rivals());
+    let (behind, rivals) = (cluster.lagging_voters(), cluster.candidates());
     let who_wins = match &behind[..] {
         _ if rivals.len() > 1 => capital(&t!("status-rivals", servers = who(&rivals))),
-        [] if winners.len() < cluster.left() => about_servers!(&winners, "status-only-can-win"),
+        [] if winners.len() < cluster.available_voters() => {
+            about_servers!(&winners, "status-only-can-win")
+        }
         [] => String::new(),
         behind => about_servers!(behind, "status-cannot-win"),
     };
-    let in_vain = in_vain(cluster);
-    let headline = if !cluster.out.is_empty() {
+    let stale_leader_text = stale_leader_text(cluster);
+    let headline = if !cluster.unavailable.is_empty() {
         missing(cluster, t!("status-election-decides"))
-    } else if in_vain.is_empty() {
+    } else if stale_leader_text.is_empty() {
         format!(
             "{} {}",
             t!("status-nobody-leads"),
@@ -231,19 +242,23 @@ fn leaderless(cluster: &Cluster<'_>) -> Situation {
             t!("status-election-decides")
         )
     };
-    let help = cluster.outlook.remedies();
-    Situation::new(headline, &[wins, who_wins, in_vain], winners).with(help)
+    let remedies = cluster.outlook.remedies();
+    ClusterStatus::new(headline, &[wins, who_wins, stale_leader_text], winners)
+        .with_remedies(remedies)
 }
 
 /// Describes the case in which no election starts: the servers that could win still hear from a
 /// leader that cannot commit, and pre-vote or stickiness blocks all other candidates.
-fn nobody_asks(cluster: &Cluster<'_>, winners: &[ServerId]) -> Option<Situation> {
-    let leaders = cluster.leads_in_vain();
+fn blocked_election_status(
+    cluster: &ClusterPerspective<'_>,
+    winners: &[ServerId],
+) -> Option<ClusterStatus> {
+    let leaders = cluster.stale_leaders();
     let hears = |id: &ServerId| {
         let mut leaders = leaders.iter();
-        leaders.any(|&leader| cluster.outlook.gets_through(leader, *id))
+        leaders.any(|&leader| cluster.outlook.can_reach(leader, *id))
     };
-    if !is_protected(cluster.world) || !winners.iter().all(hears) {
+    if !resists_disruption(cluster.world) || !winners.iter().all(hears) {
         return None;
     }
     let checks = leaders.iter().all(|&id| checks_quorum(cluster.world, id));
@@ -252,71 +267,78 @@ fn nobody_asks(cluster: &Cluster<'_>, winners: &[ServerId]) -> Option<Situation>
         t!("status-leader-lost-majority"),
         t!("status-nothing-commits")
     );
-    let more = [
+    let details = [
         about_servers!(winners, "status-hears-leader"),
         if checks { t!("status-steps-down") } else { "" }.to_owned(),
-        request::waits(cluster),
+        request::waiting_client_text(cluster),
     ];
-    Some(Situation::new(headline, &more, leaders).with(cluster.outlook.remedies()))
+    Some(ClusterStatus::new(headline, &details, leaders).with_remedies(cluster.outlook.remedies()))
 }
 
 /// Describes a cluster that cannot commit until something is repaired.
-fn stuck(cluster: &Cluster<'_>) -> Situation {
-    let own = cluster.trouble(cluster.center.id());
-    let unheard = cluster.leads() && cluster.left() == 1;
+fn unavailable_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
+    let own = cluster.trouble(cluster.reference.id());
+    let unheard = cluster.leads() && cluster.available_voters() == 1;
     let unheard = unheard
         && cluster
-            .out
+            .unavailable
             .iter()
             .all(|(_, trouble)| *trouble == Trouble::Mute);
     // A problem with the leader is more informative than a list of unreachable followers.
-    let of_leader = if unheard && cluster.voters.len() > 1 {
+    let leader_problem = if unheard && cluster.voters.len() > 1 {
         Some(Trouble::Mute)
     } else {
         own.filter(|_| cluster.leads())
     };
-    let means = if cluster.leads() {
+    let implication = if cluster.leads() {
         t!("status-nothing-commits")
     } else {
         t!("status-nobody-can-lead")
     };
-    let headline = match of_leader {
-        Some(trouble) => format!("{} {means}", leader_trouble(trouble)),
-        None => missing(cluster, means),
+    let headline = match leader_problem {
+        Some(trouble) => format!("{} {implication}", leader_trouble(trouble)),
+        None => missing(cluster, implication),
     };
-    let checks = checks_quorum(cluster.world, cluster.center.id());
+    let checks = checks_quorum(cluster.world, cluster.reference.id());
     let steps_down = if cluster.leads() && checks && own.is_none() {
         t!("status-steps-down").to_owned()
     } else {
         String::new()
     };
-    let more = [
-        lacks(cluster, of_leader),
+    let details = [
+        requirement_text(cluster, leader_problem),
         steps_down,
-        request::waits(cluster),
+        request::waiting_client_text(cluster),
     ];
-    Situation::new(headline, &more, ids(&cluster.out)).with(cluster.outlook.remedies())
+    ClusterStatus::new(headline, &details, ids(&cluster.unavailable))
+        .with_remedies(cluster.outlook.remedies())
 }
 
 /// Describes what the cluster lacks to elect a leader or to commit.
-fn lacks(cluster: &Cluster<'_>, of_leader: Option<Trouble>) -> String {
+fn requirement_text(cluster: &ClusterPerspective<'_>, leader_problem: Option<Trouble>) -> String {
     let quorums = cluster.quorums();
     let all = number(cluster.voters.len());
     let (elect, commit) = (number(quorums.election), number(quorums.commit));
-    let leader = cluster.center.id();
-    let behind = cluster.behind();
-    match of_leader {
+    let leader = cluster.reference.id();
+    let behind = cluster.lagging_voters();
+    match leader_problem {
         Some(Trouble::DiskFull) => t!("status-leader-is-full").to_owned(),
         Some(Trouble::Mute) => t!("status-hears-nobody").to_owned(),
         _ if cluster.voters.len() == 1 => String::new(),
-        _ if cluster.configuration().is_joint() => both_needed(cluster),
+        _ if cluster.configuration().is_joint() => joint_quorum_text(cluster),
         Some(_) => capital(&t!("status-commits", commit, total = all)),
-        None if cluster.leads() && cluster.left() == 1 => {
+        None if cluster.leads() && cluster.available_voters() == 1 => {
             t!("status-has-nobody", leader, commit, total = all)
         }
         None if cluster.leads() => {
-            let left = number(cluster.left());
-            t!("status-has-too-few", leader, commit, total = all, left)
+            let available = number(cluster.available_voters());
+            t!(
+                "status-has-too-few",
+                leader,
+                commit,
+                total = all,
+                left = available
+            )
         }
         None if !behind.is_empty() => about_servers!(&behind, "status-cannot-win"),
         None => t!("status-needs", elect, total = all),
@@ -324,34 +346,37 @@ fn lacks(cluster: &Cluster<'_>, of_leader: Option<Trouble>) -> String {
 }
 
 /// Describes which voters are unavailable, followed by `implication`.
-fn missing(cluster: &Cluster<'_>, means: &str) -> String {
-    let Some(&(first, kind)) = cluster.out.first() else {
-        return means.to_owned();
+fn missing(cluster: &ClusterPerspective<'_>, implication: &str) -> String {
+    let Some(&(first, kind)) = cluster.unavailable.first() else {
+        return implication.to_owned();
     };
-    let same = cluster.out.iter().all(|(_, trouble)| *trouble == kind);
+    let same = cluster
+        .unavailable
+        .iter()
+        .all(|(_, trouble)| *trouble == kind);
     let kind = if same { kind } else { Trouble::Missing };
-    let missing = match cluster.out.len() {
+    let missing = match cluster.unavailable.len() {
         1 => server_trouble(kind, first),
         all if all == cluster.voters.len() && kind == Trouble::Down => {
             t!("status-all-down").to_owned()
         }
         several => shared_trouble(kind, several, cluster.voters.len()),
     };
-    format!("{missing} {means}")
+    format!("{missing} {implication}")
 }
 
 /// Describes the effect of servers that do not hear from the leader but can still request votes.
-fn disturbance(world: &World, restless: &[ServerId]) -> String {
-    match restless {
+fn disruption_text(world: &World, disruptive: &[ServerId]) -> String {
+    match disruptive {
         [] => String::new(),
-        _ if is_protected(world) => about_servers!(restless, "status-ignored"),
-        _ => about_servers!(restless, "status-disrupts"),
+        _ if resists_disruption(world) => about_servers!(disruptive, "status-ignored"),
+        _ => about_servers!(disruptive, "status-disrupts"),
     }
 }
 
 /// Returns whether every server has pre-vote or leader stickiness enabled, and so refuses to vote
 /// while it hears from a leader.
-fn is_protected(world: &World) -> bool {
+fn resists_disruption(world: &World) -> bool {
     let mut configs = world.hosts().iter().map(|host| host.node().config());
     configs.all(|config| config.pre_vote || config.leader_stickiness)
 }
@@ -363,50 +388,53 @@ fn checks_quorum(world: &World, leader: ServerId) -> bool {
 }
 
 /// Describes any stale leaders, such as one on the minority side of a partition.
-fn in_vain(cluster: &Cluster<'_>) -> String {
-    match &cluster.leads_in_vain()[..] {
+fn stale_leader_text(cluster: &ClusterPerspective<'_>) -> String {
+    match &cluster.stale_leaders()[..] {
         [] => String::new(),
         others => about_servers!(others, "status-stale-leader"),
     }
 }
 
 /// Describes a cluster with disabled rules, or returns `None` if all are enabled.
-fn without_rules(world: &World) -> Option<Situation> {
-    let off = world.rules_off();
+fn disabled_rules_status(world: &World) -> Option<ClusterStatus> {
+    let off = world.disabled_rules();
     let rule = *off.first()?;
     let headline = match off.len() {
         1 => t!("status-rule-off").to_owned(),
         several => capital(&t!("status-rules-off", rules = number(several))),
     };
-    let more = [t!("status-not-raft", rule = rule_text(rule).sentence)];
+    let details = [t!("status-not-raft", rule = rule_text(rule).sentence)];
     let on = off
         .iter()
         .map(|&rule| Action::Switch(Setting::Rule(rule, true)));
-    Some(Situation::new(headline, &more, Vec::new()).with(on.take(1)))
+    Some(ClusterStatus::new(headline, &details, Vec::new()).with_remedies(on.take(1)))
 }
 
 /// Describes a membership change in joint consensus (§6), if one is in progress.
-fn changing(cluster: &Cluster<'_>) -> Option<Situation> {
+fn joint_consensus_status(cluster: &ClusterPerspective<'_>) -> Option<ClusterStatus> {
     let configuration = cluster.configuration();
     let outgoing = configuration.outgoing()?;
     let stays = configuration.leave() == Leave::OnRequest;
-    let more = [
-        both_needed(cluster),
+    let details = [
+        joint_quorum_text(cluster),
         if stays { t!("status-stays-joint") } else { "" }.to_owned(),
     ];
-    let mut about = outgoing.voters().to_vec();
-    about.extend(configuration.voters());
-    about.sort_unstable();
-    about.dedup();
+    let mut servers = outgoing.voters().to_vec();
+    servers.extend(configuration.voters());
+    servers.sort_unstable();
+    servers.dedup();
     let leave = Action::Change {
         change: MemberChange::Leave,
         by: None,
     };
-    let help = stays.then_some(leave);
-    Some(Situation::new(t!("status-joint").to_owned(), &more, about).with(help))
+    let remedies = stays.then_some(leave);
+    Some(
+        ClusterStatus::new(t!("status-joint").to_owned(), &details, servers)
+            .with_remedies(remedies),
+    )
 }
 
-fn both_needed(cluster: &Cluster<'_>) -> String {
+fn joint_quorum_text(cluster: &ClusterPerspective<'_>) -> String {
     let voters = |members: Option<&Members>| who(members.map_or(&[], Members::voters));
     let configuration = cluster.configuration();
     let (old, new) = (
@@ -417,7 +445,10 @@ fn both_needed(cluster: &Cluster<'_>) -> String {
 }
 
 /// Describes the unreachable learners, if there are any.
-fn learners_missing(cluster: &Cluster<'_>, leader: ServerId) -> Option<Situation> {
+fn missing_learners_status(
+    cluster: &ClusterPerspective<'_>,
+    leader: ServerId,
+) -> Option<ClusterStatus> {
     let learners = cluster.members()?.learners().iter().copied();
     let missing = learners.filter(|&id| cluster.trouble(id).is_some());
     let missing: Vec<ServerId> = missing.collect();
@@ -426,10 +457,10 @@ fn learners_missing(cluster: &Cluster<'_>, leader: ServerId) -> Option<Situation
         [one] => t!("status-learner-missing", server = one),
         _ => t!("status-learners-missing").to_owned(),
     };
-    let more = [t!("status-serves", leader)];
-    Some(Situation::new(headline, &more, missing).with(cluster.outlook.remedies()))
+    let details = [t!("status-serves", leader)];
+    Some(ClusterStatus::new(headline, &details, missing).with_remedies(cluster.outlook.remedies()))
 }
 
-fn ids(out: &[(ServerId, Trouble)]) -> Vec<ServerId> {
-    out.iter().map(|(id, _)| *id).collect()
+fn ids(unavailable: &[(ServerId, Trouble)]) -> Vec<ServerId> {
+    unavailable.iter().map(|(id, _)| *id).collect()
 }

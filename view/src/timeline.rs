@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use raftworks_sim::{Mark, MarkKind, Run, ServerId, Term};
+use raftworks_sim::{MarkKind, Run, RunMark, ServerId, Term};
 
 use super::embedding::Clip;
 use super::fixed::tenths;
@@ -16,18 +16,18 @@ use super::term_class;
 pub const WIDTH: f64 = 1200.0;
 /// Initial time span of the timeline, in microseconds. It also caps the step to which the span of a
 /// run that outlasts its scenario is rounded.
-const LEAST_US: u64 = 1_000_000;
+const INITIAL_SPAN_US: u64 = 1_000_000;
 /// Minimum time span, in microseconds. It is small so that the steps of a shrunk run stay apart.
-const SHORTEST_US: u64 = 1_000;
+const MIN_SPAN_US: u64 = 1_000;
 /// Width below which a band is dropped as invisible.
-const LEAST_WIDTH: f64 = 0.5;
+const MIN_BAND_WIDTH: f64 = 0.5;
 
 /// Maximum number of milestones kept. The oldest are dropped first.
-const MOST_BEATS: usize = 60;
+const MAX_MILESTONES: usize = 60;
 
 /// A period during which a term had a leader or an election in progress.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Band {
+pub struct TermBand {
     /// The term number.
     pub term: u64,
     /// CSS class for the term's colour.
@@ -37,12 +37,12 @@ pub struct Band {
     /// Width, in timeline units.
     pub width: f64,
     /// Whether the term had a leader, as opposed to an election in progress.
-    pub led: bool,
+    pub has_leader: bool,
 }
 
 /// A period during which a server was crashed or paused, or the network was partitioned.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Outage {
+pub struct OutageSpan {
     /// Left edge, in timeline units.
     pub x: f64,
     /// Width, in timeline units.
@@ -53,18 +53,18 @@ pub struct Outage {
 
 /// A notable event that gets a label on the timeline.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Beat {
+pub struct Milestone {
     /// Index of the event.
     pub number: u64,
     /// Position, in timeline units.
     pub x: f64,
     /// The kind of event, which determines the label.
-    pub kind: BeatKind,
+    pub kind: MilestoneKind,
 }
 
 /// The kind of a [`Milestone`], in increasing order of importance.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum BeatKind {
+pub enum MilestoneKind {
     /// A server restarted.
     Restart,
     /// Links were restored.
@@ -74,7 +74,7 @@ pub enum BeatKind {
     /// The first leader was elected.
     FirstLeader,
     /// Links were cut.
-    Cut,
+    Partition,
     /// A server crashed.
     Crash,
     /// A property was violated.
@@ -85,11 +85,11 @@ pub enum BeatKind {
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimelineView {
     /// The most recent milestones, in chronological order.
-    pub beats: Vec<Beat>,
+    pub milestones: Vec<Milestone>,
     /// Term bands, in chronological order.
-    pub bands: Vec<Band>,
+    pub bands: Vec<TermBand>,
     /// Crashes, pauses and partitions.
-    pub outages: Vec<Outage>,
+    pub outages: Vec<OutageSpan>,
     /// Number of servers, for assigning rows to `outages`.
     pub servers: u64,
     /// SVG path data with a tick of height 1 for each commit.
@@ -97,7 +97,7 @@ pub struct TimelineView {
     /// SVG path data with a tick for each election.
     pub elections: String,
     /// SVG path data with a tick for each caption.
-    pub said: String,
+    pub captions: String,
     /// SVG path data with a tick for each completed client request.
     pub replies: String,
     /// SVG path data with a tick for each violation.
@@ -105,7 +105,7 @@ pub struct TimelineView {
     /// Time at the left edge, in microseconds.
     pub start_us: u64,
     /// Time at the right edge, in microseconds.
-    pub whole_us: u64,
+    pub end_us: u64,
     /// Position of the last simulated event, in timeline units.
     pub frontier: f64,
 }
@@ -113,43 +113,43 @@ pub struct TimelineView {
 /// Builds a [`TimelineView`] incrementally. An update normally processes only the events simulated
 /// since the previous one, so it stays cheap in a long run.
 #[derive(Default)]
-pub struct Chart {
+pub struct TimelineBuilder {
     /// The time range that is drawn.
     clip: Clip,
     /// The player's generation counter, which identifies the run.
     generation: u64,
-    whole_us: u64,
+    end_us: u64,
     /// Number of marks processed, and the last of them, to detect changes to the history.
-    drawn: usize,
-    last: Option<Mark>,
-    bands: Vec<Band>,
+    processed: usize,
+    last: Option<RunMark>,
+    bands: Vec<TermBand>,
     /// Highest term that had a leader, and highest term that has a band.
-    led: Term,
-    highest: Term,
+    last_led_term: Term,
+    highest_term: Term,
     /// Ongoing outages: the server (`None` for a partition) and the start position.
-    open: Vec<(Option<ServerId>, f64)>,
-    outages: Vec<Outage>,
-    lanes: [Strokes; LANES.len()],
-    beats: VecDeque<Beat>,
+    open_outages: Vec<(Option<ServerId>, f64)>,
+    outages: Vec<OutageSpan>,
+    lanes: [Ticks; LANES.len()],
+    milestones: VecDeque<Milestone>,
 }
 
 /// The kinds of marks drawn as ticks, in the order of [`TimelineBuilder::lanes`].
 const LANES: [MarkKind; 5] = [
     MarkKind::Commit,
     MarkKind::Election,
-    MarkKind::Said,
+    MarkKind::Caption,
     MarkKind::ClientDone,
     MarkKind::Violation,
 ];
 
 /// A row of vertical ticks of height 1, as SVG path data.
 #[derive(Default)]
-struct Strokes {
+struct Ticks {
     path: String,
     last: Option<f64>,
 }
 
-impl Strokes {
+impl Ticks {
     fn add(&mut self, x: f64) {
         if self.last.is_none_or(|last| x - last >= 2.0) {
             let _ = write!(self.path, "M{} 0v1", tenths(x));
@@ -158,13 +158,13 @@ impl Strokes {
     }
 }
 
-impl Chart {
+impl TimelineBuilder {
     /// Limits the chart to the clip's time range.
     pub fn set_clip(&mut self, clip: Clip) {
         if self.clip != clip {
-            *self = Chart {
+            *self = TimelineBuilder {
                 clip,
-                ..Chart::default()
+                ..TimelineBuilder::default()
             };
         }
     }
@@ -172,95 +172,97 @@ impl Chart {
     /// Catches up with `run` and returns its timeline.
     ///
     /// Starts over if `generation`, the time span or the run's history has changed.
-    pub fn follow(&mut self, run: &Run, generation: u64) -> TimelineView {
+    pub fn update(&mut self, run: &Run, generation: u64) -> TimelineView {
         let start_us = self.clip.start_us;
-        let whole_us = self.clip.end_us.unwrap_or_else(|| match whole_us(run) {
-            whole_us if whole_us > start_us => whole_us,
-            _ => start_us.saturating_add(LEAST_US),
+        let end_us = self.clip.end_us.unwrap_or_else(|| match end_us(run) {
+            end_us if end_us > start_us => end_us,
+            _ => start_us.saturating_add(INITIAL_SPAN_US),
         });
-        let before = self.drawn.saturating_sub(1);
-        let goes_on = (self.generation, self.whole_us) == (generation, whole_us)
+        let before = self.processed.saturating_sub(1);
+        let is_continuation = (self.generation, self.end_us) == (generation, end_us)
             && run.marks_from(before).next() == self.last.as_ref().or(run.marks_from(0).next());
-        if !goes_on {
-            *self = Chart {
+        if !is_continuation {
+            *self = TimelineBuilder {
                 clip: self.clip,
                 generation,
-                whole_us,
-                ..Chart::default()
+                end_us,
+                ..TimelineBuilder::default()
             };
         }
         let x_of = |us: u64| {
-            let offset_us = us.clamp(start_us, whole_us) - start_us;
-            offset_us as f64 / (whole_us - start_us) as f64 * WIDTH
+            let offset_us = us.clamp(start_us, end_us) - start_us;
+            offset_us as f64 / (end_us - start_us) as f64 * WIDTH
         };
-        for mark in run.marks_from(self.drawn) {
-            self.draw(run, mark, x_of(mark.time.0));
-            self.drawn += 1;
+        for mark in run.marks_from(self.processed) {
+            self.add_mark(run, mark, x_of(mark.time.0));
+            self.processed += 1;
             self.last = Some(*mark);
         }
         self.view(run, x_of(run.frontier_time().0))
     }
 
-    fn draw(&mut self, run: &Run, mark: &Mark, x: f64) {
-        if (self.clip.start_us..=self.whole_us).contains(&mark.time.0) {
+    fn add_mark(&mut self, run: &Run, mark: &RunMark, x: f64) {
+        if (self.clip.start_us..=self.end_us).contains(&mark.time.0) {
             if let Some(lane) = LANES.iter().position(|kind| *kind == mark.kind) {
                 self.lanes[lane].add(x);
             }
-            self.note(mark, x);
+            self.add_milestone(mark, x);
         }
         let who = mark.server;
         match mark.kind {
             // Ignore elections while a leader can still commit: an isolated candidate deposes no
             // one.
-            MarkKind::Election if !is_led(run, mark) => self.begin_band(mark.term, false, x),
+            MarkKind::Election if !is_available(run, mark) => self.begin_band(mark.term, false, x),
             MarkKind::Leader => self.begin_band(mark.term, true, x),
-            MarkKind::Crash | MarkKind::Pause => self.open.push((who, x)),
-            MarkKind::Partition if !self.open.iter().any(|(server, _)| server.is_none()) => {
-                self.open.push((None, x));
+            MarkKind::Crash | MarkKind::Pause => self.open_outages.push((who, x)),
+            MarkKind::Partition
+                if !self.open_outages.iter().any(|(server, _)| server.is_none()) =>
+            {
+                self.open_outages.push((None, x));
             }
-            MarkKind::Restart | MarkKind::Resume => self.close(who, x),
-            MarkKind::Heal => self.close(None, x),
+            MarkKind::Restart | MarkKind::Resume => self.end_outage(who, x),
+            MarkKind::Heal => self.end_outage(None, x),
             _ => {}
         }
     }
 
     /// Records a milestone if `mark` is notable. Of consecutive elections, only the first counts.
-    fn note(&mut self, mark: &Mark, x: f64) {
-        let last = self.beats.back().map(|beat| beat.kind);
+    fn add_milestone(&mut self, mark: &RunMark, x: f64) {
+        let last = self.milestones.back().map(|milestone| milestone.kind);
         let kind = match mark.kind {
-            MarkKind::Crash => BeatKind::Crash,
-            MarkKind::Restart => BeatKind::Restart,
-            MarkKind::Partition => BeatKind::Cut,
-            MarkKind::Heal => BeatKind::Heal,
-            MarkKind::Violation => BeatKind::Violation,
-            MarkKind::Leader if self.beats.is_empty() => BeatKind::FirstLeader,
-            MarkKind::Election if last.is_some_and(|last| last != BeatKind::Election) => {
-                BeatKind::Election
+            MarkKind::Crash => MilestoneKind::Crash,
+            MarkKind::Restart => MilestoneKind::Restart,
+            MarkKind::Partition => MilestoneKind::Partition,
+            MarkKind::Heal => MilestoneKind::Heal,
+            MarkKind::Violation => MilestoneKind::Violation,
+            MarkKind::Leader if self.milestones.is_empty() => MilestoneKind::FirstLeader,
+            MarkKind::Election if last.is_some_and(|last| last != MilestoneKind::Election) => {
+                MilestoneKind::Election
             }
             _ => return,
         };
-        if self.beats.len() >= MOST_BEATS {
-            self.beats.pop_front();
+        if self.milestones.len() >= MAX_MILESTONES {
+            self.milestones.pop_front();
         }
         let number = mark.number;
-        self.beats.push_back(Beat { number, x, kind });
+        self.milestones.push_back(Milestone { number, x, kind });
     }
 
-    fn begin_band(&mut self, term: Term, led: bool, x: f64) {
-        if term < self.led || (term <= self.highest && !led) {
+    fn begin_band(&mut self, term: Term, has_leader: bool, x: f64) {
+        if term < self.last_led_term || (term <= self.highest_term && !has_leader) {
             return;
         }
-        self.highest = term.max(self.highest);
-        if led {
-            self.led = term;
+        self.highest_term = term.max(self.highest_term);
+        if has_leader {
+            self.last_led_term = term;
         }
         self.end_band(x);
-        self.bands.push(Band {
+        self.bands.push(TermBand {
             term: term.0,
             term_class: term_class(term),
             x,
             width: 0.0,
-            led,
+            has_leader,
         });
     }
 
@@ -269,13 +271,17 @@ impl Chart {
         if let Some(mut last) = self.bands.pop() {
             last.width = x - last.x;
             self.bands
-                .extend((last.width >= LEAST_WIDTH).then_some(last));
+                .extend((last.width >= MIN_BAND_WIDTH).then_some(last));
         }
     }
 
-    fn close(&mut self, who: Option<ServerId>, to: f64) {
-        if let Some(place) = self.open.iter().position(|(server, _)| *server == who) {
-            let (server, x) = self.open.remove(place);
+    fn end_outage(&mut self, who: Option<ServerId>, to: f64) {
+        if let Some(index) = self
+            .open_outages
+            .iter()
+            .position(|(server, _)| *server == who)
+        {
+            let (server, x) = self.open_outages.remove(index);
             self.outages.push(outage(server, x, to));
         }
     }
@@ -285,30 +291,36 @@ impl Chart {
         if let Some(last) = bands.last_mut() {
             last.width = end - last.x;
         }
-        bands.retain(|band| band.width >= LEAST_WIDTH);
-        let still = self.open.iter().map(|&(who, x)| outage(who, x, end));
-        let [commits, elections, said, replies, violations] =
+        bands.retain(|band| band.width >= MIN_BAND_WIDTH);
+        let ongoing = self
+            .open_outages
+            .iter()
+            .map(|&(who, x)| outage(who, x, end));
+        let [commits, elections, captions, replies, violations] =
             self.lanes.each_ref().map(|lane| lane.path.clone());
         TimelineView {
-            beats: self.beats.iter().copied().collect(),
+            milestones: self.milestones.iter().copied().collect(),
             bands,
-            outages: self.outages.iter().cloned().chain(still).collect(),
+            outages: self.outages.iter().cloned().chain(ongoing).collect(),
             servers: run.world().hosts().len() as u64,
             commits,
             elections,
-            said,
+            captions,
             replies,
             violations,
             start_us: self.clip.start_us,
-            whole_us: self.whole_us,
+            end_us: self.end_us,
             frontier: end,
         }
     }
 }
 
 /// Returns whether a leader could commit a write after this event.
-fn is_led(run: &Run, mark: &Mark) -> bool {
-    let Some(services) = run.outline().map(|outline| outline.pulse().services()) else {
+fn is_available(run: &Run, mark: &RunMark) -> bool {
+    let Some(services) = run
+        .event_index()
+        .map(|outline| outline.metrics().availability_changes())
+    else {
         return false;
     };
     let known = services.partition_point(|service| service.number <= mark.number);
@@ -316,26 +328,26 @@ fn is_led(run: &Run, mark: &Mark) -> bool {
     latest.is_some_and(|service| service.available)
 }
 
-fn outage(server: Option<ServerId>, x: f64, to: f64) -> Outage {
+fn outage(server: Option<ServerId>, x: f64, to: f64) -> OutageSpan {
     let width = (to - x).max(1.0);
-    Outage { x, width, server }
+    OutageSpan { x, width, server }
 }
 
 /// Returns the time at the right edge of the timeline, in microseconds.
 ///
 /// The span starts at one second and doubles whenever it is two thirds full, up to the scenario's
 /// planned end. If the run continues past that end, the span grows with it in steps.
-pub fn whole_us(run: &Run) -> u64 {
+pub fn end_us(run: &Run) -> u64 {
     let frontier_us = run.frontier_time().0;
     let planned_us = run.scenario().until.0;
     if frontier_us <= planned_us {
-        let mut whole_us = LEAST_US;
-        while whole_us < planned_us && frontier_us > whole_us / 3 * 2 {
-            whole_us *= 2;
+        let mut end_us = INITIAL_SPAN_US;
+        while end_us < planned_us && frontier_us > end_us / 3 * 2 {
+            end_us *= 2;
         }
-        whole_us.min(planned_us).max(SHORTEST_US)
+        end_us.min(planned_us).max(MIN_SPAN_US)
     } else {
-        let step_us = planned_us.clamp(SHORTEST_US, LEAST_US);
+        let step_us = planned_us.clamp(MIN_SPAN_US, INITIAL_SPAN_US);
         frontier_us.div_ceil(step_us) * step_us * 5 / 4
     }
 }
@@ -348,39 +360,43 @@ mod tests {
     use raftworks_sim::scenario::parse_action;
 
     fn timeline(run: &Run) -> TimelineView {
-        Chart::default().follow(run, 0)
+        TimelineBuilder::default().update(run, 0)
     }
 
     #[test]
-    fn a_chart_that_grows_is_the_chart_of_the_whole() {
+    fn incremental_timeline_matches_a_fresh_one() {
         let text = "servers 5\nclient pause 20ms\nat 1s crash leader\nat 2s restart down\n\
                     at 3s partition 1 2 | rest\nat 4s heal\nuntil 5s\n";
         let mut run = run_of(text, 0);
-        let mut chart = Chart::default();
+        let mut builder = TimelineBuilder::default();
         for ms in (0..9_000).step_by(170) {
             run.seek_time(raftworks_sim::Time(ms * 1_000));
-            assert_eq!(chart.follow(&run, 0), timeline(&run), "at {ms} ms");
+            assert_eq!(builder.update(&run, 0), timeline(&run), "at {ms} ms");
         }
         // Acting in the past must rebuild the timeline, whether or not the generation changes.
         for (ms, generation) in [(2_500, 0), (1_500, 1), (10, 1)] {
             run.seek_time(raftworks_sim::Time(ms * 1_000));
             let crash: Action = parse_action("crash 3").unwrap();
             run.act(raftworks_sim::Time(ms * 1_000), crash);
-            assert_eq!(chart.follow(&run, generation), timeline(&run), "at {ms} ms");
+            assert_eq!(
+                builder.update(&run, generation),
+                timeline(&run),
+                "at {ms} ms"
+            );
             run.seek_time(raftworks_sim::Time(6_000_000));
-            assert_eq!(chart.follow(&run, generation), timeline(&run));
+            assert_eq!(builder.update(&run, generation), timeline(&run));
         }
     }
 
     #[test]
-    fn terms_follow_each_other_and_faults_have_an_extent() {
+    fn term_bands_are_ordered_and_outages_have_a_duration() {
         let text = "servers 5\nclient pause 20ms\nat 1s crash leader\nat 2s restart down\n\
                     at 3s partition 1 2 | rest\nat 4s heal\nuntil 5s\n";
         let view = timeline(&run_of(text, 5_000_000));
         let led: Vec<u64> = view
             .bands
             .iter()
-            .filter(|b| b.led)
+            .filter(|b| b.has_leader)
             .map(|b| b.term)
             .collect();
         assert!(led.len() >= 2 && led.is_sorted(), "{led:?}");
@@ -395,22 +411,24 @@ mod tests {
     }
 
     #[test]
-    fn a_long_run_draws_no_more_than_its_width() {
+    fn tick_count_is_bounded_by_width() {
         let view = timeline(&run_of(
             "servers 3\nclient pause 0ms\nuntil 1s\n",
             60_000_000,
         ));
         assert!(view.commits.matches('M').count() <= 601);
-        assert!(view.whole_us >= 60_000_000 && view.frontier <= WIDTH);
+        assert!(view.end_us >= 60_000_000 && view.frontier <= WIDTH);
     }
 
     #[test]
-    fn a_candidate_that_is_cut_off_ends_no_term() {
+    fn isolated_candidate_does_not_end_the_term_band() {
         for clients in ["", "client pause 20ms\n"] {
             let text = format!("servers 3\nuntil 3s\n{clients}at 500ms isolate follower\n");
             let bands = timeline(&run_of(&text, 3_000_000)).bands;
             assert!(
-                bands.iter().any(|it| it.led && it.width > 0.8 * WIDTH),
+                bands
+                    .iter()
+                    .any(|it| it.has_leader && it.width > 0.8 * WIDTH),
                 "{bands:?}"
             );
         }

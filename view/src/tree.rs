@@ -8,11 +8,11 @@ mod saved;
 
 use raftworks_sim::{Run, RunAction};
 
-use crate::link::Source;
+use crate::link::ScenarioSource;
 
 /// Maximum number of branches. Beyond it, forking evicts the oldest branch other than the new
 /// branch's parent.
-pub const MOST_BRANCHES: usize = 16;
+pub const MAX_BRANCHES: usize = 16;
 
 /// The stored state of a branch that is not current.
 #[derive(Clone, Debug)]
@@ -20,14 +20,14 @@ pub struct SavedRun {
     /// The branch's run.
     pub run: Run,
     /// The scenario that the run was created from.
-    pub source: Source,
+    pub source: ScenarioSource,
     /// Redo stack: the undone actions, most recently undone last.
     pub undone: Vec<RunAction>,
 }
 
 impl SavedRun {
     /// Creates a saved run with an empty redo stack.
-    pub fn new(run: Run, source: Source) -> SavedRun {
+    pub fn new(run: Run, source: ScenarioSource) -> SavedRun {
         SavedRun {
             run,
             source,
@@ -40,7 +40,7 @@ impl SavedRun {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Fork {
     /// ID of the parent branch.
-    pub of: u32,
+    pub parent: u32,
     /// Number of events shared with the parent.
     pub moment: u64,
 }
@@ -61,9 +61,9 @@ pub struct Branch<R> {
 /// A tree of branches, exactly one of which is current.
 ///
 /// ```
-/// use raftworks_view::tree::Tree;
+/// use raftworks_view::tree::BranchTree;
 ///
-/// let mut tree = Tree::new("original");
+/// let mut tree = BranchTree::new("original");
 /// let branch = tree.fork("crash 1".to_owned(), 100, "first run");
 /// assert_eq!(tree.current(), branch);
 ///
@@ -71,16 +71,16 @@ pub struct Branch<R> {
 /// assert_eq!(tree.switch(0, "second run"), Ok("first run"));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Tree<R> {
+pub struct BranchTree<R> {
     branches: Vec<Branch<R>>,
     current: u32,
-    next: u32,
+    next_id: u32,
 }
 
-impl<R> Tree<R> {
+impl<R> BranchTree<R> {
     /// Creates a tree with a single branch, which has ID 0 and is current.
-    pub fn new(name: &str) -> Tree<R> {
-        Tree {
+    pub fn new(name: &str) -> BranchTree<R> {
+        BranchTree {
             branches: vec![Branch {
                 id: 0,
                 name: name.to_owned(),
@@ -88,7 +88,7 @@ impl<R> Tree<R> {
                 stored: None,
             }],
             current: 0,
-            next: 1,
+            next_id: 1,
         }
     }
 
@@ -114,24 +114,24 @@ impl<R> Tree<R> {
     /// Forks the current branch after `moment` events, makes the new branch current and returns its
     /// ID. `stored` becomes the parent's stored state.
     pub fn fork(&mut self, name: String, moment: u64, stored: R) -> u32 {
-        let of = self.current;
-        if let Some(branch) = self.get_mut(of) {
+        let parent = self.current;
+        if let Some(branch) = self.get_mut(parent) {
             branch.stored = Some(stored);
         }
-        let id = self.next;
-        self.next += 1;
+        let id = self.next_id;
+        self.next_id += 1;
         self.branches.push(Branch {
             id,
             name,
-            fork: Some(Fork { of, moment }),
+            fork: Some(Fork { parent, moment }),
             stored: None,
         });
         self.current = id;
-        if self.branches.len() > MOST_BRANCHES {
+        if self.branches.len() > MAX_BRANCHES {
             let oldest = self
                 .branches
                 .iter()
-                .find(|branch| branch.id != of && branch.id != id);
+                .find(|branch| branch.id != parent && branch.id != id);
             if let Some(oldest) = oldest.map(|branch| branch.id) {
                 self.remove(oldest);
             }
@@ -178,10 +178,10 @@ impl<R> Tree<R> {
         self.branches.retain(|branch| branch.id != id);
         for branch in &mut self.branches {
             if let Some(child) = branch.fork
-                && child.of == id
+                && child.parent == id
             {
                 branch.fork = fork.map(|fork| Fork {
-                    of: fork.of,
+                    parent: fork.parent,
                     moment: fork.moment.min(child.moment),
                 });
             }
@@ -193,10 +193,10 @@ impl<R> Tree<R> {
         let mut depth = 0;
         let mut at = self.get(id);
         while let Some(fork) = at.and_then(|branch| branch.fork)
-            && depth < MOST_BRANCHES
+            && depth < MAX_BRANCHES
         {
             depth += 1;
-            at = self.get(fork.of);
+            at = self.get(fork.parent);
         }
         depth
     }
@@ -207,8 +207,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn acting_in_the_past_keeps_the_future_under_its_name() {
-        let mut tree = Tree::new("original");
+    fn fork_and_switch_preserve_stored_runs() {
+        let mut tree = BranchTree::new("original");
         let one = tree.fork("crash 1".to_owned(), 100, "the first run");
         assert_eq!((tree.current(), tree.branches().len()), (one, 2));
         assert_eq!(tree.get(0).unwrap().stored, Some("the first run"));
@@ -216,7 +216,10 @@ mod tests {
         let two = tree.fork("crash 2".to_owned(), 50, "the first run again");
         assert_eq!(
             tree.get(two).unwrap().fork,
-            Some(Fork { of: 0, moment: 50 })
+            Some(Fork {
+                parent: 0,
+                moment: 50
+            })
         );
         assert_eq!(tree.get(one).unwrap().stored, Some("the crashed run"));
         assert_eq!(tree.switch(9, "lost?"), Err("lost?"), "nothing is lost");
@@ -230,8 +233,8 @@ mod tests {
     }
 
     #[test]
-    fn removing_hands_children_on() {
-        let mut tree = Tree::new("original");
+    fn removing_a_branch_reparents_its_children() {
+        let mut tree = BranchTree::new("original");
         let one = tree.fork("one".to_owned(), 100, ());
         let two = tree.fork("two".to_owned(), 300, ());
         let three = tree.fork("three".to_owned(), 400, ());
@@ -239,7 +242,10 @@ mod tests {
         tree.remove(one);
         assert_eq!(
             tree.get(two).unwrap().fork,
-            Some(Fork { of: 0, moment: 100 })
+            Some(Fork {
+                parent: 0,
+                moment: 100
+            })
         );
         tree.remove(three);
         assert!(tree.get(three).is_some(), "it is played");
@@ -249,12 +255,12 @@ mod tests {
     }
 
     #[test]
-    fn there_is_an_end_to_it() {
-        let mut tree = Tree::new("original");
+    fn branch_count_is_bounded() {
+        let mut tree = BranchTree::new("original");
         for number in 0..100 {
             tree.fork(format!("branch {number}"), number, number);
         }
-        assert_eq!(tree.branches().len(), MOST_BRANCHES);
+        assert_eq!(tree.branches().len(), MAX_BRANCHES);
         let played = tree
             .branches()
             .iter()

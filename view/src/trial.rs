@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Judge, Verdict};
+use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::{Run, Scenario};
 
 use crate::t;
@@ -18,29 +18,29 @@ const MAX_EVENTS: u64 = 150_000;
 
 /// The result of one check across all seeds tried.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Tried {
+pub struct SeedCheckResult {
     /// Whether the check passed with every seed.
-    pub good: bool,
+    pub passed: bool,
     /// Localized description of the result.
     pub text: String,
 }
 
 /// The first failing seed, the failure seen with it, and the number of failing seeds. `None` if no
 /// seed has failed.
-type Fault = Option<(u64, String, u64)>;
+type SeedFailures = Option<(u64, String, u64)>;
 
-fn blame(fault: &mut Fault, seed: u64, seen: &str) {
-    match fault {
+fn record_failure(failure: &mut SeedFailures, seed: u64, seen: &str) {
+    match failure {
         Some((_, _, count)) => *count += 1,
-        None => *fault = Some((seed, seen.to_owned(), 1)),
+        None => *failure = Some((seed, seen.to_owned(), 1)),
     }
 }
 
 /// Runs `scenario` with several seeds. Returns one result per expectation, and a final one for
 /// unexpected violations and aborted runs.
-pub fn trial(scenario: Scenario) -> Vec<Tried> {
+pub fn check_with_seeds(scenario: Scenario) -> Vec<SeedCheckResult> {
     let scenario = Arc::new(scenario);
-    let mut faults: Vec<Fault> = vec![None; scenario.expectations.len()];
+    let mut failures: Vec<SeedFailures> = vec![None; scenario.expectations.len()];
     let mut unexpected = None;
     let others = FIRST_OTHER_SEED..FIRST_OTHER_SEED + OTHER_SEEDS;
     let (mut seeds, mut events) = (0_u64, 0);
@@ -48,48 +48,50 @@ pub fn trial(scenario: Scenario) -> Vec<Tried> {
         if seeds > 0 && events >= MAX_EVENTS {
             break;
         }
-        let (run, verdicts) = play(&scenario, seed);
-        for (fault, verdict) in faults.iter_mut().zip(verdicts) {
-            if let Some(seen) = &verdict.seen {
-                blame(fault, seed, &words::seen(seen));
+        let (run, verdicts) = run_with_seed(&scenario, seed);
+        for (failure, verdict) in failures.iter_mut().zip(verdicts) {
+            if let Some(seen) = &verdict.failure {
+                record_failure(failure, seed, &words::seen(seen));
             }
         }
         let world = run.world();
-        let violation = scenario.unexpected(world.violations()).next();
-        let finding = world.finding().map(words::finding);
+        let violation = scenario.unexpected_violations(world.violations()).next();
+        let finding = world.abort_reason().map(words::finding);
         if let Some(seen) = violation.map(words::violation).or(finding) {
-            blame(&mut unexpected, seed, &seen);
+            record_failure(&mut unexpected, seed, &seen);
         }
         seeds += 1;
         events += run.moment();
     }
-    let expectations = scenario.expectations.iter().zip(faults);
-    let expectations = expectations.map(|(expectation, fault)| {
-        let what = words::line_says(expectation.line, &expectation.to_string());
-        tried(&what, fault, seeds)
+    let expectations = scenario.expectations.iter().zip(failures);
+    let expectations = expectations.map(|(expectation, failure)| {
+        let description = words::line_says(expectation.line, &expectation.to_string());
+        tried(&description, failure, seeds)
     });
     let properties = tried(t!("editor-properties-hold"), unexpected, seeds);
     expectations.chain([properties]).collect()
 }
 
-fn tried(what: &str, fault: Fault, seeds: u64) -> Tried {
-    Tried {
-        good: fault.is_none(),
-        text: match fault {
-            None => words::came_out(what, seeds),
-            Some((seed, seen, count)) => words::did_not_come_out(what, seed, &seen, count, seeds),
+fn tried(description: &str, failure: SeedFailures, seeds: u64) -> SeedCheckResult {
+    SeedCheckResult {
+        passed: failure.is_none(),
+        text: match failure {
+            None => words::came_out(description, seeds),
+            Some((seed, seen, count)) => {
+                words::did_not_come_out(description, seed, &seen, count, seeds)
+            }
         },
     }
 }
 
-fn play(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<Verdict>) {
+fn run_with_seed(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<ExpectationResult>) {
     let mut run = Run::new(Arc::clone(scenario), seed);
-    let mut judge = Judge::new(Arc::clone(scenario));
-    judge.observe(run.world());
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
+    checker.observe(run.world());
     while run.moment() < MAX_EVENTS && run.next_event_by(scenario.until).is_some() {
-        judge.observe(run.world());
+        checker.observe(run.world());
     }
-    let verdicts = judge.finish(run.world());
+    let verdicts = checker.finish(run.world());
     (run, verdicts)
 }
 
@@ -99,12 +101,12 @@ mod tests {
 
     fn tried(text: &str) -> Vec<(bool, String)> {
         let scenario = Scenario::parse(text).unwrap();
-        let tried = trial(scenario).into_iter();
-        tried.map(|one| (one.good, one.text)).collect()
+        let tried = check_with_seeds(scenario).into_iter();
+        tried.map(|one| (one.passed, one.text)).collect()
     }
 
     #[test]
-    fn what_comes_out_with_every_seed_is_said_so() {
+    fn reports_success_with_all_seeds() {
         let all = tried("servers 3\nuntil 2s\nexpect leader by 2s\n");
         assert_eq!(
             all,
@@ -122,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_come_out_says_with_which_seed_and_what_was_seen() {
+    fn failure_reports_the_seed_and_the_observed_state() {
         let all = tried("servers 3\nseed 7\nuntil 1s\nexpect term 9 by 1s\n");
         assert!(!all[0].0 && all[1].0);
         let begin = "line 4: expect term 9 by 1s: not with seed 7 (21 of 21 seeds): at the end: ";
@@ -131,7 +133,7 @@ mod tests {
         let all = tried(unsound);
         assert!(!all[0].0 && all[0].1.contains("Log Matching"), "{all:?}");
         let all = tried(&format!("{unsound}expect violates log-matching by 1ms\n"));
-        assert!(all.iter().all(|(good, _)| *good), "{all:?}");
+        assert!(all.iter().all(|(passed, _)| *passed), "{all:?}");
     }
 
     /// The event limit keeps the check short.

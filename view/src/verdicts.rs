@@ -4,57 +4,60 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::liveness::{Bounds, Demand, Liveness, Missing};
+use raftworks_sim::check::liveness::{
+    LivenessBounds, LivenessChecker, LivenessFailure, LivenessRequirement,
+};
 use raftworks_sim::{
-    Action, Answer, Covered, EventKind, Explanation, Record, ServerId, Time, Told, World,
+    Action, CoverageItem, EventKind, KeyAnalysis, LinearizabilityResult, OperationRecord,
+    ResponseBody, ServerId, Time, World,
 };
 
 /// Step limit of the linearizability search, per key.
-const SEARCH_STEPS: u64 = 200_000;
+const MAX_SEARCH_STEPS: u64 = 200_000;
 /// Number of operations to show from the end of a linearization.
-const SHOWN: usize = 6;
+const MAX_SHOWN_OPERATIONS: usize = 6;
 /// Maximum number of events to simulate in the recovery check.
-const MOST_EVENTS: u64 = 300_000;
+const MAX_RECOVERY_EVENTS: u64 = 300_000;
 
 /// The result of checking the client history for linearizability.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Linear {
+pub struct LinearizabilityView {
     /// The result for the whole history.
-    pub told: Told,
+    pub result: LinearizabilityResult,
     /// Number of operations in the history.
     pub operations: u64,
     /// The keys that needed a search, because log order is not a valid linearization for them.
-    pub keys: Vec<KeyOrder>,
+    pub keys: Vec<KeyLinearization>,
 }
 
 /// The result of the linearizability search for one key.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct KeyOrder {
+pub struct KeyLinearization {
     /// The key.
     pub key: Arc<str>,
     /// The result for this key.
-    pub told: Told,
+    pub result: LinearizabilityResult,
     /// Number of steps that the search took.
     pub steps: u64,
     /// The last operations of the longest valid linearization found.
-    pub order: Vec<Heard>,
+    pub order: Vec<ObservedOperation>,
     /// Number of earlier operations omitted from `order`.
-    pub before: usize,
+    pub omitted: usize,
     /// The operation whose response cannot be explained after `order`.
-    pub stuck: Option<Heard>,
+    pub stuck: Option<ObservedOperation>,
     /// The last write in the linearization, which conflicts with that response.
-    pub conflict: Option<Heard>,
+    pub conflict: Option<ObservedOperation>,
 }
 
 /// An operation as observed by its client.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Heard {
+pub struct ObservedOperation {
     /// The client's id.
     pub client: u32,
     /// The formatted request, such as `x=5`.
     pub invocation: String,
     /// The formatted response, if one arrived.
-    pub answer: Option<String>,
+    pub response: Option<String>,
     /// The number of the event in which the operation was invoked.
     pub event: u64,
     /// Virtual time of the invocation, in microseconds.
@@ -64,41 +67,43 @@ pub struct Heard {
 }
 
 /// Checks the client history of `world` for linearizability.
-pub fn linear(world: &World) -> Linear {
-    let found = world.linearizability(SEARCH_STEPS);
+pub fn check_linearizability(world: &World) -> LinearizabilityView {
+    let found = world.linearizability(MAX_SEARCH_STEPS);
     let keys = found.searched.into_iter();
-    Linear {
-        told: found.told,
+    LinearizabilityView {
+        result: found.result,
         operations: world.history().len(),
-        keys: keys.map(|(key, one)| key_order(world, key, &one)).collect(),
+        keys: keys
+            .map(|(key, one)| key_linearization(world, key, &one))
+            .collect(),
     }
 }
 
-fn key_order(world: &World, key: Arc<str>, one: &Explanation) -> KeyOrder {
-    let operation = |number: &u64| world.history().get(*number).map(told);
-    let before = one.order.len().saturating_sub(SHOWN);
-    KeyOrder {
+fn key_linearization(world: &World, key: Arc<str>, one: &KeyAnalysis) -> KeyLinearization {
+    let operation = |number: &u64| world.history().get(*number).map(observed_operation);
+    let omitted = one.order.len().saturating_sub(MAX_SHOWN_OPERATIONS);
+    KeyLinearization {
         key,
-        told: one.told,
+        result: one.result,
         steps: one.steps,
-        order: one.order[before..].iter().filter_map(operation).collect(),
-        before,
+        order: one.order[omitted..].iter().filter_map(operation).collect(),
+        omitted,
         stuck: one.stuck.as_ref().and_then(operation),
         conflict: one.conflict.as_ref().and_then(operation),
     }
 }
 
-fn told(record: &Record) -> Heard {
-    use raftworks_sim::check::history::End;
-    let answer = match &record.end {
-        End::Answered { outcome, .. } => Some(crate::words::outcome(outcome)),
-        End::Failed { .. } => Some(crate::words::answer_name(&Answer::Failed)),
-        End::Open | End::GivenUp { .. } => None,
+fn observed_operation(record: &OperationRecord) -> ObservedOperation {
+    use raftworks_sim::check::history::OperationStatus;
+    let response = match &record.status {
+        OperationStatus::Completed { outcome, .. } => Some(crate::words::outcome(outcome)),
+        OperationStatus::Failed { .. } => Some(crate::words::answer_name(&ResponseBody::Failed)),
+        OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
     };
-    Heard {
+    ObservedOperation {
         client: record.client.0,
         invocation: record.invocation.to_string(),
-        answer,
+        response,
         event: record.invoked.event,
         from_us: record.invoked.time.0,
         to_us: record.returned().map(|at| at.time.0),
@@ -107,102 +112,108 @@ fn told(record: &Record) -> Heard {
 
 /// The result of checking that the cluster recovers once a quorum is healed permanently.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Recovery {
+pub struct RecoveryView {
     /// The servers in the healed quorum.
-    pub core: Vec<ServerId>,
+    pub healed: Vec<ServerId>,
     /// The overall outcome.
-    pub end: RecoveryEnd,
+    pub end: RecoveryOutcome,
     /// Each liveness requirement with its deadline and, if it was met, the time it took. Both are
     /// in microseconds since healing.
-    pub demands: Vec<(Demand, u64, Option<u64>)>,
+    pub requirements: Vec<(LivenessRequirement, u64, Option<u64>)>,
 }
 
 /// The outcome of the recovery phase.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum RecoveryEnd {
+pub enum RecoveryOutcome {
     /// Every requirement was met in time.
     Recovered,
     /// A requirement was not met. Holds the state observed instead.
-    Missing(Missing),
+    Failed(LivenessFailure),
     /// Liveness is not guaranteed with these settings.
-    NotPromised,
+    NotGuaranteed,
     /// No quorum could be healed.
-    NoCore,
+    NoQuorum,
     /// The simulation ended without a result.
     Unknown,
 }
 
 /// Heals a quorum in a copy of `world` at time `at`, and simulates until the liveness check has a
 /// result or the event limit is reached.
-pub fn recovery(world: &World, at: Time) -> Recovery {
+pub fn check_recovery(world: &World, at: Time) -> RecoveryView {
     let mut world = world.clone();
     world.act(at, Action::Settle);
     let done = matches!(
         world.last_event().map(|event| &event.kind),
         Some(EventKind::Acted { skipped: None, .. })
     );
-    let Some(mut liveness) = Liveness::new(&world).filter(|_| done) else {
-        return Recovery {
-            core: Vec::new(),
-            end: RecoveryEnd::NoCore,
-            demands: Vec::new(),
+    let Some(mut liveness) = LivenessChecker::new(&world).filter(|_| done) else {
+        return RecoveryView {
+            healed: Vec::new(),
+            end: RecoveryOutcome::NoQuorum,
+            requirements: Vec::new(),
         };
     };
     let bounds = liveness.bounds();
-    let last = world.events() + MOST_EVENTS;
+    let last = world.events() + MAX_RECOVERY_EVENTS;
     while liveness.verdict().is_none() && world.events() < last && world.step().is_some() {
         liveness.observe(&world);
     }
-    let core = world.calm().map_or(Vec::new(), |calm| calm.core.clone());
+    let healed = world
+        .healed_quorum()
+        .map_or(Vec::new(), |calm| calm.servers.clone());
     let Some(verdict) = liveness.verdict() else {
-        return Recovery {
-            core,
-            end: RecoveryEnd::Unknown,
-            demands: Vec::new(),
+        return RecoveryView {
+            healed,
+            end: RecoveryOutcome::Unknown,
+            requirements: Vec::new(),
         };
     };
     let mut missing = verdict
-        .outcomes
+        .results
         .iter()
-        .filter_map(|outcome| outcome.missing.clone());
+        .filter_map(|outcome| outcome.failure.clone());
     let end = match missing.next() {
-        Some(missing) => RecoveryEnd::Missing(missing),
-        None if verdict.promised => RecoveryEnd::Recovered,
-        None => RecoveryEnd::NotPromised,
+        Some(missing) => RecoveryOutcome::Failed(missing),
+        None if verdict.guaranteed => RecoveryOutcome::Recovered,
+        None => RecoveryOutcome::NotGuaranteed,
     };
     let since = verdict.since.0;
-    let demands = verdict.outcomes.iter().zip(bounds.iter().cycle());
-    let demands = demands.map(|(outcome, bounds)| {
+    let requirements = verdict.results.iter().zip(bounds.iter().cycle());
+    let requirements = requirements.map(|(outcome, bounds)| {
         let took = outcome.met_at.map(|at| at.0 - since);
-        (outcome.demand, bound_of(outcome.demand, bounds), took)
+        (
+            outcome.requirement,
+            deadline_us(outcome.requirement, bounds),
+            took,
+        )
     });
-    Recovery {
-        core,
+    RecoveryView {
+        healed,
         end,
-        demands: demands.collect(),
+        requirements: requirements.collect(),
     }
 }
 
 /// Returns the deadline of a liveness requirement, in microseconds since healing.
-fn bound_of(demand: Demand, bounds: &Bounds) -> u64 {
+fn deadline_us(demand: LivenessRequirement, bounds: &LivenessBounds) -> u64 {
     let after_leader = match demand {
-        Demand::Leader => 0,
-        Demand::StableLeader => bounds.leads_us,
-        Demand::Answers => bounds.answer_us,
-        Demand::Convergence => bounds.convergence_us,
-        Demand::LeavesJoint => bounds.convergence_us + bounds.answer_us,
+        LivenessRequirement::Leader => 0,
+        LivenessRequirement::StableLeader => bounds.stable_leader_us,
+        LivenessRequirement::Responses => bounds.response_us,
+        LivenessRequirement::Convergence => bounds.convergence_us,
+        LivenessRequirement::LeavesJoint => bounds.convergence_us + bounds.response_us,
     };
     bounds.leader_us + after_leader
 }
 
 /// The names of the coverage groups.
-pub const GROUPS: [&str; 8] = [
+pub const COVERAGE_GROUPS: [&str; 8] = [
     "message", "decision", "role", "action", "event", "effect", "property", "danger",
 ];
 
 /// The coverage of one group of items.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Exercised {
+pub struct CoverageGroupView {
     /// The group's name, one of [`COVERAGE_GROUPS`].
     pub group: &'static str,
     /// The items that occurred, with their counts.
@@ -212,11 +223,11 @@ pub struct Exercised {
 }
 
 /// Returns the coverage of the run so far, by group.
-pub fn exercised(world: &World) -> Vec<Exercised> {
-    let mut groups: Vec<Exercised> = Vec::new();
+pub fn coverage_groups(world: &World) -> Vec<CoverageGroupView> {
+    let mut groups: Vec<CoverageGroupView> = Vec::new();
     for item in world.coverage().items().filter(can_happen) {
         if groups.last().is_none_or(|last| last.group != item.group) {
-            groups.push(Exercised {
+            groups.push(CoverageGroupView {
                 group: item.group,
                 seen: Vec::new(),
                 missing: Vec::new(),
@@ -225,7 +236,9 @@ pub fn exercised(world: &World) -> Vec<Exercised> {
         let Some(group) = groups.last_mut() else {
             continue;
         };
-        let name = format!("{} {}", item.name, item.how).trim_end().to_owned();
+        let name = format!("{} {}", item.name, item.qualifier)
+            .trim_end()
+            .to_owned();
         match item.count {
             0 => group.missing.push(name),
             count => group.seen.push((name, count)),
@@ -235,8 +248,8 @@ pub fn exercised(world: &World) -> Vec<Exercised> {
 }
 
 /// Excludes transitions from a role to itself, which cannot occur.
-fn can_happen(item: &Covered) -> bool {
-    item.group != "role" || item.name != item.how
+fn can_happen(item: &CoverageItem) -> bool {
+    item.group != "role" || item.name != item.qualifier
 }
 
 #[cfg(test)]
@@ -245,31 +258,38 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_order_of_the_log_is_the_proof_of_a_good_history() {
+    fn log_order_linearizes_a_correct_history() {
         let run = run_of(
             "servers 3\nclient pause 10ms reads 30%\nclient pause 10ms\n",
             2_000_000,
         );
-        let view = linear(run.world());
-        assert_eq!((view.told, view.keys.len()), (Told::Linearizable, 0));
+        let view = check_linearizability(run.world());
+        assert_eq!(
+            (view.result, view.keys.len()),
+            (LinearizabilityResult::Linearizable, 0)
+        );
         assert!(view.operations > 50);
     }
 
     /// A stale lease read is reported together with the write that it conflicts with.
     #[test]
-    fn a_bad_history_says_which_operations_conflict_and_which_order_was_tried() {
+    fn non_linearizable_history_reports_the_conflicting_operations() {
         let file = crate::scenarios::find("clock-out-of-bounds").unwrap();
         let run = run_of(file.text(), 10_000_000);
-        let view = linear(run.world());
-        assert_eq!(view.told, Told::NotLinearizable);
-        let key = view.keys.iter().find(|key| key.told == view.told).unwrap();
+        let view = check_linearizability(run.world());
+        assert_eq!(view.result, LinearizabilityResult::NotLinearizable);
+        let key = view
+            .keys
+            .iter()
+            .find(|key| key.result == view.result)
+            .unwrap();
         let (stuck, conflict) = (key.stuck.clone().unwrap(), key.conflict.clone().unwrap());
         assert!(
-            stuck.invocation.ends_with('?') && stuck.answer.is_some(),
+            stuck.invocation.ends_with('?') && stuck.response.is_some(),
             "{stuck:?}"
         );
         assert!(conflict.invocation.contains('='), "{conflict:?}");
-        assert!(!key.order.is_empty() && key.order.len() <= SHOWN);
+        assert!(!key.order.is_empty() && key.order.len() <= MAX_SHOWN_OPERATIONS);
         let text = crate::words::key_order(key);
         assert!(
             text.contains(&stuck.invocation) && text.contains(&conflict.invocation),
@@ -277,9 +297,9 @@ mod tests {
         );
     }
 
-    fn recovers(text: &str, until_us: u64) -> Recovery {
+    fn recovers(text: &str, until_us: u64) -> RecoveryView {
         let run = run_of(text, until_us);
-        recovery(run.world(), Time(until_us))
+        check_recovery(run.world(), Time(until_us))
     }
 
     #[test]
@@ -288,20 +308,23 @@ mod tests {
             "servers 5\nclient pause 20ms\nat 1s partition 1 2 | 3 4 | 5\nat 1s crash 3\n",
             2_000_000,
         );
-        assert_eq!(view.end, RecoveryEnd::Recovered);
-        assert!(view.core.len() >= 3 && view.demands.len() == 5, "{view:?}");
-        for (demand, bound, took) in view.demands {
+        assert_eq!(view.end, RecoveryOutcome::Recovered);
+        assert!(
+            view.healed.len() >= 3 && view.requirements.len() == 5,
+            "{view:?}"
+        );
+        for (demand, bound, took) in view.requirements {
             assert!(took.unwrap() <= bound, "{demand:?}");
         }
     }
 
     #[test]
-    fn what_cannot_be_healed_or_is_not_promised_is_said() {
+    fn recovery_is_not_guaranteed_with_a_fixed_election_timeout() {
         let none = recovers(
             "servers 3\nmembers 1 2 3\nelection-timeout 150ms\n",
             100_000,
         );
-        assert_eq!(none.end, RecoveryEnd::NotPromised);
+        assert_eq!(none.end, RecoveryOutcome::NotGuaranteed);
         let view = recovers(
             "servers 3\nrule random-timeouts off\nelection-timeout 150ms..300ms\n",
             100_000,
@@ -309,21 +332,23 @@ mod tests {
         assert!(
             matches!(
                 view.end,
-                RecoveryEnd::Missing(_) | RecoveryEnd::NotPromised | RecoveryEnd::Recovered
+                RecoveryOutcome::Failed(_)
+                    | RecoveryOutcome::NotGuaranteed
+                    | RecoveryOutcome::Recovered
             ),
             "{view:?}"
         );
     }
 
     #[test]
-    fn what_was_exercised_and_what_not_are_all_there_is() {
+    fn every_coverage_item_is_either_seen_or_missing() {
         let run = run_of(
             "servers 3\nclient pause 20ms\nat 600ms crash leader\n",
             2_000_000,
         );
-        let groups = exercised(run.world());
+        let groups = coverage_groups(run.world());
         let names: Vec<_> = groups.iter().map(|group| group.group).collect();
-        assert_eq!(names, GROUPS);
+        assert_eq!(names, COVERAGE_GROUPS);
         let all: usize = groups
             .iter()
             .map(|group| group.seen.len() + group.missing.len())

@@ -2,7 +2,7 @@
 //! causes, each linked to its event.
 
 use raftworks_sim::analysis::causes::{
-    Fact, Question, about_client, about_cluster, about_server, ask,
+    CausalFact, CausalQuery, client_queries, cluster_queries, explain, server_queries,
 };
 use raftworks_sim::{ClientId, Run};
 
@@ -11,14 +11,14 @@ use crate::words::{self, Sentence};
 
 /// One step in a chain of causes.
 #[derive(Clone, Debug)]
-pub struct StepView {
+pub struct CauseStep {
     /// The number of the step's event and its virtual time in microseconds, if the step has an
     /// event.
     pub event: Option<(u64, u64)>,
-    fact: Fact,
+    fact: CausalFact,
 }
 
-impl StepView {
+impl CauseStep {
     /// Returns the step's description in the current language.
     pub fn sentence(&self) -> Sentence {
         words::fact(&self.fact)
@@ -27,67 +27,67 @@ impl StepView {
 
 /// The answer to a question, as of the position at which it was asked.
 #[derive(Clone, Debug)]
-pub struct AnswerView {
+pub struct WhyAnswer {
     /// The question.
-    pub question: Question,
+    pub question: CausalQuery,
     /// The steps, from the effect back to its root cause.
-    pub steps: Vec<StepView>,
+    pub steps: Vec<CauseStep>,
     /// The seed and branch of the run that the answer applies to.
-    pub about: (u64, u32),
+    pub run_id: (u64, u32),
     /// The event index at which the question was asked.
     moment: u64,
 }
 
 /// The question, run and position determine the answer, so the steps need not be compared.
-impl PartialEq for AnswerView {
-    fn eq(&self, other: &AnswerView) -> bool {
-        let key = |view: &AnswerView| (view.question, view.about, view.moment);
+impl PartialEq for WhyAnswer {
+    fn eq(&self, other: &WhyAnswer) -> bool {
+        let key = |view: &WhyAnswer| (view.question, view.run_id, view.moment);
         key(self) == key(other)
     }
 }
 
 /// Returns the questions that can be asked about `selection`.
-pub fn questions(run: &Run, selection: Selection) -> Vec<Question> {
+pub fn questions(run: &Run, selection: Selection) -> Vec<CausalQuery> {
     match selection {
         Selection::Server(id) => {
-            let mut questions = about_server(run, id);
+            let mut questions = server_queries(run, id);
             // For a follower, also offer the question of how its leader was elected.
             let host = run
                 .world()
                 .host(id)
-                .filter(|host| host.is_up() && !host.leads());
+                .filter(|host| host.is_up() && !host.is_leader());
             if let Some(leader) = host.and_then(|host| host.node().leader()) {
-                let elected = Question::Election(leader);
+                let elected = CausalQuery::Election(leader);
                 questions.extend(
-                    about_server(run, leader)
+                    server_queries(run, leader)
                         .into_iter()
                         .find(|it| *it == elected),
                 );
             }
             questions
         }
-        Selection::Client(id) => about_client(run, ClientId(id)),
+        Selection::Client(id) => client_queries(run, ClientId(id)),
         Selection::Message(_) | Selection::Link(..) | Selection::Cluster | Selection::Nothing => {
-            about_cluster(run)
+            cluster_queries(run)
         }
     }
 }
 
 /// Answers `question` at the playhead. `branch` identifies the branch that `run` belongs to.
-pub fn answer(run: &Run, question: Question, branch: u32) -> AnswerView {
-    let briefs = run.outline().map(raftworks_sim::Outline::briefs);
+pub fn answer(run: &Run, question: CausalQuery, branch: u32) -> WhyAnswer {
+    let summaries = run.event_index().map(raftworks_sim::EventIndex::summaries);
     let time = |number: u64| {
-        let brief = briefs.and_then(|briefs| briefs.get(number as usize));
-        brief.map(|brief| (number, brief.time.0))
+        let summary = summaries.and_then(|summaries| summaries.get(number as usize));
+        summary.map(|summary| (number, summary.time.0))
     };
-    let steps = ask(run, question).into_iter().map(|step| StepView {
+    let steps = explain(run, question).into_iter().map(|step| CauseStep {
         event: step.event.and_then(time),
         fact: step.fact,
     });
-    AnswerView {
+    WhyAnswer {
         question,
         steps: steps.collect(),
-        about: (run.seed(), branch),
+        run_id: (run.seed(), branch),
         moment: run.moment(),
     }
 }
@@ -99,7 +99,7 @@ mod tests {
     use raftworks_sim::ServerId;
 
     #[test]
-    fn every_answer_of_every_scenario_is_made_of_sentences() {
+    fn answers_in_all_scenarios_are_short_sentences() {
         for file in crate::scenarios::LIST {
             let until = run_of(file.text(), 0).scenario().until.0.min(3_000_000);
             for part in 1..=3 {

@@ -1,13 +1,13 @@
 //! Checks that the book's reference pages match the code.
 
 use raftworks_sim::Rule;
-use raftworks_view::query::{KEYS, classes, reasons};
+use raftworks_view::query::{FILTER_KEYS, classes, reasons};
 use raftworks_view::words::rule_text;
 
 #[test]
 fn the_event_filter_page_lists_every_keyword() {
     let text = include_str!("../../docs/event-filter.md");
-    let keys = KEYS.iter().map(|(name, _)| format!("| `{name}:"));
+    let keys = FILTER_KEYS.iter().map(|(name, _)| format!("| `{name}:"));
     let names = classes()
         .chain(reasons(false))
         .map(|name| format!("`{name}`"));

@@ -3,7 +3,7 @@
 //! One is the placeholder that the playground shows while the WebAssembly module loads, after which
 //! the app resumes from the same point. The other is the election shown in the README.
 //!
-//! Regenerate them with `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test first_picture`.
+//! Regenerate them with `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test placeholder`.
 
 #![cfg(not(target_arch = "wasm32"))]
 
@@ -13,22 +13,22 @@ use std::sync::Arc;
 use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::escape;
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::narration::{split, until_next_sentence};
-use raftworks_view::picture::Room;
-use raftworks_view::picture::film::{Cut, Subject, film};
-use raftworks_view::scenarios::{chapter_file, chapters};
+use raftworks_view::narration::{split_first_sentence, until_next_caption};
+use raftworks_view::picture::Viewport;
+use raftworks_view::picture::film::{ImageSubject, RecordOptions, record};
+use raftworks_view::scenarios::{chapter_count, chapter_file};
 use raftworks_view::t;
 
-const PAGE: &str = "../static/first.html";
-const STYLE: &str = "../static/first.css";
+const PLACEHOLDER_HTML: &str = "../static/first.html";
+const PLACEHOLDER_CSS: &str = "../static/first.css";
 
-const README: &str = "../docs/pictures/election.svg";
+const README_SVG: &str = "../docs/pictures/election.svg";
 
 /// CSS class, width and height of the cluster view in a 1280×800 window and on a phone.
 const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 446.0)];
 
 /// Returns an HTML element with English text and its German translation in `data-de`.
-fn in_both(tag: &str, class: &str, english: &str, german: &str) -> String {
+fn bilingual_element(tag: &str, class: &str, english: &str, german: &str) -> String {
     let (text, other) = (escape::xml(english), escape::xml(german));
     let class = match class {
         "" => String::new(),
@@ -42,93 +42,107 @@ fn first_chapter() -> Run {
     let scenario = Scenario::parse(chapter_file(1).unwrap().text()).unwrap();
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed);
-    let (first, _) = until_next_sentence(&run).unwrap();
+    let (first, _) = until_next_caption(&run).unwrap();
     run.seek(first + 1);
     run
 }
 
 /// Renders the chapter's first election as an animated SVG.
-fn election() -> String {
+fn election_svg() -> String {
     let run = first_chapter();
     let from = run.world().now();
-    let cut = Cut {
-        subject: Subject::default(),
-        room: Room {
+    let options = RecordOptions {
+        subject: ImageSubject::default(),
+        viewport: Viewport {
             width: 440.0,
             height: 480.0,
-            ..Room::default()
+            ..Viewport::default()
         },
         from,
         until: Time(from.0 + 275_000),
         has_captions: true,
-        name: "f",
+        css_prefix: "f",
     };
-    film(run, &cut).to_svg(None)
+    record(run, &options).to_svg(None)
 }
 
-fn first_picture() -> (String, String) {
+fn placeholder() -> (String, String) {
     let run = first_chapter();
     let from = run.world().now();
-    let (_, length_us) = until_next_sentence(&run).unwrap();
-    let said = run.world().caption().unwrap().text.to_string();
-    let german = run.scenario().in_language("de", &said);
+    let (_, length_us) = until_next_caption(&run).unwrap();
+    let english = run.world().caption().unwrap().text.to_string();
+    let german = run.scenario().localize("de", &english);
 
     let title = &run.scenario().title;
-    let place = |language| {
+    let chapter_label = |language| {
         i18n::with_language(language, || {
-            t!("player-chapter", chapter = 1, chapters = chapters())
+            t!("player-chapter", chapter = 1, chapters = chapter_count())
         })
     };
-    let mut page = "<section class=\"words\"><div class=\"where\">".to_owned();
-    page += &in_both("b", "", title, run.scenario().in_language("de", title));
-    page += &in_both(
+    let mut html = "<section class=\"words\"><div class=\"where\">".to_owned();
+    html += &bilingual_element("b", "", title, run.scenario().localize("de", title));
+    html += &bilingual_element(
         "span",
         "",
-        &place(Language::English),
-        &place(Language::German),
+        &chapter_label(Language::English),
+        &chapter_label(Language::German),
     );
-    page += "</div><div class=\"sentence\">";
-    page += &in_both("h1", "say", split(&said).0, split(german).0);
-    page += &in_both("p", "more", split(&said).1, split(german).1);
-    page += "</div></section>\n<section class=\"picture\" aria-hidden=\"true\">\n";
+    html += "</div><div class=\"sentence\">";
+    html += &bilingual_element(
+        "h1",
+        "say",
+        split_first_sentence(&english).0,
+        split_first_sentence(german).0,
+    );
+    html += &bilingual_element(
+        "p",
+        "more",
+        split_first_sentence(&english).1,
+        split_first_sentence(german).1,
+    );
+    html += "</div></section>\n<section class=\"picture\" aria-hidden=\"true\">\n";
     let mut style = "@layer picture {\n".to_owned();
     for (name, width, height) in SIZES {
-        let room = Room {
+        let viewport = Viewport {
             width,
             height,
-            ..Room::default()
+            ..Viewport::default()
         };
-        let film = film(
+        let film = record(
             run.fork(),
-            &Cut {
-                subject: Subject::default(),
-                room,
+            &RecordOptions {
+                subject: ImageSubject::default(),
+                viewport,
                 from,
                 until: Time(from.0 + length_us - 1),
                 has_captions: false,
-                name,
+                css_prefix: name,
             },
         );
-        let picture = &film.picture;
+        let picture = &film.markup;
         writeln!(
-            page,
+            html,
             "<svg class=\"cluster film {name}\" viewBox=\"0 0 {width} {height}\">{picture}</svg>"
         )
         .unwrap();
-        style += &film.motion;
+        style += &film.css;
     }
-    (page + "</section>\n", style + "}\n")
+    (html + "</section>\n", style + "}\n")
 }
 
 #[test]
-fn the_page_and_the_readme_begin_with_the_first_chapter() {
-    let (page, style) = first_picture();
-    for (path, text) in [(PAGE, page), (STYLE, style), (README, election())] {
+fn generated_animations_are_up_to_date() {
+    let (html, style) = placeholder();
+    for (path, text) in [
+        (PLACEHOLDER_HTML, html),
+        (PLACEHOLDER_CSS, style),
+        (README_SVG, election_svg()),
+    ] {
         if std::env::var_os("RAFTWORKS_BLESS").is_some() {
             std::fs::write(path, text).unwrap();
         } else {
-            let there = std::fs::read_to_string(path).unwrap_or_default();
-            assert!(there == text, "{path} is not what the chapter shows");
+            let on_disk = std::fs::read_to_string(path).unwrap_or_default();
+            assert!(on_disk == text, "{path} is not what the chapter shows");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Share links of the current version stay readable. The golden file covers many kinds of action.
 
-use raftworks_view::link::{Source, decode, encode};
+use raftworks_view::link::{ScenarioSource, decode, encode};
 
 const GOLDEN: &str = include_str!("golden/links-v2.txt");
 
@@ -16,8 +16,8 @@ fn golden_links_decode_and_round_trip() {
         assert!(line.contains(&seed) && line.contains(&time), "{line}");
         assert!(line.contains(&format!("&at={}&", link.moment)), "{line}");
         match &link.source {
-            Source::Shipped(key) => assert!(line.contains(&format!("&scenario={key}&"))),
-            Source::Text(text) => assert!(text.contains("at 1s crash leader"), "{line}"),
+            ScenarioSource::BuiltIn(key) => assert!(line.contains(&format!("&scenario={key}&"))),
+            ScenarioSource::Text(text) => assert!(text.contains("at 1s crash leader"), "{line}"),
         }
         assert_eq!(decode(&encode(&link)).as_ref(), Ok(&link), "{line}");
     }

@@ -8,11 +8,11 @@ use raftworks_view::why::questions;
 use raftworks_view::words;
 
 /// Scenario steps for five servers, time in milliseconds, selection, and expected questions.
-type Row = (&'static str, u64, Selection, &'static [&'static str]);
+type Case = (&'static str, u64, Selection, &'static [&'static str]);
 
 const THREE_CRASH: &str = "at 1s crash 1\nat 1s crash 3\nat 1s crash 4\nat 1s write x = 9";
 
-const TABLE: &[Row] = &[
+const CASES: &[Case] = &[
     ("", 1000, server(2), &["did server 2 start an election?"]),
     ("", 1000, server(1), &["did server 2 start an election?"]),
     ("at 1s crash 1", 1001, server(1), &["is server 1 down?"]),
@@ -48,15 +48,15 @@ const fn server(id: u64) -> Selection {
 }
 
 #[test]
-fn the_question_that_matters_most_comes_first() {
-    for &(done, at_ms, selection, best) in TABLE {
-        let scenario = Scenario::parse(&format!("servers 5\n{done}\n"));
-        let scenario = scenario.unwrap_or_else(|error| panic!("{done}: {error}"));
+fn most_relevant_questions_come_first() {
+    for &(steps, at_ms, selection, expected) in CASES {
+        let scenario = Scenario::parse(&format!("servers 5\n{steps}\n"));
+        let scenario = scenario.unwrap_or_else(|error| panic!("{steps}: {error}"));
         let seed = scenario.seed;
-        let mut run = Run::new(Arc::new(scenario), seed).with_outline();
+        let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
         run.seek_time(Time(at_ms * 1000));
-        let asked = questions(&run, selection).into_iter().take(2);
-        let asked: Vec<String> = asked.map(words::question).collect();
-        assert_eq!(asked, best, "{done:?}, {selection:?}");
+        let actual = questions(&run, selection).into_iter().take(2);
+        let actual: Vec<String> = actual.map(words::question).collect();
+        assert_eq!(actual, expected, "{steps:?}, {selection:?}");
     }
 }

@@ -5,20 +5,20 @@ use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::i18n::{Language, set_language};
-use raftworks_view::situation::{Situation, situation};
+use raftworks_view::situation::{ClusterStatus, cluster_status};
 
 /// Runs the scenario in `text` up to `at_us`.
 fn run_of(text: &str, at_us: u64) -> Run {
     let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{text}: {error}"));
     let seed = scenario.seed;
-    let mut run = Run::new(Arc::new(scenario), seed).with_outline();
+    let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
     run.seek_time(Time(at_us));
     run
 }
 
 /// Scenario with `;` between lines, time in milliseconds, expected headline, expected prefix of the
 /// explanation, and expected label of the first remedy.
-type Row = (
+type Case = (
     &'static str,
     u64,
     &'static str,
@@ -26,7 +26,7 @@ type Row = (
     Option<&'static str>,
 );
 
-const TABLE: &[Row] = &[
+const CASES: &[Case] = &[
     // Healthy clusters of various sizes and configurations.
     (
         "servers 5",
@@ -355,55 +355,62 @@ const TABLE: &[Row] = &[
 
 /// Runs a test case and returns its status. Cases evaluated at 1520 ms also get a user write at
 /// 1500 ms.
-fn seen(row: &Row) -> (Run, Situation) {
-    let wrote = if row.1 == 1520 {
+fn run_case(case: &Case) -> (Run, ClusterStatus) {
+    let user_write = if case.1 == 1520 {
         "\nat 1500ms write x = 9 to 2"
     } else {
         ""
     };
-    let run = run_of(&(row.0.replace("; ", "\n") + wrote), row.1 * 1000);
-    let seen = situation(&run);
-    (run, seen)
+    let run = run_of(&(case.0.replace("; ", "\n") + user_write), case.1 * 1000);
+    let status = cluster_status(&run);
+    (run, status)
 }
 
 #[test]
-fn each_cluster_has_its_sentence() {
-    let mut wrong = Vec::new();
-    for row in TABLE {
-        let (_, seen) = seen(row);
-        let (_, _, headline, more, help) = *row;
-        let first = seen.help.first().map(|(label, _)| label.as_str());
-        if seen.headline != headline || !seen.more.starts_with(more) || first != help {
-            wrong.push((row, seen));
+fn each_case_has_the_expected_status() {
+    let mut failures = Vec::new();
+    for case in CASES {
+        let (_, status) = run_case(case);
+        let (_, _, headline, explanation, remedy) = *case;
+        let first = status.remedies.first().map(|(label, _)| label.as_str());
+        if status.headline != headline
+            || !status.details.starts_with(explanation)
+            || first != remedy
+        {
+            failures.push((case, status));
             continue;
         }
-        assert!(seen.headline.chars().count() <= 60, "{headline}");
-        assert!(seen.more.chars().count() <= 240, "{}", seen.more);
+        assert!(status.headline.chars().count() <= 60, "{headline}");
+        assert!(status.details.chars().count() <= 240, "{}", status.details);
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
 /// Applying all suggested remedies, in order, must restore service.
 #[test]
-fn what_is_offered_brings_the_cluster_back() {
-    for row in TABLE {
-        let (mut run, before) = seen(row);
-        if before.serves || before.help.is_empty() {
+fn suggested_remedies_restore_service() {
+    for case in CASES {
+        let (mut run, before) = run_case(case);
+        if before.is_serving || before.remedies.is_empty() {
             continue;
         }
-        for (_, action) in &before.help {
+        for (_, action) in &before.remedies {
             let now = run.world().now();
             run.act(now, action.clone());
         }
         let later = run.world().now().after_us(2_500_000);
         run.seek_time(later);
-        assert!(situation(&run).serves, "{row:#?}: {:#?}", situation(&run));
+        assert!(
+            cluster_status(&run).is_serving,
+            "{case:#?}: {:#?}",
+            cluster_status(&run)
+        );
     }
 }
 
 /// The German text must contain the same numbers as the English text, and no English words.
 #[test]
-fn german_says_the_same() {
+fn german_status_matches_english() {
     let numbers = |text: &str| {
         let parts = text.split(|letter: char| !letter.is_ascii_digit());
         let mut numbers: Vec<String> = parts.map(str::to_owned).collect();
@@ -414,32 +421,32 @@ fn german_says_the_same() {
     let english = [
         "the", "is", "are", "and", "of", "leads", "it", "nobody", "one",
     ];
-    for row in TABLE {
-        let (run, seen) = seen(row);
+    for case in CASES {
+        let (run, status) = run_case(case);
         set_language(Language::German);
-        let german = situation(&run);
+        let german = cluster_status(&run);
         set_language(Language::English);
-        let texts = |said: &Situation| {
-            let labels = said.help.iter().map(|(label, _)| label.clone());
-            let all: Vec<String> = labels.chain([said.more.clone()]).collect();
+        let texts = |said: &ClusterStatus| {
+            let labels = said.remedies.iter().map(|(label, _)| label.clone());
+            let all: Vec<String> = labels.chain([said.details.clone()]).collect();
             format!("{} {}", said.headline, all.join(" "))
         };
-        let (said, gesagt) = (texts(&seen), texts(&german));
-        assert_eq!(numbers(&said), numbers(&gesagt), "{said}\n{gesagt}");
-        let small = gesagt.to_lowercase();
-        let mut words = small.split(|letter: char| !letter.is_alphabetic());
-        assert!(!words.any(|word| english.contains(&word)), "{gesagt}");
+        let (said, translated) = (texts(&status), texts(&german));
+        assert_eq!(numbers(&said), numbers(&translated), "{said}\n{translated}");
+        let lowercase = translated.to_lowercase();
+        let mut words = lowercase.split(|letter: char| !letter.is_alphabetic());
+        assert!(!words.any(|word| english.contains(&word)), "{translated}");
         assert!(german.headline.chars().count() <= 64, "{}", german.headline);
     }
 }
 
 /// The status of a healthy cluster must not change after the first election.
 #[test]
-fn an_undisturbed_cluster_has_two_sentences() {
+fn healthy_cluster_status_changes_only_once() {
     let mut run = run_of("servers 5\nclient pause 20ms", 0);
-    let mut said = vec![situation(&run)];
+    let mut said = vec![cluster_status(&run)];
     while run.world().now() < Time(5_000_000) && run.step_forward().is_some() {
-        let now = situation(&run);
+        let now = cluster_status(&run);
         if said.last() != Some(&now) {
             said.push(now);
         }

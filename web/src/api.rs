@@ -29,7 +29,7 @@ pub fn work(request: JsValue, post_message: js_sys::Function) {
 
 /// Return value of `raftworks.state()`.
 #[derive(Serialize)]
-struct State {
+struct ApiState {
     version: u32,
     playing: bool,
     ended: bool,
@@ -70,15 +70,15 @@ struct ClientState {
 
 /// Error object returned to JavaScript for a syntax error or an action that cannot be performed.
 #[derive(Serialize)]
-struct Refused {
+struct ApiError {
     line: u32,
     column: u32,
     message: String,
 }
 
-impl From<ParseError> for Refused {
-    fn from(error: ParseError) -> Refused {
-        Refused {
+impl From<ParseError> for ApiError {
+    fn from(error: ParseError) -> ApiError {
+        ApiError {
             line: error.line,
             column: error.column,
             message: error.to_string(),
@@ -92,16 +92,16 @@ fn to_js(value: &impl Serialize) -> Result<JsValue, JsValue> {
     value.map_err(|error| Error::new(&error.to_string()).into())
 }
 
-fn outcome(result: Result<(), ParseError>) -> Result<JsValue, JsValue> {
+fn parse_result_to_js(result: Result<(), ParseError>) -> Result<JsValue, JsValue> {
     match result {
         Ok(()) => Ok(JsValue::NULL),
-        Err(error) => to_js(&Refused::from(error)),
+        Err(error) => to_js(&ApiError::from(error)),
     }
 }
 
 /// Converts the argument `name` to a non-negative integer, or returns a JavaScript error that names
 /// it.
-fn whole(value: &JsValue, name: &str) -> Result<u64, JsValue> {
+fn u64_argument(value: &JsValue, name: &str) -> Result<u64, JsValue> {
     let number = value
         .as_f64()
         .filter(|n| *n >= 0.0 && n.fract() == 0.0 && *n <= 2_f64.powi(53));
@@ -114,7 +114,7 @@ fn text(value: &JsValue, name: &str) -> Result<String, JsValue> {
     text.ok_or_else(|| Error::new(&format!("{name} must be a string")).into())
 }
 
-fn state(player: &Player) -> State {
+fn state(player: &Player) -> ApiState {
     let scenario = player.scenario_key().unwrap_or_default().to_owned();
     player.with(|run, head| {
         let world = run.world();
@@ -122,7 +122,7 @@ fn state(player: &Player) -> State {
         let ids = || (1..=n).map(raftworks_sim::ServerId);
         let pairs = ids().flat_map(|from| ids().map(move |to| (from, to)));
         let cut = pairs.filter(|&(from, to)| world.link(from, to).is_some_and(|l| l.cut));
-        State {
+        ApiState {
             version: 1,
             playing: head.playing,
             ended: player.has_ended(),
@@ -135,13 +135,13 @@ fn state(player: &Player) -> State {
             scenario,
             servers: world.hosts().iter().map(ServerReport::from).collect(),
             messages: world
-                .flights()
+                .in_flight_messages()
                 .map(|flight| MessageState {
                     id: flight.id.to_string(),
                     kind: raftworks_view::words::message_kind(flight.id.kind),
                     term: flight.id.term.0,
                     held: flight.held_at.is_some(),
-                    arrives: flight.fate == raftworks_sim::Fate::Arrives,
+                    arrives: flight.outcome == raftworks_sim::DeliveryOutcome::Arrives,
                 })
                 .collect(),
             cut: cut.map(|(from, to)| (from.0, to.0)).collect(),
@@ -153,7 +153,7 @@ fn state(player: &Player) -> State {
                     waiting_for: client
                         .current()
                         .map(|operation| operation.invocation.to_string()),
-                    asked: client.current().map(|operation| operation.asked.0),
+                    asked: client.current().map(|operation| operation.target.0),
                     completed: client.completed(),
                 })
                 .collect(),
@@ -163,7 +163,7 @@ fn state(player: &Player) -> State {
                 .map(ViolationReport::from)
                 .collect(),
             warnings: world.warnings().iter().map(ViolationReport::from).collect(),
-            finding: world.finding().map(ToString::to_string),
+            finding: world.abort_reason().map(ToString::to_string),
             caption: world.caption().map(|caption| caption.text.to_string()),
             last_action: run.actions().last().map(|action| action.action.to_string()),
         }
@@ -181,7 +181,7 @@ fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
         }
     });
     if let Some(reason) = skipped {
-        return to_js(&Refused {
+        return to_js(&ApiError {
             line: 1,
             column: 1,
             message: raftworks_view::words::why_skipped(&reason),
@@ -212,21 +212,21 @@ fn methods() -> Vec<(&'static str, Method)> {
             method(
                 |player, words| match parse_action(&text(words, "the action")?) {
                     Ok(action) => act(player, action),
-                    Err(error) => outcome(Err(error)),
+                    Err(error) => parse_result_to_js(Err(error)),
                 },
             ),
         ),
         (
             "seek",
             method(|player, moment| {
-                player.seek(whole(moment, "the number of events")?);
+                player.seek(u64_argument(moment, "the number of events")?);
                 Ok(JsValue::UNDEFINED)
             }),
         ),
         (
             "seekTime",
             method(|player, time_us| {
-                player.seek_time(whole(time_us, "the time in microseconds")?);
+                player.seek_time(u64_argument(time_us, "the time in microseconds")?);
                 Ok(JsValue::UNDEFINED)
             }),
         ),
@@ -256,7 +256,7 @@ fn methods() -> Vec<(&'static str, Method)> {
                 let seed = if seed.is_undefined() || seed.is_null() {
                     None
                 } else {
-                    Some(whole(seed, "the seed")?)
+                    Some(u64_argument(seed, "the seed")?)
                 };
                 player.restart(seed);
                 Ok(JsValue::UNDEFINED)
@@ -282,14 +282,14 @@ fn methods() -> Vec<(&'static str, Method)> {
                         opened.map_err(|error| Error::new(&error.to_string()))?;
                         Ok(JsValue::NULL)
                     }
-                    _ => outcome(player.open_text(&words)),
+                    _ => parse_result_to_js(player.open_text(&words)),
                 }
             }),
         ),
         (
             "frames",
             method(|player, _| {
-                let frames = player.frames().into_iter().map(JsValue::from_f64);
+                let frames = player.frame_times_ms().into_iter().map(JsValue::from_f64);
                 Ok(frames.collect::<Array>().into())
             }),
         ),
@@ -306,7 +306,7 @@ fn panic_on_purpose() -> Result<JsValue, JsValue> {
 /// Installs `window.raftworks` and dispatches the `raftworks:ready` event.
 ///
 /// Does nothing if the API is already installed.
-pub fn publish(player: &Player) {
+pub fn install(player: &Player) {
     let Some(window) = browser::window() else {
         return;
     };
@@ -322,5 +322,5 @@ pub fn publish(player: &Player) {
         let _ = Reflect::set(&object, &name.into(), &function.into_js_value());
     }
     let _ = Reflect::set(&window, &"raftworks".into(), &object);
-    browser::announce("raftworks:ready");
+    browser::dispatch_event("raftworks:ready");
 }

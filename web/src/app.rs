@@ -11,43 +11,43 @@ pub(crate) mod language;
 use std::cell::Cell;
 use std::rc::Rc;
 
-use raftworks_labs::quorum::view::{Asked, Known, LabView};
+use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
 use raftworks_labs::{LabParameters, crdt, quorum};
-use raftworks_view::command::{Command, File, Move};
-use raftworks_view::gate::gate;
+use raftworks_view::command::{ImageFormat, PlaybackCommand, UiCommand};
+use raftworks_view::gate::preflight;
 use raftworks_view::i18n;
-use raftworks_view::pace::{Pace, next_speed};
-use raftworks_view::page::{Change, Page, Panel, Projection, Room};
-use raftworks_view::picture::film::Subject;
+use raftworks_view::pace::{PlaybackRate, next_speed};
+use raftworks_view::page::{AppState, MainView, Panel, Tab, UiChange};
+use raftworks_view::picture::film::ImageSubject;
 use yew::prelude::*;
 
 use crate::browser;
-use crate::player::{Pace as ViewPace, Player};
+use crate::player::{Player, UpdateRate as ViewPace};
 use crate::rooms::explore::Explore;
 use crate::rooms::failure::use_failure;
-use crate::rooms::lazy::{self, Lazy, use_lazy};
+use crate::rooms::lazy::{self, LazyModule, use_lazy};
 use crate::rooms::learn::{self, Learn};
-use crate::ui::cluster::Cluster;
-use crate::ui::dropped::use_dropped;
+use crate::ui::cluster::ClusterPane;
+use crate::ui::dropped::use_dropped_file;
 use crate::ui::header::header;
-use crate::ui::menu::use_menus;
-use crate::ui::picture::Looks;
-use crate::ui::pointing::use_pointing;
+use crate::ui::menu::use_menu_dismissal;
+use crate::ui::picture::DisplayOptions;
+use crate::ui::pointing::use_hover_highlighting;
 use crate::ui::status::StatusBar;
-use crate::ui::thumb::Thumb;
-use crate::ui::time::Time;
-use crate::ui::transport::Transport;
-use crate::ui::words::Words;
-use crate::ui::{Ui, use_view};
-use address::use_address;
-use embedded::Embedded;
-use keys::use_keys;
+use crate::ui::thumb::MobileActionBar;
+use crate::ui::time::Timeline;
+use crate::ui::transport::PlaybackControls;
+use crate::ui::words::CaptionPane;
+use crate::ui::{UiContext, use_view_model};
+use address::use_url_sync;
+use embedded::EmbeddedPlayer;
+use keys::use_shortcuts;
 
 /// Mode in which the application runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Mode {
+pub enum AppMode {
     /// The full playground.
-    Page,
+    Playground,
     /// A compact player embedded in a third-party page.
     Embed,
 }
@@ -58,247 +58,247 @@ pub struct AppProps {
     /// Shared player handle.
     pub player: Player,
     /// Initial UI state.
-    pub page: Page,
+    pub page: AppState,
 }
 
 /// Wrapper that lets Yew's `use_reducer` hold the UI state.
 #[derive(Clone, PartialEq, Default)]
-struct Shown(Rc<Page>);
+struct StateStore(Rc<AppState>);
 
-impl Reducible for Shown {
-    type Action = Change;
+impl Reducible for StateStore {
+    type Action = UiChange;
 
-    fn reduce(self: Rc<Self>, change: Change) -> Rc<Self> {
-        Rc::new(Shown(Rc::new(quorum::reduce(&self.0, &change))))
+    fn reduce(self: Rc<Self>, change: UiChange) -> Rc<Self> {
+        Rc::new(StateStore(Rc::new(quorum::reduce(&self.0, &change))))
     }
 }
 
 /// Root component of both the playground and the embedded player.
 #[component]
 pub fn App(props: &AppProps) -> Html {
-    let shown = use_reducer_eq(|| Shown(Rc::new(props.page.clone())));
-    let room = use_memo((), |()| Cell::new(props.page.room));
-    room.set(shown.0.room);
+    let shown = use_reducer_eq(|| StateStore(Rc::new(props.page.clone())));
+    let room = use_memo((), |()| Cell::new(props.page.tab));
+    room.set(shown.0.tab);
     let run = {
         let (player, change, page) = (
             props.player.clone(),
             shown.dispatcher(),
             Rc::clone(&shown.0),
         );
-        use_callback(page, move |command: Command, page| {
-            perform(&player, page, &room, &change, command);
+        use_callback(page, move |command: UiCommand, page| {
+            execute_command(&player, page, &room, &change, command);
         })
     };
-    let ui = Ui {
+    let ui = UiContext {
         player: props.player.clone(),
         page: Rc::clone(&shown.0),
         run,
     };
     let status = html! { <StatusBar ..ui.clone() /> };
     let content = match &ui.page.embedding {
-        None => html! { <Site ..ui /> },
-        Some(embedding) => html! { <Embedded ui={ui.clone()} embedding={embedding.clone()} /> },
+        None => html! { <Playground ..ui /> },
+        Some(embedding) => {
+            html! { <EmbeddedPlayer ui={ui.clone()} embedding={embedding.clone()} /> }
+        }
     };
     html! { <>{ content }{ status }</> }
 }
 
 /// Executes a command. `active_tab` always holds the current tab, for commands that complete
 /// asynchronously.
-fn perform(
+fn execute_command(
     player: &Player,
-    page: &Page,
-    open_room: &Rc<Cell<Room>>,
-    change: &UseReducerDispatcher<Shown>,
-    command: Command,
+    page: &AppState,
+    active_tab: &Rc<Cell<Tab>>,
+    change: &UseReducerDispatcher<StateStore>,
+    command: UiCommand,
 ) {
-    if page.gate.is_some() && !matches!(command, Command::Page(_)) {
+    if page.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
         // A pending preflight warning only applies to the state in which it was raised.
-        change.dispatch(Change::Gate(None));
+        change.dispatch(UiChange::SetConfirmation(None));
     }
     match command {
-        Command::Act(actions) => {
-            let is_free = matches!(page.room, Room::Explore | Room::Labs);
-            let asks = is_free && !page.is_lecture && !page.is_embed();
+        UiCommand::Act(actions) => {
+            let is_free = matches!(page.tab, Tab::Explore | Tab::Labs);
+            let asks = is_free && !page.is_presenting && !page.is_embed();
             let gate = asks
-                .then(|| player.with(|run, _| gate(run, &actions)))
+                .then(|| player.with(|run, _| preflight(run, &actions)))
                 .flatten();
             if let Some(gate) = gate {
                 // Pause until the user confirms or cancels.
                 player.pause();
-                change.dispatch(Change::Projection(Projection::Ring));
-                return change.dispatch(Change::Gate(Some(Rc::new(gate))));
+                change.dispatch(UiChange::SetMainView(MainView::Ring));
+                return change.dispatch(UiChange::SetConfirmation(Some(Rc::new(gate))));
             }
             // Resume playback if a chapter was waiting for this action.
-            let was_asked = player.with(|run, _| run.world().invitation().is_some());
+            let was_invited = player.with(|run, _| run.world().invitation().is_some());
             player.act_all(actions);
             // Also resume in the labs, where the next step waits for this one to complete.
-            if was_asked || page.room.is_in(Room::Labs) {
+            if was_invited || page.tab.belongs_to(Tab::Labs) {
                 player.play();
             }
-            change.dispatch(Change::Done);
+            change.dispatch(UiChange::ActionApplied);
         }
-        Command::Insist(actions) => {
+        UiCommand::ForceAct(actions) => {
             player.act_all(actions);
             player.play();
-            change.dispatch(Change::Done);
+            change.dispatch(UiChange::ActionApplied);
         }
-        Command::Time(to) => go(player, page, to),
-        Command::Page(next) => {
-            if let Change::Room(room) = next {
-                if page.room == crdt::ROOM && room != page.room {
+        UiCommand::Playback(to) => execute_playback_command(player, page, to),
+        UiCommand::Ui(next) => {
+            if let UiChange::SwitchTab(room) = next {
+                if page.tab == crdt::ROOM && room != page.tab {
                     // Return to the user's own cluster.
                     player.leave_application();
-                    player.set_pace(Pace::Reading);
+                    player.set_playback_rate(PlaybackRate::Reading);
                 }
-                if page.room == Room::Learn && room.is_in(Room::Labs) {
+                if page.tab == Tab::Learn && room.belongs_to(Tab::Labs) {
                     // Keep the chapter's script from crashing servers while a lab analyzes the
                     // cluster.
                     player.pause();
                 }
-                learn::enter(player, room);
+                learn::enter_tab(player, room);
             }
             change.dispatch(next);
         }
-        Command::Scenario(key) => {
+        UiCommand::OpenScenario(key) => {
             learn::open(player, key);
             let is_chapter = raftworks_view::scenarios::chapter(key).is_some();
-            let room = if is_chapter {
-                Room::Learn
-            } else {
-                Room::Explore
-            };
-            change.dispatch(Change::Room(room));
+            let room = if is_chapter { Tab::Learn } else { Tab::Explore };
+            change.dispatch(UiChange::SwitchTab(room));
         }
-        Command::TakeAway(rule) => {
-            let (taken, open_room) = (player.clone(), Rc::clone(open_room));
-            open_room.set(Room::BreakIt);
-            let disable_rule = move |lazy: Lazy| {
+        UiCommand::DisableRule(rule) => {
+            let (taken, active_tab) = (player.clone(), Rc::clone(active_tab));
+            active_tab.set(Tab::BreakIt);
+            let disable_rule = move |lazy: LazyModule| {
                 // The user may have switched tabs during the download.
-                if open_room.get() == Room::BreakIt {
-                    (lazy.take_away)(&taken, rule);
+                if active_tab.get() == Tab::BreakIt {
+                    (lazy.disable_rule)(&taken, rule);
                 }
             };
-            lazy::with(player, disable_rule, Callback::noop());
-            change.dispatch(Change::Room(Room::BreakIt));
+            lazy::when_loaded(player, disable_rule, Callback::noop());
+            change.dispatch(UiChange::SwitchTab(Tab::BreakIt));
         }
-        Command::Restart { fresh } => {
-            player.restart(fresh.then(browser::fresh_seed));
-            learn::begin(player);
+        UiCommand::Restart { new_seed: fresh } => {
+            player.restart(fresh.then(browser::random_seed));
+            learn::start_playback(player);
         }
-        Command::Branch(id) => player.switch_branch(id),
-        Command::Docs => browser::open_tab(browser::BOOK),
-        Command::Theme => browser::next_theme(),
-        Command::Language => language::speak(player, i18n::language().next()),
-        Command::Save(subject, file) => save(player, subject, file),
-        Command::Write => change.dispatch(Change::Controls(raftworks_view::Selection::Client(0))),
+        UiCommand::SwitchBranch(id) => player.switch_branch(id),
+        UiCommand::OpenDocs => browser::open_tab(browser::BOOK_URL),
+        UiCommand::CycleTheme => browser::cycle_theme(),
+        UiCommand::CycleLanguage => language::select(player, i18n::language().next()),
+        UiCommand::SaveImage(subject, file) => save(player, subject, file),
+        UiCommand::OpenWriteForm => {
+            change.dispatch(UiChange::ShowControls(raftworks_view::Selection::Client(0)))
+        }
     }
 }
 
-fn go(player: &Player, page: &Page, to: Move) {
+fn execute_playback_command(player: &Player, page: &AppState, to: PlaybackCommand) {
     // In narrated views, stepping moves by caption instead of by event.
-    let is_told = matches!(page.room, Room::Learn | crdt::ROOM) || page.is_lecture;
+    let is_narrated = matches!(page.tab, Tab::Learn | crdt::ROOM) || page.is_presenting;
     let faster = |faster| {
-        let speed = next_speed(player.head().speed, faster);
-        player.set_pace(Pace::Fixed(speed));
+        let speed = next_speed(player.playhead().speed, faster);
+        player.set_playback_rate(PlaybackRate::Fixed(speed));
     };
     match to {
-        Move::Toggle if player.waits() => player.go_on_reading(),
-        Move::Toggle => player.toggle(),
-        Move::Forward if is_told => learn::go_on(player),
-        Move::Forward => player.step_forward(),
-        Move::Back if is_told => player.previous_sentence(),
-        Move::Back => player.step_back(),
-        Move::Next => player.next_interesting(),
-        Move::Previous => player.previous_interesting(),
-        Move::First => player.first(),
-        Move::Latest => player.live(),
-        Move::Undo => player.undo(),
-        Move::Redo => player.redo(),
-        Move::Faster => faster(true),
-        Move::Slower => faster(false),
-        Move::ReadingPace => player.set_pace(Pace::Reading),
+        PlaybackCommand::Toggle if player.is_waiting_for_reading() => player.skip_reading_time(),
+        PlaybackCommand::Toggle => player.toggle(),
+        PlaybackCommand::Forward if is_narrated => learn::advance(player),
+        PlaybackCommand::Forward => player.step_forward(),
+        PlaybackCommand::Back if is_narrated => player.previous_caption(),
+        PlaybackCommand::Back => player.step_back(),
+        PlaybackCommand::Next => player.next_interesting(),
+        PlaybackCommand::Previous => player.previous_interesting(),
+        PlaybackCommand::First => player.seek_first(),
+        PlaybackCommand::Latest => player.seek_latest(),
+        PlaybackCommand::Undo => player.undo(),
+        PlaybackCommand::Redo => player.redo(),
+        PlaybackCommand::Faster => faster(true),
+        PlaybackCommand::Slower => faster(false),
+        PlaybackCommand::ReadingPace => player.set_playback_rate(PlaybackRate::Reading),
     }
 }
 
 /// Exports the current state as an image file.
-fn save(player: &Player, subject: Subject, file: File) {
+fn save(player: &Player, subject: ImageSubject, file: ImageFormat) {
     let saved = player.clone();
-    let save = move |lazy: Lazy| (lazy.save)(&saved, subject, file);
-    lazy::with(player, save, Callback::noop());
+    let save = move |lazy: LazyModule| (lazy.export_image)(&saved, subject, file);
+    lazy::when_loaded(player, save, Callback::noop());
 }
 
 /// Layout of the full playground.
 #[component]
-fn Site(ui: &Ui) -> Html {
+fn Playground(ui: &UiContext) -> Html {
     let (page, player) = (&ui.page, &ui.player);
-    use_keys(ui);
-    use_menus();
-    use_pointing(player);
-    use_application(ui);
-    let dropped = use_dropped(ui);
-    let is_not_ring = page.projection != Projection::Ring;
-    let fails = use_view(player, ViewPace::Calm, (), |(), run, _| {
+    use_shortcuts(ui);
+    use_menu_dismissal();
+    use_hover_highlighting(player);
+    use_application_tab(ui);
+    let dropped = use_dropped_file(ui);
+    let is_not_ring = page.main_view != MainView::Ring;
+    let fails = use_view_model(player, ViewPace::Throttled, (), |(), run, _| {
         !run.latest().violations().is_empty()
     });
-    let is_lazy_room = !matches!(page.room, Room::Learn | Room::Explore);
+    let is_lazy_room = !matches!(page.tab, Tab::Learn | Tab::Explore);
     let needs_lazy = is_not_ring || page.dialog.is_some() || is_lazy_room;
     let lazy = use_lazy(ui, needs_lazy || *fails);
-    use_address(ui);
+    use_url_sync(ui);
     let failure = use_failure(ui, lazy);
     let lab = use_lab(ui, lazy);
     let marked = lab.as_ref().map(|lab| {
-        let what_if = Some(lab.picture.clone());
-        Rc::new(Looks {
+        let what_if = Some(lab.overlay.clone());
+        Rc::new(DisplayOptions {
             what_if,
-            ..Looks::default()
+            ..DisplayOptions::default()
         })
     });
-    let marked = marked.or_else(|| failure.marked.clone());
+    let marked = marked.or_else(|| failure.highlights.clone());
     let picture = match lazy.filter(|_| is_not_ring) {
         Some(lazy) => (lazy.projection)(ui),
-        None => html! { <Cluster ui={ui.clone()} {marked} /> },
+        None => html! { <ClusterPane ui={ui.clone()} {marked} /> },
     };
     let class = classes!(
         "player",
-        page.room.key(),
-        page.is_lecture.then_some("lecture"),
-        page.is_sheet_up.then_some("sheet-up")
+        page.tab.key(),
+        page.is_presenting.then_some("lecture"),
+        page.is_sheet_open.then_some("sheet-up")
     );
-    let is_explored = page.room == Room::Explore || page.panel != Panel::default();
-    let is_lab = !is_explored && lazy.is_some() && (page.room.has_own_picture() || lab.is_some());
+    let is_explored = page.tab == Tab::Explore || page.panel != Panel::default();
+    let is_lab = !is_explored && lazy.is_some() && (page.tab.is_standalone_lab() || lab.is_some());
     // State classes that the styles of several components depend on.
     let state = classes!(
         "page",
-        page.is_lecture.then_some("is-lecture"),
+        page.is_presenting.then_some("is-lecture"),
         is_lab.then_some("is-lab"),
-        page.side.is_some().then_some("is-cutting"),
-        failure.is_told(page.room).then_some("is-broken"),
+        page.partition_side.is_some().then_some("is-cutting"),
+        failure.is_displayed(page.tab).then_some("is-broken"),
     );
     html! {
         <div class={state}>
-            if !page.is_lecture {
+            if !page.is_presenting {
                 { header(ui) }
             }
             <div class="room-for-it">
                 <main {class}>
-                    if let Some(lazy) = lazy.filter(|_| page.room.has_own_picture() && !is_explored) {
-                        { (lazy.laboratory)(ui) }
-                    } else if page.room == Room::Learn && !is_explored {
+                    if let Some(lazy) = lazy.filter(|_| page.tab.is_standalone_lab() && !is_explored) {
+                        { (lazy.standalone_lab)(ui) }
+                    } else if page.tab == Tab::Learn && !is_explored {
                         <Learn ui={ui.clone()} />
-                    } else if let Some(lazy) = lazy.filter(|_| page.room == Room::BreakIt && !is_explored) {
-                        { (lazy.break_it)(ui, failure.account.clone()) }
+                    } else if let Some(lazy) = lazy.filter(|_| page.tab == Tab::BreakIt && !is_explored) {
+                        { (lazy.break_it)(ui, failure.counterexample.clone()) }
                     } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
-                        { (lazy.labs)(ui, lab) }
+                        { (lazy.quorum_lab)(ui, lab) }
                     } else {
-                        <Words ui={ui.clone()} instead={failure.instead(player, lazy)} />
+                        <CaptionPane ui={ui.clone()} instead={failure.caption_override(player, lazy)} />
                         <Explore ..ui.clone() />
                     }
-                    if !page.room.has_own_picture() || is_explored || lazy.is_none() {
+                    if !page.tab.is_standalone_lab() || is_explored || lazy.is_none() {
                         { picture }
                     }
-                    <Thumb ..ui.clone() />
-                    <Transport ..ui.clone() />
-                    <Time ui={ui.clone()} steps={failure.steps.clone()} />
+                    <MobileActionBar ..ui.clone() />
+                    <PlaybackControls ..ui.clone() />
+                    <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                 </main>
             </div>
             if let Some(lazy) = lazy {
@@ -311,28 +311,28 @@ fn Site(ui: &Ui) -> Html {
 /// Switches to the Raft vs. CRDTs lab whenever a scenario with an application is loaded, from any
 /// source.
 #[hook]
-fn use_application(ui: &Ui) {
-    let has_one = use_view(&ui.player, ViewPace::Calm, (), |(), run, _| {
+fn use_application_tab(ui: &UiContext) {
+    let has_one = use_view_model(&ui.player, ViewPace::Throttled, (), |(), run, _| {
         run.scenario().cluster.application.is_some()
     });
     let ui = ui.clone();
     use_effect_with(*has_one, move |has_one| {
-        if *has_one && ui.page.room != crdt::ROOM {
-            ui.run.emit(Command::Page(Change::Room(crdt::ROOM)));
+        if *has_one && ui.page.tab != crdt::ROOM {
+            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(crdt::ROOM)));
         }
     });
 }
 
 /// Returns the quorum lab's view model while that lab is open and no panel covers it.
 #[hook]
-fn use_lab(ui: &Ui, lazy: Option<Lazy>) -> Option<Rc<LabView>> {
+fn use_lab(ui: &UiContext, lazy: Option<LazyModule>) -> Option<Rc<QuorumLabView>> {
     let page = &ui.page;
-    let is_there = page.room == Room::Labs && page.panel == Panel::default();
-    let known = use_memo((), |()| Known::default());
-    let key = (lazy.filter(|_| is_there), Asked::of(page), known);
-    let view = use_view(
+    let is_there = page.tab == Tab::Labs && page.panel == Panel::default();
+    let known = use_memo((), |()| QuorumCache::default());
+    let key = (lazy.filter(|_| is_there), QuorumQuestion::of(page), known);
+    let view = use_view_model(
         &ui.player,
-        ViewPace::Calm,
+        ViewPace::Throttled,
         key,
         |(lazy, asked, known), run, _| {
             lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), asked, known)))

@@ -22,20 +22,20 @@ use web_sys::{
 };
 
 pub use focus::{
-    await_field, awaits_field, close_menus, focus, go_on, has_focus_elsewhere, has_visible_focus,
-    let_go_of_buttons, type_ahead, typed_ahead, unless_typed,
+    blur_focused_button, close_menus, cycle_focus, focus, has_focus_elsewhere, has_visible_focus,
+    is_typing_ahead, push_type_ahead, start_type_ahead, take_type_ahead, value_unless_focused,
 };
 pub use gloo_events::EventListener as Listener;
 pub use gloo_timers::callback::Timeout;
 pub use gloo_timers::future::TimeoutFuture;
 pub use storage::{
-    BRANCHES, CHAPTER, UNDONE, forget, load, load_for_session, store, store_for_session,
+    BRANCHES_KEY, CHAPTER_KEY, REDO_KEY, load, load_for_session, remove, store, store_for_session,
 };
 pub use turns::{Turns, soon};
 pub use workers::{WorkerPool, serve_request};
 
 /// URL of the book, relative to the playground.
-pub const BOOK: &str = "book/index.html";
+pub const BOOK_URL: &str = "book/index.html";
 
 /// Returns the window, or `None` in native tests.
 pub fn window() -> Option<Window> {
@@ -52,24 +52,24 @@ pub fn document() -> Option<Document> {
 }
 
 /// Dispatches a custom event with this name on the window.
-pub fn announce(name: &str) {
+pub fn dispatch_event(name: &str) {
     if let (Some(window), Ok(event)) = (window(), web_sys::CustomEvent::new(name)) {
         let _ = window.dispatch_event(event.unchecked_ref());
     }
 }
 
 /// Replaces the contents of `root` with an error message, and dispatches `raftworks:refused`.
-pub fn refuse(root: &Element, reason: &str) {
+pub fn show_error(root: &Element, reason: &str) {
     root.set_inner_html("<p class=\"refused\" role=\"alert\"></p>");
-    if let Some(place) = root.first_element_child() {
-        place.set_text_content(Some(reason));
+    if let Some(paragraph) = root.first_element_child() {
+        paragraph.set_text_content(Some(reason));
     }
-    announce("raftworks:refused");
+    dispatch_event("raftworks:refused");
 }
 
 /// Returns the elapsed time of the placeholder animation that plays while the application loads, in
 /// milliseconds.
-pub fn film_ms() -> Option<f64> {
+pub fn placeholder_elapsed_ms() -> Option<f64> {
     let animation = document()?.get_animations().get(0);
     animation
         .dyn_into::<web_sys::Animation>()
@@ -106,21 +106,21 @@ pub fn query() -> String {
 pub fn set_query(query: &str) {
     let Some(window) = window() else { return };
     let hash = window.location().hash().unwrap_or_default();
-    set_address(&format!("?{query}{hash}"), false);
+    set_url(&format!("?{query}{hash}"), false);
 }
 
 /// Sets the URL's fragment. Pushes a new history entry if `push` is set, and otherwise replaces the
 /// current one.
-pub fn set_fragment(fragment: &str, is_step: bool) {
-    set_address(&["#", fragment].concat(), is_step);
+pub fn set_fragment(fragment: &str, push: bool) {
+    set_url(&["#", fragment].concat(), push);
 }
 
-fn set_address(address: &str, is_step: bool) {
+fn set_url(address: &str, push: bool) {
     let Some(Ok(history)) = window().map(|window| window.history()) else {
         return;
     };
     // If the browser rejects the update, the URL simply stays as it is.
-    let _ = if is_step {
+    let _ = if push {
         history.push_state_with_url(&JsValue::NULL, "", Some(address))
     } else {
         history.replace_state_with_url(&JsValue::NULL, "", Some(address))
@@ -148,7 +148,7 @@ pub fn set_language(code: &str, title: &str) {
 ///
 /// `embed.html` names the playground in `data-playground`. If that is empty, no playground is
 /// hosted and the result is only the fragment.
-pub fn address_with(fragment: &str) -> String {
+pub fn playground_url(fragment: &str) -> String {
     let Some(base) = document().and_then(|document| document.base_uri().ok().flatten()) else {
         return String::new();
     };
@@ -181,7 +181,7 @@ pub fn prefers_reduced_motion() -> bool {
 }
 
 /// Returns whether the primary pointer is coarse, as on a touchscreen.
-pub fn is_touched() -> bool {
+pub fn has_coarse_pointer() -> bool {
     media("(pointer: coarse)").is_some_and(|query| query.matches())
 }
 
@@ -211,17 +211,17 @@ pub fn is_hidden() -> bool {
 }
 
 /// Returns a random seed below one million, short enough to read aloud.
-pub fn fresh_seed() -> u64 {
-    const LARGEST: u64 = 1_000_000;
+pub fn random_seed() -> u64 {
+    const SEED_LIMIT: u64 = 1_000_000;
     #[cfg(target_arch = "wasm32")]
     let bits = getrandom::u64().unwrap_or_else(|_| now_ms() as u64);
     #[cfg(not(target_arch = "wasm32"))]
     let bits = now_ms() as u64;
-    bits % LARGEST
+    bits % SEED_LIMIT
 }
 
 /// Copies `text` to the clipboard, and calls `done` with whether that succeeded.
-pub fn copy(text: &str, done: impl FnOnce(bool) + 'static) {
+pub fn copy_to_clipboard(text: &str, done: impl FnOnce(bool) + 'static) {
     let Some(window) = window() else {
         return done(false);
     };
@@ -251,10 +251,10 @@ pub fn set_theme(theme: Option<&str>) {
 const THEMES: [Option<&str>; 3] = [None, Some("light"), Some("dark")];
 
 /// Switches to the next theme: system, light, dark.
-pub fn next_theme() {
+pub fn cycle_theme() {
     let (now, _) = theme();
-    let place = THEMES.iter().position(|theme| *theme == now.as_deref());
-    let next = place.map_or(0, |place| place + 1) % THEMES.len();
+    let index = THEMES.iter().position(|theme| *theme == now.as_deref());
+    let next = index.map_or(0, |index| index + 1) % THEMES.len();
     set_theme(THEMES[next]);
 }
 
@@ -264,12 +264,12 @@ pub fn report_panic(info: &PanicHookInfo<'_>) {
 }
 
 /// Gives the crash guard a link that restores the current state after a panic.
-pub fn keep_link(link: &str) {
+pub fn set_recovery_link(link: &str) {
     call_guard("keep", link);
 }
 
 /// Gives the crash guard the localized strings to display after a panic.
-pub fn teach_guard(words: &[&str]) {
+pub fn set_guard_strings(words: &[&str]) {
     call_guard("teach", &words.join("\n"));
 }
 
@@ -288,18 +288,18 @@ fn call_guard(method: &str, text: &str) {
 ///
 /// The closure is allocated once and runs at most once per request. Dropping the value cancels a
 /// pending request.
-pub struct Frames {
+pub struct FrameScheduler {
     closure: Closure<dyn FnMut(f64)>,
     pending: Rc<Cell<Option<i32>>>,
 }
 
-impl Frames {
+impl FrameScheduler {
     /// Creates the callback without scheduling it. `draw` receives the frame's timestamp in
     /// milliseconds.
-    pub fn new(draw: impl Fn(f64) + 'static) -> Frames {
+    pub fn new(draw: impl Fn(f64) + 'static) -> FrameScheduler {
         let pending = Rc::new(Cell::new(None));
         let taken = Rc::clone(&pending);
-        Frames {
+        FrameScheduler {
             closure: Closure::new(move |time| {
                 taken.set(None);
                 draw(time);
@@ -328,21 +328,21 @@ impl Frames {
     }
 }
 
-impl Drop for Frames {
+impl Drop for FrameScheduler {
     fn drop(&mut self) {
         self.cancel();
     }
 }
 
 /// Guard for an `IntersectionObserver` that reports whether an element is in the viewport.
-pub struct InView {
+pub struct VisibilityWatcher {
     observer: IntersectionObserver,
     _closure: Closure<dyn FnMut(Array)>,
 }
 
-impl InView {
+impl VisibilityWatcher {
     /// Calls `changed` with the element's initial visibility, and again on every change.
-    pub fn watch(element: &Element, changed: impl Fn(bool) + 'static) -> Option<InView> {
+    pub fn watch(element: &Element, changed: impl Fn(bool) + 'static) -> Option<VisibilityWatcher> {
         let closure = Closure::new(move |entries: Array| {
             // Several entries may be queued. Only the last one is current.
             let last: JsValue = entries.get(entries.length().saturating_sub(1));
@@ -352,29 +352,29 @@ impl InView {
         });
         let observer = IntersectionObserver::new(closure.as_ref().unchecked_ref()).ok()?;
         observer.observe(element);
-        Some(InView {
+        Some(VisibilityWatcher {
             observer,
             _closure: closure,
         })
     }
 }
 
-impl Drop for InView {
+impl Drop for VisibilityWatcher {
     fn drop(&mut self) {
         self.observer.disconnect();
     }
 }
 
 /// Guard for a `ResizeObserver` that reports the size of an element.
-pub struct Resized {
+pub struct SizeWatcher {
     observer: ResizeObserver,
     _closure: Closure<dyn FnMut(Array)>,
 }
 
-impl Resized {
+impl SizeWatcher {
     /// Calls `changed` with the element's initial width and height in CSS pixels, and again on
     /// every change.
-    pub fn watch(element: &Element, changed: impl Fn(f64, f64) + 'static) -> Option<Resized> {
+    pub fn watch(element: &Element, changed: impl Fn(f64, f64) + 'static) -> Option<SizeWatcher> {
         let closure = Closure::new(move |entries: Array| {
             let last: JsValue = entries.get(entries.length().saturating_sub(1));
             if let Ok(entry) = last.dyn_into::<ResizeObserverEntry>() {
@@ -384,14 +384,14 @@ impl Resized {
         });
         let observer = ResizeObserver::new(closure.as_ref().unchecked_ref()).ok()?;
         observer.observe(element);
-        Some(Resized {
+        Some(SizeWatcher {
             observer,
             _closure: closure,
         })
     }
 }
 
-impl Drop for Resized {
+impl Drop for SizeWatcher {
     fn drop(&mut self) {
         self.observer.disconnect();
     }
@@ -435,9 +435,9 @@ pub fn custom_properties(element: &Element, names: &[&str]) -> Vec<String> {
 }
 
 /// Downloads `text` as a file with the given name and MIME type.
-pub fn save_text(name: &str, kind: &str, text: &str) {
+pub fn save_text(name: &str, mime_type: &str, text: &str) {
     let options = BlobPropertyBag::new();
-    options.set_type(kind);
+    options.set_type(mime_type);
     let parts = Array::of1(&text.into());
     if let Ok(blob) = Blob::new_with_str_sequence_and_options(&parts, &options) {
         save(name, &blob);
@@ -445,7 +445,7 @@ pub fn save_text(name: &str, kind: &str, text: &str) {
 }
 
 /// Downloads the contents of a canvas as a PNG file.
-pub fn save_picture(name: &'static str, canvas: &HtmlCanvasElement) {
+pub fn save_png(name: &'static str, canvas: &HtmlCanvasElement) {
     let done = Closure::once_into_js(move |blob: JsValue| {
         if let Ok(blob) = blob.dyn_into::<Blob>() {
             save(name, &blob);
@@ -469,7 +469,7 @@ fn save(name: &str, blob: &Blob) {
 }
 
 /// Reads the byte range `from..to` of a file. Returns `None` if the read fails.
-pub async fn bytes_of(file: &web_sys::File, from: u64, to: u64) -> Option<Vec<u8>> {
+pub async fn read_file_range(file: &web_sys::File, from: u64, to: u64) -> Option<Vec<u8>> {
     let part = file.slice_with_f64_and_f64(from as f64, to as f64).ok()?;
     let bytes = wasm_bindgen_futures::JsFuture::from(part.array_buffer());
     Some(js_sys::Uint8Array::new(&bytes.await.ok()?).to_vec())

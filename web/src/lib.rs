@@ -21,9 +21,9 @@ pub mod player;
 pub mod rooms;
 pub mod ui;
 
-use app::{App, AppProps, Mode, address, language};
+use app::{App, AppMode, AppProps, address, language};
 use player::Player;
-use raftworks_view::page::{Page, Room};
+use raftworks_view::page::{AppState, Tab};
 use raftworks_view::{link, words};
 
 /// Starts the application in the document's `#app` element. Does nothing if there is none.
@@ -34,29 +34,31 @@ pub fn start() {
         return;
     };
     let mode = if root.get_attribute("data-mode").as_deref() == Some("embed") {
-        Mode::Embed
+        AppMode::Embed
     } else {
-        Mode::Page
+        AppMode::Playground
     };
     let player = Player::new();
-    language::begin(mode, &player.clone(), async move || {
-        let page = match open_first(mode, &player).await {
+    language::init(mode, &player.clone(), async move || {
+        let page = match open_initial(mode, &player).await {
             Ok(page) => page,
-            Err(reason) => return browser::refuse(&root, &reason),
+            Err(reason) => return browser::show_error(&root, &reason),
         };
         // Resume from the point that the placeholder animation has reached.
-        if let Some(seen_ms) = browser::film_ms().filter(|_| player.head().playing) {
+        if let Some(seen_ms) =
+            browser::placeholder_elapsed_ms().filter(|_| player.playhead().playing)
+        {
             player.catch_up(seen_ms);
         }
         root.set_inner_html("");
         mount(root, player.clone(), page);
         player.start();
-        player.after_replay(api::publish);
+        player.after_replay(api::install);
     });
 }
 
 /// Mounts the application in `root`.
-pub fn mount(root: web_sys::Element, player: Player, page: Page) -> yew::AppHandle<App> {
+pub fn mount(root: web_sys::Element, player: Player, page: AppState) -> yew::AppHandle<App> {
     let props = AppProps { player, page };
     yew::Renderer::<App>::with_root_and_props(root, props).render()
 }
@@ -65,13 +67,13 @@ pub fn mount(root: web_sys::Element, player: Player, page: Page) -> yew::AppHand
 ///
 /// An embed with invalid settings returns an error message instead of falling back to other
 /// content.
-async fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
-    let in_room = |room| Page {
-        room,
-        ..Page::default()
+async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String> {
+    let in_room = |room| AppState {
+        tab: room,
+        ..AppState::default()
     };
     let fragment = browser::fragment();
-    if mode == Mode::Embed {
+    if mode == AppMode::Embed {
         let mut slice_start_ms = browser::now_ms();
         let pause = async || {
             if browser::now_ms() - slice_start_ms > player::SLICE_MS {
@@ -85,28 +87,28 @@ async fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
         player.open_embed(&embed);
         let autoplay = embed.autoplay && !browser::prefers_reduced_motion();
         player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
-        return Ok(Page {
+        return Ok(AppState {
             embedding: Some(embed.embedding),
-            ..in_room(Room::Explore)
+            ..in_room(Tab::Explore)
         });
     }
     let opened = (!fragment.is_empty()).then(|| address::open(player, &fragment));
     if let Some(Ok(())) = opened {
-        let (room, lab_query) = address::place_in(&fragment);
-        player.set_inviting(room == Room::Learn);
-        if let Some(branches) = browser::load_for_session(browser::BRANCHES) {
+        let (room, lab_query) = address::tab_and_lab_query(&fragment);
+        player.set_interactive(room == Tab::Learn);
+        if let Some(branches) = browser::load_for_session(browser::BRANCHES_KEY) {
             player.restore_branches(&branches);
         }
-        if let Some(undone) = browser::load_for_session(browser::UNDONE) {
-            player.restore_undone(&undone);
+        if let Some(undone) = browser::load_for_session(browser::REDO_KEY) {
+            player.restore_redo_stack(&undone);
         }
-        let mut page = in_room(room).after(&lab_query);
-        page.is_lecture = link::is_lecture(&fragment);
+        let mut page = in_room(room).with_change(&lab_query);
+        page.is_presenting = link::is_presentation(&fragment);
         return Ok(page);
     }
-    rooms::learn::enter(player, Room::Learn);
+    rooms::learn::enter_tab(player, Tab::Learn);
     if let Some(Err(refused)) = opened {
         player.notify(refused);
     }
-    Ok(in_room(Room::Learn))
+    Ok(in_room(Tab::Learn))
 }

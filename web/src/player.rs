@@ -27,14 +27,14 @@ use raftworks_sim::{Run, RunAction, Scenario, Time};
 
 use yew::Callback;
 
-use crate::browser::{self, Frames, InView, Listener, Turns};
+use crate::browser::{self, FrameScheduler, Listener, Turns, VisibilityWatcher};
 pub use downloads::Downloads;
 pub use raftworks_view::Playhead;
-use raftworks_view::link::Source;
+use raftworks_view::link::ScenarioSource;
 use raftworks_view::pace;
-use raftworks_view::tree::{SavedRun, Tree};
+use raftworks_view::tree::{BranchTree, SavedRun};
 pub(crate) use replay::SLICE_MS;
-pub use search::SearchView;
+pub use search::SearchStatus;
 
 /// Time budget for simulating during one scrub movement, in milliseconds.
 const SCRUB_BUDGET_MS: f64 = 10.0;
@@ -44,11 +44,11 @@ const MAX_EVENTS: u64 = 5_000_000;
 
 /// Rate at which a view is notified of changes during playback.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Pace {
+pub enum UpdateRate {
     /// On every frame that has a change.
-    Frame,
+    EveryFrame,
     /// A few times a second during playback, and on the next frame while paused.
-    Calm,
+    Throttled,
 }
 
 type FrameSink = Rc<dyn Fn(&Run, u64)>;
@@ -56,59 +56,59 @@ type FrameSink = Rc<dyn Fn(&Run, u64)>;
 /// changes.
 pub type Notice = Box<dyn Fn() -> String>;
 
-struct Changes {
+struct ChangeListener {
     id: u64,
-    pace: Pace,
+    rate: UpdateRate,
     callback: Callback<u64>,
 }
 
 /// State shared by all clones of a [`Player`].
 struct Inner {
     run: RefCell<Run>,
-    source: RefCell<Source>,
-    tree: RefCell<Tree<SavedRun>>,
+    source: RefCell<ScenarioSource>,
+    tree: RefCell<BranchTree<SavedRun>>,
     /// Redo stack, with the most recently undone action last.
-    undone: RefCell<Vec<RunAction>>,
+    redo_stack: RefCell<Vec<RunAction>>,
     time_us: Cell<f64>,
     playing: Cell<bool>,
-    pace: Cell<raftworks_view::pace::Pace>,
-    reading: reading::Reading,
+    playback_rate: Cell<raftworks_view::pace::PlaybackRate>,
+    reading: reading::CaptionPacer,
     /// Whether the page is visible and the player is in the viewport.
-    awake: Cell<bool>,
+    visible: Cell<bool>,
     in_view: Cell<bool>,
     started: Cell<bool>,
     revision: Cell<u64>,
     changed: Cell<bool>,
-    calm_due: Cell<bool>,
+    throttled_due: Cell<bool>,
     /// Subscription IDs of the throttled listeners that have yet to be notified.
-    calm_queue: RefCell<VecDeque<u64>>,
-    last_calm_ms: Cell<f64>,
+    throttled_queue: RefCell<VecDeque<u64>>,
+    last_throttled_ms: Cell<f64>,
     last_frame_ms: Cell<Option<f64>>,
     next_id: Cell<u64>,
-    changes: RefCell<Vec<Changes>>,
+    listeners: RefCell<Vec<ChangeListener>>,
     sinks: RefCell<Vec<(u64, FrameSink)>>,
     script_ms: RefCell<VecDeque<f64>>,
     notice: RefCell<Option<Notice>>,
     downloads: Cell<Downloads>,
-    replay: RefCell<Option<replay::Replay>>,
-    replay_turns: Turns,
+    replay: RefCell<Option<replay::PendingReplay>>,
+    replay_scheduler: Turns,
     /// Generation and moment at which the last link opened.
-    linked: Cell<Option<(u64, u64)>>,
-    clipping: RefCell<clip::Clipping>,
+    link_position: Cell<Option<(u64, u64)>>,
+    clipping: RefCell<clip::ClipState>,
     cues: RefCell<cues::Cues>,
-    questions: questions::Questions,
-    search: search::Search,
+    questions: questions::PromptState,
+    search: search::SearchState,
     /// Incremented whenever the event history is replaced or rewritten.
     generation: Cell<u64>,
-    frames: RefCell<Option<Frames>>,
-    guards: RefCell<Vec<Guard>>,
+    frames: RefCell<Option<FrameScheduler>>,
+    guards: RefCell<Vec<BrowserGuard>>,
 }
 
 /// A browser subscription that lasts as long as the player.
 #[expect(dead_code, reason = "held for what dropping it ends")]
-enum Guard {
+enum BrowserGuard {
     Listener(Listener),
-    InView(InView),
+    InView(VisibilityWatcher),
 }
 
 /// Shared handle to the player. Clones refer to the same state and compare equal.
@@ -130,7 +130,7 @@ pub struct Subscription {
 impl Drop for Subscription {
     fn drop(&mut self) {
         if let Some(player) = self.player.upgrade() {
-            player.changes.borrow_mut().retain(|c| c.id != self.id);
+            player.listeners.borrow_mut().retain(|c| c.id != self.id);
             player.sinks.borrow_mut().retain(|(id, _)| *id != self.id);
         }
     }
@@ -148,38 +148,38 @@ impl Player {
     /// The frame loop and its browser listeners are not set up until [`Player::start`].
     pub fn new() -> Player {
         let scenario = Arc::new(Scenario::default());
-        let run = Run::new(Arc::clone(&scenario), scenario.seed).with_outline();
+        let run = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
         Player(Rc::new(Inner {
             run: RefCell::new(run),
-            source: RefCell::new(Source::Text(String::new())),
-            tree: RefCell::new(Tree::new("")),
-            undone: RefCell::default(),
+            source: RefCell::new(ScenarioSource::Text(String::new())),
+            tree: RefCell::new(BranchTree::new("")),
+            redo_stack: RefCell::default(),
             time_us: Cell::new(0.0),
             playing: Cell::new(false),
-            pace: Cell::new(raftworks_view::pace::Pace::Reading),
-            reading: reading::Reading::default(),
-            awake: Cell::new(true),
+            playback_rate: Cell::new(raftworks_view::pace::PlaybackRate::Reading),
+            reading: reading::CaptionPacer::default(),
+            visible: Cell::new(true),
             in_view: Cell::new(true),
             started: Cell::new(false),
             revision: Cell::new(0),
             changed: Cell::new(true),
-            calm_due: Cell::new(true),
-            calm_queue: RefCell::default(),
-            last_calm_ms: Cell::new(0.0),
+            throttled_due: Cell::new(true),
+            throttled_queue: RefCell::default(),
+            last_throttled_ms: Cell::new(0.0),
             last_frame_ms: Cell::new(None),
             next_id: Cell::new(1),
-            changes: RefCell::default(),
+            listeners: RefCell::default(),
             sinks: RefCell::default(),
             script_ms: RefCell::default(),
             notice: RefCell::default(),
             downloads: Cell::default(),
             replay: RefCell::default(),
-            replay_turns: Turns::default(),
-            linked: Cell::default(),
+            replay_scheduler: Turns::default(),
+            link_position: Cell::default(),
             clipping: RefCell::default(),
             cues: RefCell::default(),
-            questions: questions::Questions::default(),
-            search: search::Search::default(),
+            questions: questions::PromptState::default(),
+            search: search::SearchState::default(),
             generation: Cell::new(0),
             frames: RefCell::default(),
             guards: RefCell::default(),
@@ -190,7 +190,7 @@ impl Player {
     pub fn start(&self) {
         self.0.started.set(true);
         let weak = Rc::downgrade(&self.0);
-        *self.0.frames.borrow_mut() = Some(Frames::new(move |time_ms| {
+        *self.0.frames.borrow_mut() = Some(FrameScheduler::new(move |time_ms| {
             if let Some(inner) = weak.upgrade() {
                 Player(inner).frame(time_ms);
             }
@@ -198,37 +198,37 @@ impl Player {
         let mut guards = self.0.guards.borrow_mut();
         if let Some(document) = browser::document() {
             let weak = Rc::downgrade(&self.0);
-            let look = move |_: &web_sys::Event| {
+            let on_visibility_change = move |_: &web_sys::Event| {
                 if let Some(inner) = weak.upgrade() {
-                    Player(inner).look_whether_awake();
+                    Player(inner).update_visibility();
                 }
             };
-            let listener = Listener::new(&document, "visibilitychange", look);
-            guards.push(Guard::Listener(listener));
+            let listener = Listener::new(&document, "visibilitychange", on_visibility_change);
+            guards.push(BrowserGuard::Listener(listener));
         }
         if let Some(root) = browser::document().and_then(|d| d.get_element_by_id("app")) {
             let weak = Rc::downgrade(&self.0);
-            let watch = InView::watch(&root, move |seen| {
+            let watch = VisibilityWatcher::watch(&root, move |seen| {
                 if let Some(inner) = weak.upgrade() {
                     inner.in_view.set(seen);
-                    Player(inner).look_whether_awake();
+                    Player(inner).update_visibility();
                 }
             });
-            guards.extend(watch.map(Guard::InView));
+            guards.extend(watch.map(BrowserGuard::InView));
         }
         drop(guards);
-        self.look_whether_awake();
+        self.update_visibility();
     }
 
     /// Calls `f` with the current run and playhead.
     ///
     /// The run is borrowed during the call, so modifying it from `f` panics.
-    pub fn with<R>(&self, look: impl FnOnce(&Run, Playhead) -> R) -> R {
-        look(&self.0.run.borrow(), self.head())
+    pub fn with<R>(&self, f: impl FnOnce(&Run, Playhead) -> R) -> R {
+        f(&self.0.run.borrow(), self.playhead())
     }
 
     /// Returns the playhead: simulated time, play state and speed.
-    pub fn head(&self) -> Playhead {
+    pub fn playhead(&self) -> Playhead {
         Playhead {
             time_us: self.0.time_us.get() as u64,
             playing: self.0.playing.get(),
@@ -238,11 +238,11 @@ impl Player {
 
     /// Subscribes to discrete changes. The callback receives a revision number.
     #[must_use]
-    pub fn on_change(&self, pace: Pace, callback: Callback<u64>) -> Subscription {
+    pub fn on_change(&self, rate: UpdateRate, callback: Callback<u64>) -> Subscription {
         let subscription = self.subscription();
-        self.0.changes.borrow_mut().push(Changes {
+        self.0.listeners.borrow_mut().push(ChangeListener {
             id: subscription.id,
-            pace,
+            rate,
             callback,
         });
         subscription
@@ -279,7 +279,7 @@ impl Player {
     }
 
     /// Returns the script time of recent frames, including rendering, in milliseconds.
-    pub fn frames(&self) -> Vec<f64> {
+    pub fn frame_times_ms(&self) -> Vec<f64> {
         self.0.script_ms.borrow().iter().copied().collect()
     }
 
@@ -292,13 +292,13 @@ impl Player {
     /// Shows a notice until it is dismissed or another run is opened.
     pub fn notify(&self, notice: impl Fn() -> String + 'static) {
         *self.0.notice.borrow_mut() = Some(Box::new(notice));
-        self.touch();
+        self.mark_changed();
     }
 
     /// Dismisses the current notice.
-    pub fn dismiss(&self) {
+    pub fn dismiss_notice(&self) {
         *self.0.notice.borrow_mut() = None;
-        self.touch();
+        self.mark_changed();
     }
 }
 
@@ -311,10 +311,10 @@ impl Player {
         if playing && !self.0.playing.get() && self.is_at_end() {
             self.start_over();
         }
-        let stopped = self.with(|run, _| run.world().finding().is_some());
+        let stopped = self.with(|run, _| run.world().abort_reason().is_some());
         self.0.playing.set(playing && !stopped);
         self.0.last_frame_ms.set(None);
-        self.touch();
+        self.mark_changed();
     }
 
     /// Starts playback.
@@ -334,23 +334,25 @@ impl Player {
     pub fn toggle(&self) {
         if !self.0.playing.get()
             && !self.is_at_end()
-            && self.with(|run, _| self.0.questions.stop_for_invitation(run.world()))
+            && self.with(|run, _| self.0.questions.pauses_for_invitation(run.world()))
         {
-            return self.just_show();
+            return self.skip_prompt();
         }
         self.set_playing(!self.0.playing.get());
     }
 
     /// Sets a fixed speed in simulated seconds per real second, clamped to the supported range.
     pub fn set_speed(&self, speed: f64) {
-        self.set_pace(raftworks_view::pace::Pace::Fixed(pace::clamp_speed(speed)));
+        self.set_playback_rate(raftworks_view::pace::PlaybackRate::Fixed(
+            pace::clamp_speed(speed),
+        ));
     }
 
     /// Pauses and steps forward by one event.
     pub fn step_forward(&self) {
         self.0.playing.set(false);
         self.0.run.borrow_mut().step_forward();
-        self.follow_run();
+        self.sync_playhead();
     }
 
     /// Pauses and steps back by one event.
@@ -363,8 +365,8 @@ impl Player {
     /// Seeks to the state after `moment` events.
     pub fn seek(&self, moment: u64) {
         self.0.run.borrow_mut().seek(moment.min(MAX_EVENTS));
-        self.read_anew();
-        self.follow_run();
+        self.restart_reading_time();
+        self.sync_playhead();
     }
 
     /// Seeks to a simulated time, clamped to the clip, applying all events up to that time.
@@ -375,9 +377,9 @@ impl Player {
         }
         let time_us = time_us.min(clip.end_us.unwrap_or(u64::MAX));
         self.0.run.borrow_mut().seek_time(Time(time_us));
-        self.read_anew();
+        self.restart_reading_time();
         self.0.time_us.set(time_us as f64);
-        self.touch();
+        self.mark_changed();
     }
 
     /// Seeks towards a simulated time within one frame's time budget.
@@ -396,33 +398,33 @@ impl Player {
             && browser::now_ms() - started < SCRUB_BUDGET_MS
             && run.step_forward().is_some()
         {}
-        let is_there = run.next_time().is_none_or(|next| next.0 > time_us);
+        let has_arrived = run.next_time().is_none_or(|next| next.0 > time_us);
         let reached = run.world().now().0;
         drop(run);
         self.0
             .time_us
-            .set(if is_there { time_us } else { reached } as f64);
+            .set(if has_arrived { time_us } else { reached } as f64);
         self.clamp_to_clip();
-        self.read_anew();
-        self.touch();
+        self.restart_reading_time();
+        self.mark_changed();
     }
 
     /// Seeks to the start of the run.
-    pub fn first(&self) {
+    pub fn seek_first(&self) {
         self.seek(0);
     }
 
     /// Seeks to just after the last simulated event.
-    pub fn live(&self) {
+    pub fn seek_latest(&self) {
         let frontier = self.0.run.borrow().frontier();
         self.seek(frontier);
     }
 
     /// Moves the playhead to the run's current time.
-    fn follow_run(&self) {
+    fn sync_playhead(&self) {
         let now = self.0.run.borrow().world().now();
         self.0.time_us.set(now.0 as f64);
         self.clamp_to_clip();
-        self.touch();
+        self.mark_changed();
     }
 }

@@ -7,7 +7,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use js_sys::{JSON, Promise, eval};
-use raftworks_view::page::{Page, Room};
+use raftworks_view::page::{AppState, Tab};
 use raftworks_web::player::Player;
 use raftworks_web::{api, app, browser, mount};
 use wasm_bindgen_futures::JsFuture;

@@ -4,10 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use raftworks_sim::check::liveness::{self, Recovery};
-use raftworks_sim::fuzz::shrink::Target;
-use raftworks_sim::fuzz::swarm::{self, Profile};
-use raftworks_sim::scenario::Judge;
+use raftworks_sim::check::liveness::{self, RecoveryMonitor};
+use raftworks_sim::fuzz::shrink::ShrinkTarget;
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
+use raftworks_sim::scenario::ExpectationChecker;
 use raftworks_sim::{Coverage, Property, Protection, Rule, Scenario, Setting, World};
 use serde_json::{Value, json};
 
@@ -19,7 +19,7 @@ pub(super) const EXPECTATION: &str = "Expectation";
 
 /// The options that determine the scenario for each seed.
 #[derive(Args)]
-pub(crate) struct WhatArguments {
+pub(crate) struct SourceArguments {
     /// Kind of random scenario to generate
     #[arg(long, value_enum, default_value_t = ProfileName::Swarm, conflicts_with = "file")]
     profile: ProfileName,
@@ -31,7 +31,7 @@ pub(crate) struct WhatArguments {
     protection: Option<Protection>,
     /// Report violations of this property only, e.g. election-safety
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
-    property: Option<Target>,
+    property: Option<ShrinkTarget>,
 }
 
 /// A generator of random scenarios.
@@ -51,44 +51,44 @@ fn parse_rule(name: &str) -> Result<Rule, String> {
     })
 }
 
-impl WhatArguments {
+impl SourceArguments {
     /// Loads the scenario file, if there is one, and applies the options.
-    pub(crate) fn source(&self, file: Option<&Path>) -> Result<Source, String> {
+    pub(crate) fn source(&self, file: Option<&Path>) -> Result<FuzzSource, String> {
         let mut rules_off = self.rules_off.clone();
         rules_off.sort_unstable();
         rules_off.dedup();
-        let of = match file {
-            Some(path) => Of::Scenario(Arc::new(input::scenario(path)?)),
-            None => Of::Swarm(Profile {
+        let kind = match file {
+            Some(path) => SourceKind::Scenario(Arc::new(input::scenario(path)?)),
+            None => SourceKind::Swarm(SwarmProfile {
                 membership: self.profile == ProfileName::Swarm,
-                ..Profile::default()
+                ..SwarmProfile::default()
             }),
         };
-        Ok(Source {
-            of,
-            rules_off,
+        Ok(FuzzSource {
+            kind,
+            disabled_rules: rules_off,
             protection: self.protection,
-            wanted: self.property,
+            target: self.property,
         })
     }
 }
 
 /// The source of each seed's scenario: a file or the random generator.
-pub(crate) struct Source {
-    of: Of,
-    rules_off: Vec<Rule>,
+pub(crate) struct FuzzSource {
+    kind: SourceKind,
+    disabled_rules: Vec<Rule>,
     protection: Option<Protection>,
-    wanted: Option<Target>,
+    target: Option<ShrinkTarget>,
 }
 
-enum Of {
-    Swarm(Profile),
+enum SourceKind {
+    Swarm(SwarmProfile),
     Scenario(Arc<Scenario>),
 }
 
 /// A failed check.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Failure {
+pub(crate) struct FuzzFailure {
     pub(crate) seed: u64,
     pub(crate) property: String,
     pub(crate) event: u64,
@@ -97,25 +97,25 @@ pub(crate) struct Failure {
 }
 
 /// The result of one seed.
-pub(crate) struct Examined {
+pub(crate) struct SeedResult {
     pub(crate) events: u64,
     pub(crate) digest: u64,
     pub(crate) coverage: Coverage,
-    pub(crate) failures: Vec<Failure>,
+    pub(crate) failures: Vec<FuzzFailure>,
 }
 
-impl Source {
+impl FuzzSource {
     /// Identifies the source in result files. Only results with equal names can be merged.
     pub(crate) fn name(&self) -> String {
-        let mut name = match &self.of {
-            Of::Swarm(profile) if profile.membership => "swarm".to_owned(),
-            Of::Swarm(_) => "fixed".to_owned(),
-            Of::Scenario(scenario) => {
+        let mut name = match &self.kind {
+            SourceKind::Swarm(profile) if profile.membership => "swarm".to_owned(),
+            SourceKind::Swarm(_) => "fixed".to_owned(),
+            SourceKind::Scenario(scenario) => {
                 let fingerprint = input::fingerprint(&scenario.to_string());
                 format!("scenario {fingerprint:016x}")
             }
         };
-        for rule in &self.rules_off {
+        for rule in &self.disabled_rules {
             name.push_str(" without ");
             name.push_str(rule.name());
         }
@@ -123,7 +123,7 @@ impl Source {
             name.push_str(" with protection ");
             name.push_str(protection.name());
         }
-        if self.wanted.is_some() {
+        if self.target.is_some() {
             name.push_str(" for ");
             name.push_str(self.property().map_or("liveness", Property::key));
         }
@@ -132,19 +132,19 @@ impl Source {
 
     /// Returns the safety property that `--property` selects.
     fn property(&self) -> Option<Property> {
-        match self.wanted {
-            Some(Target::Violates(property)) => Some(property),
+        match self.target {
+            Some(ShrinkTarget::Violates(property)) => Some(property),
             _ => None,
         }
     }
 
     /// Returns the scenario for a seed.
     pub(crate) fn scenario(&self, seed: u64) -> Scenario {
-        let mut scenario = match &self.of {
-            Of::Swarm(profile) => swarm::scenario(seed, profile),
-            Of::Scenario(scenario) => Scenario::clone(scenario),
+        let mut scenario = match &self.kind {
+            SourceKind::Swarm(profile) => swarm::scenario(seed, profile),
+            SourceKind::Scenario(scenario) => Scenario::clone(scenario),
         };
-        for &rule in &self.rules_off {
+        for &rule in &self.disabled_rules {
             scenario.cluster.set(Setting::Rule(rule, false));
         }
         if let Some(protection) = self.protection {
@@ -154,27 +154,27 @@ impl Source {
     }
 
     /// Runs a seed.
-    pub(crate) fn examine(&self, seed: u64) -> Examined {
+    pub(crate) fn run_seed(&self, seed: u64) -> SeedResult {
         let scenario = Arc::new(self.scenario(seed));
-        let mut examined = match self.of {
-            Of::Swarm(_) => of_swarm(scenario, seed, self.property()),
-            Of::Scenario(_) => of_scenario(&scenario, seed),
+        let mut result = match self.kind {
+            SourceKind::Swarm(_) => run_generated(scenario, seed, self.property()),
+            SourceKind::Scenario(_) => run_scenario_file(&scenario, seed),
         };
-        if let Some(wanted) = self.wanted {
-            let failures = &mut examined.failures;
-            failures.retain(|failure| Target::named(&failure.property) == Some(wanted));
+        if let Some(target) = self.target {
+            let failures = &mut result.failures;
+            failures.retain(|failure| ShrinkTarget::from_name(&failure.property) == Some(target));
         }
-        examined
+        result
     }
 }
 
-fn of_swarm(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Examined {
+fn run_generated(scenario: Arc<Scenario>, seed: u64, target: Option<Property>) -> SeedResult {
     let until = scenario.until;
-    let outcome = swarm::play_for(scenario, seed, wanted);
-    let mut failures: Vec<Failure> = outcome
+    let outcome = swarm::run_scenario_until(scenario, seed, target);
+    let mut failures: Vec<FuzzFailure> = outcome
         .violations
         .iter()
-        .map(|violation| Failure {
+        .map(|violation| FuzzFailure {
             seed,
             property: violation.property.name().to_owned(),
             event: violation.event,
@@ -182,14 +182,14 @@ fn of_swarm(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Exa
             detail: violation.detail.to_string(),
         })
         .collect();
-    failures.extend(outcome.proofs.iter().map(|proof| Failure {
+    failures.extend(outcome.proofs.iter().map(|proof| FuzzFailure {
         seed,
         property: "Equivocation".to_owned(),
         event: proof.event,
         time_us: proof.time.0,
         detail: proof.to_string(),
     }));
-    let other = |property: &str, detail: String| Failure {
+    let failure_at_end = |property: &str, detail: String| FuzzFailure {
         seed,
         property: property.to_owned(),
         event: outcome.events,
@@ -198,16 +198,16 @@ fn of_swarm(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Exa
     };
     match &outcome.liveness {
         Some(verdict) if !verdict.holds() => {
-            failures.push(other(liveness::NAME, verdict.to_string()));
+            failures.push(failure_at_end(liveness::NAME, verdict.to_string()));
         }
         // Liveness is not checked if no quorum could be healed. That is acceptable, but a run
         // that ended early is not.
         None if failures.is_empty() && outcome.time <= until => {
-            failures.push(other("Aborted", "the run ended early".to_owned()));
+            failures.push(failure_at_end("Aborted", "the run ended early".to_owned()));
         }
         _ => {}
     }
-    Examined {
+    SeedResult {
         events: outcome.events,
         digest: outcome.digest.value(),
         coverage: outcome.coverage,
@@ -216,19 +216,19 @@ fn of_swarm(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Exa
 }
 
 /// Runs a scenario from a file, and also checks its expectations.
-fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
+fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
     let mut world = World::new(Arc::clone(scenario), seed);
-    world.leave_packets_out();
-    let mut judge = Judge::new(Arc::clone(scenario));
-    judge.observe(&world);
-    let mut recovery = Recovery::default();
+    world.omit_packets();
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
+    checker.observe(&world);
+    let mut recovery = RecoveryMonitor::default();
     while world.next_event_by(scenario.until).is_some() {
-        judge.observe(&world);
+        checker.observe(&world);
         recovery.observe(&world);
     }
-    let mut failures: Vec<Failure> = Vec::new();
+    let mut failures: Vec<FuzzFailure> = Vec::new();
     let mut fail = |property: &str, event: u64, time_us: u64, detail: String| {
-        failures.push(Failure {
+        failures.push(FuzzFailure {
             seed,
             property: property.to_owned(),
             event,
@@ -237,7 +237,7 @@ fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
         });
     };
     // Violations that the scenario expects are not failures.
-    for violation in scenario.unexpected(world.violations()) {
+    for violation in scenario.unexpected_violations(world.violations()) {
         let (event, time_us) = (violation.event, violation.time.0);
         fail(
             violation.property.name(),
@@ -254,7 +254,7 @@ fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
             verdict.to_string(),
         );
     }
-    for verdict in judge
+    for verdict in checker
         .finish(&world)
         .into_iter()
         .filter(|verdict| !verdict.holds)
@@ -268,7 +268,7 @@ fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
         );
         fail(EXPECTATION, world.events(), time_us, detail);
     }
-    Examined {
+    SeedResult {
         events: world.events(),
         digest: world.digest().value(),
         coverage: world.coverage(),
@@ -276,7 +276,7 @@ fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
     }
 }
 
-impl Failure {
+impl FuzzFailure {
     pub(crate) fn to_json(&self) -> Value {
         json!({
             "seed": self.seed,
@@ -287,10 +287,10 @@ impl Failure {
         })
     }
 
-    pub(crate) fn of(value: &Value) -> Option<Failure> {
+    pub(crate) fn from_json(value: &Value) -> Option<FuzzFailure> {
         let number = |name: &str| value[name].as_u64();
         let text = |name: &str| value[name].as_str().map(str::to_owned);
-        Some(Failure {
+        Some(FuzzFailure {
             seed: number("seed")?,
             property: text("property")?,
             event: number("event")?,

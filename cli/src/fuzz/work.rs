@@ -7,40 +7,40 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 use raftworks_sim::Coverage;
-use raftworks_sim::trace::engine;
+use raftworks_sim::trace::engine_digest;
 
-use super::examine::Source;
-use super::record::Record;
-use super::seeds::Seeds;
+use super::examine::FuzzSource;
+use super::record::FuzzRecord;
+use super::seeds::SeedRange;
 
 /// Number of seeds per progress update.
 const SEEDS_PER_REPORT: u64 = 10;
 
 /// A message from a worker to the main thread.
-pub(super) enum News {
+pub(super) enum WorkerMessage {
     /// Number of seeds finished since the worker's last update.
     Progress(u64),
     /// The results for a chunk, which are partial if the worker was stopped.
-    Done(Record),
+    Done(FuzzRecord),
 }
 
 /// State shared by the worker threads.
-pub(super) struct Work<'a, Chunks> {
-    source: &'a Source,
+pub(super) struct WorkerPool<'a, Chunks> {
+    source: &'a FuzzSource,
     chunks: Mutex<Chunks>,
     stop: &'a AtomicBool,
     name: String,
     engine: String,
 }
 
-impl<'a, Chunks: Iterator<Item = Seeds> + Send> Work<'a, Chunks> {
-    pub(super) fn new(source: &'a Source, chunks: Chunks, stop: &'a AtomicBool) -> Self {
-        Work {
+impl<'a, Chunks: Iterator<Item = SeedRange> + Send> WorkerPool<'a, Chunks> {
+    pub(super) fn new(source: &'a FuzzSource, chunks: Chunks, stop: &'a AtomicBool) -> Self {
+        WorkerPool {
             source,
             chunks: Mutex::new(chunks),
             stop,
             name: source.name(),
-            engine: engine().to_string(),
+            engine: engine_digest().to_string(),
         }
     }
 
@@ -49,57 +49,57 @@ impl<'a, Chunks: Iterator<Item = Seeds> + Send> Work<'a, Chunks> {
     pub(super) fn run(
         &self,
         threads: usize,
-        mut hear: impl FnMut(News) -> Result<(), String>,
+        mut on_message: impl FnMut(WorkerMessage) -> Result<(), String>,
     ) -> Result<(), String> {
-        let mut outcome = Ok(());
+        let mut result = Ok(());
         thread::scope(|scope| {
             let (sender, news) = channel();
             for _ in 0..threads {
                 let sender = sender.clone();
-                scope.spawn(move || self.take_chunks(&sender));
+                scope.spawn(move || self.worker_loop(&sender));
             }
             drop(sender);
             for news in news {
-                if outcome.is_ok() {
-                    outcome = hear(news);
+                if result.is_ok() {
+                    result = on_message(news);
                 }
-                if outcome.is_err() {
+                if result.is_err() {
                     self.stop.store(true, Ordering::Relaxed);
                 }
             }
         });
-        outcome
+        result
     }
 
-    fn take_chunks(&self, sender: &Sender<News>) {
+    fn worker_loop(&self, sender: &Sender<WorkerMessage>) {
         while !self.stop.load(Ordering::Relaxed) {
             let next = {
                 let mut chunks = self.chunks.lock().unwrap_or_else(PoisonError::into_inner);
                 chunks.next()
             };
             let Some(chunk) = next else { return };
-            let record = self.examine(chunk, sender);
-            if record.seeds.count() > 0 && sender.send(News::Done(record)).is_err() {
+            let record = self.run_chunk(chunk, sender);
+            if record.seeds.count() > 0 && sender.send(WorkerMessage::Done(record)).is_err() {
                 return;
             }
         }
     }
 
-    fn examine(&self, chunk: Seeds, sender: &Sender<News>) -> Record {
-        let mut record = Record::new(&self.name, &self.engine, chunk.from);
+    fn run_chunk(&self, chunk: SeedRange, sender: &Sender<WorkerMessage>) -> FuzzRecord {
+        let mut record = FuzzRecord::new(&self.name, &self.engine, chunk.from);
         let mut coverage = Coverage::default();
         let mut unreported = 0;
         for seed in chunk.from..chunk.to {
             if self.stop.load(Ordering::Relaxed) {
                 break;
             }
-            let examined = self.source.examine(seed);
-            coverage.merge(&examined.coverage);
-            record.add(examined);
+            let result = self.source.run_seed(seed);
+            coverage.merge(&result.coverage);
+            record.add(result);
             unreported += 1;
             if unreported == SEEDS_PER_REPORT || seed + 1 == chunk.to {
                 // Sending fails only if the receiver is gone, in which case the run is over.
-                let _ = sender.send(News::Progress(unreported));
+                let _ = sender.send(WorkerMessage::Progress(unreported));
                 unreported = 0;
             }
         }

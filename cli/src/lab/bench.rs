@@ -26,14 +26,14 @@ use super::printer::{
 };
 use super::runner::{CacheArgument, MetricArgument, run_experiment};
 use crate::diagnostic::{parse_error, with_help};
-use crate::fuzz::seeds::{Seeds, parse_seeds};
-use crate::input::{self, cannot};
+use crate::fuzz::seeds::{SeedRange, parse_seeds};
+use crate::input::{self, io_error};
 use crate::render::svg;
 use crate::shell::this_command;
 
 const CHART_SIZE: ChartSize = (800.0, 500.0);
 
-const DEFAULT_SEEDS: Seeds = Seeds { from: 0, to: 1_000 };
+const DEFAULT_SEEDS: SeedRange = SeedRange { from: 0, to: 1_000 };
 
 /// Arguments of `raftworks bench`.
 #[derive(Args)]
@@ -48,7 +48,7 @@ pub(crate) struct BenchArguments {
     measured: MetricArgument,
     /// Seed range, end exclusive; each seed is one run [default: 0..1000, or set by the preset]
     #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
-    seeds: Option<Seeds>,
+    seeds: Option<SeedRange>,
     #[command(flatten)]
     cache: CacheArgument,
     /// Compare with other settings, given as scenario lines separated by semicolons (repeatable)
@@ -79,7 +79,7 @@ pub(super) fn sweep_parameter(text: &str) -> Result<SweepParameter, String> {
 pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
     let is_selected = |it: &FailoverPreset| arguments.preset.as_deref() == Some(it.name());
     if let Some(preset) = FailoverPreset::ALL.into_iter().find(is_selected) {
-        let seeds = arguments.seeds.map(Seeds::range);
+        let seeds = arguments.seeds.map(SeedRange::range);
         return run_and_print(&Reproduction { preset, seeds }, arguments);
     }
     let Some(file) = &arguments.file else {
@@ -110,7 +110,7 @@ where
         && let Some(chart) = report.chart(CHART_SIZE)
     {
         let svg = chart.to_svg(&this_command());
-        std::fs::write(path, svg).map_err(|error| cannot("write", path, &error))?;
+        std::fs::write(path, svg).map_err(|error| io_error("write", path, &error))?;
     }
     Ok(exit_code)
 }
@@ -121,7 +121,7 @@ pub(super) fn override_error(option: &str, text: &str, invalid: &OverrideError) 
     let (overrides, mut error) = (&invalid.overrides, *invalid.error.clone());
     error.line = error.line.saturating_sub(text.lines().count() as u32);
     if error.line == 0 {
-        let problem = error.problem();
+        let problem = error.message();
         return format!("{option}: \"{overrides}\" conflicts with the scenario: {problem}");
     }
     parse_error(option, &overrides.replace(';', "\n"), &error)
@@ -130,7 +130,10 @@ pub(super) fn override_error(option: &str, text: &str, invalid: &OverrideError) 
 /// Reads a scenario and its text, and checks that it sends requests if the metric needs them.
 pub(super) fn read_measurable(file: &Path, metric: Metric) -> Result<(Scenario, String), String> {
     let (scenario, text) = input::scenario_with_text(file)?;
-    let mut actions = scenario.steps.iter().filter_map(|step| step.order.action());
+    let mut actions = scenario
+        .steps
+        .iter()
+        .filter_map(|step| step.directive.action());
     let sends_requests = !scenario.cluster.clients.is_empty() || actions.any(Action::is_request);
     if metric.needs_requests() && !sends_requests {
         return Err(with_help(

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
-use raftworks_labs::quorum::placement::leaders;
+use raftworks_labs::quorum::placement::rank_leaders;
 use raftworks_sim::{ServerId, World};
 use serde_json::{Value, json};
 
@@ -28,16 +28,18 @@ pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = scenario.seed;
     let world = World::new(Arc::new(scenario), seed);
-    let configuration = raftworks_view::settings::governing(&world);
-    let all = configuration.map_or(Vec::new(), |it| leaders(&world, it));
+    let configuration = raftworks_view::settings::effective_configuration(&world);
+    let estimates = configuration.map_or(Vec::new(), |it| rank_leaders(&world, it));
     if arguments.json {
-        let record = |&(ServerId(id), us): &(_, u64)| json!({ "leader": id, "commit_us": us });
-        print_json(&all.iter().map(record).collect::<Vec<Value>>())?;
+        let record = |&(ServerId(id), latency_us): &(_, u64)| json!({ "leader": id, "commit_us": latency_us });
+        print_json(&estimates.iter().map(record).collect::<Vec<Value>>())?;
         return Ok(SUCCESS);
     }
-    let row = |(id, us): &(_, u64)| vec![format!("server {id}"), cell(*us as f64 / 1_000.0)];
+    let row = |(id, latency_us): &(_, u64)| {
+        vec![format!("server {id}"), cell(*latency_us as f64 / 1_000.0)]
+    };
     let mut rows = vec![cells(["Leader", "Estimated commit latency (ms)"])];
-    rows.extend(all.iter().map(row));
+    rows.extend(estimates.iter().map(row));
     print(&table(&rows))?;
     Ok(SUCCESS)
 }

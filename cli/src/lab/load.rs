@@ -14,7 +14,7 @@ use super::printer::{
     sample_row,
 };
 use super::runner::{CacheArgument, run_experiment};
-use crate::fuzz::seeds::{Seeds, parse_seeds};
+use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::input;
 
 /// Arguments of `raftworks load-test`.
@@ -24,7 +24,7 @@ pub(crate) struct LoadArguments {
     file: PathBuf,
     /// Seed range, end exclusive; each seed is one run
     #[arg(long, value_name = "A..B", value_parser = parse_seeds, default_value = "0..10")]
-    seeds: Seeds,
+    seeds: SeedRange,
     #[command(flatten)]
     cache: CacheArgument,
     /// Print the results as JSON

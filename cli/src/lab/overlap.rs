@@ -1,23 +1,23 @@
 //! Report that `raftworks plan quorum` prints when two quorums do not overlap.
 
-use raftworks_labs::quorum::overlap::{Apart, Risk};
+use raftworks_labs::quorum::overlap::{DisjointPair, SafetyRisk};
 use serde_json::json;
 
 use super::{conclude, numbers, set};
 
 /// Prints the two disjoint quorums and the safety violation that they allow.
-pub(super) fn run(apart: &Apart, json: bool) -> Result<u8, String> {
-    let quorums = apart.quorums.each_ref().map(|ids| numbers(ids));
+pub(super) fn run(disjoint: &DisjointPair, json: bool) -> Result<u8, String> {
+    let quorums = disjoint.quorums.each_ref().map(|ids| numbers(ids));
     let [first, second] = quorums.each_ref().map(|ids| set(ids));
-    let risk = match apart.risk {
-        Risk::TwoLeaders => {
+    let risk = match disjoint.risk {
+        SafetyRisk::TwoLeaders => {
             format!("Servers {first} and {second} can each elect a leader in the same term.")
         }
-        Risk::LostWrite => {
+        SafetyRisk::LostWrite => {
             format!("Servers {first} can elect a leader that lacks entries committed by {second}.")
         }
     };
-    let rule = apart.risk.rule();
+    let rule = disjoint.risk.rule();
     let text = format!("{risk}\nFor an example, run: raftworks run scenarios/rules/{rule}.raft\n");
     let report = json!({ "disjoint_quorums": quorums, "rule": rule });
     conclude(json, &report, &text, false, "two quorums do not overlap")

@@ -1,6 +1,6 @@
 //! The `--to` option of `raftworks plan quorum`, which lists the steps of a membership change.
 
-use raftworks_labs::quorum::plan::{NoWay, Step, Warning, Way, plan};
+use raftworks_labs::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning, plan};
 use raftworks_sim::{Configuration, ServerId};
 use serde::Serialize;
 
@@ -9,7 +9,7 @@ use super::table::{cells, table};
 
 /// Plans for the same membership change, with single-server changes and with joint consensus.
 #[derive(Serialize)]
-struct Report {
+struct PlanReport {
     /// `None` if single-server changes would be unsafe, because old and new quorums need not
     /// overlap.
     one_at_a_time: Option<Vec<PlanStep>>,
@@ -34,39 +34,42 @@ struct PlanStep {
 pub(super) fn run(
     from: &Configuration,
     to: &[ServerId],
-    down: f64,
+    failure_probability: f64,
     json: bool,
 ) -> Result<u8, String> {
-    let steps = |way| plan(from, to, way, None, down);
-    let one_at_a_time = match steps(Way::OneByOne) {
+    let steps = |strategy| plan(from, to, strategy, None, failure_probability);
+    let one_at_a_time = match steps(ChangeStrategy::SingleServer) {
         Ok(steps) => Some(steps.into_iter().map(plan_step).collect()),
-        Err(NoWay::Members(raftworks_sim::ConfigurationError::Disjoint(_))) => None,
+        Err(PlanError::InvalidConfiguration(raftworks_sim::ConfigurationError::Disjoint(_))) => {
+            None
+        }
         Err(error) => return Err(format!("--to: {error}")),
     };
-    let joint_consensus = steps(Way::AtOnce).map_err(|error| format!("--to: {error}"))?;
-    let report = Report {
+    let joint_consensus =
+        steps(ChangeStrategy::JointConsensus).map_err(|error| format!("--to: {error}"))?;
+    let report = PlanReport {
         one_at_a_time,
         joint_consensus: joint_consensus.into_iter().map(plan_step).collect(),
     };
     let summary = "the target membership can be reached safely";
-    conclude(json, &report, &text(&report), true, summary)
+    conclude(json, &report, &format_report(&report), true, summary)
 }
 
-fn plan_step(step: Step) -> PlanStep {
+fn plan_step(step: MembershipStep) -> PlanStep {
     PlanStep {
         action: step.change.map(|change| change.to_string()),
         voters: step.voters,
-        fault_tolerance: step.failures,
+        fault_tolerance: step.fault_tolerance,
         availability: step.availability,
         warning: step.warning.map(|warning| match warning {
-            Warning::Fewer => "lower than before",
-            Warning::Even => "even number of voters",
+            StepWarning::Fewer => "lower than before",
+            StepWarning::Even => "even number of voters",
         }),
         is_joint: step.is_joint,
     }
 }
 
-fn text(report: &Report) -> String {
+fn format_report(report: &PlanReport) -> String {
     let single = match &report.one_at_a_time {
         Some(steps) => steps_table(steps),
         None => "  Unsafe: the old and new quorums may not overlap.\n".to_owned(),

@@ -3,9 +3,11 @@
 
 use clap::Args;
 use raftworks_labs::quorum;
-use raftworks_labs::quorum::overlap::{Apart, recounted, too_small};
-use raftworks_labs::quorum::tolerance::Quorums;
-use raftworks_labs::quorum::view::YEAR;
+use raftworks_labs::quorum::overlap::{
+    DisjointPair, disjoint_excluding_unreachable, disjoint_for_sizes,
+};
+use raftworks_labs::quorum::tolerance::QuorumSystem;
+use raftworks_labs::quorum::view::SECONDS_PER_YEAR;
 use raftworks_sim::{Configuration, Leave, Members, Quorums as Sizes, ServerId};
 use serde::Serialize;
 
@@ -16,16 +18,16 @@ use super::{conclude, count, list, numbers, overlap, plan, probability, set};
 pub(crate) struct QuorumArguments {
     /// Voting servers, e.g. 1,2,3 or 1..3
     #[arg(long, value_name = "SERVERS", value_parser = servers)]
-    voters: Ids,
+    voters: ServerList,
     /// Voters of the old configuration, during joint consensus
     #[arg(long, value_name = "SERVERS", value_parser = servers)]
-    outgoing: Option<Ids>,
+    outgoing: Option<ServerList>,
     /// Voters that store no commands and cannot become leader
     #[arg(long, value_name = "SERVERS", value_parser = servers)]
-    witnesses: Option<Ids>,
+    witnesses: Option<ServerList>,
     /// Servers that are already down
     #[arg(long, value_name = "SERVERS", value_parser = servers)]
-    down: Option<Ids>,
+    down: Option<ServerList>,
     /// Election and commit quorum sizes, e.g. 4,2 [default: majorities]
     #[arg(
         long = "quorum-sizes",
@@ -48,7 +50,7 @@ pub(crate) struct QuorumArguments {
     weights: Vec<(ServerId, u32)>,
     /// Plan a membership change to these voters
     #[arg(long, value_name = "SERVERS", value_parser = servers, conflicts_with_all = ["sites", "down"])]
-    to: Option<Ids>,
+    to: Option<ServerList>,
     /// Print the results as JSON
     #[arg(long)]
     json: bool,
@@ -56,9 +58,9 @@ pub(crate) struct QuorumArguments {
 
 /// A list of servers from the command line.
 #[derive(Clone)]
-struct Ids(Vec<ServerId>);
+struct ServerList(Vec<ServerId>);
 
-fn servers(text: &str) -> Result<Ids, String> {
+fn servers(text: &str) -> Result<ServerList, String> {
     let id = |text: &str| text.trim().parse::<u64>().ok();
     let part = |part: &str| match part.split_once("..") {
         Some((first, last)) => {
@@ -69,7 +71,9 @@ fn servers(text: &str) -> Result<Ids, String> {
     };
     let parts: Option<Vec<Vec<u64>>> = text.split(',').map(part).collect();
     let parts = parts.ok_or_else(|| "expected servers, such as 1,2,3 or 1..3".to_owned())?;
-    Ok(Ids(parts.into_iter().flatten().map(ServerId).collect()))
+    Ok(ServerList(
+        parts.into_iter().flatten().map(ServerId).collect(),
+    ))
 }
 
 #[derive(Clone)]
@@ -79,7 +83,7 @@ fn site(text: &str) -> Result<Site, String> {
     let expected =
         || format!("expected servers and a number from 0 to 1, such as 1,2:0.001, not {text}");
     let (servers, part) = text.split_once(':').ok_or_else(expected)?;
-    let Ids(ids) = self::servers(servers).map_err(|_| expected())?;
+    let ServerList(ids) = self::servers(servers).map_err(|_| expected())?;
     Ok(Site(ids, probability(part).map_err(|_| expected())?))
 }
 
@@ -92,7 +96,7 @@ fn weight(text: &str) -> Result<(ServerId, u32), String> {
 
 /// Analysis of a configuration whose quorums overlap.
 #[derive(Serialize)]
-struct Report {
+struct QuorumReport {
     fault_tolerance: usize,
     best_case_fault_tolerance: usize,
     minimal_quorums: Vec<Vec<u64>>,
@@ -120,10 +124,10 @@ struct Report {
 
 /// Runs the command.
 pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
-    if let Some(apart) = apart(arguments)? {
-        return overlap::run(&apart, arguments.json);
+    if let Some(disjoint) = find_disjoint_quorums(arguments)? {
+        return overlap::run(&disjoint, arguments.json);
     }
-    if let Some(Ids(to)) = &arguments.to {
+    if let Some(ServerList(to)) = &arguments.to {
         let from = configuration(arguments)?;
         return plan::run(&from, to, arguments.failure_probability, arguments.json);
     }
@@ -133,15 +137,15 @@ pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
 }
 
 /// Returns two disjoint quorums, if `--exclude-down` or `--quorum-sizes` allows any.
-fn apart(arguments: &QuorumArguments) -> Result<Option<Apart>, String> {
+fn find_disjoint_quorums(arguments: &QuorumArguments) -> Result<Option<DisjointPair>, String> {
     let voters = &arguments.voters.0;
     if arguments.exclude_down {
         let down = arguments.down.as_ref().map_or(&[][..], |down| &down.0);
-        let (silent, heard): (Vec<ServerId>, Vec<ServerId>) =
+        let (unreachable, reachable): (Vec<ServerId>, Vec<ServerId>) =
             voters.iter().partition(|id| down.contains(id));
-        return Ok(recounted(&heard, &silent));
+        return Ok(disjoint_excluding_unreachable(&reachable, &unreachable));
     }
-    Ok(sizes(arguments)?.and_then(|sizes| too_small(voters, sizes)))
+    Ok(sizes(arguments)?.and_then(|sizes| disjoint_for_sizes(voters, sizes)))
 }
 
 /// Returns the election and commit quorum sizes, if they were given.
@@ -153,12 +157,12 @@ fn sizes(arguments: &QuorumArguments) -> Result<Option<Sizes>, String> {
     }
 }
 
-fn analyze(arguments: &QuorumArguments) -> Result<Report, String> {
+fn analyze(arguments: &QuorumArguments) -> Result<QuorumReport, String> {
     let configuration = configuration(arguments)?;
     let quorums = if arguments.weights.is_empty() {
-        Quorums::of(&configuration)
+        QuorumSystem::of(&configuration)
     } else {
-        Quorums::weighted(&weights(arguments)?)
+        QuorumSystem::weighted(&weights(arguments)?)
     };
     let quorums = quorums.map_err(|error| error.to_string())?;
     let down = arguments.down.as_ref().map(|down| &down.0[..]);
@@ -171,29 +175,32 @@ fn analyze(arguments: &QuorumArguments) -> Result<Report, String> {
     let sites = arguments.sites.iter().map(|site| (site.0.clone(), site.1));
     let sites: Vec<(Vec<ServerId>, f64)> = sites.collect();
     let numbers = |sets: Vec<Vec<ServerId>>| sets.iter().map(|set| numbers(set)).collect();
-    Ok(Report {
-        fault_tolerance: quorums.guaranteed_failures(),
-        best_case_fault_tolerance: quorums.lucky_failures(),
+    Ok(QuorumReport {
+        fault_tolerance: quorums.fault_tolerance(),
+        best_case_fault_tolerance: quorums.best_case_fault_tolerance(),
         minimal_quorums: numbers(quorums.minimal_quorums()),
         minimal_blocking_sets: numbers(quorums.minimal_blocking_sets()),
         availability: quorums.availability(|_| arguments.failure_probability, &sites),
         down: arguments.failure_probability,
-        remaining_fault_tolerance: down.map(|down| quorums.more_failures(down)),
+        remaining_fault_tolerance: down.map(|down| quorums.remaining_fault_tolerance(down)),
         survives_site_failure: sites
             .iter()
-            .map(|(site, _)| quorums.more_failures(site).is_some())
+            .map(|(site, _)| quorums.remaining_fault_tolerance(site).is_some())
             .collect(),
-        availability_with_extra_voter: with_one_more(arguments, &sites),
+        availability_with_extra_voter: availability_with_extra_voter(arguments, &sites),
         voting_power: if arguments.weights.is_empty() {
             Vec::new()
         } else {
-            quorums.decisive()
+            quorums.banzhaf_scores()
         },
     })
 }
 
 /// Returns the availability with one more voter, for plain majority configurations only.
-fn with_one_more(arguments: &QuorumArguments, sites: &[(Vec<ServerId>, f64)]) -> Option<f64> {
+fn availability_with_extra_voter(
+    arguments: &QuorumArguments,
+    sites: &[(Vec<ServerId>, f64)],
+) -> Option<f64> {
     let is_plain = arguments.outgoing.is_none()
         && arguments.witnesses.is_none()
         && arguments.sites.is_empty()
@@ -202,7 +209,7 @@ fn with_one_more(arguments: &QuorumArguments, sites: &[(Vec<ServerId>, f64)]) ->
     let mut voters = arguments.voters.0.clone();
     let newest = voters.iter().max().filter(|_| is_plain)?;
     voters.push(ServerId(newest.0.checked_add(1)?));
-    let quorums = Quorums::of(&Members::new(voters).ok()?.into()).ok()?;
+    let quorums = QuorumSystem::of(&Members::new(voters).ok()?.into()).ok()?;
     Some(quorums.availability(|_| arguments.failure_probability, sites))
 }
 
@@ -221,30 +228,31 @@ fn weights(arguments: &QuorumArguments) -> Result<Vec<(ServerId, u32)>, String> 
 }
 
 fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
-    let wrong = |what: &'static str| {
-        move |error: raftworks_sim::ConfigurationError| format!("{what}: {error}")
+    let option_error = |option: &'static str| {
+        move |error: raftworks_sim::ConfigurationError| format!("{option}: {error}")
     };
-    let mut members = Members::new(arguments.voters.0.clone()).map_err(wrong("--voters"))?;
-    if let Some(Ids(witnesses)) = arguments.witnesses.clone() {
+    let mut members = Members::new(arguments.voters.0.clone()).map_err(option_error("--voters"))?;
+    if let Some(ServerList(witnesses)) = arguments.witnesses.clone() {
         members = members
             .with_witnesses(witnesses)
-            .map_err(wrong("--witnesses"))?;
+            .map_err(option_error("--witnesses"))?;
     }
     if let Some(sizes) = sizes(arguments)? {
         members = members
             .with_quorums(sizes)
-            .map_err(wrong("--quorum-sizes"))?;
+            .map_err(option_error("--quorum-sizes"))?;
     }
-    let Some(Ids(outgoing)) = arguments.outgoing.clone() else {
+    let Some(ServerList(outgoing)) = arguments.outgoing.clone() else {
         return Ok(members.into());
     };
-    let outgoing = Members::new(outgoing).map_err(wrong("--outgoing"))?;
+    let outgoing = Members::new(outgoing).map_err(option_error("--outgoing"))?;
     Ok(Configuration::joint(outgoing, members, Leave::Automatic))
 }
 
-fn text(report: &Report) -> String {
+fn text(report: &QuorumReport) -> String {
     let sets = |sets: &[Vec<u64>]| list(&sets.iter().map(|it| set(it)).collect::<Vec<_>>(), " ");
-    let downtime = |availability: f64| quorum::words::length((1.0 - availability) * YEAR);
+    let downtime =
+        |availability: f64| quorum::words::length((1.0 - availability) * SECONDS_PER_YEAR);
     let mut lines = vec![format!(
         "Fault tolerance: {} (best case: {})",
         count(report.fault_tolerance as u64, "server"),

@@ -12,13 +12,13 @@ use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::{
     BatchResults, Experiment, Probe, Series, SeriesResults, TrialCache, TrialSource,
 };
-use raftworks_sim::trace::engine;
+use raftworks_sim::trace::engine_digest;
 use serde_json::{Value, json};
 
 use crate::diagnostic::with_help;
-use crate::fuzz::{bar, cores};
+use crate::fuzz::{bar, cpu_count};
 use crate::input::fingerprint;
-use crate::lines::{LineWriter, Lines};
+use crate::lines::{LineReader, LineWriter};
 
 /// The maximum number of new runs of the user's scenario at a time. More are probably a typo.
 const MAX_RUNS: u64 = 500_000;
@@ -90,7 +90,7 @@ impl ThreadRunner {
         };
         let bar = bar(progress.total, progress.finished);
         let result = std::thread::scope(|scope| {
-            let threads: Vec<_> = (0..cores())
+            let threads: Vec<_> = (0..cpu_count())
                 .map(|_| scope.spawn(|| self.drain_queue(&bar)))
                 .collect();
             threads.into_iter().try_for_each(|thread| {
@@ -128,8 +128,11 @@ impl ThreadRunner {
             let results = match (&self.file, batch.trials.probe) {
                 (Some(file), Probe::Metric(metric)) => {
                     let series = &batch.trials;
-                    let experiment =
-                        fingerprint(&format!("{} {metric:?} {}", engine(), series.scenario));
+                    let experiment = fingerprint(&format!(
+                        "{} {metric:?} {}",
+                        engine_digest(),
+                        series.scenario
+                    ));
                     let trials = series.seeds.clone().map(|seed| {
                         let values = file.get_or_run((experiment, seed), || {
                             metric.measure(&series.scenario, seed)
@@ -168,8 +171,8 @@ impl CacheFile {
     fn open(path: &Path) -> Result<CacheFile, String> {
         let mut saved = BTreeMap::new();
         if path.exists() {
-            let mut lines = Lines::open(path)?;
-            while let Some(line) = lines.next_or_cut()? {
+            let mut lines = LineReader::open(path)?;
+            while let Some(line) = lines.next_ignoring_truncation()? {
                 let (key, values) = parse_entry(&line).ok_or_else(|| {
                     lines.error(
                         "invalid cache entry: the line was edited or was not written by --cache",

@@ -10,8 +10,8 @@ use clap::Args;
 use clap::builder::PossibleValuesParser;
 use raftworks_labs::security;
 use raftworks_labs::security::view::{
-    Attacker, Evidence, Score, THREATS, Threat, Trial, claim, follow, missing, protect, score,
-    try_out_from, view,
+    AlertScore, AttackResult, Attacker, Evidence, THREATS, Threat, describe_claim,
+    describe_precondition, run_attack_from, run_with_crypto, score_alerts, view, with_protection,
 };
 use raftworks_sim::{PROTECTIONS, Property, Protection, Run, Scenario, Time};
 use raftworks_view::words;
@@ -24,11 +24,11 @@ use crate::exit::{SUCCESS, print, print_data, verdict, warning};
 use crate::{input, moment};
 
 /// Maximum number of bytes read from an evidence file.
-const MOST_BYTES: u64 = 1 << 20;
+const MAX_EVIDENCE_BYTES: u64 = 1 << 20;
 
 /// Arguments of `raftworks attack`.
 #[derive(Args)]
-pub(crate) struct ThreatsArguments {
+pub(crate) struct AttackArguments {
     /// Attack to run [default: all]
     #[arg(value_parser = PossibleValuesParser::new(THREATS.iter().map(|it| it.name())))]
     attack: Option<String>,
@@ -66,36 +66,40 @@ pub(crate) struct ThreatsArguments {
 }
 
 /// One attack's scenarios and results, indexed by protection level.
-struct Row {
+struct AttackRow {
     /// `None` for a custom attack.
     threat: Option<Threat>,
     scenarios: Vec<Arc<Scenario>>,
-    trials: Vec<Trial>,
+    trials: Vec<AttackResult>,
 }
 
 /// Runs the command.
-pub(crate) fn run(arguments: &ThreatsArguments) -> Result<u8, String> {
+pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
     if let Some(path) = &arguments.verify {
         return verify(path);
     }
     if let Some(seeds) = arguments.alerts {
-        let (runs, scores) = score(seeds);
+        let (runs, scores) = score_alerts(seeds);
         print(&alerts(runs, &scores, arguments.json))?;
         return Ok(SUCCESS);
     }
     let levels = PROTECTIONS.into_iter();
-    let levels = levels.filter(|level| arguments.protection.is_none_or(|wanted| wanted == *level));
+    let levels = levels.filter(|level| {
+        arguments
+            .protection
+            .is_none_or(|selected| selected == *level)
+    });
     let levels: Vec<Protection> = levels.collect();
     let cluster = cluster(arguments)?;
     let scenarios = match &cluster {
-        Some((run, begins)) => on_cluster(arguments, run, *begins)?,
+        Some((run, start)) => adapt_to_cluster(arguments, run, *start)?,
         None => scenarios(arguments)?,
     };
     if let [(_, scenarios)] = &scenarios[..] {
         // Evidence needs signatures, so it comes from the strongest level.
         let [weakest, strongest] = [levels.first(), levels.last()].map(|level| {
-            let place = level.copied().unwrap_or_default() as usize;
-            &scenarios[place]
+            let index = level.copied().unwrap_or_default() as usize;
+            &scenarios[index]
         });
         if let Some(path) = &arguments.evidence {
             return evidence(strongest, path);
@@ -110,14 +114,14 @@ pub(crate) fn run(arguments: &ThreatsArguments) -> Result<u8, String> {
             "name an attack, or use --scenario FILE",
         ));
     }
-    let begins = cluster.map_or(Time(0), |(_, begins)| begins);
-    let try_out = |it: &Arc<Scenario>| try_out_from(it, it.seed, begins);
-    let rows = scenarios.into_iter().map(|(threat, scenarios)| Row {
+    let start = cluster.map_or(Time(0), |(_, start)| start);
+    let run_trial = |it: &Arc<Scenario>| run_attack_from(it, it.seed, start);
+    let rows = scenarios.into_iter().map(|(threat, scenarios)| AttackRow {
         threat,
-        trials: scenarios.iter().map(try_out).collect(),
+        trials: scenarios.iter().map(run_trial).collect(),
         scenarios,
     });
-    let rows: Vec<Row> = rows.collect();
+    let rows: Vec<AttackRow> = rows.collect();
     if arguments.json {
         for row in &rows {
             for level in &levels {
@@ -127,76 +131,80 @@ pub(crate) fn run(arguments: &ThreatsArguments) -> Result<u8, String> {
         return Ok(SUCCESS);
     }
     match &rows[..] {
-        [row] => print(&details(row, &levels))?,
-        _ => print(&matrix(&rows, &levels))?,
+        [row] => print(&format_details(row, &levels))?,
+        _ => print(&format_matrix(&rows, &levels))?,
     }
     Ok(SUCCESS)
 }
 
 /// An attack (`None` if it is custom) and its scenario for each protection level.
-type Protected = (Option<Threat>, Vec<Arc<Scenario>>);
+type AttackScenarios = (Option<Threat>, Vec<Arc<Scenario>>);
 
 /// Runs the `--cluster` scenario, if there is one, up to the start of the attack.
-fn cluster(arguments: &ThreatsArguments) -> Result<Option<(Run, Time)>, String> {
+fn cluster(arguments: &AttackArguments) -> Result<Option<(Run, Time)>, String> {
     let Some(path) = &arguments.cluster else {
         return Ok(None);
     };
     let scenario = Arc::new(input::scenario(path)?);
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let mut run = Run::new(Arc::clone(&scenario), seed);
-    let begins = match &arguments.at {
-        Some(words) => moment::within(&mut run, scenario.until, "at", words)?,
+    let start = match &arguments.at {
+        Some(words) => moment::resolve_time_option(&mut run, scenario.until, "at", words)?,
         None => scenario.until,
     };
-    run.seek_time(begins);
-    Ok(Some((run, begins)))
+    run.seek_time(start);
+    Ok(Some((run, start)))
 }
 
 /// Adapts the selected attacks to a cluster. When all attacks are selected, those that do not
 /// apply are skipped with a warning.
-fn on_cluster(
-    arguments: &ThreatsArguments,
+fn adapt_to_cluster(
+    arguments: &AttackArguments,
     run: &Run,
-    begins: Time,
-) -> Result<Vec<Protected>, String> {
+    start: Time,
+) -> Result<Vec<AttackScenarios>, String> {
     let mut all = Vec::new();
-    for threat in wanted(arguments) {
-        let protected = PROTECTIONS.map(|level| threat.here(run, begins, level).map(Arc::new));
+    for threat in selected_threats(arguments) {
+        let protected = PROTECTIONS.map(|level| threat.adapt_to(run, start, level).map(Arc::new));
         match protected.into_iter().collect() {
             Ok(protected) => all.push((Some(threat), protected)),
-            Err(it) if arguments.attack.is_some() => return Err(missing(it)),
-            Err(it) => warning(&format!("skipping {}: {}", threat.name(), missing(it))),
+            Err(it) if arguments.attack.is_some() => return Err(describe_precondition(it)),
+            Err(it) => warning(&format!(
+                "skipping {}: {}",
+                threat.name(),
+                describe_precondition(it)
+            )),
         }
     }
     Ok(all)
 }
 
-fn wanted(arguments: &ThreatsArguments) -> impl Iterator<Item = Threat> {
+fn selected_threats(arguments: &AttackArguments) -> impl Iterator<Item = Threat> {
     let named = arguments.attack.as_deref();
     let all = THREATS.iter().copied();
     all.filter(move |threat| named.is_none_or(|name| name == threat.name()))
 }
 
 /// Returns the scenarios of the selected attacks.
-fn scenarios(arguments: &ThreatsArguments) -> Result<Vec<Protected>, String> {
-    let against_all = |mut scenario: Scenario| {
+fn scenarios(arguments: &AttackArguments) -> Result<Vec<AttackScenarios>, String> {
+    let at_each_level = |mut scenario: Scenario| {
         scenario.seed = arguments.seed.unwrap_or(scenario.seed);
-        let protected = PROTECTIONS.map(|level| protect(&scenario, level));
+        let protected = PROTECTIONS.map(|level| with_protection(&scenario, level));
         protected.to_vec()
     };
     if let Some(path) = &arguments.scenario {
-        return Ok(vec![(None, against_all(input::scenario(path)?))]);
+        return Ok(vec![(None, at_each_level(input::scenario(path)?))]);
     }
-    let each = wanted(arguments).map(|threat| {
-        let scenario = threat.scenario(Protection::Nothing);
+    let each = selected_threats(arguments).map(|threat| {
+        let scenario = threat.scenario(Protection::Off);
         let scenario = scenario.map_err(|error| error.to_string())?;
-        Ok((Some(threat), against_all((*scenario).clone())))
+        Ok((Some(threat), at_each_level((*scenario).clone())))
     });
     each.collect()
 }
 
 /// Formats the outcome of every attack at every protection level.
-fn matrix(rows: &[Row], levels: &[Protection]) -> String {
+fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
     let mut lines = Vec::new();
     let mut previous = None;
     for row in rows {
@@ -204,7 +212,7 @@ fn matrix(rows: &[Row], levels: &[Protection]) -> String {
         let attacker = threat.attacker();
         if previous != Some(attacker) {
             let name = match attacker {
-                Attacker::Stranger => raftworks_labs::t!("security-stranger"),
+                Attacker::Network => raftworks_labs::t!("security-stranger"),
                 Attacker::Insider => raftworks_labs::t!("security-insider"),
             };
             let headings = levels
@@ -231,10 +239,10 @@ fn matrix(rows: &[Row], levels: &[Protection]) -> String {
 }
 
 /// Formats one attack, with the reason for its outcome at each protection level.
-fn details(row: &Row, levels: &[Protection]) -> String {
+fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
     let mut out = String::new();
     let scenario = &row.scenarios[0];
-    let texts = [&scenario.title, &scenario.about].into_iter();
+    let texts = [&scenario.title, &scenario.description].into_iter();
     for text in texts.filter(|text| !text.is_empty()) {
         let _ = writeln!(out, "{text}");
     }
@@ -245,9 +253,9 @@ fn details(row: &Row, levels: &[Protection]) -> String {
             .threat
             .and_then(|threat| view(threat, *level, &row.trials));
         let reason = match (&view, trial.violated) {
-            (Some(view), _) => view.why.to_owned(),
+            (Some(view), _) => view.reason.to_owned(),
             (None, Some(property)) => format!("{} is violated.", property.name()),
-            (None, None) => match trial.refused.iter().sum::<u64>() {
+            (None, None) => match trial.rejected.iter().sum::<u64>() {
                 0 => String::new(),
                 rejected => format!("{} rejected.", count(rejected, "message")),
             },
@@ -261,9 +269,9 @@ fn details(row: &Row, levels: &[Protection]) -> String {
     format!("{out}\n{}", table(&lines))
 }
 
-fn as_json(row: &Row, protection: Protection) -> Value {
+fn as_json(row: &AttackRow, protection: Protection) -> Value {
     let trial = &row.trials[protection as usize];
-    let [forged, replayed, expired, rate_limited] = trial.refused;
+    let [forged, replayed, expired, rate_limited] = trial.rejected;
     let equivocators = trial.proofs.iter().map(|proof| proof.culprit.0);
     json!({
         "attack": row.threat.map(Threat::name),
@@ -279,15 +287,15 @@ fn as_json(row: &Row, protection: Protection) -> Value {
 }
 
 /// Formats the recall and precision of each alert.
-fn alerts(runs: u64, scores: &[Score], as_json: bool) -> String {
+fn alerts(runs: u64, scores: &[AlertScore], as_json: bool) -> String {
     if as_json {
         let lines = scores.iter().map(|score| {
             let line = json!({
-                "alert": score.alarm.name(),
+                "alert": score.alert.name(),
                 "runs": runs,
-                "true_positives": score.noticed,
-                "false_positives": score.false_alarms,
-                "median_delay_us": score.median_us,
+                "true_positives": score.true_positives,
+                "false_positives": score.false_positives,
+                "median_delay_us": score.median_delay_us,
             });
             format!("{line}\n")
         });
@@ -306,10 +314,17 @@ fn alerts(runs: u64, scores: &[Score], as_json: bool) -> String {
     ])];
     rows.extend(scores.iter().map(|score| {
         vec![
-            security::words::alarm_name(score.alarm).to_owned(),
-            percent(score.noticed, runs),
-            percent(score.noticed, score.noticed + score.false_alarms),
-            cell(score.median_us.map_or(f64::NAN, |us| us as f64 / 1_000.0)),
+            security::words::alarm_name(score.alert).to_owned(),
+            percent(score.true_positives, runs),
+            percent(
+                score.true_positives,
+                score.true_positives + score.false_positives,
+            ),
+            cell(
+                score
+                    .median_delay_us
+                    .map_or(f64::NAN, |us| us as f64 / 1_000.0),
+            ),
         ]
     }));
     format!(
@@ -320,13 +335,13 @@ fn alerts(runs: u64, scores: &[Score], as_json: bool) -> String {
 }
 
 fn evidence(scenario: &Arc<Scenario>, path: &Path) -> Result<u8, String> {
-    let (world, wire) = follow(scenario, scenario.seed);
+    let (world, wire) = run_with_crypto(scenario, scenario.seed);
     let proof = world.proofs().first();
     let Some(evidence) = proof.and_then(|proof| wire.evidence(proof)) else {
         return Err("no evidence to save: no server signed two conflicting messages".to_owned());
     };
     let written = std::fs::write(path, evidence.to_json());
-    written.map_err(|error| input::cannot("write", path, &error))?;
+    written.map_err(|error| input::io_error("write", path, &error))?;
     let (server, file) = (evidence.server, path.display());
     print(&format!(
         "Saved evidence against server {server} to {file}\n"
@@ -336,14 +351,15 @@ fn evidence(scenario: &Arc<Scenario>, path: &Path) -> Result<u8, String> {
 
 fn verify(path: &Path) -> Result<u8, String> {
     let mut text = String::new();
-    let read = File::open(path).and_then(|file| file.take(MOST_BYTES).read_to_string(&mut text));
-    read.map_err(|error| input::cannot("read", path, &error))?;
+    let read =
+        File::open(path).and_then(|file| file.take(MAX_EVIDENCE_BYTES).read_to_string(&mut text));
+    read.map_err(|error| input::io_error("read", path, &error))?;
     let evidence: Evidence = serde_json::from_str(&text)
         .map_err(|error| format!("{} is not an evidence file: {error}", path.display()))?;
-    match evidence.check() {
+    match evidence.verify() {
         Ok(claims) => {
             let (server, key) = (evidence.server, &evidence.public_key);
-            let [first, second] = claims.each_ref().map(claim);
+            let [first, second] = claims.each_ref().map(describe_claim);
             print(&format!(
                 "Public key: {key}\nSigned as server {server}:\n  {first}\n  {second}\n"
             ))?;

@@ -7,7 +7,7 @@ use raftworks_labs::failover::advice::{
 };
 use raftworks_labs::failover::case::TimeoutRange;
 use raftworks_sim::Time;
-use raftworks_sim::scenario::{Us, parse_time};
+use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use serde_json::{Value, json};
 
 use super::printer::{PrintableReport, ReportFormat, TextReport, print_report};
@@ -86,7 +86,7 @@ fn conditions(arguments: &TimeoutArguments) -> Result<NetworkConditions, String>
         ("heartbeat", arguments.heartbeat, HEARTBEAT_RANGE_US),
     ] {
         if !range.contains(&us) {
-            let (min, max) = (Us(*range.start()), Us(*range.end()));
+            let (min, max) = (DisplayMicros(*range.start()), DisplayMicros(*range.end()));
             return Err(format!("--{name}: expected a duration from {min} to {max}"));
         }
     }

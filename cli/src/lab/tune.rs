@@ -16,7 +16,7 @@ use super::printer::{
 };
 use super::runner::{CacheArgument, MetricArgument, run_experiment};
 use super::table::cells;
-use crate::fuzz::seeds::{Seeds, parse_seeds};
+use crate::fuzz::seeds::{SeedRange, parse_seeds};
 
 /// Arguments of `raftworks tune`.
 #[derive(Args)]
@@ -30,7 +30,7 @@ pub(crate) struct TuneArguments {
     measured: MetricArgument,
     /// Seed range, end exclusive; each seed is one run
     #[arg(long, value_name = "A..B", value_parser = parse_seeds, default_value = "0..1000")]
-    seeds: Seeds,
+    seeds: SeedRange,
     #[command(flatten)]
     cache: CacheArgument,
     /// Print the results as JSON

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use raftworks_labs::crdt::comparison::{
-    APPS, App, Counts, Outcome, Shown, Traffic, Verdicts, play, play_each_way,
+    APPS, CrdtComparison, DisplayValue, ExampleApp, RequestCounts, SyncTraffic, SystemReport,
+    compare, compare_sync_protocols,
 };
 use raftworks_sim::{Run, Scenario, ServerId, World};
 use serde_json::{Value, json};
@@ -20,7 +21,7 @@ use crate::input;
 
 /// Arguments of `raftworks crdt`.
 #[derive(Args)]
-pub(crate) struct WorldsArguments {
+pub(crate) struct CrdtArguments {
     /// Application to run [default: all]
     #[arg(value_parser = PossibleValuesParser::new(APPS.map(|it| it.0)))]
     app: Option<String>,
@@ -45,11 +46,11 @@ pub(crate) struct WorldsArguments {
 }
 
 /// Runs the command.
-pub(crate) fn run(arguments: &WorldsArguments) -> Result<u8, String> {
-    let own = arguments
+pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
+    let custom = arguments
         .scenario
         .as_deref()
-        .map(own_scenario)
+        .map(load_custom_scenario)
         .transpose()?;
     let cluster = arguments
         .cluster
@@ -57,23 +58,25 @@ pub(crate) fn run(arguments: &WorldsArguments) -> Result<u8, String> {
         .map(input::scenario)
         .transpose()?;
     let cluster = cluster.map(|it| World::new(Arc::new(it), 1));
-    let named = own.as_ref().and_then(|own| own.cluster.application);
+    let named = custom
+        .as_ref()
+        .and_then(|custom| custom.cluster.application);
     let named = arguments.app.as_deref().or(named);
     let apps = APPS
         .into_iter()
         .filter(|(name, _)| named.is_none_or(|it| it == *name));
-    for (place, (name, app)) in apps.enumerate() {
-        let mut scenario = match (&own, &cluster) {
-            (Some(own), _) => own.clone(),
+    for (index, (name, app)) in apps.enumerate() {
+        let mut scenario = match (&custom, &cluster) {
+            (Some(custom), _) => custom.clone(),
             (_, Some(world)) => app
-                .on(world)
+                .adapt_to(world)
                 .ok_or("--cluster: at least three voters are needed to partition off a minority")?,
-            _ => Scenario::parse(app.text()).map_err(|error| error.to_string())?,
+            _ => Scenario::parse(app.scenario_text()).map_err(|error| error.to_string())?,
         };
         let seed = arguments.seed.unwrap_or(scenario.seed);
         (scenario.seed, scenario.cluster.application) = (seed, Some(name));
         let run = Run::new(Arc::new(scenario), seed);
-        if place > 0 && !arguments.json {
+        if index > 0 && !arguments.json {
             print("\n")?;
         }
         if arguments.print_scenario {
@@ -81,16 +84,16 @@ pub(crate) fn run(arguments: &WorldsArguments) -> Result<u8, String> {
         } else if arguments.compare_sync {
             compare_sync(app, &run, arguments.json)?;
         } else if arguments.json {
-            print_data(&format!("{}\n", as_json(&play(app, run))))?;
+            print_data(&format!("{}\n", as_json(&compare(app, run))))?;
         } else {
-            print(&text(&play(app, run)))?;
+            print(&text(&compare(app, run)))?;
         }
     }
     Ok(SUCCESS)
 }
 
 /// Prints the cost of each synchronization protocol.
-fn compare_sync(app: App, run: &Run, json: bool) -> Result<(), String> {
+fn compare_sync(app: ExampleApp, run: &Run, json: bool) -> Result<(), String> {
     let mut rows = vec![cells([
         "Protocol",
         "Messages",
@@ -98,11 +101,11 @@ fn compare_sync(app: App, run: &Run, json: bool) -> Result<(), String> {
         "Catch-up (ms)",
         "Max buffered",
     ])];
-    for (protocol, outcome) in play_each_way(app, run) {
-        let Traffic {
+    for (protocol, outcome) in compare_sync_protocols(app, run) {
+        let SyncTraffic {
             messages,
             bytes,
-            most_waiting,
+            max_buffered: most_waiting,
         } = outcome.traffic;
         if json {
             let mut line = as_json(&outcome);
@@ -113,7 +116,7 @@ fn compare_sync(app: App, run: &Run, json: bool) -> Result<(), String> {
                 protocol.to_owned(),
                 messages.to_string(),
                 bytes.to_string(),
-                milliseconds(outcome.verdicts[1].agreed_after_us),
+                milliseconds(outcome.reports[1].catch_up_us),
                 most_waiting.to_string(),
             ]);
         }
@@ -128,7 +131,7 @@ fn milliseconds(us: Option<u64>) -> String {
     us.map_or("-".to_owned(), |us| us.div_ceil(1_000).to_string())
 }
 
-fn own_scenario(path: &Path) -> Result<Scenario, String> {
+fn load_custom_scenario(path: &Path) -> Result<Scenario, String> {
     let scenario = input::scenario(path)?;
     if scenario.cluster.clients.is_empty() {
         return Err(with_help(
@@ -139,23 +142,23 @@ fn own_scenario(path: &Path) -> Result<Scenario, String> {
     Ok(scenario)
 }
 
-fn final_value(shown: &Shown) -> String {
-    match shown {
-        Shown::Number(number) => number.to_string(),
-        Shown::Money(money) => money.to_string(),
-        Shown::Of(clients) if clients.is_empty() => "none".to_owned(),
-        Shown::Of(clients) => {
+fn final_value(value: &DisplayValue) -> String {
+    match value {
+        DisplayValue::Number(number) => number.to_string(),
+        DisplayValue::Money(money) => money.to_string(),
+        DisplayValue::Owners(clients) if clients.is_empty() => "none".to_owned(),
+        DisplayValue::Owners(clients) => {
             let clients = clients.iter().map(|client| format!("client {}", client.0));
             list(&clients.collect::<Vec<_>>(), ", ")
         }
     }
 }
 
-fn requests(counts: Counts) -> String {
+fn requests(counts: RequestCounts) -> String {
     let all = [
         (counts.accepted, "accepted"),
-        (counts.refused, "rejected"),
-        (counts.waiting, "pending"),
+        (counts.rejected, "rejected"),
+        (counts.pending, "pending"),
     ];
     let nonzero = all.into_iter().filter(|(count, _)| *count > 0);
     let parts: Vec<String> = nonzero
@@ -165,7 +168,7 @@ fn requests(counts: Counts) -> String {
 }
 
 /// Formats the results for Raft and for CRDTs side by side.
-pub(crate) fn text(outcome: &Outcome) -> String {
+pub(crate) fn text(outcome: &CrdtComparison) -> String {
     let title = format!("Application: {}", outcome.app.name());
     let mut rows = vec![cells([title.as_str(), "Raft", "CRDT"])];
     for (side, counts) in outcome.counts() {
@@ -173,20 +176,29 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         let label = format!("Requests in partition {}", set(&numbers(side)));
         rows.push(vec![label, raft, crdt]);
     }
-    let [raft, crdt] = &outcome.verdicts;
-    let mut row = |label: &str, cell: fn(&Verdicts) -> String| {
+    let [raft, crdt] = &outcome.reports;
+    let mut row = |label: &str, cell: fn(&SystemReport) -> String| {
         rows.push(vec![label.to_owned(), cell(raft), cell(crdt)]);
     };
-    if outcome.cut.as_ref().is_some_and(|cut| cut.until.is_some()) {
+    if outcome
+        .partition
+        .as_ref()
+        .is_some_and(|partition| partition.until.is_some())
+    {
         row("Catch-up after healing (ms)", |it| {
-            milliseconds(it.agreed_after_us)
+            milliseconds(it.catch_up_us)
         });
     }
-    row("Maximum latency (ms)", |it| milliseconds(it.slowest_us));
-    row("Final value", |it| final_value(&it.shows));
+    row("Maximum latency (ms)", |it| milliseconds(it.max_latency_us));
+    row("Final value", |it| final_value(&it.final_value));
     row("Conflicting requests", |it| it.conflicts.len().to_string());
     row("Application invariant", |it| {
-        if it.rule_held { "holds" } else { "violated" }.to_owned()
+        if it.invariant_holds {
+            "holds"
+        } else {
+            "violated"
+        }
+        .to_owned()
     });
     row("Replicas converged", |it| yes_or_no(Some(it.converged)));
     row("Linearizable", |it| yes_or_no(it.is_linearizable));
@@ -208,43 +220,43 @@ fn yes_or_no(answer: Option<bool>) -> String {
 }
 
 /// Returns the results for Raft and for CRDTs as a JSON object.
-pub(crate) fn as_json(outcome: &Outcome) -> Value {
-    let world = |place: usize| {
-        let (course, verdicts) = (&outcome.courses[place], &outcome.verdicts[place]);
+pub(crate) fn as_json(outcome: &CrdtComparison) -> Value {
+    let system = |index: usize| {
+        let (history, verdicts) = (&outcome.histories[index], &outcome.reports[index]);
         let conflict = |request: &usize| {
-            let request = &course.requests[*request];
+            let request = &history.requests[*request];
             json!({
-                "client": request.wish.client.0,
-                "request": request.wish.number,
-                "server": request.near.0,
-                "time_us": request.at.0,
+                "client": request.input.client.0,
+                "request": request.input.sequence,
+                "server": request.server.0,
+                "time_us": request.sent_at.0,
             })
         };
         let conflicts: Vec<Value> = verdicts.conflicts.iter().map(conflict).collect();
         json!({
             "linearizable": verdicts.is_linearizable,
             "converged": verdicts.converged,
-            "catch_up_us": verdicts.agreed_after_us,
-            "invariant_holds": verdicts.rule_held,
+            "catch_up_us": verdicts.catch_up_us,
+            "invariant_holds": verdicts.invariant_holds,
             "conflicts": conflicts,
             "undone": verdicts.undone.iter().map(conflict).collect::<Vec<_>>(),
-            "max_latency_us": verdicts.slowest_us,
+            "max_latency_us": verdicts.max_latency_us,
             "digest": verdicts.digest.to_string(),
-            "final_value": match &verdicts.shows {
-                Shown::Number(number) => json!(number),
-                Shown::Money(money) => json!(money),
-                Shown::Of(clients) => clients.iter().map(|client| client.0).collect(),
+            "final_value": match &verdicts.final_value {
+                DisplayValue::Number(number) => json!(number),
+                DisplayValue::Money(money) => json!(money),
+                DisplayValue::Owners(clients) => clients.iter().map(|client| client.0).collect(),
             },
         })
     };
-    let count = |it: Counts| json!({ "accepted": it.accepted, "rejected": it.refused, "pending": it.waiting, "rejected_later": it.refused_late });
-    let side = |(servers, [raft, crdt]): (&[ServerId], [Counts; 2])| json!({ "servers": numbers(servers), "raft": count(raft), "crdt": count(crdt) });
+    let count = |it: RequestCounts| json!({ "accepted": it.accepted, "rejected": it.rejected, "pending": it.pending, "rejected_later": it.rejected_later });
+    let side = |(servers, [raft, crdt]): (&[ServerId], [RequestCounts; 2])| json!({ "servers": numbers(servers), "raft": count(raft), "crdt": count(crdt) });
     json!({
         "application": outcome.app.name(),
-        "requests": outcome.courses[0].requests.len(),
-        "partition_us": outcome.cut.as_ref().map(|cut| [Some(cut.from.0), cut.until.map(|at| at.0)]),
+        "requests": outcome.histories[0].requests.len(),
+        "partition_us": outcome.partition.as_ref().map(|partition| [Some(partition.from.0), partition.until.map(|at| at.0)]),
         "sides": outcome.counts().into_iter().map(side).collect::<Vec<_>>(),
-        "raft": world(0),
-        "crdt": world(1),
+        "raft": system(0),
+        "crdt": system(1),
     })
 }

@@ -10,7 +10,7 @@ use crate::diagnostic::Diagnostic;
 use crate::input;
 
 /// The options that the preprocessor handles itself.
-pub(super) const OWN_OPTIONS: [&str; 3] = ["play", "file", "text"];
+pub(super) const PREPROCESSOR_OPTIONS: [&str; 3] = ["play", "file", "text"];
 /// The options that become attributes of the element.
 const ATTRIBUTES: [&str; 13] = [
     "start", "end", "views", "controls", "autoplay", "loop", "together", "speed", "seed", "theme",
@@ -65,7 +65,7 @@ pub(super) fn blocks<'a>(chapter: &'a Chapter<'a>) -> Vec<Block<'a>> {
 
 impl Block<'_> {
     /// Returns whether the block is a player rather than only a listing.
-    pub(super) fn plays(&self) -> bool {
+    pub(super) fn is_player(&self) -> bool {
         self.info.split(' ').next() == Some("play")
     }
 
@@ -74,11 +74,11 @@ impl Block<'_> {
         let (mut options, mut rest) = (Vec::new(), self.info.as_str());
         while !rest.is_empty() {
             let (name, after) = rest.split_at(rest.find([' ', '=']).unwrap_or(rest.len()));
-            if !OWN_OPTIONS.contains(&name) && !ATTRIBUTES.contains(&name) {
+            if !PREPROCESSOR_OPTIONS.contains(&name) && !ATTRIBUTES.contains(&name) {
                 let help = format!("the options are file, text, {}", ATTRIBUTES.join(", "));
                 return Err(self.error(&format!("unknown option \"{name}\""), Some(&help)));
             }
-            if !self.plays() && name != "file" {
+            if !self.is_player() && name != "file" {
                 let help = "start the block with ```raft play";
                 return Err(self.error(&format!("unexpected option \"{name}\""), Some(help)));
             }
@@ -107,7 +107,7 @@ impl Block<'_> {
             )
             .map_err(|error| self.error(&error, Some("the path is relative to the chapter"))),
             (Some(_), false) => Err(self.error("a block with file= must be empty", None)),
-            (None, true) if self.plays() => Err(self.error(
+            (None, true) if self.is_player() => Err(self.error(
                 "the block contains no scenario",
                 Some("write a scenario in the block, or add file=lesson.raft"),
             )),
@@ -120,7 +120,7 @@ impl Block<'_> {
         Scenario::parse(text).map_err(|mut error| {
             if let Some(file) = file {
                 let file = self.chapter.file.with_file_name("").join(file);
-                return input::point_at(&file, text, &error);
+                return input::format_parse_error(&file, text, &error);
             }
             let width = |text: &str, line: u32| {
                 let line = text.lines().nth((line as usize).saturating_sub(1));
@@ -130,7 +130,7 @@ impl Block<'_> {
             error.line += self.line() as u32;
             // In a list item or block quote, the chapter's line has a prefix.
             error.column += width(self.chapter.text, error.line).saturating_sub(own_width);
-            input::point_at(self.chapter.file, self.chapter.text, &error)
+            input::format_parse_error(self.chapter.file, self.chapter.text, &error)
         })
     }
 

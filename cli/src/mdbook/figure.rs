@@ -4,14 +4,14 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
-use raftworks_view::embedding::{VIEWS, View, find};
+use raftworks_view::embedding::{EmbedView, VIEWS, find};
 use raftworks_view::page::Panel;
-use raftworks_view::picture::Room;
-use raftworks_view::picture::film::{Cut, Subject, film};
+use raftworks_view::picture::Viewport;
+use raftworks_view::picture::film::{ImageSubject, RecordOptions, record};
 use raftworks_view::{escape, scenarios};
 
-use super::block::{Block, OWN_OPTIONS};
-use crate::moment::moment;
+use super::block::{Block, PREPROCESSOR_OPTIONS};
+use crate::moment::resolve_time;
 
 type Options<'a> = [(&'a str, Option<&'a str>)];
 
@@ -22,13 +22,13 @@ pub(super) fn html(block: &Block<'_>) -> Result<String, String> {
     // A browser would read a lone carriage return as a line break, but the parser does not.
     let text = block.text(file)?.replace("\r\n", "\n").replace('\r', " ");
     let mut html = String::new();
-    if !block.plays() || options.iter().any(|(name, _)| *name == "text") {
+    if !block.is_player() || options.iter().any(|(name, _)| *name == "text") {
         // mdBook cannot highlight scenarios, but their comments, strings and numbers look like
         // Python's.
         let code = escape::html(&text);
         html = format!("<pre><code class=\"language-python\">{code}</code></pre>");
     }
-    if block.plays() {
+    if block.is_player() {
         let scenario = Arc::new(block.parse(file, &text)?);
         html += &player(&scenario, &text, &options).map_err(|error| block.error(&error, None))?;
     }
@@ -45,7 +45,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     let seed = seed.map_err(|_| "invalid seed: expected a non-negative integer")?;
     let mut run = Run::new(Arc::clone(scenario), seed);
     let mut time = |name| {
-        let time = value(options, name).map(|when| moment(&mut run, when));
+        let time = value(options, name).map(|when| resolve_time(&mut run, when));
         time.transpose()
             .map_err(|error| format!("invalid {name}: {error}"))
     };
@@ -65,7 +65,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
             ("start", Some(time), _) | ("end", _, Some(time)) => {
                 attribute(name, Some(&format!("{}us", time.0)));
             }
-            _ if OWN_OPTIONS.contains(&name) => {}
+            _ if PREPROCESSOR_OPTIONS.contains(&name) => {}
             _ => attribute(name, value),
         }
     }
@@ -98,41 +98,41 @@ fn check_player_options(options: &Options<'_>) -> Result<(), String> {
 }
 
 /// Returns the first of `views` that can be rendered as an image.
-fn poster_subject(views: &str) -> Result<Subject, String> {
+fn poster_subject(views: &str) -> Result<ImageSubject, String> {
     let mut subjects = Vec::new();
     for name in views.split_whitespace() {
         let known = VIEWS.map(|(name, _)| name).join(", ");
         let view = find(&VIEWS, name);
         match view.ok_or_else(|| format!("unknown view \"{name}\": expected one of {known}"))? {
-            View::Picture => subjects.push(Subject::Cluster),
-            View::Sequence => subjects.push(Subject::Sequence),
-            View::Panel(Panel::Logs) => subjects.push(Subject::Logs),
-            View::Panel(_) | View::Worlds => {}
+            EmbedView::Picture => subjects.push(ImageSubject::Cluster),
+            EmbedView::Sequence => subjects.push(ImageSubject::Sequence),
+            EmbedView::Panel(Panel::Logs) => subjects.push(ImageSubject::Logs),
+            EmbedView::Panel(_) | EmbedView::Worlds => {}
         }
     }
     Ok(subjects.first().copied().unwrap_or_default())
 }
 
 /// Returns a self-contained image of the run at `time`.
-fn poster(mut run: Run, time: Time, subject: Subject) -> String {
+fn poster(mut run: Run, time: Time, subject: ImageSubject) -> String {
     run.seek_time(time);
     let (width, height) = (800.0, 600.0);
-    let cut = Cut {
+    let clip = RecordOptions {
         subject,
-        room: Room {
+        viewport: Viewport {
             width,
             height,
-            ..Room::default()
+            ..Viewport::default()
         },
         from: time,
         until: time,
         has_captions: true,
-        name: "f",
+        css_prefix: "f",
     };
-    let film = film(run, &cut);
+    let animation = record(run, &clip);
     format!(
         "<img src=\"{}\" alt=\"{}\" width=\"{width}\" height=\"{height}\">",
-        escape::svg_data_url(&film.to_svg(None)),
-        escape::html(&escape::terminal(&film.alt()))
+        escape::svg_data_url(&animation.to_svg(None)),
+        escape::html(&escape::terminal(&animation.alt_text()))
     )
 }

@@ -12,7 +12,7 @@ pub(crate) fn raftworks(arguments: &[&str]) -> Output {
 }
 
 /// Runs the `raftworks` binary with the given standard input.
-pub(crate) fn raftworks_with(arguments: &[&str], stdin: &str) -> Output {
+pub(crate) fn raftworks_with_stdin(arguments: &[&str], stdin: &str) -> Output {
     use std::io::Write as _;
     let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args(arguments)
@@ -51,7 +51,7 @@ pub(crate) fn scenarios() -> Vec<String> {
 }
 
 /// Returns a path in the current test's own temporary directory, so tests can run in parallel.
-pub(crate) fn place(name: &str) -> String {
+pub(crate) fn temp_path(name: &str) -> String {
     let test = std::thread::current();
     let test = test.name().unwrap_or_default().replace("::", "-");
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
@@ -61,7 +61,7 @@ pub(crate) fn place(name: &str) -> String {
 
 /// Writes a temporary file for the current test and returns its path.
 pub(crate) fn file(name: &str, text: &[u8]) -> String {
-    let path = place(name);
+    let path = temp_path(name);
     std::fs::write(&path, text).expect("a file");
     path
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raftworks_core::{Body, Config, ServerId};
 
-use super::{Host, Mail, saved};
+use super::{Host, TestMessage, saved};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Cluster {
@@ -12,7 +12,7 @@ pub(crate) struct Cluster {
     /// Servers whose writes are currently stalled.
     pub(crate) slow_disks: BTreeSet<u64>,
     /// Every message delivered so far.
-    pub(crate) delivered: Vec<Mail>,
+    pub(crate) delivered: Vec<TestMessage>,
 }
 
 impl Cluster {
@@ -46,21 +46,21 @@ impl Cluster {
 
     /// Completes writes and delivers messages until no server sends any more. Drops the messages
     /// for which `allow` returns `false`.
-    pub(crate) fn exchange(&mut self, passes: impl Fn(&Mail) -> bool) {
+    pub(crate) fn exchange(&mut self, allow: impl Fn(&TestMessage) -> bool) {
         loop {
-            let mut mail = Vec::new();
+            let mut messages = Vec::new();
             for host in &mut self.hosts {
                 if self.slow_disks.contains(&host.server.id().0) {
                     host.poll();
                 } else {
-                    host.settle();
+                    host.flush();
                 }
-                mail.append(&mut host.sent);
+                messages.append(&mut host.sent);
             }
-            if mail.is_empty() {
+            if messages.is_empty() {
                 return;
             }
-            for message in mail.into_iter().filter(|message| passes(message)) {
+            for message in messages.into_iter().filter(|message| allow(message)) {
                 self.delivered.push(message.clone());
                 let (from, term) = (message.from.0, message.term.0);
                 self.host(message.to.0).receive(from, term, message.body);
@@ -97,11 +97,11 @@ impl Cluster {
     }
 
     /// Returns the number of AppendEntries rejections delivered from `follower`.
-    pub(crate) fn refusals_of(&self, follower: u64) -> usize {
-        let refused = |message: &&Mail| {
-            let no = matches!(message.body, Body::AppendEntriesRejected { .. });
-            no && message.from.0 == follower
+    pub(crate) fn rejections_from(&self, follower: u64) -> usize {
+        let is_from_follower = |message: &&TestMessage| {
+            let is_rejection = matches!(message.body, Body::AppendEntriesRejected { .. });
+            is_rejection && message.from.0 == follower
         };
-        self.delivered.iter().filter(refused).count()
+        self.delivered.iter().filter(is_from_follower).count()
     }
 }

@@ -6,12 +6,12 @@ use std::fmt::Debug;
 
 use raftworks_core::{Index, Role, ServerId, Term};
 
-use super::Raft;
+use super::TestServer;
 
 /// The part of a server's state that is compared before and after a step. Samples from either side
 /// of a restart are not comparable.
 #[derive(Clone, Debug)]
-pub(crate) struct Seen {
+pub(crate) struct StateSample {
     term: Term,
     voted_for: Option<ServerId>,
     role: Role,
@@ -19,9 +19,9 @@ pub(crate) struct Seen {
     applied: Index,
 }
 
-impl Seen {
-    pub(crate) fn of(server: &Raft) -> Seen {
-        Seen {
+impl StateSample {
+    pub(crate) fn of(server: &TestServer) -> StateSample {
+        StateSample {
             term: server.term(),
             voted_for: server.voted_for(),
             role: server.role(),
@@ -31,21 +31,21 @@ impl Seen {
     }
 }
 
-fn ensure(holds: bool, what: &str, details: impl Debug) -> Result<(), String> {
+fn ensure(holds: bool, invariant: &str, details: impl Debug) -> Result<(), String> {
     if holds {
         Ok(())
     } else {
-        Err(format!("{what}: {details:?}"))
+        Err(format!("{invariant}: {details:?}"))
     }
 }
 
 /// Checks every invariant on `server`, given its state before the step. The error describes the
 /// first violation.
-pub(crate) fn check(before: &Seen, server: &Raft) -> Result<(), String> {
+pub(crate) fn check(before: &StateSample, server: &TestServer) -> Result<(), String> {
     check_log(server)?;
     check_configuration(server)?;
     check_progress(server)?;
-    let now = Seen::of(server);
+    let now = StateSample::of(server);
     let both = (before, &now);
     let last = server.log().last();
     let same_term = before.term == now.term;
@@ -103,7 +103,7 @@ pub(crate) fn check(before: &Seen, server: &Raft) -> Result<(), String> {
     )
 }
 
-fn check_log(server: &Raft) -> Result<(), String> {
+fn check_log(server: &TestServer) -> Result<(), String> {
     let log = server.log();
     let mut before = log.base();
     for entry in log.range(Index(1), log.last().index) {
@@ -114,21 +114,25 @@ fn check_log(server: &Raft) -> Result<(), String> {
     ensure(before == log.last(), "the last position is right", before)
 }
 
-fn check_configuration(server: &Raft) -> Result<(), String> {
+fn check_configuration(server: &TestServer) -> Result<(), String> {
     let log = server.log();
     // Entries that the snapshot covers are represented by the snapshot's own configuration.
     let covered = server.snapshot().map_or(Index::ZERO, |s| s.last.index);
     let entries = log.range(covered.next(), log.last().index);
     let latest = entries.filter_map(|entry| Some((entry.index, entry.configuration()?)));
-    let counts = (server.configuration_index(), server.configuration());
-    let right = match latest.last() {
-        Some((index, latest)) => counts == (index, &**latest),
-        None => counts.0 <= covered,
+    let active = (server.configuration_index(), server.configuration());
+    let is_latest = match latest.last() {
+        Some((index, latest)) => active == (index, &**latest),
+        None => active.0 <= covered,
     };
-    ensure(right, "the latest configuration in the log counts", counts)
+    ensure(
+        is_latest,
+        "the latest configuration in the log counts",
+        active,
+    )
 }
 
-fn check_progress(server: &Raft) -> Result<(), String> {
+fn check_progress(server: &TestServer) -> Result<(), String> {
     let last = server.log().last().index;
     let window = server.config().max_messages_in_flight as usize;
     for follower in server.followers() {

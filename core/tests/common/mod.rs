@@ -17,21 +17,21 @@ pub(crate) mod invariants;
 pub(crate) type Bytes = Vec<u8>;
 /// An observer that records the server's notes while enabled.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Ear {
-    pub(crate) listens: bool,
+pub(crate) struct NoteRecorder {
+    pub(crate) enabled: bool,
     pub(crate) notes: Vec<Note>,
 }
 
-impl Observer for Ear {
+impl Observer for NoteRecorder {
     fn note(&mut self, note: Note) {
-        if self.listens {
+        if self.enabled {
             self.notes.push(note);
         }
     }
 }
 
-pub(crate) type Raft = Server<Bytes, Ear>;
-pub(crate) type Mail = Message<Bytes>;
+pub(crate) type TestServer = Server<Bytes, NoteRecorder>;
+pub(crate) type TestMessage = Message<Bytes>;
 
 pub(crate) fn at(term: u64, index: u64) -> Position {
     Position {
@@ -108,7 +108,7 @@ pub(crate) fn rejected(probed: u64, hint: Position) -> Body<Bytes> {
     }
 }
 
-pub(crate) fn terms(server: &Raft) -> Vec<u64> {
+pub(crate) fn terms(server: &TestServer) -> Vec<u64> {
     let log = server.log();
     let all = log.range(Index(1), log.last().index);
     all.map(|entry| entry.term.0).collect()
@@ -145,16 +145,16 @@ impl DiskWrite {
 /// A server under test, with its clock, its disk and a record of its outputs.
 #[derive(Clone, Debug)]
 pub(crate) struct Host {
-    pub(crate) server: Raft,
+    pub(crate) server: TestServer,
     /// The server's local time.
     pub(crate) now: Time,
     /// The durable state, which survives a crash.
     pub(crate) disk: Saved<Bytes>,
     /// Writes that have been requested but have not reached the disk, oldest first.
-    pub(crate) unwritten: VecDeque<DiskWrite>,
+    pub(crate) pending_writes: VecDeque<DiskWrite>,
     /// Writes that have reached the disk but have not been reported to the server.
-    pub(crate) unreported: Vec<WriteId>,
-    pub(crate) sent: Vec<Mail>,
+    pub(crate) unreported_writes: Vec<WriteId>,
+    pub(crate) sent: Vec<TestMessage>,
     /// Entries applied since the last restart or snapshot restore.
     pub(crate) applied: Vec<Entry<Bytes>>,
     /// The last position of each snapshot that the state machine was restored from.
@@ -165,32 +165,32 @@ pub(crate) struct Host {
 
 impl Host {
     pub(crate) fn new(config: Config, size: u64, disk: Saved<Bytes>, seed: u64) -> Host {
-        Host::with(config, voters(size), disk, seed)
+        Host::with_configuration(config, voters(size), disk, seed)
     }
 
-    pub(crate) fn with(
+    pub(crate) fn with_configuration(
         config: Config,
-        known: Configuration,
+        configuration: Configuration,
         disk: Saved<Bytes>,
         seed: u64,
     ) -> Host {
-        Host::starting(config, known, disk, seed, Time(0))
+        Host::starting_at(config, configuration, disk, seed, Time(0))
     }
 
-    pub(crate) fn starting(
+    pub(crate) fn starting_at(
         config: Config,
-        known: Configuration,
+        configuration: Configuration,
         disk: Saved<Bytes>,
         seed: u64,
         now: Time,
     ) -> Host {
-        let server = Server::new(config, known, disk.clone(), seed, now);
+        let server = Server::new(config, configuration, disk.clone(), seed, now);
         Host {
             server: server.expect("a disk that a server wrote"),
             now,
             disk,
-            unwritten: VecDeque::new(),
-            unreported: Vec::new(),
+            pending_writes: VecDeque::new(),
+            unreported_writes: Vec::new(),
             sent: Vec::new(),
             applied: Vec::new(),
             restored: Vec::new(),
@@ -212,18 +212,18 @@ impl Host {
     /// Runs an election in which every voter grants its vote, then discards the messages sent.
     pub(crate) fn elected(mut self) -> Host {
         self.server.campaign(Time(0));
-        self.settle();
+        self.flush();
         let term = self.server.term().0;
         for voter in 2..=self.server.configuration().voters().len() as u64 {
             self.receive(voter, term, vote(true));
         }
-        self.settle();
+        self.flush();
         self.sent.clear();
         assert!(self.server.is_leader(), "all votes are a majority");
         self
     }
 
-    pub(crate) fn mail(&self, from: u64, term: u64, body: Body<Bytes>) -> Mail {
+    pub(crate) fn message_from(&self, from: u64, term: u64, body: Body<Bytes>) -> TestMessage {
         Message {
             from: ServerId(from),
             to: self.server.id(),
@@ -238,7 +238,7 @@ impl Host {
         term: u64,
         body: Body<Bytes>,
     ) -> Result<(), ReceiveError> {
-        let message = self.mail(from, term, body);
+        let message = self.message_from(from, term, body);
         self.server.receive(self.now, message)
     }
 
@@ -270,7 +270,7 @@ impl Host {
                 Output::Write(write) => {
                     let entries = self.server.entries_of(&write).cloned();
                     let log = write.log.map(|log| (log.first, entries.collect()));
-                    self.unwritten.push_back(DiskWrite {
+                    self.pending_writes.push_back(DiskWrite {
                         id: write.id,
                         hard_state: write.hard_state,
                         snapshot: write.snapshot,
@@ -284,8 +284,8 @@ impl Host {
                     size_bytes,
                     ..
                 } => {
-                    let part = vec![7; size_bytes as usize];
-                    self.sent.push(message.with_data(part));
+                    let chunk = vec![7; size_bytes as usize];
+                    self.sent.push(message.with_data(chunk));
                 }
                 Output::Restore(snapshot) => {
                     self.applied.clear();
@@ -303,47 +303,49 @@ impl Host {
 
     /// Persists the oldest pending write without telling the server. Returns `false` if there is
     /// none.
-    pub(crate) fn land(&mut self) -> bool {
-        let Some(write) = self.unwritten.pop_front() else {
+    pub(crate) fn persist_next_write(&mut self) -> bool {
+        let Some(write) = self.pending_writes.pop_front() else {
             return false;
         };
         write.apply(&mut self.disk);
-        self.unreported.push(write.id);
+        self.unreported_writes.push(write.id);
         true
     }
 
     /// Reports a persisted write to the server, chosen by `index` modulo the number of unreported
     /// writes. Returns `false` if there is none.
-    pub(crate) fn report(&mut self, place: usize) -> bool {
-        if self.unreported.is_empty() {
+    pub(crate) fn report_write(&mut self, index: usize) -> bool {
+        if self.unreported_writes.is_empty() {
             return false;
         }
-        let id = self.unreported.remove(place % self.unreported.len());
+        let id = self
+            .unreported_writes
+            .remove(index % self.unreported_writes.len());
         self.server.written(self.now, id).expect("an issued write");
         self.poll();
         true
     }
 
     /// Persists the oldest pending write and reports the oldest unreported one.
-    pub(crate) fn complete(&mut self) {
-        assert!(self.land(), "a write is under way");
-        assert!(self.report(0));
+    pub(crate) fn complete_write(&mut self) {
+        assert!(self.persist_next_write(), "a write is under way");
+        assert!(self.report_write(0));
     }
 
     /// Polls the outputs and completes writes until none remain.
-    pub(crate) fn settle(&mut self) {
+    pub(crate) fn flush(&mut self) {
         self.poll();
-        while self.land() || self.report(0) {}
+        while self.persist_next_write() || self.report_write(0) {}
     }
 
     /// Completes all writes, then drains the sent messages as `(recipient, term, body)`.
-    pub(crate) fn answers(&mut self) -> Vec<(u64, u64, Body<Bytes>)> {
-        self.settle();
-        self.taken()
+    pub(crate) fn flush_and_take_sent(&mut self) -> Vec<(u64, u64, Body<Bytes>)> {
+        self.flush();
+        self.take_sent()
     }
 
     /// Drains the sent messages as `(recipient, term, body)`, with round numbers zeroed.
-    pub(crate) fn taken(&mut self) -> Vec<(u64, u64, Body<Bytes>)> {
+    pub(crate) fn take_sent(&mut self) -> Vec<(u64, u64, Body<Bytes>)> {
         let sent = std::mem::take(&mut self.sent);
         sent.into_iter()
             .map(|message| (message.to.0, message.term.0, without_round(message.body)))

@@ -1,13 +1,17 @@
 //! MIT 6.5840 lab 3B: log replication.
 
-use crate::lab::{command, each};
+use crate::lab::{command, for_each_variant};
 
 #[test]
 fn basic_agree_3b() {
-    each(3, |net| {
+    for_each_variant(3, |net| {
         for number in 1..=3 {
-            assert_eq!(net.with(&command(number)), 0, "before it was proposed");
-            let position = net.one(&command(number), 3);
+            assert_eq!(
+                net.count_applied(&command(number)),
+                0,
+                "before it was proposed"
+            );
+            let position = net.agree_on(&command(number), 3);
             // Index 1 is the leader's no-op entry.
             assert_eq!(position.index.0, number + 1);
         }
@@ -16,11 +20,11 @@ fn basic_agree_3b() {
 
 #[test]
 fn rpc_bytes_3b() {
-    each(3, |net| {
-        net.one(b"first", 3);
+    for_each_variant(3, |net| {
+        net.agree_on(b"first", 3);
         let before = net.bytes;
         for number in 0..10 {
-            net.one(&[number; 5_000], 3);
+            net.agree_on(&[number; 5_000], 3);
         }
         let sent = net.bytes - before;
         assert!(sent <= 3 * 10 * 5_000 + 50_000, "{sent} bytes");
@@ -29,13 +33,13 @@ fn rpc_bytes_3b() {
 
 #[test]
 fn follower_failure_3b() {
-    each(3, |net| {
-        net.one(&command(101), 3);
+    for_each_variant(3, |net| {
+        net.agree_on(&command(101), 3);
         let leader = net.check_one_leader();
         net.disconnect(leader % 3 + 1);
-        net.one(&command(102), 2);
+        net.agree_on(&command(102), 2);
         net.wait_ms(1_000);
-        net.one(&command(103), 2);
+        net.agree_on(&command(103), 2);
         // With the second follower disconnected too, nothing can commit.
         let leader = net.check_one_leader();
         for id in net.ids() {
@@ -45,71 +49,71 @@ fn follower_failure_3b() {
         }
         net.propose(leader, &command(104)).expect("it still leads");
         net.wait_ms(2_000);
-        assert_eq!(net.with(&command(104)), 0);
+        assert_eq!(net.count_applied(&command(104)), 0);
     });
 }
 
 #[test]
 fn leader_failure_3b() {
-    each(3, |net| {
-        net.one(&command(101), 3);
+    for_each_variant(3, |net| {
+        net.agree_on(&command(101), 3);
         let first = net.check_one_leader();
         net.disconnect(first);
-        net.one(&command(102), 2);
+        net.agree_on(&command(102), 2);
         net.wait_ms(1_000);
-        net.one(&command(103), 2);
+        net.agree_on(&command(103), 2);
         let second = net.check_one_leader();
         net.disconnect(second);
         for id in net.ids() {
             net.propose(id, &command(104));
         }
         net.wait_ms(2_000);
-        assert_eq!(net.with(&command(104)), 0);
+        assert_eq!(net.count_applied(&command(104)), 0);
     });
 }
 
 #[test]
 fn fail_agree_3b() {
-    each(3, |net| {
-        net.one(&command(101), 3);
+    for_each_variant(3, |net| {
+        net.agree_on(&command(101), 3);
         let leader = net.check_one_leader();
-        let away = leader % 3 + 1;
-        net.disconnect(away);
+        let disconnected = leader % 3 + 1;
+        net.disconnect(disconnected);
         for number in 102..=105 {
-            net.one(&command(number), 2);
+            net.agree_on(&command(number), 2);
             net.wait_ms(500);
         }
-        net.connect(away);
-        net.one(&command(106), 3);
+        net.connect(disconnected);
+        net.agree_on(&command(106), 3);
         net.wait_ms(1_000);
-        net.one(&command(107), 3);
-        assert_eq!(net.with(&command(102)), 3);
+        net.agree_on(&command(107), 3);
+        assert_eq!(net.count_applied(&command(102)), 3);
     });
 }
 
 #[test]
 fn fail_no_agree_3b() {
-    each(5, |net| {
-        net.one(&command(10), 5);
+    for_each_variant(5, |net| {
+        net.agree_on(&command(10), 5);
         let leader = net.check_one_leader();
-        let away: Vec<u64> = (0..3).map(|step| (leader + step) % 5 + 1).collect();
-        for &id in &away {
+        let disconnected: Vec<u64> = (0..3).map(|step| (leader + step) % 5 + 1).collect();
+        for &id in &disconnected {
             net.disconnect(id);
         }
         net.propose(leader, &command(20)).expect("it leads");
         net.wait_ms(2_000);
-        assert_eq!(net.with(&command(20)), 0);
-        for id in away {
+        assert_eq!(net.count_applied(&command(20)), 0);
+        for id in disconnected {
             net.connect(id);
         }
         net.check_one_leader();
-        net.one(&command(1_000), 5);
+        net.agree_on(&command(1_000), 5);
     });
 }
 
 #[test]
 fn concurrent_starts_3b() {
-    each(3, |net| {
+    for_each_variant(3, |net| {
         let leader = net.check_one_leader();
         let term = net.node(leader).server.term();
         for number in 0..5 {
@@ -118,40 +122,40 @@ fn concurrent_starts_3b() {
         }
         net.wait_ms(1_000);
         for number in 0..5 {
-            assert_eq!(net.with(&command(number)), 3);
+            assert_eq!(net.count_applied(&command(number)), 3);
         }
     });
 }
 
 #[test]
 fn rejoin_3b() {
-    each(3, |net| {
-        net.one(&command(101), 3);
+    for_each_variant(3, |net| {
+        net.agree_on(&command(101), 3);
         let first = net.check_one_leader();
         net.disconnect(first);
         for number in 102..=104 {
             net.propose(first, &command(number))
                 .expect("it believes that it leads");
         }
-        net.one(&command(105), 2);
+        net.agree_on(&command(105), 2);
         // Disconnect the new leader and reconnect the old one, whose last entries were never
         // replicated.
         let second = net.check_one_leader();
         net.disconnect(second);
         net.connect(first);
-        net.one(&command(106), 2);
+        net.agree_on(&command(106), 2);
         net.connect(second);
-        net.one(&command(107), 3);
+        net.agree_on(&command(107), 3);
         for number in 102..=104 {
-            assert_eq!(net.with(&command(number)), 0);
+            assert_eq!(net.count_applied(&command(number)), 0);
         }
     });
 }
 
 #[test]
 fn backup_3b() {
-    each(5, |net| {
-        net.one(&command(1), 5);
+    for_each_variant(5, |net| {
+        net.agree_on(&command(1), 5);
         let first = net.check_one_leader();
         let companion = first % 5 + 1;
         let three: Vec<u64> = net.ids();
@@ -173,7 +177,7 @@ fn backup_3b() {
             net.connect(id);
         }
         for number in 0..50 {
-            net.one(&command(2_000 + number), 3);
+            net.agree_on(&command(2_000 + number), 3);
         }
         // Append 50 more that cannot commit, in a different minority of two.
         let second = net.check_one_leader();
@@ -194,22 +198,22 @@ fn backup_3b() {
             net.connect(id);
         }
         for number in 0..50 {
-            net.one(&command(4_000 + number), 3);
+            net.agree_on(&command(4_000 + number), 3);
         }
         for id in net.ids() {
             net.connect(id);
         }
         let before = net.requests;
-        net.one(&command(5), 5);
+        net.agree_on(&command(5), 5);
         let spent = net.requests - before;
         assert!(spent < 100, "{spent} requests to come together");
-        assert_eq!(net.with(&command(1_000)), 0);
+        assert_eq!(net.count_applied(&command(1_000)), 0);
     });
 }
 
 #[test]
 fn count_3b() {
-    each(3, |net| {
+    for_each_variant(3, |net| {
         net.check_one_leader();
         assert!(
             (1..=30).contains(&net.requests),

@@ -1,10 +1,10 @@
 //! MIT 6.5840 lab 3A: leader election.
 
-use crate::lab::each;
+use crate::lab::for_each_variant;
 
 #[test]
 fn initial_election_3a() {
-    each(3, |net| {
+    for_each_variant(3, |net| {
         let leader = net.check_one_leader();
         let term = net.node(leader).server.term();
         assert!(term.0 >= 1);
@@ -16,7 +16,7 @@ fn initial_election_3a() {
 
 #[test]
 fn re_election_3a() {
-    each(3, |net| {
+    for_each_variant(3, |net| {
         let first = net.check_one_leader();
         net.disconnect(first);
         let second = net.check_one_leader();
@@ -39,12 +39,12 @@ fn re_election_3a() {
 
 #[test]
 fn many_elections_3a() {
-    each(7, |net| {
+    for_each_variant(7, |net| {
         net.check_one_leader();
         for _ in 0..9 {
             let mut cut = Vec::new();
             while cut.len() < 3 {
-                let id = net.below(7) + 1;
+                let id = net.random_below(7) + 1;
                 if !cut.contains(&id) {
                     cut.push(id);
                     net.disconnect(id);

@@ -14,7 +14,7 @@ pub(crate) type Bytes = Vec<u8>;
 
 /// The network's delay and loss model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Network {
+pub(crate) enum NetworkMode {
     Reliable,
     /// Delays messages by up to 26 ms and drops one in ten.
     Unreliable,
@@ -26,8 +26,8 @@ pub(crate) struct Node {
     pub(crate) server: Server<Bytes>,
     disk: Saved<Bytes>,
     /// The bytes of the snapshot on disk.
-    image: Vec<u8>,
-    arriving: Vec<u8>,
+    snapshot_bytes: Vec<u8>,
+    incoming_snapshot: Vec<u8>,
     pub(crate) up: bool,
     pub(crate) connected: bool,
     /// Applied commands, starting at index 1. An entry without a command is `None`.
@@ -37,12 +37,12 @@ pub(crate) struct Node {
 pub(crate) struct Net {
     pub(crate) nodes: Vec<Node>,
     pub(crate) now: u64,
-    pub(crate) network: Network,
+    pub(crate) network: NetworkMode,
     /// Number of applied entries between snapshots, or `None` to take no snapshots.
     pub(crate) snapshot_every: Option<u64>,
     adjust: fn(&mut Config),
     queue: BinaryHeap<Reverse<(u64, u64)>>,
-    mail: BTreeMap<u64, Message<Bytes>>,
+    in_flight: BTreeMap<u64, Message<Bytes>>,
     random: u64,
     /// Number of requests sent. `bytes` totals the commands and snapshot data in them.
     pub(crate) requests: u64,
@@ -54,11 +54,11 @@ impl Net {
         let mut net = Net {
             nodes: Vec::new(),
             now: 0,
-            network: Network::Reliable,
+            network: NetworkMode::Reliable,
             snapshot_every: None,
             adjust,
             queue: BinaryHeap::new(),
-            mail: BTreeMap::new(),
+            in_flight: BTreeMap::new(),
             random: seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1,
             requests: 0,
             bytes: 0,
@@ -68,8 +68,8 @@ impl Net {
             net.nodes.push(Node {
                 server,
                 disk: Saved::default(),
-                image: Vec::new(),
-                arriving: Vec::new(),
+                snapshot_bytes: Vec::new(),
+                incoming_snapshot: Vec::new(),
                 up: true,
                 connected: true,
                 applied: Vec::new(),
@@ -99,7 +99,7 @@ impl Net {
     }
 
     /// Returns a random number less than `bound`, or 0 if `bound` is 0.
-    pub(crate) fn below(&mut self, bound: u64) -> u64 {
+    pub(crate) fn random_below(&mut self, bound: u64) -> u64 {
         self.random() % bound.max(1)
     }
 
@@ -120,14 +120,14 @@ impl Net {
                 let Some(Reverse((_, number))) = self.queue.pop() else {
                     continue;
                 };
-                if let Some(message) = self.mail.remove(&number) {
+                if let Some(message) = self.in_flight.remove(&number) {
                     self.deliver(message);
                 }
             } else {
-                for place in 0..self.nodes.len() {
-                    if self.nodes[place].up {
-                        self.nodes[place].server.advance(Time(self.now));
-                        self.drive(place);
+                for slot in 0..self.nodes.len() {
+                    if self.nodes[slot].up {
+                        self.nodes[slot].server.advance(Time(self.now));
+                        self.drive(slot);
                     }
                 }
             }
@@ -142,16 +142,16 @@ impl Net {
             return;
         }
         let now = Time(self.now);
-        let heard = self.nodes[to].server.receive(now, message);
-        heard.expect("a fair message");
+        let result = self.nodes[to].server.receive(now, message);
+        result.expect("a fair message");
         self.drive(to);
     }
 
     /// Drains and handles the outputs of one server. Writes complete immediately.
-    pub(crate) fn drive(&mut self, place: usize) {
-        while let Some(output) = self.nodes[place].server.poll() {
+    pub(crate) fn drive(&mut self, slot: usize) {
+        while let Some(output) = self.nodes[slot].server.poll() {
             match output {
-                Output::Write(write) => self.write(place, &write),
+                Output::Write(write) => self.write(slot, &write),
                 Output::Send(message) => self.send(message),
                 Output::SendSnapshot {
                     message,
@@ -159,23 +159,23 @@ impl Net {
                     size_bytes,
                     ..
                 } => {
-                    let image = &self.nodes[place].image;
-                    let part = &image[offset as usize..][..size_bytes as usize];
-                    let message = message.with_data(part.to_vec());
+                    let image = &self.nodes[slot].snapshot_bytes;
+                    let chunk = &image[offset as usize..][..size_bytes as usize];
+                    let message = message.with_data(chunk.to_vec());
                     self.send(message);
                 }
                 Output::Restore(_) => {
-                    let node = &mut self.nodes[place];
-                    node.applied = decode(&node.image);
+                    let node = &mut self.nodes[slot];
+                    node.applied = decode(&node.snapshot_bytes);
                 }
-                Output::Apply { first, last } => self.apply(place, first, last),
+                Output::Apply { first, last } => self.apply(slot, first, last),
                 Output::Read { .. } | Output::ReadRefused { .. } => {}
             }
         }
     }
 
-    fn write(&mut self, place: usize, write: &Write) {
-        let node = &mut self.nodes[place];
+    fn write(&mut self, slot: usize, write: &Write) {
+        let node = &mut self.nodes[slot];
         let disk = &mut node.disk;
         if let Some(hard_state) = write.hard_state {
             disk.hard_state = hard_state;
@@ -188,12 +188,12 @@ impl Net {
                 data,
                 installs,
             }) => {
-                node.arriving.truncate(*offset as usize);
-                node.arriving.extend_from_slice(data);
-                let received = node.arriving.len() as u64;
+                node.incoming_snapshot.truncate(*offset as usize);
+                node.incoming_snapshot.extend_from_slice(data);
+                let received = node.incoming_snapshot.len() as u64;
                 disk.partial = Some((Arc::clone(snapshot), received));
                 if let Some(install) = installs {
-                    node.image = std::mem::take(&mut node.arriving);
+                    node.snapshot_bytes = std::mem::take(&mut node.incoming_snapshot);
                     disk.partial = None;
                     disk.snapshot = Some(Arc::clone(snapshot));
                     if *install == Install::DropLog {
@@ -233,29 +233,30 @@ impl Net {
             };
         }
         let delay = match self.network {
-            Network::Reliable => 500 + self.below(500),
-            Network::Unreliable | Network::Reordering => {
-                if self.below(10) == 0 {
+            NetworkMode::Reliable => 500 + self.random_below(500),
+            NetworkMode::Unreliable | NetworkMode::Reordering => {
+                if self.random_below(10) == 0 {
                     return;
                 }
-                let late = is_reply && self.network == Network::Reordering && self.below(3) < 2;
+                let late =
+                    is_reply && self.network == NetworkMode::Reordering && self.random_below(3) < 2;
                 if late {
-                    let most = 1 + self.below(2_000);
-                    (200 + self.below(most)) * 1_000
+                    let max_ms = 1 + self.random_below(2_000);
+                    (200 + self.random_below(max_ms)) * 1_000
                 } else {
-                    self.below(27) * 1_000
+                    self.random_below(27) * 1_000
                 }
             }
         };
         if self.nodes[message.from.0 as usize - 1].connected {
             let number = self.random();
             self.queue.push(Reverse((self.now + delay, number)));
-            self.mail.insert(number, message);
+            self.in_flight.insert(number, message);
         }
     }
 
-    fn apply(&mut self, place: usize, first: Index, last: Index) {
-        let node = &mut self.nodes[place];
+    fn apply(&mut self, slot: usize, first: Index, last: Index) {
+        let node = &mut self.nodes[slot];
         let entries = node.server.log().range(first, last);
         for entry in entries {
             assert_eq!(
@@ -268,11 +269,11 @@ impl Net {
                 _ => None,
             });
         }
-        self.check_agreement(place);
+        self.check_agreement(slot);
         let Some(every) = self.snapshot_every else {
             return;
         };
-        let node = &mut self.nodes[place];
+        let node = &mut self.nodes[slot];
         let since = node.server.snapshot().map_or(0, |s| s.last.index.0);
         if last.0 - since < every {
             return;
@@ -280,13 +281,13 @@ impl Net {
         let image = encode(&node.applied);
         let taken = node.server.snapshot_taken(last, image.len() as u64);
         if taken.is_ok() {
-            node.image = image;
+            node.snapshot_bytes = image;
         }
     }
 
     /// Asserts that the server's applied entries agree with those of every other server.
-    fn check_agreement(&self, place: usize) {
-        let ours = &self.nodes[place].applied;
+    fn check_agreement(&self, slot: usize) {
+        let ours = &self.nodes[slot].applied;
         for other in &self.nodes {
             let both = ours.iter().zip(&other.applied);
             for (index, (one, other)) in both.enumerate() {
@@ -318,7 +319,7 @@ impl Net {
         let node = self.node(id);
         node.up = false;
         node.connected = false;
-        node.arriving.clear();
+        node.incoming_snapshot.clear();
         // A crash discards any partially received snapshot.
         node.disk.partial = None;
     }
@@ -357,7 +358,7 @@ impl Net {
     }
 
     /// Returns the number of servers that have applied `command` at any index.
-    pub(crate) fn with(&self, command: &[u8]) -> usize {
+    pub(crate) fn count_applied(&self, command: &[u8]) -> usize {
         let has = |node: &&Node| node.applied.iter().any(|e| e.as_deref() == Some(command));
         self.nodes.iter().filter(has).count()
     }
@@ -390,7 +391,7 @@ impl Net {
 
     /// Proposes `command`, retrying as leaders change, until `servers` servers have applied it.
     /// Panics after 10 s.
-    pub(crate) fn one(&mut self, command: &[u8], servers: usize) -> Position {
+    pub(crate) fn agree_on(&mut self, command: &[u8], servers: usize) -> Position {
         let end = self.now + 10_000_000;
         while self.now < end {
             let ids = self.ids();

@@ -1,7 +1,7 @@
 //! MIT 6.5840 lab 3C: persistence, Figure 8 and unreliable networks.
 
-use crate::lab::net::{Net, Network};
-use crate::lab::{command, each};
+use crate::lab::net::{Net, NetworkMode};
+use crate::lab::{command, for_each_variant};
 
 fn restart_all(net: &mut Net) {
     for id in net.ids() {
@@ -14,37 +14,37 @@ fn restart_all(net: &mut Net) {
 
 #[test]
 fn persist_1_3c() {
-    each(3, |net| {
-        net.one(&command(11), 3);
+    for_each_variant(3, |net| {
+        net.agree_on(&command(11), 3);
         restart_all(net);
-        net.one(&command(12), 3);
+        net.agree_on(&command(12), 3);
         let leader = net.check_one_leader();
         net.disconnect(leader);
         net.crash(leader);
         net.restart(leader);
-        net.one(&command(13), 3);
+        net.agree_on(&command(13), 3);
         let leader = net.check_one_leader();
         net.crash(leader);
-        net.one(&command(14), 2);
+        net.agree_on(&command(14), 2);
         net.restart(leader);
-        net.one(&command(15), 3);
+        net.agree_on(&command(15), 3);
         for number in 11..=15 {
-            assert_eq!(net.with(&command(number)), 3);
+            assert_eq!(net.count_applied(&command(number)), 3);
         }
     });
 }
 
 #[test]
 fn persist_2_3c() {
-    each(5, |net| {
+    for_each_variant(5, |net| {
         let mut number = 1;
         for _ in 0..5 {
-            net.one(&command(number), 5);
+            net.agree_on(&command(number), 5);
             let leader = net.check_one_leader();
             let after = |step: u64| (leader - 1 + step) % 5 + 1;
             net.disconnect(after(1));
             net.disconnect(after(2));
-            net.one(&command(number + 1), 3);
+            net.agree_on(&command(number + 1), 3);
             for step in [0, 3, 4] {
                 net.disconnect(after(step));
             }
@@ -55,30 +55,30 @@ fn persist_2_3c() {
             net.wait_ms(1_000);
             net.crash(after(3));
             net.restart(after(3));
-            net.one(&command(number + 2), 3);
+            net.agree_on(&command(number + 2), 3);
             net.connect(after(4));
             net.connect(after(0));
             number += 3;
         }
-        net.one(&command(1_000), 5);
+        net.agree_on(&command(1_000), 5);
     });
 }
 
 #[test]
 fn persist_3_3c() {
-    each(3, |net| {
-        net.one(&command(101), 3);
+    for_each_variant(3, |net| {
+        net.agree_on(&command(101), 3);
         let leader = net.check_one_leader();
         let (second, third) = (leader % 3 + 1, (leader + 1) % 3 + 1);
         net.disconnect(third);
-        net.one(&command(102), 2);
+        net.agree_on(&command(102), 2);
         net.crash(leader);
         net.crash(second);
         net.connect(third);
         net.restart(leader);
-        net.one(&command(103), 2);
+        net.agree_on(&command(103), 2);
         net.restart(second);
-        net.one(&command(104), 3);
+        net.agree_on(&command(104), 3);
     });
 }
 
@@ -86,11 +86,11 @@ fn persist_3_3c() {
 /// `reorder_from` is less than `steps`, leaders are disconnected instead of crashed, and replies
 /// are reordered from that step on.
 fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
-    net.one(&command(0), 1);
+    net.agree_on(&command(0), 1);
     let mut up = 5;
     for step in 0..steps {
         if step == reorder_from {
-            net.network = Network::Reordering;
+            net.network = NetworkMode::Reordering;
         }
         let mut leader = None;
         for id in net.ids() {
@@ -98,15 +98,15 @@ fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
                 leader = Some(id);
             }
         }
-        let pause = if net.below(1_000) < 100 {
-            net.below(500)
+        let pause = if net.random_below(1_000) < 100 {
+            net.random_below(500)
         } else {
-            net.below(13)
+            net.random_below(13)
         };
         net.wait_ms(pause);
         if let Some(leader) = leader {
             if reorder_from < steps {
-                if net.node(leader).connected && net.below(1_000) < 500 {
+                if net.node(leader).connected && net.random_below(1_000) < 500 {
                     net.disconnect(leader);
                     up -= 1;
                 }
@@ -116,7 +116,7 @@ fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
             }
         }
         if up < 3 {
-            let id = net.below(5) + 1;
+            let id = net.random_below(5) + 1;
             if !net.node(id).up {
                 net.restart(id);
                 up += 1;
@@ -132,36 +132,36 @@ fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
         }
         net.connect(id);
     }
-    net.one(&command(99_999), 5);
+    net.agree_on(&command(99_999), 5);
 }
 
 #[test]
 fn figure_8_3c() {
-    each(5, |net| figure_8(net, 1_000, u64::MAX));
+    for_each_variant(5, |net| figure_8(net, 1_000, u64::MAX));
 }
 
 #[test]
 fn figure_8_unreliable_3c() {
-    each(5, |net| {
-        net.network = Network::Unreliable;
+    for_each_variant(5, |net| {
+        net.network = NetworkMode::Unreliable;
         figure_8(net, 1_000, 200);
     });
 }
 
 #[test]
 fn unreliable_agree_3c() {
-    each(5, |net| {
-        net.network = Network::Unreliable;
+    for_each_variant(5, |net| {
+        net.network = NetworkMode::Unreliable;
         for round in 1..50 {
             for other in 0..4 {
                 if let Some(leader) = net.leader() {
                     net.propose(leader, &command(1_000 * round + other));
                 }
             }
-            net.one(&command(round), 1);
+            net.agree_on(&command(round), 1);
         }
-        net.network = Network::Reliable;
-        net.one(&command(100), 5);
+        net.network = NetworkMode::Reliable;
+        net.agree_on(&command(100), 5);
     });
 }
 
@@ -171,20 +171,20 @@ fn churn(net: &mut Net) {
     let mut acknowledged: Vec<Vec<u8>> = Vec::new();
     let mut number = 0;
     for _ in 0..20 {
-        if net.below(1_000) < 200 {
-            let id = net.below(5) + 1;
+        if net.random_below(1_000) < 200 {
+            let id = net.random_below(5) + 1;
             net.disconnect(id);
         }
-        if net.below(1_000) < 500 {
-            let id = net.below(5) + 1;
+        if net.random_below(1_000) < 500 {
+            let id = net.random_below(5) + 1;
             if net.node(id).up {
                 net.connect(id);
             } else {
                 net.restart(id);
             }
         }
-        if net.below(1_000) < 200 {
-            let id = net.below(5) + 1;
+        if net.random_below(1_000) < 200 {
+            let id = net.random_below(5) + 1;
             if net.node(id).up {
                 net.crash(id);
             }
@@ -207,29 +207,34 @@ fn churn(net: &mut Net) {
         }
         net.wait_ms(350);
     }
-    net.network = Network::Reliable;
+    net.network = NetworkMode::Reliable;
     for id in net.ids() {
         if !net.node(id).up {
             net.restart(id);
         }
         net.connect(id);
     }
-    net.one(&command(1_000_000), 5);
+    net.agree_on(&command(1_000_000), 5);
     assert!(!acknowledged.is_empty());
     for value in acknowledged {
-        assert_eq!(net.with(&value), 5, "{:?}", String::from_utf8_lossy(&value));
+        assert_eq!(
+            net.count_applied(&value),
+            5,
+            "{:?}",
+            String::from_utf8_lossy(&value)
+        );
     }
 }
 
 #[test]
 fn reliable_churn_3c() {
-    each(5, churn);
+    for_each_variant(5, churn);
 }
 
 #[test]
 fn unreliable_churn_3c() {
-    each(5, |net| {
-        net.network = Network::Unreliable;
+    for_each_variant(5, |net| {
+        net.network = NetworkMode::Unreliable;
         churn(net);
     });
 }

@@ -1,14 +1,14 @@
 //! MIT 6.5840 lab 3D: log compaction.
 
-use crate::lab::net::{Net, Network};
-use crate::lab::{command, each};
+use crate::lab::net::{Net, NetworkMode};
+use crate::lab::{command, for_each_variant};
 
 /// Runs 30 rounds of writes with snapshots enabled. In each round, one server is optionally
 /// disconnected or crashed and returns after the others have compacted their logs.
-fn rounds(net: &mut Net, network: Network, disconnects: bool, crashes: bool) {
+fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, disconnects: bool, crashes: bool) {
     net.network = network;
     net.snapshot_every = Some(10);
-    net.one(&command(0), 3);
+    net.agree_on(&command(0), 3);
     let mut number = 1;
     for round in 0..30 {
         let leader = net.check_one_leader();
@@ -19,23 +19,23 @@ fn rounds(net: &mut Net, network: Network, disconnects: bool, crashes: bool) {
         };
         if disconnects {
             net.disconnect(victim);
-            net.one(&command(number), 2);
+            net.agree_on(&command(number), 2);
             number += 1;
         }
         if crashes {
             net.crash(victim);
-            net.one(&command(number), 2);
+            net.agree_on(&command(number), 2);
             number += 1;
         }
-        let many = 5 + net.below(10);
+        let count = 5 + net.random_below(10);
         let servers = if disconnects || crashes { 2 } else { 3 };
-        for _ in 0..many {
+        for _ in 0..count {
             if let Some(leader) = net.leader() {
                 net.propose(leader, &command(number));
                 number += 1;
             }
         }
-        net.one(&command(number), servers);
+        net.agree_on(&command(number), servers);
         number += 1;
         for node in &net.nodes {
             let entries = node.server.log().last().index.0 - node.server.log().base().index.0;
@@ -46,60 +46,70 @@ fn rounds(net: &mut Net, network: Network, disconnects: bool, crashes: bool) {
         }
         if disconnects {
             net.connect(victim);
-            net.one(&command(number), 3);
+            net.agree_on(&command(number), 3);
             number += 1;
         }
         if crashes {
             net.restart(victim);
-            net.one(&command(number), 3);
+            net.agree_on(&command(number), 3);
             number += 1;
         }
     }
-    let took = net
+    let all_have_snapshots = net
         .nodes
         .iter()
         .all(|node| node.server.snapshot().is_some());
-    assert!(took, "everybody has a snapshot");
+    assert!(all_have_snapshots, "everybody has a snapshot");
 }
 
 #[test]
 fn snapshot_basic_3d() {
-    each(3, |net| rounds(net, Network::Reliable, false, false));
+    for_each_variant(3, |net| {
+        run_snapshot_rounds(net, NetworkMode::Reliable, false, false)
+    });
 }
 
 #[test]
 fn snapshot_install_3d() {
-    each(3, |net| rounds(net, Network::Reliable, true, false));
+    for_each_variant(3, |net| {
+        run_snapshot_rounds(net, NetworkMode::Reliable, true, false)
+    });
 }
 
 #[test]
 fn snapshot_install_unreliable_3d() {
-    each(3, |net| rounds(net, Network::Unreliable, true, false));
+    for_each_variant(3, |net| {
+        run_snapshot_rounds(net, NetworkMode::Unreliable, true, false)
+    });
 }
 
 #[test]
 fn snapshot_install_crash_3d() {
-    each(3, |net| rounds(net, Network::Reliable, false, true));
+    for_each_variant(3, |net| {
+        run_snapshot_rounds(net, NetworkMode::Reliable, false, true)
+    });
 }
 
 #[test]
 fn snapshot_install_un_crash_3d() {
-    each(3, |net| rounds(net, Network::Unreliable, false, true));
+    for_each_variant(3, |net| {
+        run_snapshot_rounds(net, NetworkMode::Unreliable, false, true)
+    });
 }
 
 #[test]
 fn snapshot_all_crash_3d() {
-    each(3, |net| {
+    for_each_variant(3, |net| {
         net.snapshot_every = Some(10);
-        net.one(&command(0), 3);
+        net.agree_on(&command(0), 3);
         let mut number = 1;
         for _ in 0..5 {
-            let many = 5 + net.below(15);
-            for _ in 0..many {
-                net.one(&command(number), 3);
+            let count = 5 + net.random_below(15);
+            for _ in 0..count {
+                net.agree_on(&command(number), 3);
                 number += 1;
             }
-            let before = net.one(&command(number), 3).index;
+            let before = net.agree_on(&command(number), 3).index;
             number += 1;
             for id in net.ids() {
                 net.crash(id);
@@ -107,7 +117,7 @@ fn snapshot_all_crash_3d() {
             for id in net.ids() {
                 net.restart(id);
             }
-            let after = net.one(&command(number), 3).index;
+            let after = net.agree_on(&command(number), 3).index;
             number += 1;
             assert!(after > before, "indexes never decrease");
         }
@@ -116,10 +126,10 @@ fn snapshot_all_crash_3d() {
 
 #[test]
 fn snapshot_init_3d() {
-    each(3, |net| {
+    for_each_variant(3, |net| {
         net.snapshot_every = Some(10);
         for number in 0..12 {
-            net.one(&command(number), 3);
+            net.agree_on(&command(number), 3);
         }
         for round in 0..2 {
             for id in net.ids() {
@@ -128,8 +138,12 @@ fn snapshot_init_3d() {
             for id in net.ids() {
                 net.restart(id);
             }
-            net.one(&command(100 + round), 3);
+            net.agree_on(&command(100 + round), 3);
         }
-        assert_eq!(net.with(&command(0)), 3, "what only the snapshot has");
+        assert_eq!(
+            net.count_applied(&command(0)),
+            3,
+            "what only the snapshot has"
+        );
     });
 }

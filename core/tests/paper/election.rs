@@ -13,7 +13,7 @@ fn follower() -> Host {
 fn candidate() -> Host {
     let mut host = Host::start(1, 3, saved(1, &[1]));
     host.time_out();
-    host.settle();
+    host.flush();
     host.sent.clear();
     assert_eq!(host.server.role(), Role::Candidate);
     host
@@ -25,7 +25,7 @@ fn leader() -> Host {
 
 // §5.1
 #[test]
-fn a_higher_term_in_any_message_makes_a_follower_of_that_term() {
+fn higher_term_in_any_message_converts_to_follower() {
     let bodies = [
         request_vote(at(9, 9)),
         vote(false),
@@ -47,7 +47,7 @@ fn a_higher_term_in_any_message_makes_a_follower_of_that_term() {
 // §5.1: a stale request is refused with the current term, which makes the sender step down. A stale
 // reply is ignored.
 #[test]
-fn a_stale_term_changes_nothing_and_teaches_the_sender_the_current_one() {
+fn stale_requests_are_refused_and_stale_replies_ignored() {
     let table = [
         (request_vote(at(9, 9)), Some(vote(false))),
         (append(at(0, 0), &[1], 1), Some(rejected(0, at(0, 0)))),
@@ -56,15 +56,19 @@ fn a_stale_term_changes_nothing_and_teaches_the_sender_the_current_one() {
         (rejected(1, at(0, 0)), None),
     ];
     for start in [follower, candidate, leader] {
-        for (body, answer) in &table {
+        for (body, reply) in &table {
             let mut host = start();
-            host.settle();
+            host.flush();
             let before = (host.server.role(), host.server.deadline());
             host.receive(2, 1, body.clone());
             assert_eq!(before, (host.server.role(), host.server.deadline()));
             assert_eq!(host.server.commit_index().0, 0, "{body:?}");
-            let expected = answer.clone().map(|answer| (2, 2, answer));
-            assert_eq!(host.answers().into_iter().next(), expected, "{body:?}");
+            let expected = reply.clone().map(|reply| (2, 2, reply));
+            assert_eq!(
+                host.flush_and_take_sent().into_iter().next(),
+                expected,
+                "{body:?}"
+            );
         }
     }
 }
@@ -76,7 +80,11 @@ fn servers_start_as_followers_that_know_no_leader() {
         let mut host = Host::start(1, 3, disk);
         assert_eq!(host.server.role(), Role::Follower);
         assert_eq!(host.server.leader(), None);
-        assert_eq!(host.answers(), [], "a follower speaks when it is asked");
+        assert_eq!(
+            host.flush_and_take_sent(),
+            [],
+            "a follower speaks when it is asked"
+        );
     }
 }
 
@@ -90,11 +98,15 @@ fn a_leader_sends_each_follower_one_heartbeat_per_interval() {
     for _ in 0..3 {
         let before = host.server.deadline().expect("a voter");
         host.server.advance(Time(before.0 - 1));
-        assert_eq!(host.answers(), [], "not before the interval ends");
+        assert_eq!(
+            host.flush_and_take_sent(),
+            [],
+            "not before the interval ends"
+        );
         host.time_out();
         let heartbeat = append(at(2, 2), &[], 2);
         let expected = [2, 3].map(|peer| (peer, 2, heartbeat.clone()));
-        assert_eq!(host.answers(), expected);
+        assert_eq!(host.flush_and_take_sent(), expected);
         let interval_us = host.server.config().heartbeat_interval_us;
         assert_eq!(host.server.deadline(), Some(before.after_us(interval_us)));
     }
@@ -110,13 +122,13 @@ fn a_timeout_starts_an_election_with_a_vote_for_itself_and_one_request_per_peer(
         assert_eq!(host.server.role(), Role::Candidate);
         assert_eq!(host.server.voted_for(), Some(ServerId(1)));
         let expected = [2, 3].map(|peer| (peer, term, request_vote(last)));
-        assert_eq!(host.answers(), expected);
+        assert_eq!(host.flush_and_take_sent(), expected);
     }
 }
 
 // §5.2
 #[test]
-fn an_election_is_won_by_a_majority_lost_without_one_and_open_until_then() {
+fn candidate_becomes_leader_only_with_a_majority() {
     use Role::{Candidate, Leader};
     let table: [(u64, &[bool], Role); 13] = [
         (1, &[], Leader),
@@ -133,21 +145,21 @@ fn an_election_is_won_by_a_majority_lost_without_one_and_open_until_then() {
         (5, &[false, false, false, true], Candidate),
         (5, &[], Candidate),
     ];
-    for (size, answers, role) in table {
+    for (size, replies, role) in table {
         let mut host = Host::start(1, size, Saved::default());
         host.time_out();
-        host.settle();
-        for (&granted, voter) in answers.iter().zip(2..) {
+        host.flush();
+        for (&granted, voter) in replies.iter().zip(2..) {
             host.receive(voter, 1, vote(granted));
         }
-        assert_eq!(host.server.role(), role, "{size} voters, {answers:?}");
+        assert_eq!(host.server.role(), role, "{size} voters, {replies:?}");
         assert_eq!(host.server.term().0, 1);
     }
 }
 
 // §5.2
 #[test]
-fn one_vote_per_term_first_come_first_served_and_repeated_on_request() {
+fn one_vote_per_term_goes_to_the_first_candidate_and_can_be_repeated() {
     let table = [
         (None, 2, true),
         (None, 3, true),
@@ -156,13 +168,16 @@ fn one_vote_per_term_first_come_first_served_and_repeated_on_request() {
         (Some(2), 3, false),
         (Some(3), 2, false),
     ];
-    for (voted_for, asking, granted) in table {
+    for (voted_for, candidate_id, granted) in table {
         let mut disk = saved(1, &[]);
         disk.hard_state.voted_for = voted_for.map(ServerId);
         let mut host = Host::start(1, 3, disk);
-        host.receive(asking, 1, request_vote(at(0, 0)));
-        assert_eq!(host.answers(), [(asking, 1, vote(granted))]);
-        let vote = voted_for.unwrap_or(asking);
+        host.receive(candidate_id, 1, request_vote(at(0, 0)));
+        assert_eq!(
+            host.flush_and_take_sent(),
+            [(candidate_id, 1, vote(granted))]
+        );
+        let vote = voted_for.unwrap_or(candidate_id);
         assert_eq!(host.server.voted_for(), Some(ServerId(vote)));
     }
 }
@@ -185,7 +200,7 @@ fn only_a_granted_vote_and_a_leader_reset_the_election_timer() {
         let mut host = follower();
         host.server.advance(Time(100_000));
         let before = host.server.deadline();
-        let message = host.mail(2, term, body.clone());
+        let message = host.message_from(2, term, body.clone());
         host.server.receive(Time(100_000), message).expect("fair");
         assert_eq!(host.server.deadline() != before, resets, "{term} {body:?}");
     }
@@ -213,7 +228,7 @@ fn a_candidate_that_hears_from_a_leader_of_its_term_or_a_later_one_follows_it() 
         assert_eq!(host.server.role(), Role::Follower);
         assert_eq!(host.server.leader(), Some(ServerId(2)));
         assert_eq!(host.server.term().0, term);
-        assert_eq!(host.answers(), [(2, term, accepted(1))]);
+        assert_eq!(host.flush_and_take_sent(), [(2, term, accepted(1))]);
     }
 }
 
@@ -229,7 +244,7 @@ fn ten_ticks(id: u64) -> Config {
 
 // §5.2
 #[test]
-fn election_timeouts_are_drawn_anew_and_every_value_of_the_range_occurs() {
+fn election_timeouts_are_rerandomized_over_the_whole_range() {
     let mut host = Host::new(ten_ticks(1), 3, Saved::default(), 7);
     let mut as_follower = BTreeSet::new();
     for term in 1..=500 {
@@ -247,7 +262,7 @@ fn election_timeouts_are_drawn_anew_and_every_value_of_the_range_occurs() {
 
 // §5.2: in most cases a single server times out first.
 #[test]
-fn the_first_timeout_of_five_servers_is_rarely_shared() {
+fn servers_rarely_tie_for_the_earliest_timeout() {
     let mut hosts = [1, 2, 3, 4, 5].map(|id| Host::new(ten_ticks(id), 5, Saved::default(), id));
     let mut shared = 0;
     for _ in 0..1_000 {
@@ -263,7 +278,7 @@ fn the_first_timeout_of_five_servers_is_rarely_shared() {
 
 // §5.4.1
 #[test]
-fn a_vote_request_carries_the_end_of_the_log() {
+fn vote_request_carries_the_last_log_position() {
     for (log, last) in [
         (&[1_u64] as &[u64], at(1, 1)),
         (&[1, 2], at(2, 2)),
@@ -271,7 +286,7 @@ fn a_vote_request_carries_the_end_of_the_log() {
     ] {
         let mut host = Host::start(1, 2, saved(2, log));
         host.time_out();
-        assert_eq!(host.answers(), [(2, 3, request_vote(last))]);
+        assert_eq!(host.flush_and_take_sent(), [(2, 3, request_vote(last))]);
     }
 }
 
@@ -293,7 +308,11 @@ fn votes_go_to_logs_that_are_at_least_as_up_to_date() {
     for (log, last, granted) in table {
         let mut host = Host::start(1, 2, saved(2, log));
         host.receive(2, 3, request_vote(last));
-        let answer = (2, 3, vote(granted));
-        assert_eq!(host.answers(), [answer], "{log:?} asked by {last:?}");
+        let reply = (2, 3, vote(granted));
+        assert_eq!(
+            host.flush_and_take_sent(),
+            [reply],
+            "{log:?} asked by {last:?}"
+        );
     }
 }

@@ -10,7 +10,7 @@ use crate::common::{accepted, terms};
 // Figure 7, §5.3: the leader of term 8 repairs both missing and extraneous entries. With conflict
 // hints, it needs at most one probe per conflicting term.
 #[test]
-fn the_six_followers_of_figure_7_converge_after_at_most_one_refusal() {
+fn figure_7_followers_converge_after_at_most_one_rejection() {
     let leader: &[u64] = &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     let table: [(char, &[u64], usize); 6] = [
         ('a', &[1, 1, 1, 4, 4, 5, 5, 6, 6], 1),
@@ -29,10 +29,10 @@ fn the_six_followers_of_figure_7_converge_after_at_most_one_refusal() {
     cluster.heartbeat_among(1, &[1, 2, 3, 4, 5, 6, 7]);
     cluster.heartbeat_among(1, &[1, 2, 3, 4, 5, 6, 7]);
     let expected = [leader, &[8]].concat();
-    for ((name, _, questions), id) in table.into_iter().zip(2..) {
+    for ((name, _, rejections), id) in table.into_iter().zip(2..) {
         assert_eq!(terms(&cluster.host(id).server), expected, "{name}");
         assert_eq!(cluster.host(id).applied.len(), 11, "{name}");
-        assert_eq!(cluster.refusals_of(id), questions, "{name}");
+        assert_eq!(cluster.rejections_from(id), rejections, "{name}");
     }
 }
 
@@ -88,7 +88,7 @@ fn figure_8_an_old_entry_on_a_majority_is_not_committed_and_may_be_overwritten()
 
 // Figure 8 (e), §5.4.2.
 #[test]
-fn figure_8_an_entry_of_the_own_term_on_a_majority_commits_all_before_it() {
+fn figure_8_a_current_term_entry_on_a_majority_commits_all_earlier_entries() {
     let mut cluster = figure_8_at_c();
     cluster.heartbeat_among(1, &[1, 2, 3]);
     cluster.heartbeat_among(1, &[1, 2, 3]);

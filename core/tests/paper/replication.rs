@@ -11,7 +11,7 @@ fn applied(host: &Host) -> Vec<u64> {
 
 // §5.3
 #[test]
-fn a_proposal_travels_at_once_to_all_with_the_entry_before_it() {
+fn proposal_is_sent_immediately_with_the_previous_position() {
     let mut host = Host::leader(3, 2, &[1]);
     for follower in [2, 3] {
         host.receive(follower, 2, accepted(2));
@@ -19,7 +19,7 @@ fn a_proposal_travels_at_once_to_all_with_the_entry_before_it() {
     let position = host.propose(b"x");
     assert_eq!(position, at(2, 3));
     assert_eq!(host.server.stable_index().0, 2, "the disk is behind");
-    let sent = host.taken();
+    let sent = host.take_sent();
     assert_eq!(sent.len(), 2);
     for ((to, term, body), peer) in sent.into_iter().zip([2, 3]) {
         assert_eq!((to, term), (peer, 2));
@@ -33,7 +33,7 @@ fn a_proposal_travels_at_once_to_all_with_the_entry_before_it() {
 
 // §8, dissertation §6.4: a leader starts its term with a no-op entry.
 #[test]
-fn a_new_leader_starts_with_an_empty_entry_of_its_term() {
+fn new_leader_appends_a_noop_entry() {
     let host = Host::leader(3, 2, &[1]);
     let entry = host.server.log().get(raftworks_core::Index(2));
     let expected = Entry {
@@ -50,9 +50,9 @@ fn a_committed_entry_is_applied_and_announced_with_the_next_message() {
     host.receive(2, 1, accepted(1));
     assert_eq!(host.server.commit_index().0, 1);
     assert_eq!(applied(&host), [1]);
-    host.taken();
+    host.take_sent();
     host.time_out();
-    let commits = host.taken().into_iter().map(|(_, _, body)| body);
+    let commits = host.take_sent().into_iter().map(|(_, _, body)| body);
     assert_eq!(
         commits.collect::<Vec<_>>(),
         [append(at(1, 1), &[], 1), {
@@ -82,7 +82,7 @@ fn an_entry_is_committed_once_a_majority_stores_it() {
     for (size, acceptors, committed) in table {
         let mut host = Host::leader(size, 1, &[]);
         host.propose(b"x");
-        host.settle();
+        host.flush();
         for &acceptor in acceptors {
             host.receive(acceptor, 1, accepted(2));
         }
@@ -119,7 +119,7 @@ fn a_majority_does_not_commit_an_entry_of_an_older_term() {
 // §5.3: a request only verifies the log up to its last entry, so the follower's commit index stops
 // there even if the leader's is higher.
 #[test]
-fn a_follower_commits_what_the_message_verified_and_the_leader_committed() {
+fn follower_commits_the_minimum_of_leader_commit_and_last_new_entry() {
     let table: [(_, &[u64], u64, u64); 7] = [
         (at(0, 0), &[1], 1, 1),
         (at(0, 0), &[1, 1], 2, 2),
@@ -139,7 +139,7 @@ fn a_follower_commits_what_the_message_verified_and_the_leader_committed() {
 
 // §5.3: the commit index never decreases, even if a delayed request carries a lower one.
 #[test]
-fn a_late_message_does_not_take_a_commit_back() {
+fn delayed_request_does_not_lower_the_commit_index() {
     let mut host = Host::start(2, 3, saved(1, &[1, 1, 1]));
     for (leader_commit, commit) in [(3, 3), (1, 3), (0, 3)] {
         host.receive(1, 1, append(at(1, 3), &[], leader_commit));
@@ -149,7 +149,7 @@ fn a_late_message_does_not_take_a_commit_back() {
 
 // §5.3: the consistency check. A rejection hints at the last position where the logs may agree.
 #[test]
-fn a_follower_accepts_what_joins_its_log_and_hints_where_to_look_otherwise() {
+fn consistency_check_accepts_a_match_or_rejects_with_a_hint() {
     let table = [
         (at(0, 0), accepted(0)),
         (at(1, 1), accepted(1)),
@@ -160,10 +160,10 @@ fn a_follower_accepts_what_joins_its_log_and_hints_where_to_look_otherwise() {
         (at(1, 3), rejected(3, at(1, 1))),
         (at(4, 9), rejected(9, at(2, 2))),
     ];
-    for (previous, answer) in table {
+    for (previous, reply) in table {
         let mut host = Host::start(2, 3, saved(5, &[1, 2]));
         host.receive(1, 5, append(previous, &[], 0));
-        assert_eq!(host.answers(), [(1, 5, answer)], "{previous:?}");
+        assert_eq!(host.flush_and_take_sent(), [(1, 5, reply)], "{previous:?}");
         assert_eq!(terms(&host.server), [1, 2], "nothing is removed");
     }
 }
@@ -186,14 +186,14 @@ fn conflicting_entries_are_replaced_and_matching_ones_kept() {
         host.receive(1, 4, append(previous, carried, 0));
         assert_eq!(terms(&host.server), result, "{log:?} {previous:?}");
         let verified = previous.index.0 + carried.len() as u64;
-        assert_eq!(host.answers(), [(1, 4, accepted(verified))]);
+        assert_eq!(host.flush_and_take_sent(), [(1, 4, accepted(verified))]);
         assert_eq!(host.disk.entries, entries_after(0, result));
     }
 }
 
 // §8: only the leader accepts proposals. Other servers name the leader if they know it.
 #[test]
-fn a_proposal_is_refused_with_a_reason_and_leaves_no_trace() {
+fn non_leader_refuses_proposals_with_a_leader_hint() {
     let mut host = Host::start(2, 3, saved(1, &[]));
     let propose = |host: &mut Host| host.server.propose(Time(0), vec![1]);
     let refusal = |leader| Err(ProposeRefusal::NotLeader { leader });

@@ -9,19 +9,19 @@ use raftworks_core::{
 };
 
 use crate::random::cases;
-use crate::random::world::World;
+use crate::random::world::CheckedCluster;
 
 /// One step of a schedule. Indexes are taken modulo the number of servers, messages or writes.
 #[derive(Clone, Copy, Debug)]
-enum Step {
+enum ScheduleStep {
     TimeOut(usize),
     Propose(usize),
     Deliver(usize),
-    Repeat(usize),
+    Duplicate(usize),
     Lose(usize),
-    Land(usize),
-    Report(usize, usize),
-    Settle(usize),
+    PersistWrite(usize),
+    ReportWrite(usize, usize),
+    Flush(usize),
     Crash(usize),
     Transfer(usize, usize),
     /// A membership change: the server to submit it to, the kind of change, and its target.
@@ -35,7 +35,7 @@ struct Schedule {
     size: u64,
     /// Bit mask of the enabled options.
     options: u8,
-    steps: Vec<Step>,
+    steps: Vec<ScheduleStep>,
 }
 
 impl fmt::Debug for Schedule {
@@ -52,22 +52,22 @@ impl fmt::Debug for Schedule {
     }
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = ScheduleStep> {
     let n = any::<usize>;
     prop_oneof![
-        2 => n().prop_map(Step::TimeOut),
-        6 => n().prop_map(Step::Propose),
-        40 => n().prop_map(Step::Deliver),
-        3 => n().prop_map(Step::Repeat),
-        3 => n().prop_map(Step::Lose),
-        8 => n().prop_map(Step::Land),
-        8 => (n(), n()).prop_map(|(place, which)| Step::Report(place, which)),
-        12 => n().prop_map(Step::Settle),
-        1 => n().prop_map(Step::Crash),
-        1 => (n(), n()).prop_map(|(from, to)| Step::Transfer(from, to)),
-        3 => (n(), 0..8_u8, n()).prop_map(|(of, kind, who)| Step::Change(of, kind, who)),
-        1 => (n(), 0..3_u64).prop_map(|(of, back)| Step::Snapshot(of, back)),
-        1 => (n(), any::<bool>()).prop_map(|(of, lease)| Step::Read(of, lease)),
+        2 => n().prop_map(ScheduleStep::TimeOut),
+        6 => n().prop_map(ScheduleStep::Propose),
+        40 => n().prop_map(ScheduleStep::Deliver),
+        3 => n().prop_map(ScheduleStep::Duplicate),
+        3 => n().prop_map(ScheduleStep::Lose),
+        8 => n().prop_map(ScheduleStep::PersistWrite),
+        8 => (n(), n()).prop_map(|(slot, which)| ScheduleStep::ReportWrite(slot, which)),
+        12 => n().prop_map(ScheduleStep::Flush),
+        1 => n().prop_map(ScheduleStep::Crash),
+        1 => (n(), n()).prop_map(|(from, to)| ScheduleStep::Transfer(from, to)),
+        3 => (n(), 0..8_u8, n()).prop_map(|(of, kind, target)| ScheduleStep::Change(of, kind, target)),
+        1 => (n(), 0..3_u64).prop_map(|(of, back)| ScheduleStep::Snapshot(of, back)),
+        1 => (n(), any::<bool>()).prop_map(|(of, lease)| ScheduleStep::Read(of, lease)),
     ]
 }
 
@@ -82,81 +82,85 @@ fn schedule() -> impl Strategy<Value = Schedule> {
 }
 
 /// Executes `step` and returns a description of it, or `None` if it did not apply.
-fn take(world: &mut World, step: Step) -> Result<Option<String>, String> {
+fn execute_step(world: &mut CheckedCluster, step: ScheduleStep) -> Result<Option<String>, String> {
     let size = world.hosts.len();
     let in_flight = world.network.len();
-    let server = |place: usize| format!("server {}", place % size + 1);
+    let server = |slot: usize| format!("server {}", slot % size + 1);
     let done = match step {
-        Step::Deliver(_) | Step::Repeat(_) | Step::Lose(_) if in_flight == 0 => return Ok(None),
-        Step::Deliver(which) => {
+        ScheduleStep::Deliver(_) | ScheduleStep::Duplicate(_) | ScheduleStep::Lose(_)
+            if in_flight == 0 =>
+        {
+            return Ok(None);
+        }
+        ScheduleStep::Deliver(which) => {
             let message = world.network.remove(which % in_flight);
-            let what = format!("arrives: {message:?}");
+            let description = format!("arrives: {message:?}");
             world
                 .deliver(message)
-                .map_err(|why| format!("{what}: {why}"))?;
-            return Ok(Some(what));
+                .map_err(|why| format!("{description}: {why}"))?;
+            return Ok(Some(description));
         }
-        Step::Repeat(which) => {
+        ScheduleStep::Duplicate(which) => {
             let message = world.network[which % in_flight].clone();
-            let what = format!("is repeated: {message:?}");
+            let description = format!("is repeated: {message:?}");
             world.network.push(message);
-            return Ok(Some(what));
+            return Ok(Some(description));
         }
-        Step::Lose(which) => {
+        ScheduleStep::Lose(which) => {
             let message = world.network.remove(which % in_flight);
             return Ok(Some(format!("is lost: {message:?}")));
         }
-        Step::TimeOut(place) => {
-            world.hosts[place % size].time_out();
-            Some(format!("{} times out", server(place)))
+        ScheduleStep::TimeOut(slot) => {
+            world.hosts[slot % size].time_out();
+            Some(format!("{} times out", server(slot)))
         }
-        Step::Propose(place) => {
-            let host = &mut world.hosts[place % size];
-            let proposed = host.server.propose(host.now, vec![place as u8]);
+        ScheduleStep::Propose(slot) => {
+            let host = &mut world.hosts[slot % size];
+            let proposed = host.server.propose(host.now, vec![slot as u8]);
             host.poll();
             proposed
                 .ok()
-                .map(|at| format!("{} appends {at:?}", server(place)))
+                .map(|at| format!("{} appends {at:?}", server(slot)))
         }
-        Step::Land(place) => {
-            let landed = world.hosts[place % size].land();
-            landed.then(|| format!("a write of {} is on its disk", server(place)))
+        ScheduleStep::PersistWrite(slot) => {
+            let landed = world.hosts[slot % size].persist_next_write();
+            landed.then(|| format!("a write of {} is on its disk", server(slot)))
         }
-        Step::Report(place, which) => {
-            let reported = world.hosts[place % size].report(which);
-            reported.then(|| format!("{} hears of a write", server(place)))
+        ScheduleStep::ReportWrite(slot, which) => {
+            let reported = world.hosts[slot % size].report_write(which);
+            reported.then(|| format!("{} hears of a write", server(slot)))
         }
-        Step::Settle(place) => {
-            world.hosts[place % size].settle();
-            Some(format!("{} completes its writes", server(place)))
+        ScheduleStep::Flush(slot) => {
+            world.hosts[slot % size].flush();
+            Some(format!("{} completes its writes", server(slot)))
         }
-        Step::Transfer(from, to) => {
+        ScheduleStep::Transfer(from, to) => {
             let to = ServerId((to % size) as u64 + 1);
             let host = &mut world.hosts[from % size];
             let begun = host.server.transfer_leadership(host.now, to);
             host.poll();
-            let hands = || format!("{} hands leadership to {to}", server(from));
-            begun.ok().map(|()| hands())
+            let describe = || format!("{} hands leadership to {to}", server(from));
+            begun.ok().map(|()| describe())
         }
-        Step::Change(of, kind, who) => {
+        ScheduleStep::Change(of, kind, target) => {
             let host = &mut world.hosts[of % size];
-            let change = change(host.server.configuration(), kind, who, size);
-            let what = format!("{} is asked for {change:?}", server(of));
+            let change = change(host.server.configuration(), kind, target, size);
+            let description = format!("{} is asked for {change:?}", server(of));
             let done = change.map(|change| host.server.change_configuration(host.now, change));
             host.poll();
             done.and_then(Result::ok)
-                .map(|at| format!("{what}: {at:?}"))
+                .map(|at| format!("{description}: {at:?}"))
         }
-        Step::Snapshot(of, back) => {
+        ScheduleStep::Snapshot(of, back) => {
             let host = &mut world.hosts[of % size];
             let index = Index(host.server.last_applied().0.saturating_sub(back));
             let taken = host.server.snapshot_taken(index, 3);
             host.poll();
             taken
                 .ok()
-                .map(|what| format!("{} takes {what:?}", server(of)))
+                .map(|description| format!("{} takes {description:?}", server(of)))
         }
-        Step::Read(of, lease) => {
+        ScheduleStep::Read(of, lease) => {
             let host = &mut world.hosts[of % size];
             let kind = if lease {
                 ReadKind::Lease
@@ -168,9 +172,9 @@ fn take(world: &mut World, step: Step) -> Result<Option<String>, String> {
             read.ok()
                 .map(|read| format!("{} reads: {read:?}", server(of)))
         }
-        Step::Crash(place) => {
-            world.crash(place % size);
-            Some(format!("{} restarts from its disk", server(place)))
+        ScheduleStep::Crash(slot) => {
+            world.crash(slot % size);
+            Some(format!("{} restarts from its disk", server(slot)))
         }
     };
     Ok(done)
@@ -178,13 +182,13 @@ fn take(world: &mut World, step: Step) -> Result<Option<String>, String> {
 
 /// Builds a membership change of the given kind for the current configuration.
 fn change(
-    now: &raftworks_core::Configuration,
+    current: &raftworks_core::Configuration,
     kind: u8,
-    who: usize,
+    target: usize,
     size: usize,
 ) -> Option<Change> {
-    let id = ServerId((who % size) as u64 + 1);
-    let members = now.members()?;
+    let id = ServerId((target % size) as u64 + 1);
+    let members = current.members()?;
     Some(match kind {
         0 => Change::AddVoter(id),
         1 => Change::AddLearner(id),
@@ -193,7 +197,7 @@ fn change(
         4 => Change::Leave,
         5 => {
             let voters = members.voters().len();
-            let election = (who % voters) + 1;
+            let election = (target % voters) + 1;
             Change::SetQuorums(Quorums {
                 election,
                 commit: voters + 1 - election,
@@ -201,8 +205,8 @@ fn change(
         }
         _ => {
             // Use the bits of `target` to choose an arbitrary set of voters.
-            let chosen = (0..size).filter(|place| who >> place & 1 == 1);
-            let voters = chosen.map(|place| ServerId(place as u64 + 1)).collect();
+            let chosen = (0..size).filter(|slot| target >> slot & 1 == 1);
+            let voters = chosen.map(|slot| ServerId(slot as u64 + 1)).collect();
             let leave = if kind == 6 {
                 Leave::Automatic
             } else {
@@ -216,14 +220,14 @@ fn change(
     })
 }
 
-type Outcome = Result<(World, Vec<String>), (String, Vec<String>)>;
+type ScheduleResult = Result<(CheckedCluster, Vec<String>), (String, Vec<String>)>;
 
 impl Schedule {
     /// Runs all steps and returns the final cluster or the first violation, with a trace in both
     /// cases.
-    fn run(&self) -> Outcome {
+    fn run(&self) -> ScheduleResult {
         let options = self.options;
-        let mut world = World::new(self.size, |config: &mut Config| {
+        let mut world = CheckedCluster::new(self.size, |config: &mut Config| {
             let has = |bit: u8| options >> bit & 1 == 1;
             config.pre_vote = has(0);
             config.check_quorum = has(1);
@@ -242,7 +246,7 @@ impl Schedule {
         });
         let mut trace = Vec::new();
         for &step in &self.steps {
-            let done = take(&mut world, step).and_then(|done| {
+            let done = execute_step(&mut world, step).and_then(|done| {
                 trace.extend(done);
                 world.observe()
             });
@@ -256,7 +260,7 @@ impl Schedule {
 
 /// Synchronizes the clocks and runs without faults until a new command is applied everywhere.
 /// Returns the number of deadlines that passed.
-fn heal(world: &mut World) -> Result<u32, String> {
+fn heal(world: &mut CheckedCluster) -> Result<u32, String> {
     let mut now = world
         .hosts
         .iter()
@@ -274,7 +278,7 @@ fn heal(world: &mut World) -> Result<u32, String> {
             let _ = leader.server.propose(leader.now, command.clone());
         }
         exchange(world)?;
-        if all_have(world, &command) {
+        if applied_by_all(world, &command) {
             return Ok(deadlines);
         }
         let next = world
@@ -292,7 +296,7 @@ fn heal(world: &mut World) -> Result<u32, String> {
 }
 
 /// Returns whether there is a leader and all its members except witnesses have applied `command`.
-fn all_have(world: &World, command: &[u8]) -> bool {
+fn applied_by_all(world: &CheckedCluster, command: &[u8]) -> bool {
     let leading = world.hosts.iter().filter(|host| host.server.is_leader());
     let Some(leader) = leading.max_by_key(|host| host.server.term()) else {
         return false;
@@ -307,9 +311,9 @@ fn all_have(world: &World, command: &[u8]) -> bool {
 }
 
 /// Completes writes and delivers messages until the network is empty.
-fn exchange(world: &mut World) -> Result<(), String> {
+fn exchange(world: &mut CheckedCluster) -> Result<(), String> {
     for _ in 0..1_000 {
-        world.hosts.iter_mut().for_each(crate::common::Host::settle);
+        world.hosts.iter_mut().for_each(crate::common::Host::flush);
         world.observe()?;
         if world.network.is_empty() {
             return Ok(());

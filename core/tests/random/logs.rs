@@ -8,7 +8,7 @@ use crate::common::terms;
 use crate::random::cases;
 
 /// Returns non-decreasing terms: starting from `start`, each is `step * width` above the previous.
-fn climb(start: u64, width: u64, steps: &[u64]) -> Vec<u64> {
+fn rising_terms(start: u64, width: u64, steps: &[u64]) -> Vec<u64> {
     let term = |term: &mut u64, step: &u64| {
         *term += step * width;
         Some(*term)
@@ -37,10 +37,10 @@ proptest! {
     ) {
         // After the common prefix, the leader's terms are odd and the follower's are even. A term
         // has only one leader, so the diverging suffixes must not share one.
-        let shared = climb(1, 2, &shared);
+        let shared = rising_terms(1, 2, &shared);
         let top = shared.last().copied().unwrap_or(1);
-        let leader = [shared.clone(), climb(top + 2, 2, &ours)].concat();
-        let differing = climb(top + 1, 2, &theirs);
+        let leader = [shared.clone(), rising_terms(top + 2, 2, &ours)].concat();
+        let differing = rising_terms(top + 1, 2, &theirs);
         let follower = [shared, differing.clone()].concat();
         let term = leader.iter().chain(&follower).max().copied().unwrap_or(0);
         let mut cluster = Cluster::new(term, &[&leader, &follower, &leader], |_| {});
@@ -50,7 +50,7 @@ proptest! {
         }
         let expected = [leader, vec![term + 1]].concat();
         prop_assert_eq!(terms(&cluster.host(2).server), expected);
-        let questions = cluster.refusals_of(2);
+        let questions = cluster.rejections_from(2);
         prop_assert!(questions <= distinct(&differing) + 1, "{} questions", questions);
     }
 

@@ -9,180 +9,183 @@ use raftworks_core::{
     ServerId, Snapshot, Term, WriteId,
 };
 
-use crate::common::invariants::{Seen, check};
+use crate::common::invariants::{StateSample, check};
 use crate::common::{Bytes, Host, saved};
 use crate::random::cases;
 
 /// A number chosen relative to the server's current state, so that fuzzing hits boundary cases.
 #[derive(Clone, Copy, Debug)]
-enum Near {
+enum RelativeValue {
     Below(u64),
     Above(u64),
     Small(u64),
     Maximum,
 }
 
-impl Near {
-    fn to(self, held: u64) -> u64 {
+impl RelativeValue {
+    fn resolve(self, current: u64) -> u64 {
         match self {
-            Near::Below(by) => held.saturating_sub(by),
-            Near::Above(by) => held.saturating_add(by),
-            Near::Small(number) => number,
-            Near::Maximum => u64::MAX,
+            RelativeValue::Below(by) => current.saturating_sub(by),
+            RelativeValue::Above(by) => current.saturating_add(by),
+            RelativeValue::Small(number) => number,
+            RelativeValue::Maximum => u64::MAX,
         }
     }
 }
 
 #[derive(Clone, Debug)]
-enum Said {
-    RequestVote(Near, Near),
+enum MessageSpec {
+    RequestVote(RelativeValue, RelativeValue),
     Vote(bool),
     /// Fields: the previous index, whether the previous term matches the server's log, the term
     /// increments between entries, whether the entries are well formed, and the commit index.
-    Append(Near, bool, Vec<u64>, bool, Near),
-    Accepted(Near, bool),
-    Rejected(Near, Near, Near),
-    PreVote(Near, Near, Near),
-    PreVoteReply(Near, bool),
+    Append(RelativeValue, bool, Vec<u64>, bool, RelativeValue),
+    Accepted(RelativeValue, bool),
+    Rejected(RelativeValue, RelativeValue, RelativeValue),
+    PreVote(RelativeValue, RelativeValue, RelativeValue),
+    PreVoteReply(RelativeValue, bool),
     /// Fields: the snapshot's last term, last index and size, then the chunk's offset and length.
-    Part(Near, Near, u64, u64, u64),
-    PartReply(Near, u64, bool),
+    Chunk(RelativeValue, RelativeValue, u64, u64, u64),
+    ChunkReply(RelativeValue, u64, bool),
     TimeoutNow,
     ReadIndex(u64),
-    ReadIndexReply(u64, Option<Near>),
+    ReadIndexReply(u64, Option<RelativeValue>),
 }
 
 #[derive(Clone, Debug)]
-enum Step {
-    Hear(u64, Near, Said),
+enum FuzzStep {
+    Receive(u64, RelativeValue, MessageSpec),
     TimeOut,
     Campaign,
     Propose,
-    Land,
-    Report(usize),
+    PersistWrite,
+    ReportWrite(usize),
     /// Reports an arbitrary write that has already reached the disk, possibly for a second time.
-    Repeat(u64),
-    Settle,
+    ReportAgain(u64),
+    Flush,
     Transfer(u64),
     Change(u64, u64),
-    Snapshot(Near),
+    Snapshot(RelativeValue),
     Read(bool),
 }
 
-fn near() -> impl Strategy<Value = Near> {
+fn near() -> impl Strategy<Value = RelativeValue> {
     prop_oneof![
-        8 => (0..3_u64).prop_map(Near::Below),
-        4 => (0..3_u64).prop_map(Near::Above),
-        2 => (0..6_u64).prop_map(Near::Small),
-        1 => Just(Near::Maximum),
+        8 => (0..3_u64).prop_map(RelativeValue::Below),
+        4 => (0..3_u64).prop_map(RelativeValue::Above),
+        2 => (0..6_u64).prop_map(RelativeValue::Small),
+        1 => Just(RelativeValue::Maximum),
     ]
 }
 
-fn term() -> impl Strategy<Value = Near> {
+fn term() -> impl Strategy<Value = RelativeValue> {
     prop_oneof![
-        30 => Just(Near::Below(0)),
-        4 => (1..3_u64).prop_map(Near::Above),
-        4 => (1..3_u64).prop_map(Near::Below),
-        2 => (0..6_u64).prop_map(Near::Small),
+        30 => Just(RelativeValue::Below(0)),
+        4 => (1..3_u64).prop_map(RelativeValue::Above),
+        4 => (1..3_u64).prop_map(RelativeValue::Below),
+        2 => (0..6_u64).prop_map(RelativeValue::Small),
     ]
 }
 
-fn said() -> impl Strategy<Value = Said> {
+fn message_spec() -> impl Strategy<Value = MessageSpec> {
     let steps = prop::collection::vec(prop_oneof![4 => Just(0_u64), 1 => 1..3_u64], 0..4);
     let likely = || prop::bool::weighted(0.8);
     prop_oneof![
-        2 => (near(), near()).prop_map(|(term, index)| Said::RequestVote(term, index)),
-        3 => any::<bool>().prop_map(Said::Vote),
+        2 => (near(), near()).prop_map(|(term, index)| MessageSpec::RequestVote(term, index)),
+        3 => any::<bool>().prop_map(MessageSpec::Vote),
         8 => (near(), likely(), steps, likely(), near())
-            .prop_map(|(at, same, steps, fit, commit)| Said::Append(at, same, steps, fit, commit)),
-        4 => (near(), prop::bool::weighted(0.1)).prop_map(|(index, lacks)| Said::Accepted(index, lacks)),
-        3 => (near(), near(), near()).prop_map(|(at, term, index)| Said::Rejected(at, term, index)),
-        1 => (term(), near(), near()).prop_map(|(of, term, index)| Said::PreVote(of, term, index)),
-        2 => (term(), any::<bool>()).prop_map(|(term, granted)| Said::PreVoteReply(term, granted)),
+            .prop_map(|(at, same, steps, well_formed, commit)| MessageSpec::Append(at, same, steps, well_formed, commit)),
+        4 => (near(), prop::bool::weighted(0.1)).prop_map(|(index, lacks)| MessageSpec::Accepted(index, lacks)),
+        3 => (near(), near(), near()).prop_map(|(at, term, index)| MessageSpec::Rejected(at, term, index)),
+        1 => (term(), near(), near()).prop_map(|(of, term, index)| MessageSpec::PreVote(of, term, index)),
+        2 => (term(), any::<bool>()).prop_map(|(term, granted)| MessageSpec::PreVoteReply(term, granted)),
         3 => (near(), near(), 0..4_u64, 0..4_u64, 0..4_u64)
-            .prop_map(|(term, index, size, offset, bytes)| Said::Part(term, index, size, offset, bytes)),
-        1 => (near(), 0..4_u64, any::<bool>()).prop_map(|(last, got, done)| Said::PartReply(last, got, done)),
-        1 => Just(Said::TimeoutNow),
-        1 => (0..4_u64).prop_map(Said::ReadIndex),
-        1 => (0..4_u64, prop::option::of(near())).prop_map(|(read, index)| Said::ReadIndexReply(read, index)),
+            .prop_map(|(term, index, size, offset, bytes)| MessageSpec::Chunk(term, index, size, offset, bytes)),
+        1 => (near(), 0..4_u64, any::<bool>()).prop_map(|(last, got, done)| MessageSpec::ChunkReply(last, got, done)),
+        1 => Just(MessageSpec::TimeoutNow),
+        1 => (0..4_u64).prop_map(MessageSpec::ReadIndex),
+        1 => (0..4_u64, prop::option::of(near())).prop_map(|(read, index)| MessageSpec::ReadIndexReply(read, index)),
     ]
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = FuzzStep> {
     prop_oneof![
-        20 => (1..5_u64, term(), said()).prop_map(|(from, term, said)| Step::Hear(from, term, said)),
-        2 => Just(Step::TimeOut),
-        1 => Just(Step::Campaign),
-        4 => Just(Step::Propose),
-        4 => Just(Step::Land),
-        4 => any::<usize>().prop_map(Step::Report),
-        1 => any::<u64>().prop_map(Step::Repeat),
-        4 => Just(Step::Settle),
-        1 => (1..5_u64).prop_map(Step::Transfer),
-        1 => (0..6_u64, 1..5_u64).prop_map(|(kind, id)| Step::Change(kind, id)),
-        1 => near().prop_map(Step::Snapshot),
-        1 => any::<bool>().prop_map(Step::Read),
+        20 => (1..5_u64, term(), message_spec()).prop_map(|(from, term, spec)| FuzzStep::Receive(from, term, spec)),
+        2 => Just(FuzzStep::TimeOut),
+        1 => Just(FuzzStep::Campaign),
+        4 => Just(FuzzStep::Propose),
+        4 => Just(FuzzStep::PersistWrite),
+        4 => any::<usize>().prop_map(FuzzStep::ReportWrite),
+        1 => any::<u64>().prop_map(FuzzStep::ReportAgain),
+        4 => Just(FuzzStep::Flush),
+        1 => (1..5_u64).prop_map(FuzzStep::Transfer),
+        1 => (0..6_u64, 1..5_u64).prop_map(|(kind, id)| FuzzStep::Change(kind, id)),
+        1 => near().prop_map(FuzzStep::Snapshot),
+        1 => any::<bool>().prop_map(FuzzStep::Read),
     ]
 }
 
 /// Builds the body of a message in `term`, resolving relative numbers against the server's log.
-fn body(host: &Host, term: u64, said: &Said) -> Body<Bytes> {
+fn body(host: &Host, term: u64, spec: &MessageSpec) -> Body<Bytes> {
     let last = host.server.log().last();
     let (last_term, last_index) = (last.term.0, last.index.0);
-    let position = |term: Near, index: Near| Position {
-        term: Term(term.to(last_term)),
-        index: Index(index.to(last_index)),
+    let position = |term: RelativeValue, index: RelativeValue| Position {
+        term: Term(term.resolve(last_term)),
+        index: Index(index.resolve(last_index)),
     };
-    match *said {
-        Said::RequestVote(term, index) => Body::RequestVote {
+    match *spec {
+        MessageSpec::RequestVote(term, index) => Body::RequestVote {
             last: position(term, index),
             priority: 0,
-            transfer: index.to(0) > 0,
+            transfer: index.resolve(0) > 0,
         },
-        Said::Vote(granted) => Body::RequestVoteReply { granted },
-        Said::Append(at, same, ref steps, fit, commit) => {
-            let mut previous = position(Near::Below(0), at);
+        MessageSpec::Vote(granted) => Body::RequestVoteReply { granted },
+        MessageSpec::Append(at, same, ref steps, well_formed, commit) => {
+            let mut previous = position(RelativeValue::Below(0), at);
             if let (true, Some(term)) = (same, host.server.log().term_at(previous.index)) {
                 previous.term = term;
             }
             Body::AppendEntries {
                 previous,
-                entries: entries(previous, term, steps, fit),
-                commit: Index(commit.to(last_index)),
+                entries: entries(previous, term, steps, well_formed),
+                commit: Index(commit.resolve(last_index)),
                 round: Round(last_index),
             }
         }
-        Said::Accepted(index, lacks_commands) => Body::AppendEntriesAccepted {
-            match_index: Index(index.to(last_index)),
-            round: Round(index.to(3)),
+        MessageSpec::Accepted(index, lacks_commands) => Body::AppendEntriesAccepted {
+            match_index: Index(index.resolve(last_index)),
+            round: Round(index.resolve(3)),
             lacks_commands,
         },
-        Said::Rejected(probed, term, index) => Body::AppendEntriesRejected {
-            probed: Index(probed.to(last_index)),
+        MessageSpec::Rejected(probed, term, index) => Body::AppendEntriesRejected {
+            probed: Index(probed.resolve(last_index)),
             hint: position(term, index),
-            round: Round(probed.to(3)),
+            round: Round(probed.resolve(3)),
         },
-        ref other => said_besides(other, (term, last_term, last_index)),
+        ref other => extension_body(other, (term, last_term, last_index)),
     }
 }
 
 /// Builds the messages for pre-votes, snapshots, leadership transfer and reads.
-fn said_besides(said: &Said, (term, last_term, last_index): (u64, u64, u64)) -> Body<Bytes> {
-    let position = |term: Near, index: Near| Position {
-        term: Term(term.to(last_term)),
-        index: Index(index.to(last_index)),
+fn extension_body(
+    spec: &MessageSpec,
+    (term, last_term, last_index): (u64, u64, u64),
+) -> Body<Bytes> {
+    let position = |term: RelativeValue, index: RelativeValue| Position {
+        term: Term(term.resolve(last_term)),
+        index: Index(index.resolve(last_index)),
     };
-    match *said {
-        Said::PreVote(of, at, index) => Body::RequestPreVote {
-            term: Term(of.to(term.saturating_add(1))),
+    match *spec {
+        MessageSpec::PreVote(of, at, index) => Body::RequestPreVote {
+            term: Term(of.resolve(term.saturating_add(1))),
             last: position(at, index),
             priority: 0,
         },
-        Said::PreVoteReply(of, granted) => Body::RequestPreVoteReply {
-            term: Term(of.to(term.saturating_add(1))),
+        MessageSpec::PreVoteReply(of, granted) => Body::RequestPreVoteReply {
+            term: Term(of.resolve(term.saturating_add(1))),
             granted,
         },
-        Said::Part(at, index, size_bytes, offset, bytes) => Body::InstallSnapshot {
+        MessageSpec::Chunk(at, index, size_bytes, offset, bytes) => Body::InstallSnapshot {
             snapshot: Arc::new(Snapshot {
                 last: position(at, index),
                 configuration: Arc::new(
@@ -197,27 +200,31 @@ fn said_besides(said: &Said, (term, last_term, last_index): (u64, u64, u64)) -> 
             done: offset + bytes == size_bytes,
             round: Round(1),
         },
-        Said::PartReply(index, received, installed) => Body::InstallSnapshotReply {
-            last: position(Near::Below(0), index),
+        MessageSpec::ChunkReply(index, received, installed) => Body::InstallSnapshotReply {
+            last: position(RelativeValue::Below(0), index),
             received,
             installed,
             round: Round(received),
         },
-        Said::ReadIndex(read) => Body::ReadIndex { read: ReadId(read) },
-        Said::ReadIndexReply(read, index) => Body::ReadIndexReply {
+        MessageSpec::ReadIndex(read) => Body::ReadIndex { read: ReadId(read) },
+        MessageSpec::ReadIndexReply(read, index) => Body::ReadIndexReply {
             read: ReadId(read),
-            index: index.map(|index| Index(index.to(last_index))),
+            index: index.map(|index| Index(index.resolve(last_index))),
         },
         _ => Body::TimeoutNow,
     }
 }
 
-fn entries(previous: Position, term: u64, steps: &[u64], fit: bool) -> Vec<Entry<Bytes>> {
+fn entries(previous: Position, term: u64, steps: &[u64], well_formed: bool) -> Vec<Entry<Bytes>> {
     let mut at = previous;
     let entry = |step: &u64| {
-        let highest = if fit { term } else { u64::MAX };
+        let highest = if well_formed { term } else { u64::MAX };
         at.term = Term(at.term.0.max(1).saturating_add(*step).min(highest));
-        at.index = Index(at.index.0.wrapping_add(if fit { 1 } else { 2 - step % 3 }));
+        at.index = Index(
+            at.index
+                .0
+                .wrapping_add(if well_formed { 1 } else { 2 - step % 3 }),
+        );
         Entry {
             index: at.index,
             term: at.term,
@@ -228,21 +235,28 @@ fn entries(previous: Position, term: u64, steps: &[u64], fit: bool) -> Vec<Entry
 }
 
 /// Executes `step` and returns a description of it.
-fn take(host: &mut Host, step: &Step) -> Result<String, String> {
+fn execute_step(host: &mut Host, step: &FuzzStep) -> Result<String, String> {
     match step {
-        Step::Hear(from, term, said) => return hear(host, *from, *term, said),
-        Step::TimeOut => host.time_out(),
-        Step::Campaign => _ = host.server.campaign(host.now),
-        Step::Propose => drop(host.server.propose(host.now, vec![7])),
-        Step::Land => drop(host.land()),
-        Step::Report(place) => drop(host.report(*place)),
-        Step::Repeat(id) => {
-            let landed = host.unwritten.front().map_or(0, |write| write.id.0 - 1);
-            let _ = host.server.written(host.now, WriteId(id % (landed + 1)));
+        FuzzStep::Receive(from, term, message_spec) => {
+            return deliver(host, *from, *term, message_spec);
         }
-        Step::Settle => host.settle(),
-        Step::Transfer(to) => drop(host.server.transfer_leadership(host.now, ServerId(*to))),
-        Step::Change(kind, id) => {
+        FuzzStep::TimeOut => host.time_out(),
+        FuzzStep::Campaign => _ = host.server.campaign(host.now),
+        FuzzStep::Propose => drop(host.server.propose(host.now, vec![7])),
+        FuzzStep::PersistWrite => drop(host.persist_next_write()),
+        FuzzStep::ReportWrite(index) => drop(host.report_write(*index)),
+        FuzzStep::ReportAgain(id) => {
+            let last_persisted = host
+                .pending_writes
+                .front()
+                .map_or(0, |write| write.id.0 - 1);
+            let _ = host
+                .server
+                .written(host.now, WriteId(id % (last_persisted + 1)));
+        }
+        FuzzStep::Flush => host.flush(),
+        FuzzStep::Transfer(to) => drop(host.server.transfer_leadership(host.now, ServerId(*to))),
+        FuzzStep::Change(kind, id) => {
             let id = ServerId(*id);
             let change = match kind {
                 0 => Change::AddVoter(id),
@@ -253,11 +267,11 @@ fn take(host: &mut Host, step: &Step) -> Result<String, String> {
             };
             drop(host.server.change_configuration(host.now, change));
         }
-        Step::Snapshot(index) => {
-            let index = Index(index.to(host.server.last_applied().0));
+        FuzzStep::Snapshot(index) => {
+            let index = Index(index.resolve(host.server.last_applied().0));
             let _ = host.server.snapshot_taken(index, 3);
         }
-        Step::Read(lease) => {
+        FuzzStep::Read(lease) => {
             let kind = if *lease {
                 ReadKind::Lease
             } else {
@@ -270,9 +284,14 @@ fn take(host: &mut Host, step: &Step) -> Result<String, String> {
     Ok(format!("{step:?}"))
 }
 
-fn hear(host: &mut Host, from: u64, term: Near, said: &Said) -> Result<String, String> {
-    let term = term.to(host.server.term().0);
-    let body = body(host, term, said);
+fn deliver(
+    host: &mut Host,
+    from: u64,
+    term: RelativeValue,
+    spec: &MessageSpec,
+) -> Result<String, String> {
+    let term = term.resolve(host.server.term().0);
+    let body = body(host, term, spec);
     let before = format!("{:?}", host.server);
     let refused = host.try_receive(from, term, body.clone()).err();
     if refused.is_some() && format!("{:?}", host.server) != before {
@@ -285,7 +304,7 @@ fn hear(host: &mut Host, from: u64, term: Near, said: &Said) -> Result<String, S
 }
 
 /// Checks the invariants that must hold even if every peer is Byzantine.
-fn examine(host: &mut Host, before: &Seen) -> Result<(), String> {
+fn check_invariants(host: &mut Host, before: &StateSample) -> Result<(), String> {
     check(before, &host.server)?;
     for entry in &host.applied {
         let log = host.server.log();
@@ -302,7 +321,7 @@ fn examine(host: &mut Host, before: &Seen) -> Result<(), String> {
     Ok(())
 }
 
-fn run(options: u8, steps: &[Step]) -> Result<Host, String> {
+fn run(options: u8, steps: &[FuzzStep]) -> Result<Host, String> {
     let config = Config {
         pre_vote: options & 1 != 0,
         check_quorum: options & 2 != 0,
@@ -314,10 +333,10 @@ fn run(options: u8, steps: &[Step]) -> Result<Host, String> {
     let mut host = Host::new(config, 3, saved(2, &[1, 2]), 2);
     let mut trace = Vec::new();
     for step in steps {
-        let before = Seen::of(&host.server);
-        let done = take(&mut host, step).and_then(|what| {
-            trace.push(what);
-            examine(&mut host, &before)
+        let before = StateSample::of(&host.server);
+        let done = execute_step(&mut host, step).and_then(|description| {
+            trace.push(description);
+            check_invariants(&mut host, &before)
         });
         done.map_err(|problem| format!("{problem}\nafter\n  {}", trace.join("\n  ")))?;
     }

@@ -4,18 +4,18 @@ use std::collections::BTreeMap;
 
 use raftworks_core::{Body, Config, Configuration, Entry, Index, ServerId, Term};
 
-use crate::common::invariants::{Seen, check};
-use crate::common::{Bytes, Host, Mail, saved, voters};
+use crate::common::invariants::{StateSample, check};
+use crate::common::{Bytes, Host, TestMessage, saved, voters};
 
-type Checked = Result<(), String>;
+type CheckResult = Result<(), String>;
 
 /// Capacity of the network. The oldest messages are dropped when it overflows.
 const MAX_IN_FLIGHT: usize = 256;
 
-pub(crate) struct World {
+pub(crate) struct CheckedCluster {
     pub(crate) hosts: Vec<Host>,
-    pub(crate) network: Vec<Mail>,
-    seen: Vec<Seen>,
+    pub(crate) network: Vec<TestMessage>,
+    samples: Vec<StateSample>,
     restarts: u64,
     bootstrap: Configuration,
     leaders: BTreeMap<Term, ServerId>,
@@ -25,24 +25,27 @@ pub(crate) struct World {
     committed: Vec<(Entry<Bytes>, Term)>,
 }
 
-impl World {
+impl CheckedCluster {
     /// Creates `size` voters and two spare servers that have not joined yet.
-    pub(crate) fn new(size: u64, adjust: impl Fn(&mut Config)) -> World {
+    pub(crate) fn new(size: u64, adjust: impl Fn(&mut Config)) -> CheckedCluster {
         let bootstrap = voters(size);
         let hosts = (1..=size + 2).map(|id| {
             let mut config = Config::new(ServerId(id));
             adjust(&mut config);
-            let known = if id <= size {
+            let configuration = if id <= size {
                 bootstrap.clone()
             } else {
                 Configuration::joining()
             };
-            Host::with(config, known, saved(0, &[]), id)
+            Host::with_configuration(config, configuration, saved(0, &[]), id)
         });
         let hosts: Vec<Host> = hosts.collect();
-        World {
+        CheckedCluster {
             bootstrap,
-            seen: hosts.iter().map(|host| Seen::of(&host.server)).collect(),
+            samples: hosts
+                .iter()
+                .map(|host| StateSample::of(&host.server))
+                .collect(),
             hosts,
             network: Vec::new(),
             restarts: 0,
@@ -56,42 +59,42 @@ impl World {
         self.committed.len()
     }
 
-    pub(crate) fn deliver(&mut self, message: Mail) -> Checked {
+    pub(crate) fn deliver(&mut self, message: TestMessage) -> CheckResult {
         let host = &mut self.hosts[message.to.0 as usize - 1];
-        let heard = host.server.receive(host.now, message);
+        let result = host.server.receive(host.now, message);
         host.poll();
-        heard.map_err(|error| format!("a fair message was refused: {error}"))
+        result.map_err(|error| format!("a fair message was refused: {error}"))
     }
 
     /// Restarts a server from its disk, losing its volatile state and pending writes.
-    pub(crate) fn crash(&mut self, place: usize) {
+    pub(crate) fn crash(&mut self, slot: usize) {
         self.restarts += 1;
-        let host = &mut self.hosts[place];
+        let host = &mut self.hosts[slot];
         let config = host.server.config().clone();
         let seed = config.id.0 + 100 * self.restarts;
-        let known = if self.bootstrap.contains(config.id) {
+        let configuration = if self.bootstrap.contains(config.id) {
             self.bootstrap.clone()
         } else {
             Configuration::joining()
         };
         let now = host.now;
-        *host = Host::with(config, known, host.disk.clone(), seed);
+        *host = Host::with_configuration(config, configuration, host.disk.clone(), seed);
         host.now = now;
-        self.seen[place] = Seen::of(&host.server);
+        self.samples[slot] = StateSample::of(&host.server);
     }
 
     /// Moves sent messages into the network and checks all invariants.
-    pub(crate) fn observe(&mut self) -> Checked {
-        for place in 0..self.hosts.len() {
-            let sent = std::mem::take(&mut self.hosts[place].sent);
+    pub(crate) fn observe(&mut self) -> CheckResult {
+        for slot in 0..self.hosts.len() {
+            let sent = std::mem::take(&mut self.hosts[slot].sent);
             for message in sent {
-                self.check_promise(place, &message)?;
+                self.check_sent_message(slot, &message)?;
                 self.network.push(message);
             }
-            check(&self.seen[place], &self.hosts[place].server)?;
-            self.seen[place] = Seen::of(&self.hosts[place].server);
-            self.check_commits(place)?;
-            self.check_leader(place)?;
+            check(&self.samples[slot], &self.hosts[slot].server)?;
+            self.samples[slot] = StateSample::of(&self.hosts[slot].server);
+            self.check_commits(slot)?;
+            self.check_leader(slot)?;
         }
         let excess = self.network.len().saturating_sub(MAX_IN_FLIGHT);
         self.network.drain(..excess);
@@ -100,8 +103,8 @@ impl World {
 
     /// Checks that the message's term is durable and that no server votes for two candidates in a
     /// term, even across restarts.
-    fn check_promise(&mut self, place: usize, message: &Mail) -> Checked {
-        let disk = &self.hosts[place].disk;
+    fn check_sent_message(&mut self, slot: usize, message: &TestMessage) -> CheckResult {
+        let disk = &self.hosts[slot].disk;
         if message.term > disk.hard_state.term {
             return Err(format!("the term is not on the disk: {message:?}"));
         }
@@ -120,8 +123,8 @@ impl World {
 
     /// Checks that a leader commits only entries that are durable on a quorum of its configuration,
     /// that all servers agree on the committed entries, and that only those are applied.
-    fn check_commits(&mut self, place: usize) -> Checked {
-        let server = &self.hosts[place].server;
+    fn check_commits(&mut self, slot: usize) -> CheckResult {
+        let server = &self.hosts[slot].server;
         let known = Index(self.committed.len() as u64);
         if server.log().base().index > known {
             return Err(format!("a snapshot of what is not committed: {known:?}"));
@@ -134,15 +137,15 @@ impl World {
                 covered.is_some_and(|covered| covered >= entry.index)
                     || entries.any(|other| other.position() == entry.position())
             };
-            let enough = |members: &raftworks_core::Members| {
+            let has_quorum = |members: &raftworks_core::Members| {
                 let count = members.voters().iter().filter(|&&id| has(id)).count();
                 count >= members.quorums().commit
             };
-            let decides = server.configuration();
-            let (new, old) = (decides.members(), decides.outgoing());
+            let configuration = server.configuration();
+            let (new, old) = (configuration.members(), configuration.outgoing());
             // Only check leaders: a follower's configuration may be ahead of or behind the deciding
             // one.
-            if server.is_leader() && !(new.is_none_or(enough) && old.is_none_or(enough)) {
+            if server.is_leader() && !(new.is_none_or(has_quorum) && old.is_none_or(has_quorum)) {
                 return Err(format!("committed without a quorum of disks: {entry:?}"));
             }
             self.committed.push((entry.clone(), server.term()));
@@ -151,21 +154,21 @@ impl World {
         let committed = || self.committed.iter().map(|(entry, _)| entry);
         let in_log = server.log().range(Index(1), server.commit_index());
         let mut both = in_log.zip(committed().skip(base));
-        if let Some((ours, theirs)) = both.find(|(a, b)| !same(a, b)) {
+        if let Some((ours, theirs)) = both.find(|(a, b)| !same_entry(a, b)) {
             return Err(format!("committed {theirs:?} and then {ours:?}"));
         }
-        let host = &self.hosts[place];
+        let host = &self.hosts[slot];
         let restored = host.restored.last().map_or(0, |last| last.index.0 as usize);
         let expected = committed().skip(restored);
-        if !expected.zip(&host.applied).all(|(a, b)| same(a, b)) {
-            return Err(format!("server {} applied {:?}", place + 1, host.applied));
+        if !expected.zip(&host.applied).all(|(a, b)| same_entry(a, b)) {
+            return Err(format!("server {} applied {:?}", slot + 1, host.applied));
         }
         Ok(())
     }
 
     /// Checks Election Safety and Leader Completeness.
-    fn check_leader(&mut self, place: usize) -> Checked {
-        let server = &self.hosts[place].server;
+    fn check_leader(&mut self, slot: usize) -> CheckResult {
+        let server = &self.hosts[slot].server;
         if !server.is_leader() {
             return Ok(());
         }
@@ -185,9 +188,9 @@ impl World {
 
     /// Checks Log Matching: any two logs are identical up to the last index at which their terms
     /// agree.
-    fn check_log_matching(&self) -> Checked {
-        for (place, one) in self.hosts.iter().enumerate() {
-            for other in &self.hosts[..place] {
+    fn check_log_matching(&self) -> CheckResult {
+        for (slot, one) in self.hosts.iter().enumerate() {
+            for other in &self.hosts[..slot] {
                 let (one, other) = (one.server.log(), other.server.log());
                 let first = one.base().index.max(other.base().index).next();
                 let mut both: Vec<_> = one
@@ -197,7 +200,7 @@ impl World {
                 while both.last().is_some_and(|(a, b)| a.term != b.term) {
                     both.pop();
                 }
-                if let Some(pair) = both.into_iter().find(|(a, b)| !same(a, b)) {
+                if let Some(pair) = both.into_iter().find(|(a, b)| !same_entry(a, b)) {
                     return Err(format!("the logs differ below a common entry: {pair:?}"));
                 }
             }
@@ -207,7 +210,7 @@ impl World {
 }
 
 /// Returns whether two entries are equal, ignoring a payload that a witness does not store.
-fn same(one: &Entry<Bytes>, other: &Entry<Bytes>) -> bool {
+fn same_entry(one: &Entry<Bytes>, other: &Entry<Bytes>) -> bool {
     let omitted = |entry: &Entry<Bytes>| entry.payload == raftworks_core::Payload::Omitted;
     one == other || (one.position() == other.position() && (omitted(one) || omitted(other)))
 }

@@ -9,25 +9,25 @@ use raftworks_core::{
     ReadKind, Round, ServerId, Snapshot, Term, Time,
 };
 
-use crate::common::{Bytes, Mail, accepted, append, at, rejected, request_vote, vote};
+use crate::common::{Bytes, TestMessage, accepted, append, at, rejected, request_vote, vote};
 use crate::transcripts::words;
-use crate::transcripts::world::{World, ids};
+use crate::transcripts::world::{TranscriptCluster, ids};
 
 /// Runs the commands in `text` and returns the transcript with freshly generated output.
 pub(crate) fn play(name: &str, text: &str) -> String {
     let mut world = None;
-    let mut played = String::new();
+    let mut transcript = String::new();
     for line in text.lines() {
         if line.starts_with('#') || line.is_empty() {
-            played.push_str(line);
-            played.push('\n');
+            transcript.push_str(line);
+            transcript.push('\n');
             continue;
         }
         let Some(command) = line.strip_prefix("> ") else {
             continue;
         };
-        writeln!(played, "> {command}").expect("text");
-        let line = Line::new(name, command);
+        writeln!(transcript, "> {command}").expect("text");
+        let line = CommandLine::new(name, command);
         if line.verb == "cluster" {
             world = Some(cluster(&line));
             continue;
@@ -35,37 +35,37 @@ pub(crate) fn play(name: &str, text: &str) -> String {
         let world = world
             .as_mut()
             .unwrap_or_else(|| line.fail("a cluster first"));
-        act(world, &line);
-        world.look();
-        for answer in world.take_lines() {
-            writeln!(played, "{answer}").expect("text");
+        run_command(world, &line);
+        world.collect_output();
+        for output in world.take_lines() {
+            writeln!(transcript, "{output}").expect("text");
         }
     }
-    played
+    transcript
 }
 
 /// A parsed command: a verb, positional arguments and `key=value` options.
-struct Line<'a> {
+struct CommandLine<'a> {
     file: &'a str,
     text: &'a str,
     verb: &'a str,
-    words: Vec<&'a str>,
-    keys: BTreeMap<&'a str, &'a str>,
+    args: Vec<&'a str>,
+    options: BTreeMap<&'a str, &'a str>,
 }
 
-impl<'a> Line<'a> {
-    fn new(file: &'a str, text: &'a str) -> Line<'a> {
+impl<'a> CommandLine<'a> {
+    fn new(file: &'a str, text: &'a str) -> CommandLine<'a> {
         let text = text.split(" //").next().unwrap_or_default();
         let mut parts = text.split_whitespace();
         let verb = parts.next().unwrap_or_default();
         let (keyed, words): (Vec<&str>, Vec<&str>) = parts.partition(|word| word.contains('='));
         let keys = keyed.iter().filter_map(|word| word.split_once('='));
-        Line {
+        CommandLine {
             file,
             text,
             verb,
-            words,
-            keys: keys.collect(),
+            args: words,
+            options: keys.collect(),
         }
     }
 
@@ -73,47 +73,47 @@ impl<'a> Line<'a> {
         panic!("{}: {}: expected {expected}", self.file, self.text)
     }
 
-    fn word(&self, place: usize) -> &'a str {
-        self.words
-            .get(place)
+    fn arg(&self, index: usize) -> &'a str {
+        self.args
+            .get(index)
             .copied()
             .unwrap_or_else(|| self.fail("another word"))
     }
 
-    fn number(&self, place: usize) -> u64 {
-        let word = self.word(place);
+    fn number(&self, index: usize) -> u64 {
+        let word = self.arg(index);
         word.parse().unwrap_or_else(|_| self.fail("a number"))
     }
 
-    fn id(&self, place: usize) -> ServerId {
-        ServerId(self.number(place))
+    fn id(&self, index: usize) -> ServerId {
+        ServerId(self.number(index))
     }
 
     fn all_ids(&self) -> Vec<u64> {
-        (0..self.words.len())
-            .map(|place| self.number(place))
+        (0..self.args.len())
+            .map(|index| self.number(index))
             .collect()
     }
 
-    fn key(&self, key: &str) -> Option<u64> {
-        let value = self.keys.get(key)?;
+    fn option(&self, key: &str) -> Option<u64> {
+        let value = self.options.get(key)?;
         Some(value.parse().unwrap_or_else(|_| self.fail("a number")))
     }
 
     fn has(&self, word: &str) -> bool {
-        self.words.contains(&word)
+        self.args.contains(&word)
     }
 
     /// Parses the first argument as a link, such as `2->3`.
     fn link(&self) -> (u64, u64) {
-        let ends = self.word(0).split_once("->");
+        let ends = self.arg(0).split_once("->");
         let ends = ends.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
         ends.unwrap_or_else(|| self.fail("a link such as 1->2"))
     }
 
     /// Parses the option `key` as `index@term`, such as `3@2`. Defaults to the start of the log.
     fn position(&self, key: &str) -> Position {
-        let Some(value) = self.keys.get(key) else {
+        let Some(value) = self.options.get(key) else {
             return Position::default();
         };
         let parts = value.split_once('@');
@@ -123,13 +123,13 @@ impl<'a> Line<'a> {
     }
 
     fn members(&self, key: &str) -> Option<Members> {
-        let list = |key: &str| self.keys.get(key).map_or(Vec::new(), |value| ids(value));
-        self.keys.get(key)?;
+        let list = |key: &str| self.options.get(key).map_or(Vec::new(), |value| ids(value));
+        self.options.get(key)?;
         let members = Members::new(list(key))
             .and_then(|members| members.with_learners(list("learners")))
             .and_then(|members| members.with_witnesses(list("witnesses")));
         let members = members.unwrap_or_else(|error| self.fail(&error.to_string()));
-        Some(match (self.key("elect"), self.key("commit")) {
+        Some(match (self.option("elect"), self.option("commit")) {
             (Some(election), Some(commit)) => {
                 let quorums = Quorums {
                     election: election as usize,
@@ -143,15 +143,15 @@ impl<'a> Line<'a> {
     }
 }
 
-fn configure(line: &Line<'_>, config: &mut Config) {
+fn configure(line: &CommandLine<'_>, config: &mut Config) {
     config.pre_vote |= line.has("pre-vote");
     config.check_quorum |= line.has("check-quorum");
     config.leader_stickiness |= line.has("stickiness") || line.has("lease");
     config.lease_reads |= line.has("lease");
     config.require_catch_up &= !line.has("no-catch-up");
     let own = |key: &str| {
-        line.key(&format!("{key}-{}", config.id))
-            .or_else(|| line.key(key))
+        line.option(&format!("{key}-{}", config.id))
+            .or_else(|| line.option(key))
     };
     let limits: [(&str, &mut u64); 11] = [
         ("batch", &mut config.max_entries_per_message),
@@ -176,17 +176,17 @@ fn configure(line: &Line<'_>, config: &mut Config) {
         ("window", &mut config.max_messages_in_flight),
     ];
     for (key, limit) in counts {
-        *limit = line.key(key).map_or(*limit, |count| count as u32);
+        *limit = line.option(key).map_or(*limit, |count| count as u32);
     }
     if line.has("pre-vote-off") {
         config.pre_vote = false;
     }
 }
 
-fn cluster(line: &Line<'_>) -> World {
+fn cluster(line: &CommandLine<'_>) -> TranscriptCluster {
     let servers = line.number(0);
     let members = line.members("voters").map(Configuration::from);
-    let known = members.unwrap_or_else(|| crate::common::voters(servers));
+    let configuration = members.unwrap_or_else(|| crate::common::voters(servers));
     let config = |id: u64| {
         let mut config = Config::new(ServerId(id));
         // Use long, fixed timeouts so that timers fire only when the transcript asks for it.
@@ -197,12 +197,12 @@ fn cluster(line: &Line<'_>) -> World {
         configure(line, &mut config);
         config
     };
-    let mut world = World::new(servers, known, config);
+    let mut world = TranscriptCluster::new(servers, configuration, config);
     world.shows_timers = line.has("timers");
     world
 }
 
-fn act(world: &mut World, line: &Line<'_>) {
+fn run_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     match line.verb {
         "campaign" => {
             let host = world.host(line.number(0));
@@ -212,9 +212,9 @@ fn act(world: &mut World, line: &Line<'_>) {
             let id = line.number(0);
             let host = world.host(id);
             host.server.campaign(host.now);
-            world.look();
+            world.collect_output();
             world.stabilize(&[]);
-            world.forget_lines();
+            world.discard_output();
             if !world.hosts[&id].server.is_leader() {
                 line.fail::<()>("that it wins");
             }
@@ -223,18 +223,18 @@ fn act(world: &mut World, line: &Line<'_>) {
         "wait" => world.wait(line.number(0) * 1_000),
         "quietly" => {
             world.stabilize(&line.all_ids());
-            world.forget_lines();
+            world.discard_output();
         }
         "stabilize" => world.stabilize(&line.all_ids()),
-        "state" => world.state(),
-        "followers" => world.followers(line.number(0)),
+        "state" => world.record_states(),
+        "followers" => world.record_followers(line.number(0)),
         "propose" => propose(world, line),
         "disk" => {
             // Example: `disk 2 term=3 vote=1 log 1 1 2`
-            let log = line.words.iter().skip(2).map(ToString::to_string);
+            let log = line.args.iter().skip(2).map(ToString::to_string);
             let log: Vec<String> = log.collect();
-            let (id, term) = (line.number(0), line.key("term").unwrap_or(0));
-            world.set_disk(id, term, line.key("vote"), &log);
+            let (id, term) = (line.number(0), line.option("term").unwrap_or(0));
+            world.set_disk(id, term, line.option("vote"), &log);
         }
         "switch" => {
             let host = world.host(line.number(0));
@@ -245,68 +245,68 @@ fn act(world: &mut World, line: &Line<'_>) {
         }
         "slow" | "quick" | "land" | "report" | "crash" | "restart" | "wipe" | "disk-of"
         | "force" => {
-            disks(world, line);
+            run_disk_command(world, line);
         }
         "deliver" | "drop" | "repeat" | "cut" | "isolate" | "heal" | "flying" => {
-            links(world, line);
+            run_network_command(world, line);
         }
         "send" => forge(world, line),
-        _ => maintenance(world, line),
+        _ => run_admin_command(world, line),
     }
 }
 
-fn propose(world: &mut World, line: &Line<'_>) {
+fn propose(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     let id = line.number(0);
-    for word in &line.words[1..] {
+    for word in &line.args[1..] {
         let host = world.host(id);
         let proposed = host.server.propose(host.now, word.as_bytes().to_vec());
         match proposed {
             Ok(position) => {
-                let place = words::position(position);
-                world.say(format!("{id}: {word} is entry {place}"));
+                let formatted = words::position(position);
+                world.record(format!("{id}: {word} is entry {formatted}"));
             }
-            Err(refusal) => world.say(format!("{id}: refuses {word}: {refusal}")),
+            Err(refusal) => world.record(format!("{id}: refuses {word}: {refusal}")),
         }
     }
 }
 
 /// Runs a command that controls writes, disks, crashes or restarts.
-fn disks(world: &mut World, line: &Line<'_>) {
+fn run_disk_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     let id = line.number(0);
     match line.verb {
         "slow" => {
-            world.slow.insert(id);
+            world.slow_disks.insert(id);
         }
         "quick" => {
-            world.slow.remove(&id);
+            world.slow_disks.remove(&id);
         }
         "land" => {
-            if !world.host(id).land() {
+            if !world.host(id).persist_next_write() {
                 line.fail::<()>("a write under way");
             }
         }
         "report" => {
             let host = world.host(id);
-            let place = if line.has("last") {
-                host.unreported.len().saturating_sub(1)
+            let index = if line.has("last") {
+                host.unreported_writes.len().saturating_sub(1)
             } else {
                 0
             };
-            if !host.report(place) {
+            if !host.report_write(index) {
                 line.fail::<()>("a write that landed");
             }
         }
         "crash" => {
             world.down.insert(id);
             let host = world.host(id);
-            host.unwritten.clear();
-            host.unreported.clear();
+            host.pending_writes.clear();
+            host.unreported_writes.clear();
         }
         "wipe" => {
             world.down.insert(id);
             let host = world.host(id);
-            host.unwritten.clear();
-            host.unreported.clear();
+            host.pending_writes.clear();
+            host.unreported_writes.clear();
             host.disk = crate::common::saved(0, &[]);
         }
         "disk-of" => {
@@ -315,7 +315,7 @@ fn disks(world: &mut World, line: &Line<'_>) {
             let vote = disk.hard_state.voted_for;
             let vote = vote.map_or("-".to_owned(), |id| id.to_string());
             let (term, terms) = (disk.hard_state.term, terms.join(" "));
-            world.say(format!(
+            world.record(format!(
                 "{id}: on disk term {term}, vote {vote}, log [{terms}]"
             ));
         }
@@ -327,68 +327,70 @@ fn disks(world: &mut World, line: &Line<'_>) {
     }
 }
 
-fn links(world: &mut World, line: &Line<'_>) {
-    let on = |(from, to): (u64, u64)| move |mail: &Mail| (mail.from.0, mail.to.0) == (from, to);
+fn run_network_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
+    let on = |(from, to): (u64, u64)| {
+        move |message: &TestMessage| (message.from.0, message.to.0) == (from, to)
+    };
     match line.verb {
-        "deliver" if line.words.is_empty() => {
-            for mail in world.take(|_| true) {
-                world.deliver(mail);
+        "deliver" if line.args.is_empty() => {
+            for message in world.take_matching(|_| true) {
+                world.deliver(message);
             }
         }
         "deliver" => {
-            let mail = world.take_some(line.link(), line.has("oldest"), line.has("newest"));
-            if mail.is_empty() {
+            let message = world.take_from_link(line.link(), line.has("oldest"), line.has("newest"));
+            if message.is_empty() {
                 line.fail::<()>("a message there");
             }
-            for mail in mail {
-                world.deliver(mail);
+            for message in message {
+                world.deliver(message);
             }
         }
-        "drop" if line.words.is_empty() => world.flying.clear(),
-        "drop" => drop(world.take_some(line.link(), line.has("oldest"), line.has("newest"))),
+        "drop" if line.args.is_empty() => world.in_flight.clear(),
+        "drop" => drop(world.take_from_link(line.link(), line.has("oldest"), line.has("newest"))),
         "repeat" => {
-            let copies: Vec<Mail> = world
-                .flying
+            let copies: Vec<TestMessage> = world
+                .in_flight
                 .iter()
                 .filter(|m| on(line.link())(m))
                 .cloned()
                 .collect();
-            world.flying.extend(copies);
+            world.in_flight.extend(copies);
         }
         "cut" => {
-            world.cut.insert(line.link());
-            world.take(on(line.link()));
+            world.cut_links.insert(line.link());
+            world.take_matching(on(line.link()));
         }
         "isolate" => {
             let id = line.number(0);
             let others: Vec<u64> = world.hosts.keys().copied().collect();
             for other in others {
-                world.cut.extend([(id, other), (other, id)]);
+                world.cut_links.extend([(id, other), (other, id)]);
             }
-            world.take(|mail| mail.from.0 == id || mail.to.0 == id);
+            world.take_matching(|message| message.from.0 == id || message.to.0 == id);
         }
-        "heal" => world.cut.clear(),
+        "heal" => world.cut_links.clear(),
         _ => {
-            let flying = world.flying.clone();
-            for mail in flying {
-                let (from, to, what) = (mail.from, mail.to, words::body(&mail.body));
-                world.say(format!("{from} -> {to} flies: {what}"));
+            let flying = world.in_flight.clone();
+            for message in flying {
+                let (from, to, what) = (message.from, message.to, words::body(&message.body));
+                world.record(format!("{from} -> {to} flies: {what}"));
             }
         }
     }
 }
 
 /// Injects a handwritten message, to simulate a delayed, duplicated or forged one.
-fn forge(world: &mut World, line: &Line<'_>) {
+fn forge(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     let (from, to) = line.link();
-    let term = line.key("term").unwrap_or_else(|| line.fail("a term"));
-    let number = |key: &str| line.key(key).unwrap_or(0);
-    let terms: Vec<u64> = line.keys.get("terms").map_or(Vec::new(), |list| {
+    let term = line.option("term").unwrap_or_else(|| line.fail("a term"));
+    let number = |key: &str| line.option(key).unwrap_or(0);
+    let terms: Vec<u64> = line.options.get("terms").map_or(Vec::new(), |list| {
         list.split(',')
             .map(|term| term.parse().expect("a term"))
             .collect()
     });
-    let body: Body<Bytes> = match line.word(1) {
+    let body: Body<Bytes> = match line.arg(1) {
         "request-vote" => request_vote(line.position("last")),
         "vote" => vote(true),
         "no-vote" => vote(false),
@@ -408,7 +410,7 @@ fn forge(world: &mut World, line: &Line<'_>) {
         "install" => Body::InstallSnapshot {
             snapshot: Arc::new(Snapshot {
                 last: line.position("last"),
-                configuration: Arc::new(world.known.clone()),
+                configuration: Arc::new(world.initial_configuration.clone()),
                 taken_by: ServerId(from),
                 size_bytes: number("size"),
                 omitted: false,
@@ -429,12 +431,12 @@ fn forge(world: &mut World, line: &Line<'_>) {
 }
 
 /// Runs an administrative command, a read or a status query.
-fn maintenance(world: &mut World, line: &Line<'_>) {
+fn run_admin_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     let id = line.number(0);
     let now: Time = world.host(id).now;
     let server = &mut world.host(id).server;
-    let said = match line.verb {
-        "transfer" => said(server.transfer_leadership(now, line.id(1))),
+    let output = match line.verb {
+        "transfer" => refusal_text(server.transfer_leadership(now, line.id(1))),
         "read" => {
             let lease = line.has("lease");
             let kind = if lease {
@@ -449,8 +451,8 @@ fn maintenance(world: &mut World, line: &Line<'_>) {
         }
         "snapshot" => {
             let index = Index(line.number(1));
-            let size = line.key("size").unwrap_or(10);
-            said(server.snapshot_taken(index, size).map(drop))
+            let size = line.option("size").unwrap_or(10);
+            refusal_text(server.snapshot_taken(index, size).map(drop))
         }
         "readmit" => {
             let did = server.readmit(line.id(1));
@@ -458,11 +460,11 @@ fn maintenance(world: &mut World, line: &Line<'_>) {
         }
         "why" => {
             let status = server.commit_status(Index(line.number(1)));
-            Some(words::tidy(&format!("{status:?}")))
+            Some(words::shorten_debug(&format!("{status:?}")))
         }
         "why-read" => {
             let status = server.read_status(ReadId(line.number(1)));
-            Some(words::tidy(&format!("{status:?}")))
+            Some(words::shorten_debug(&format!("{status:?}")))
         }
         verb => {
             let change = match verb {
@@ -487,14 +489,14 @@ fn maintenance(world: &mut World, line: &Line<'_>) {
                 },
                 _ => line.fail("a verb"),
             };
-            said(server.change_configuration(now, change).map(drop))
+            refusal_text(server.change_configuration(now, change).map(drop))
         }
     };
-    if let Some(said) = said {
-        world.say(format!("{id}: {said}"));
+    if let Some(output) = output {
+        world.record(format!("{id}: {output}"));
     }
 }
 
-fn said<E: std::fmt::Display>(outcome: Result<(), E>) -> Option<String> {
+fn refusal_text<E: std::fmt::Display>(outcome: Result<(), E>) -> Option<String> {
     outcome.err().map(|refusal| format!("refuses: {refusal}"))
 }

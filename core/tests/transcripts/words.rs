@@ -25,8 +25,8 @@ pub(crate) fn payload(payload: &Payload<Bytes>) -> String {
 }
 
 pub(crate) fn entry(entry: &Entry<Bytes>) -> String {
-    let (index, term, what) = (entry.index, entry.term, payload(&entry.payload));
-    format!("{index}@{term} {what}")
+    let (index, term, contents) = (entry.index, entry.term, payload(&entry.payload));
+    format!("{index}@{term} {contents}")
 }
 
 /// Formats a configuration as `{1 2 3}`, or as `{1 2 3}+{1 2 4}` if it is joint, followed by any
@@ -75,13 +75,13 @@ pub(crate) fn body(body: &Body<Bytes>) -> String {
             ..
         } => {
             let list: Vec<String> = entries.iter().map(entry).collect();
-            let what = if list.is_empty() {
+            let contents = if list.is_empty() {
                 "nothing".to_owned()
             } else {
                 list.join(", ")
             };
             let after = position(*previous);
-            format!("{name} after {after}: {what}; commit {commit}")
+            format!("{name} after {after}: {contents}; commit {commit}")
         }
         Body::AppendEntriesAccepted { match_index, .. } => format!("{name}: has {match_index}"),
         Body::AppendEntriesRejected { probed, hint, .. } => {
@@ -122,13 +122,13 @@ pub(crate) fn body(body: &Body<Bytes>) -> String {
 
 /// Formats a note as its variant name and fields.
 pub(crate) fn note(note: &Note) -> String {
-    tidy(&format!("{note:?}"))
+    shorten_debug(&format!("{note:?}"))
 }
 
 /// Shortens `Debug` output. For example,
 /// `LogBehind { candidate: Position { term: Term(1), index: Index(1) } }` becomes
 /// `LogBehind (candidate: 1@1)`.
-pub(crate) fn tidy(debug: &str) -> String {
+pub(crate) fn shorten_debug(debug: &str) -> String {
     let mut text = debug.to_owned();
     for name in [
         "ServerId", "Term", "Index", "Round", "ReadId", "WriteId", "Time",

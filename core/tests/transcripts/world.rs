@@ -5,62 +5,66 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use raftworks_core::{Config, Configuration, Index, Members, Payload, ServerId, Term, Time};
 
-use crate::common::invariants::{Seen, check};
-use crate::common::{Bytes, Host, Mail, entries_after};
+use crate::common::invariants::{StateSample, check};
+use crate::common::{Bytes, Host, TestMessage, entries_after};
 use crate::transcripts::words;
 
-pub(crate) struct World {
+pub(crate) struct TranscriptCluster {
     pub(crate) hosts: BTreeMap<u64, Host>,
     pub(crate) down: BTreeSet<u64>,
     /// Servers whose writes complete only on an explicit command.
-    pub(crate) slow: BTreeSet<u64>,
-    pub(crate) cut: BTreeSet<(u64, u64)>,
-    pub(crate) flying: Vec<Mail>,
-    pub(crate) known: Configuration,
+    pub(crate) slow_disks: BTreeSet<u64>,
+    pub(crate) cut_links: BTreeSet<(u64, u64)>,
+    pub(crate) in_flight: Vec<TestMessage>,
+    pub(crate) initial_configuration: Configuration,
     /// Output lines recorded since the last command.
     lines: Vec<String>,
-    seen: BTreeMap<u64, Seen>,
+    samples: BTreeMap<u64, StateSample>,
     /// The first entry that any server applied at each index.
     applied: BTreeMap<u64, (Term, Payload<Bytes>)>,
     /// The `(server, index)` pairs at which a State Machine Safety violation has been reported.
-    apart: BTreeSet<(u64, u64)>,
-    answered: BTreeMap<u64, usize>,
+    diverged: BTreeSet<(u64, u64)>,
+    reads_recorded: BTreeMap<u64, usize>,
     pub(crate) shows_timers: bool,
 }
 
-impl World {
-    pub(crate) fn new(servers: u64, known: Configuration, config: impl Fn(u64) -> Config) -> World {
-        let mut world = World {
+impl TranscriptCluster {
+    pub(crate) fn new(
+        servers: u64,
+        initial_configuration: Configuration,
+        config: impl Fn(u64) -> Config,
+    ) -> TranscriptCluster {
+        let mut world = TranscriptCluster {
             hosts: BTreeMap::new(),
             down: BTreeSet::new(),
-            slow: BTreeSet::new(),
-            cut: BTreeSet::new(),
-            flying: Vec::new(),
-            known,
+            slow_disks: BTreeSet::new(),
+            cut_links: BTreeSet::new(),
+            in_flight: Vec::new(),
+            initial_configuration,
             lines: Vec::new(),
-            seen: BTreeMap::new(),
+            samples: BTreeMap::new(),
             applied: BTreeMap::new(),
-            apart: BTreeSet::new(),
-            answered: BTreeMap::new(),
+            diverged: BTreeSet::new(),
+            reads_recorded: BTreeMap::new(),
             shows_timers: false,
         };
         for id in 1..=servers {
-            let host = Host::with(
+            let host = Host::with_configuration(
                 config(id),
-                world.known_to(id),
+                world.initial_configuration_of(id),
                 crate::common::saved(0, &[]),
                 id,
             );
             world.hosts.insert(id, host);
-            world.begins(id);
+            world.on_start(id);
         }
         world
     }
 
     /// Returns the initial configuration of server `id`. A non-member starts out waiting to join.
-    pub(crate) fn known_to(&self, id: u64) -> Configuration {
-        if self.known.contains(ServerId(id)) {
-            self.known.clone()
+    pub(crate) fn initial_configuration_of(&self, id: u64) -> Configuration {
+        if self.initial_configuration.contains(ServerId(id)) {
+            self.initial_configuration.clone()
         } else {
             Configuration::joining()
         }
@@ -70,29 +74,29 @@ impl World {
         self.hosts.get_mut(&id).expect("a server of the cluster")
     }
 
-    fn begins(&mut self, id: u64) {
+    fn on_start(&mut self, id: u64) {
         let host = self.host(id);
-        host.server.observer_mut().listens = true;
-        let seen = Seen::of(&host.server);
-        self.seen.insert(id, seen);
-        self.answered.insert(id, 0);
+        host.server.observer_mut().enabled = true;
+        let seen = StateSample::of(&host.server);
+        self.samples.insert(id, seen);
+        self.reads_recorded.insert(id, 0);
     }
 
     /// Restarts a server from its disk.
     pub(crate) fn restart(&mut self, id: u64) {
-        let known = self.known_to(id);
+        let initial = self.initial_configuration_of(id);
         let host = self.host(id);
         let (config, disk, now) = (host.server.config().clone(), host.disk.clone(), host.now);
-        *host = Host::starting(config, known, disk, id, now);
+        *host = Host::starting_at(config, initial, disk, id, now);
         self.down.remove(&id);
-        self.begins(id);
+        self.on_start(id);
     }
 
     /// Forces a new configuration onto the disk of a stopped server, as an operator would.
     pub(crate) fn force(&mut self, id: u64, members: Members) {
-        let founders = self.known_to(id);
+        let initial = self.initial_configuration_of(id);
         let disk = &mut self.host(id).disk;
-        match disk.force_members(&founders, members) {
+        match disk.force_members(&initial, members) {
             Ok((write, entry)) => disk.apply(&write, [entry]),
             Err(error) => self.lines.push(format!("{id}: refused: {error}")),
         }
@@ -100,19 +104,19 @@ impl World {
 
     /// Completes writes, except on slow disks, then records each server's output and checks its
     /// invariants.
-    pub(crate) fn look(&mut self) {
+    pub(crate) fn collect_output(&mut self) {
         let ids: Vec<u64> = self.hosts.keys().copied().collect();
         for id in ids {
             if self.down.contains(&id) {
                 self.host(id).sent.clear();
                 continue;
             }
-            let slow = self.slow.contains(&id);
+            let slow = self.slow_disks.contains(&id);
             let host = self.host(id);
             if slow {
                 host.poll();
             } else {
-                host.settle();
+                host.flush();
             }
             let notes = std::mem::take(&mut host.server.observer_mut().notes);
             let sent = std::mem::take(&mut host.sent);
@@ -122,47 +126,47 @@ impl World {
                     self.lines.push(format!("{id}: {text}"));
                 }
             }
-            self.look_at_reads(id);
-            for mail in sent {
-                let (to, what) = (mail.to, words::body(&mail.body));
-                let lost = self.cut.contains(&(id, to.0)) || !self.hosts.contains_key(&to.0);
+            self.collect_reads(id);
+            for message in sent {
+                let (to, what) = (message.to, words::body(&message.body));
+                let lost = self.cut_links.contains(&(id, to.0)) || !self.hosts.contains_key(&to.0);
                 let end = if lost { " (lost)" } else { "" };
                 self.lines
-                    .push(format!("{id} -> {to} term {}: {what}{end}", mail.term));
+                    .push(format!("{id} -> {to} term {}: {what}{end}", message.term));
                 if !lost {
-                    self.flying.push(mail);
+                    self.in_flight.push(message);
                 }
             }
             self.check(id);
         }
     }
 
-    fn look_at_reads(&mut self, id: u64) {
-        let known = self.answered[&id];
-        let reads = self.host(id).reads[known..].to_vec();
+    fn collect_reads(&mut self, id: u64) {
+        let recorded = self.reads_recorded[&id];
+        let reads = self.host(id).reads[recorded..].to_vec();
         for (read, outcome) in &reads {
             self.lines.push(match outcome {
                 Ok(index) => format!("{id}: answers read {}, having applied {index}", read.0),
                 Err(why) => format!("{id}: refuses read {}: {why}", read.0),
             });
         }
-        self.answered.insert(id, known + reads.len());
+        self.reads_recorded.insert(id, recorded + reads.len());
     }
 
     /// Checks the server's local invariants, and records a warning if it applied a different entry
     /// than another server.
     fn check(&mut self, id: u64) {
         let host = &self.hosts[&id];
-        let outcome = check(&self.seen[&id], &host.server);
+        let outcome = check(&self.samples[&id], &host.server);
         outcome.unwrap_or_else(|problem| panic!("server {id}: {problem}"));
-        self.seen.insert(id, Seen::of(&host.server));
+        self.samples.insert(id, StateSample::of(&host.server));
         for entry in &host.applied {
             if matches!(entry.payload, Payload::Omitted) {
                 continue;
             }
             let ours = (entry.term, entry.payload.clone());
             let theirs = self.applied.entry(entry.index.0).or_insert(ours.clone());
-            if *theirs != ours && self.apart.insert((id, entry.index.0)) {
+            if *theirs != ours && self.diverged.insert((id, entry.index.0)) {
                 let index = entry.index;
                 self.lines
                     .push(format!("{id}: !! applies something else at {index}"));
@@ -170,12 +174,12 @@ impl World {
         }
     }
 
-    pub(crate) fn say(&mut self, line: String) {
+    pub(crate) fn record(&mut self, line: String) {
         self.lines.push(line);
     }
 
     /// Discards the recorded output, except for safety warnings.
-    pub(crate) fn forget_lines(&mut self) {
+    pub(crate) fn discard_output(&mut self) {
         self.lines.retain(|line| line.contains("!!"));
     }
 
@@ -184,52 +188,60 @@ impl World {
     }
 
     /// Delivers a message, or drops it if the recipient is down.
-    pub(crate) fn deliver(&mut self, mail: Mail) {
-        let to = mail.to.0;
+    pub(crate) fn deliver(&mut self, message: TestMessage) {
+        let to = message.to.0;
         if self.down.contains(&to) {
             return;
         }
         let host = self.host(to);
-        if let Err(error) = host.server.receive(host.now, mail) {
-            self.say(format!("{to}: does not look at it: {error}"));
+        if let Err(error) = host.server.receive(host.now, message) {
+            self.record(format!("{to}: does not look at it: {error}"));
         }
-        self.look();
+        self.collect_output();
     }
 
     /// Removes and returns the messages in flight on `link`: all of them, or only the oldest or
     /// newest.
-    pub(crate) fn take_some(&mut self, link: (u64, u64), oldest: bool, newest: bool) -> Vec<Mail> {
-        let mut mail = self.take(|mail| (mail.from.0, mail.to.0) == link);
+    pub(crate) fn take_from_link(
+        &mut self,
+        link: (u64, u64),
+        oldest: bool,
+        newest: bool,
+    ) -> Vec<TestMessage> {
+        let mut messages = self.take_matching(|messages| (messages.from.0, messages.to.0) == link);
         if newest {
-            mail.reverse();
+            messages.reverse();
         }
-        if (oldest || newest) && !mail.is_empty() {
-            self.flying.extend(mail.split_off(1));
+        if (oldest || newest) && !messages.is_empty() {
+            self.in_flight.extend(messages.split_off(1));
         }
-        mail
+        messages
     }
 
     /// Removes and returns the in-flight messages that match `wanted`.
-    pub(crate) fn take(&mut self, wanted: impl Fn(&Mail) -> bool) -> Vec<Mail> {
-        let all = std::mem::take(&mut self.flying);
-        let (taken, rest) = all.into_iter().partition(|mail| wanted(mail));
-        self.flying = rest;
+    pub(crate) fn take_matching(
+        &mut self,
+        wanted: impl Fn(&TestMessage) -> bool,
+    ) -> Vec<TestMessage> {
+        let all = std::mem::take(&mut self.in_flight);
+        let (taken, rest) = all.into_iter().partition(|message| wanted(message));
+        self.in_flight = rest;
         taken
     }
 
     /// Delivers messages among `ids` until none remain. An empty slice means all servers.
     pub(crate) fn stabilize(&mut self, ids: &[u64]) {
-        let among = |mail: &Mail| {
+        let among = |message: &TestMessage| {
             let all = ids.is_empty();
-            all || (ids.contains(&mail.from.0) && ids.contains(&mail.to.0))
+            all || (ids.contains(&message.from.0) && ids.contains(&message.to.0))
         };
         for _ in 0..100 {
-            let batch = self.take(among);
+            let batch = self.take_matching(among);
             if batch.is_empty() {
                 return;
             }
-            for mail in batch {
-                self.deliver(mail);
+            for message in batch {
+                self.deliver(message);
             }
         }
         panic!("it never becomes quiet");
@@ -245,11 +257,11 @@ impl World {
                 host.server.advance(host.now);
             }
         }
-        self.look();
+        self.collect_output();
     }
 
     /// Records one status line per server.
-    pub(crate) fn state(&mut self) {
+    pub(crate) fn record_states(&mut self) {
         let ids: Vec<u64> = self.hosts.keys().copied().collect();
         for id in ids {
             let host = &self.hosts[&id];
@@ -276,12 +288,12 @@ impl World {
                 server.last_applied(),
                 words::configuration(server.configuration()),
             );
-            self.say(line);
+            self.record(line);
         }
     }
 
     /// Records the replication progress of each follower of leader `id`.
-    pub(crate) fn followers(&mut self, id: u64) {
+    pub(crate) fn record_followers(&mut self, id: u64) {
         let followers = self.hosts[&id].server.followers().to_vec();
         for one in followers {
             let line = format!(
@@ -292,7 +304,7 @@ impl World {
                 one.next_index(),
                 one.messages_in_flight()
             );
-            self.say(line);
+            self.record(line);
         }
     }
 

@@ -6,7 +6,7 @@ pub mod types;
 pub mod view;
 pub mod words;
 
-use raftworks_view::page::Room;
+use raftworks_view::page::Tab;
 
 /// The id of this lab.
-pub const ROOM: Room = Room::Lab("worlds");
+pub const ROOM: Tab = Tab::Lab("worlds");

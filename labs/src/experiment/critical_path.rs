@@ -245,7 +245,7 @@ impl CausalGraph {
                 }
             }
             EventKind::Written { server, .. } => {
-                let is_leader = world.host(server).is_some_and(Host::leads);
+                let is_leader = world.host(server).is_some_and(Host::is_leader);
                 [(if is_leader { LeaderDisk } else { Disks }, now); 3]
             }
             EventKind::Applied { server } => {
@@ -268,7 +268,7 @@ impl CausalGraph {
 
     fn track_messages(&mut self, world: &World, sent: &[MessageId], now: u64) {
         for id in sent {
-            let Some(flight) = world.flight(*id) else {
+            let Some(flight) = world.in_flight_message(*id) else {
                 continue;
             };
             let link = match (id.from, id.to) {

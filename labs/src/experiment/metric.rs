@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Effect, Note, Record, Scenario, World};
+use raftworks_sim::{Effect, Note, OperationRecord, Scenario, World};
 use serde::{Deserialize, Serialize};
 
 use super::outage::{outages, run_to_end, with_heartbeat_phase};
@@ -88,7 +88,7 @@ impl Metric {
                 outages.map(|us| us.map_or(f64::INFINITY, to_ms)).collect()
             }
             Metric::Latency => {
-                let latency_ms = |record: &Record| {
+                let latency_ms = |record: &OperationRecord| {
                     let end = record.ended().map_or(until, |ended| ended.time);
                     to_ms(end.0.saturating_sub(record.invoked.time.0))
                 };

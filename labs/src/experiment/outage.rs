@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::availability::{Outlook, Standing};
+use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
 use raftworks_sim::{Host, Scenario, ServerId, World};
 use serde::{Deserialize, Serialize};
 
@@ -104,12 +104,15 @@ pub(crate) fn run_to_end(
 
 /// Returns whether there is a leader that can commit writes.
 pub(crate) fn can_commit(world: &World) -> bool {
-    matches!(Outlook::new(world).standing(), Standing::Serves(_))
+    matches!(
+        QuorumAnalysis::new(world).availability(),
+        Availability::Available(_)
+    )
 }
 
 fn new_world(scenario: &Arc<Scenario>, seed: u64) -> World {
     let mut world = World::new(Arc::clone(scenario), seed);
-    world.leave_packets_out();
+    world.omit_packets();
     world
 }
 

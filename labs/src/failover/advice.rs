@@ -6,8 +6,8 @@
 
 use std::ops::RangeInclusive;
 
-use raftworks_sim::world::settings::Distribution;
-use raftworks_sim::{Action, Host, LinkSettings, Span, World};
+use raftworks_sim::world::settings::DistributionShape;
+use raftworks_sim::{Action, DelayDistribution, Host, LinkSettings, World};
 
 use super::case::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
 use super::set_timeouts;
@@ -15,7 +15,7 @@ use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize,
 use crate::experiment::csv::{CsvWriter, format_number};
 use crate::experiment::statistics::Sample;
 use crate::experiment::{Experiment, ExperimentReport, TrialSource};
-use crate::quorum::placement::middle;
+use crate::quorum::placement::median_delay_us;
 use crate::t;
 use raftworks_view::i18n;
 
@@ -67,10 +67,10 @@ impl NetworkConditions {
                 .map(|[there, back]| one_way_us(*there) + one_way_us(*back));
             round_trips.max().unwrap_or(0)
         };
-        let round_trip_us = max_round_trip_us(|link| middle(link.latency));
+        let round_trip_us = max_round_trip_us(|link| median_delay_us(link.latency));
         let disks_us = hosts
             .iter()
-            .map(|host| middle(host.disk().takes().unwrap_or(settings.disk)));
+            .map(|host| median_delay_us(host.disk().latency().unwrap_or(settings.disk)));
         let loss_ppm = links
             .iter()
             .map(|[there, _]| there.loss_ppm)
@@ -129,13 +129,13 @@ impl NetworkConditions {
 
 /// Estimates the 99th percentile of a link's one-way latency.
 fn latency_p99_us(link: LinkSettings) -> u64 {
-    let Span { min_us, max_us, .. } = link.latency;
+    let DelayDistribution { min_us, max_us, .. } = link.latency;
     let latency_us = match link.latency.shape {
-        Distribution::Uniform => max_us,
+        DistributionShape::Uniform => max_us,
         // The bounds of a log-normal span are one standard deviation from its median.
-        Distribution::LogNormal => {
+        DistributionShape::LogNormal => {
             let deviation = (max_us as f64 / min_us.max(1) as f64).sqrt();
-            (middle(link.latency) as f64 * deviation.powf(Z_99)) as u64
+            (median_delay_us(link.latency) as f64 * deviation.powf(Z_99)) as u64
         }
     };
     let stragglers_reach_p99 = link.straggler_ppm >= 10_000;
@@ -355,7 +355,7 @@ mod tests {
             expected
         );
         let log_normal = LinkSettings {
-            latency: Span::around(1_000, 4_000),
+            latency: DelayDistribution::log_normal(1_000, 4_000),
             ..LinkSettings::default()
         };
         let p99_us = latency_p99_us(log_normal);

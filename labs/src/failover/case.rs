@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{Scenario, Span, Time};
+use raftworks_sim::{DelayDistribution, Scenario, Time};
 
 use crate::experiment::charts::CdfCurve;
 use crate::experiment::outage::{ElectionEnd, heartbeat_phase};
@@ -58,7 +58,7 @@ impl ElectionTiming {
         let disk = self.disk_us as f64;
         let (fast_disk, slow_disk) = (disk / DISK_SPREAD, disk * DISK_SPREAD);
         FailoverCase {
-            name: Span::between(min, max).to_string(),
+            name: DelayDistribution::between(min, max).to_string(),
             text: format!(
                 "servers 5\nuntil {limit_s}s\nelection-timeout {min}us..{max}us\n\
                  heartbeat {heartbeat_us}us\nlatency {fast}us..{slow}us\n\

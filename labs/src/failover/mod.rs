@@ -14,12 +14,14 @@ pub mod reproduction;
 pub mod timeouts;
 pub mod words;
 
-use raftworks_sim::{Action, Setting, Span};
+use raftworks_sim::{Action, DelayDistribution, Setting};
 
 /// Returns the actions that set a running cluster's timeouts.
 fn set_timeouts((min_us, max_us): case::TimeoutRange, heartbeat_us: u64) -> Vec<Action> {
     vec![
         Action::Switch(Setting::Heartbeat(heartbeat_us)),
-        Action::Switch(Setting::ElectionTimeout(Span::between(min_us, max_us))),
+        Action::Switch(Setting::ElectionTimeout(DelayDistribution::between(
+            min_us, max_us,
+        ))),
     ]
 }

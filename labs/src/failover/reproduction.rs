@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use raftworks_sim::{Run, World};
 use raftworks_view::link::{LinkError, Pairs};
-use raftworks_view::page::Room;
+use raftworks_view::page::Tab;
 
 use super::case::{Agreement, FailoverResults};
 use super::presets::{FIGURE_16_QUANTILES, FailoverPreset, UPPER_HALF_LEN};
@@ -50,7 +50,7 @@ pub struct Figure16Row {
 pub struct Figure16Parameters;
 
 impl LabParameters for Figure16Parameters {
-    const ROOM: Room = Room::Lab("figure-16");
+    const ROOM: Tab = Tab::Lab("figure-16");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         Vec::new()

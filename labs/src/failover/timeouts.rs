@@ -1,11 +1,11 @@
 //! The timeout lab, which recommends election timeouts for the user's cluster or for network
 //! conditions that they type in.
 
-use raftworks_sim::scenario::{Us, parse_time};
-use raftworks_sim::{Run, Span, World};
+use raftworks_sim::scenario::{DisplayMicros, parse_time};
+use raftworks_sim::{DelayDistribution, Run, World};
 use raftworks_view::i18n;
-use raftworks_view::link::{LinkError, Pairs, Wanted};
-use raftworks_view::page::Room;
+use raftworks_view::link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::page::Tab;
 
 use super::advice::{
     DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, TimeoutReport,
@@ -17,7 +17,7 @@ use crate::experiment::{
     Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
 use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
-use crate::quorum::view::YEAR;
+use crate::quorum::view::SECONDS_PER_YEAR;
 use crate::t;
 
 /// A text field of the lab's form.
@@ -84,10 +84,10 @@ impl ConditionField {
         let us = parse_time(text)
             .map(|time| time.0)
             .filter(|us| range.contains(us));
-        let us = us.ok_or_else(|| LinkError::BadPart {
+        let us = us.ok_or_else(|| LinkError::BadParameter {
             name: self.label().to_owned(),
             found: raftworks_view::shorten(text, 40),
-            expected: Wanted::TimeBetween(*range.start(), *range.end()),
+            expected: ExpectedValue::TimeBetween(*range.start(), *range.end()),
         })?;
         if self == ConditionField::RoundTrip {
             // The 99th percentile scales with the mean, unless its own field overrides it.
@@ -130,7 +130,7 @@ impl TimeoutParameters {
         let (mut parameters, mut words) = (TimeoutParameters::default(), text.split_whitespace());
         while let Some(name) = words.next() {
             let index = ConditionField::ALL.iter().position(|it| it.name() == name);
-            let names = Wanted::OneOf("round-trip, round-trip-p99, disk, heartbeat");
+            let names = ExpectedValue::OneOf("round-trip, round-trip-p99, disk, heartbeat");
             let value = words.next().unwrap_or_default();
             value.clone_into(&mut parameters.0[index.ok_or((name, names))?]);
         }
@@ -139,7 +139,7 @@ impl TimeoutParameters {
 }
 
 impl LabParameters for TimeoutParameters {
-    const ROOM: Room = Room::Lab("timeouts");
+    const ROOM: Tab = Tab::Lab("timeouts");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         let words: Vec<&str> = self
@@ -166,7 +166,7 @@ impl TimeoutLab {
     /// Formats the value that is used for a field.
     pub fn value(&self, field: ConditionField) -> String {
         let mut conditions = self.search.conditions;
-        Us(*field.value_us(&mut conditions)).to_string()
+        DisplayMicros(*field.value_us(&mut conditions)).to_string()
     }
 }
 
@@ -197,7 +197,7 @@ impl MeasuringLab for TimeoutLab {
         if candidates.is_empty() {
             error.get_or_insert_with(|| t!("timeouts-too-lossy").to_owned());
         }
-        let Span { min_us, max_us, .. } = run.world().settings().election_timeout;
+        let DelayDistribution { min_us, max_us, .. } = run.world().settings().election_timeout;
         // The cluster's own timeouts may be too short for a heartbeat interval that was typed in.
         let current = (min_us > conditions.heartbeat_us).then_some((min_us, max_us));
         TimeoutLab {
@@ -273,7 +273,7 @@ fn describe_current(report: &TimeoutReport) -> Option<String> {
     {
         t!("timeouts-hasty", range)
     } else if current.spurious_per_year > 1.0 {
-        let interval = words::length(YEAR / current.spurious_per_year);
+        let interval = words::length(SECONDS_PER_YEAR / current.spurious_per_year);
         t!("timeouts-too-many", range, interval)
     } else {
         t!("timeouts-enough", range)

@@ -6,7 +6,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::{Scenario, Span};
+use raftworks_sim::{DelayDistribution, Scenario};
 
 use super::{samples_to_csv, words};
 use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
@@ -67,8 +67,8 @@ impl LoadTest {
             .copied()
             .unwrap_or_default();
         // Random pauses let requests arrive in bursts.
-        client.pause = Span::between(1, 2_000_000 / rate.max(1));
-        client.open = Some(MAX_OUTSTANDING);
+        client.think_time = DelayDistribution::between(1, 2_000_000 / rate.max(1));
+        client.open_loop_limit = Some(MAX_OUTSTANDING);
         scenario.cluster.clients = vec![client];
         Arc::new(scenario)
     }

@@ -13,7 +13,7 @@ pub mod words;
 use std::ops::Range;
 
 use raftworks_sim::replay::export;
-use raftworks_sim::scenario::{Order, Step};
+use raftworks_sim::scenario::{Directive, ScenarioStep};
 use raftworks_sim::{Action, Run, Scenario};
 use raftworks_view::escape;
 use raftworks_view::i18n;
@@ -213,8 +213,8 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
     // Expectations hold for the user's seed and settings only.
     scenario.expectations.clear();
     scenario.translations.clear();
-    let is_fault = |step: &Step| match &step.order {
-        Order::Act(action) | Order::Invite(action) => {
+    let is_fault = |step: &ScenarioStep| match &step.directive {
+        Directive::Act(action) | Directive::Invite(action) => {
             !action.is_request() && *action != Action::TakeOver
         }
         _ => false,

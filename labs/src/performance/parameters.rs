@@ -1,8 +1,8 @@
 //! The inputs and URL parameters of the performance lab.
 
 use raftworks_sim::World;
-use raftworks_view::link::{self, LinkError, Pairs, Wanted};
-use raftworks_view::page::Room;
+use raftworks_view::link::{self, ExpectedValue, LinkError, Pairs};
+use raftworks_view::page::Tab;
 
 use super::words;
 use crate::experiment::metric::Metric;
@@ -100,7 +100,7 @@ impl Default for PerformanceParameters {
 }
 
 impl LabParameters for PerformanceParameters {
-    const ROOM: Room = Room::Lab("speed");
+    const ROOM: Tab = Tab::Lab("speed");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         let mut query = vec![(ASK, self.goal.name().to_owned())];
@@ -113,7 +113,10 @@ impl LabParameters for PerformanceParameters {
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
         let goal = parse_parameter(query, ASK, |name| {
             let goal = PerformanceGoal::all().find(|goal| goal.name() == name);
-            goal.ok_or((name, Wanted::OneOf("latency, failover, load, \u{2026}")))
+            goal.ok_or((
+                name,
+                ExpectedValue::OneOf("latency, failover, load, \u{2026}"),
+            ))
         })?;
         let tuned = link::value(query, TUNE);
         Ok(Some(PerformanceParameters {

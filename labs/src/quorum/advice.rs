@@ -2,24 +2,24 @@
 
 use raftworks_sim::{Members, Quorums as Sizes, ServerId};
 
-use crate::quorum::tolerance::Quorums;
+use crate::quorum::tolerance::QuorumSystem;
 
 /// Smallest recommended number of voters. With fewer, losing one disk leaves a single copy of the
 /// data.
-const FEWEST: usize = 3;
+const MIN_VOTERS: usize = 3;
 /// Largest number of voters to analyze. The analysis enumerates every subset of them each time the
 /// cluster changes.
-const MOST: usize = 10;
+const MAX_ANALYZED_VOTERS: usize = 10;
 /// Smallest availability gain that justifies a change: about 30 seconds per year.
-const NOTICED: f64 = 1e-6;
+const MIN_AVAILABILITY_GAIN: f64 = 1e-6;
 
 /// A recommended set of voters and the improvement that it brings.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Advice {
+pub struct VoterAdvice {
     /// The recommended voters.
     pub voters: Vec<ServerId>,
     /// Worst-case number of tolerated failures, before and after the change.
-    pub failures: (usize, usize),
+    pub fault_tolerance: (usize, usize),
     /// Availability, from 0 to 1, before and after the change.
     pub availability: (f64, f64),
 }
@@ -29,37 +29,44 @@ pub struct Advice {
 /// `spares` lists the servers that could be added, in order of preference, and `removable` is the
 /// voter to remove if there are too few spares. `failure_probability` is the fraction of the time
 /// that each server is down.
-pub fn advice(
+pub fn recommend_voters(
     members: &Members,
-    others: &[ServerId],
-    goes: Option<ServerId>,
-    down: f64,
-) -> Option<Advice> {
-    let now = members.voters();
+    spares: &[ServerId],
+    removable: Option<ServerId>,
+    failure_probability: f64,
+) -> Option<VoterAdvice> {
+    let current = members.voters();
     // Witnesses and custom quorum sizes are deliberate choices, so leave them alone.
     let is_plain = members.witnesses().is_empty();
-    if !is_plain || members.quorums() != Sizes::majority(now.len()) || now.len() > MOST {
+    if !is_plain
+        || members.quorums() != Sizes::majority(current.len())
+        || current.len() > MAX_ANALYZED_VOTERS
+    {
         return None;
     }
-    let more = 1 + now.len() % 2;
-    let voters: Vec<ServerId> = if others.len() >= more {
-        now.iter().chain(&others[..more]).copied().collect()
-    } else if now.len().is_multiple_of(2) && now.len() > FEWEST {
-        now.iter().copied().filter(|id| Some(*id) != goes).collect()
+    let to_add = 1 + current.len() % 2;
+    let voters: Vec<ServerId> = if spares.len() >= to_add {
+        current.iter().chain(&spares[..to_add]).copied().collect()
+    } else if current.len().is_multiple_of(2) && current.len() > MIN_VOTERS {
+        current
+            .iter()
+            .copied()
+            .filter(|id| Some(*id) != removable)
+            .collect()
     } else {
         return None;
     };
-    let judged = |voters: Vec<ServerId>| {
-        let quorums = Quorums::of(&Members::new(voters).ok()?.into()).ok()?;
+    let evaluate = |voters: Vec<ServerId>| {
+        let quorums = QuorumSystem::of(&Members::new(voters).ok()?.into()).ok()?;
         Some((
-            quorums.guaranteed_failures(),
-            quorums.availability(|_| down, &[]),
+            quorums.fault_tolerance(),
+            quorums.availability(|_| failure_probability, &[]),
         ))
     };
-    let (before, after) = (judged(now.to_vec())?, judged(voters.clone())?);
-    (after.1 - before.1 > NOTICED).then_some(Advice {
+    let (before, after) = (evaluate(current.to_vec())?, evaluate(voters.clone())?);
+    (after.1 - before.1 > MIN_AVAILABILITY_GAIN).then_some(VoterAdvice {
         voters,
-        failures: (before.0, after.0),
+        fault_tolerance: (before.0, after.0),
         availability: (before.1, after.1),
     })
 }
@@ -68,26 +75,26 @@ pub fn advice(
 mod tests {
     use super::*;
 
-    fn advised(voters: u64, others: u64) -> Option<(usize, (usize, usize), [String; 2])> {
+    fn recommendation(voters: u64, spares: u64) -> Option<(usize, (usize, usize), [String; 2])> {
         let ids = |from, count| -> Vec<ServerId> { (from..from + count).map(ServerId).collect() };
         let members = Members::new(ids(1, voters)).unwrap();
-        let goes = Some(ServerId(voters));
-        let advice = advice(&members, &ids(voters + 1, others), goes, 0.01)?;
+        let removable = Some(ServerId(voters));
+        let advice = recommend_voters(&members, &ids(voters + 1, spares), removable, 0.01)?;
         let (before, after) = advice.availability;
-        let percent = [before, after].map(|part| format!("{:.4}", part * 100.0));
-        Some((advice.voters.len(), advice.failures, percent))
+        let percent = [before, after].map(|fraction| format!("{:.4}", fraction * 100.0));
+        Some((advice.voters.len(), advice.fault_tolerance, percent))
     }
 
     #[test]
-    fn an_even_number_of_servers_buys_nothing() {
+    fn recommends_an_odd_number_of_voters() {
         let percent = ["99.9408", "99.9702"].map(str::to_owned);
-        assert_eq!(advised(4, 0), Some((3, (1, 1), percent)));
+        assert_eq!(recommendation(4, 0), Some((3, (1, 1), percent)));
         let percent = ["99.9408", "99.9990"].map(str::to_owned);
-        assert_eq!(advised(4, 1), Some((5, (1, 2), percent)));
+        assert_eq!(recommendation(4, 1), Some((5, (1, 2), percent)));
         let percent = ["99.9702", "99.9990"].map(str::to_owned);
-        assert_eq!(advised(3, 2), Some((5, (1, 2), percent)));
-        for (voters, others) in [(2, 0), (3, 0), (3, 1), (5, 0)] {
-            assert_eq!(advised(voters, others), None, "{voters} {others}");
+        assert_eq!(recommendation(3, 2), Some((5, (1, 2), percent)));
+        for (voters, spares) in [(2, 0), (3, 0), (3, 1), (5, 0)] {
+            assert_eq!(recommendation(voters, spares), None, "{voters} {spares}");
         }
     }
 }

@@ -4,11 +4,11 @@
 use std::fmt::Display;
 
 use raftworks_sim::{Quorums, ServerId, World};
-use raftworks_view::link::{LinkError, Pairs, Wanted};
-use raftworks_view::page::Room;
+use raftworks_view::link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::page::Tab;
 
-use super::plan::Way;
-use super::view::{Asked, Turned};
+use super::plan::ChangeStrategy;
+use super::view::{QuorumQuestion, WhatIf};
 use crate::parameters::{ASK, LabParameters, parse_parameter};
 
 /// How the servers that shall vote are joined to the others in one step.
@@ -17,8 +17,8 @@ const AT_ONCE: &str = "at-once";
 const RECOUNTED: &str = "recounted";
 const KNOWN: &str = "turned, voters, leader, quorums";
 
-impl LabParameters for Asked {
-    const ROOM: Room = Room::Labs;
+impl LabParameters for QuorumQuestion {
+    const ROOM: Tab = Tab::Labs;
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         vec![(ASK, asked(self))]
@@ -29,23 +29,26 @@ impl LabParameters for Asked {
     }
 }
 
-fn asked(asked: &Asked) -> String {
+fn asked(asked: &QuorumQuestion) -> String {
     match asked {
-        Asked::Failures(turned) => {
+        QuorumQuestion::Failures(turned) => {
             let links = turned.links.iter().map(|(from, to)| format!("{from}-{to}"));
-            let recounted = turned.recounts.then(|| RECOUNTED.to_owned());
+            let recounted = turned.exclude_down.then(|| RECOUNTED.to_owned());
             let servers = turned.servers.iter().map(ServerId::to_string);
             line("turned", servers.chain(links).chain(recounted))
         }
-        Asked::Members { wanted, way } => {
-            let at_once = (*way == Way::AtOnce).then(|| AT_ONCE.to_owned());
+        QuorumQuestion::Members {
+            target: wanted,
+            strategy: way,
+        } => {
+            let at_once = (*way == ChangeStrategy::JointConsensus).then(|| AT_ONCE.to_owned());
             line(
                 "voters",
                 wanted.iter().map(ServerId::to_string).chain(at_once),
             )
         }
-        Asked::Leader => "leader".to_owned(),
-        Asked::Sizes(sizes) => line("quorums", [sizes.election, sizes.commit]),
+        QuorumQuestion::Leader => "leader".to_owned(),
+        QuorumQuestion::Sizes(sizes) => line("quorums", [sizes.election, sizes.commit]),
     }
 }
 
@@ -54,7 +57,7 @@ fn line(name: &str, values: impl IntoIterator<Item = impl Display>) -> String {
     values.into_iter().fold(name.to_owned(), add)
 }
 
-fn read<'a>(text: &'a str, world: &World) -> Result<Asked, (&'a str, Wanted)> {
+fn read<'a>(text: &'a str, world: &World) -> Result<QuorumQuestion, (&'a str, ExpectedValue)> {
     let (name, values) = text.split_once(' ').unwrap_or((text, ""));
     let values = values.split_whitespace();
     let servers = world.hosts().len() as u64;
@@ -63,15 +66,15 @@ fn read<'a>(text: &'a str, world: &World) -> Result<Asked, (&'a str, Wanted)> {
             .parse()
             .ok()
             .filter(|number| (1..=servers).contains(number));
-        number.ok_or((text, Wanted::NumberBetween(1, servers)))
+        number.ok_or((text, ExpectedValue::NumberBetween(1, servers)))
     };
     let server = |text: &'a str| number(text).map(ServerId);
     match name {
         "turned" => {
-            let mut turned = Turned::default();
+            let mut turned = WhatIf::default();
             for value in values {
                 if value == RECOUNTED {
-                    turned.recounts = true;
+                    turned.exclude_down = true;
                 } else if let Some((from, to)) = value.split_once('-') {
                     turned.links.push((server(from)?, server(to)?));
                 } else {
@@ -80,30 +83,33 @@ fn read<'a>(text: &'a str, world: &World) -> Result<Asked, (&'a str, Wanted)> {
             }
             turned.servers.sort_unstable();
             turned.servers.dedup();
-            Ok(Asked::Failures(turned))
+            Ok(QuorumQuestion::Failures(turned))
         }
         "voters" => {
-            let (mut wanted, mut way) = (Vec::new(), Way::OneByOne);
+            let (mut wanted, mut way) = (Vec::new(), ChangeStrategy::SingleServer);
             for value in values {
                 if value == AT_ONCE {
-                    way = Way::AtOnce;
+                    way = ChangeStrategy::JointConsensus;
                 } else {
                     wanted.push(server(value)?);
                 }
             }
             wanted.sort_unstable();
             wanted.dedup();
-            Ok(Asked::Members { wanted, way })
+            Ok(QuorumQuestion::Members {
+                target: wanted,
+                strategy: way,
+            })
         }
-        "leader" => Ok(Asked::Leader),
+        "leader" => Ok(QuorumQuestion::Leader),
         "quorums" => {
             let sizes: Vec<u64> = values.map(number).collect::<Result<_, _>>()?;
             let [election, commit] = sizes[..] else {
-                return Err((text, Wanted::NumberLike("quorums 2 2")));
+                return Err((text, ExpectedValue::NumberLike("quorums 2 2")));
             };
             let (election, commit) = (election as usize, commit as usize);
-            Ok(Asked::Sizes(Quorums { election, commit }))
+            Ok(QuorumQuestion::Sizes(Quorums { election, commit }))
         }
-        _ => Err((name, Wanted::OneOf(KNOWN))),
+        _ => Err((name, ExpectedValue::OneOf(KNOWN))),
     }
 }

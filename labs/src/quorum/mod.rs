@@ -13,28 +13,30 @@ pub mod view;
 pub mod words;
 
 use raftworks_view::Selection;
-use raftworks_view::page::{Change, Page, Room};
+use raftworks_view::page::{AppState, Tab, UiChange};
 
 use crate::parameters::LabParameters;
-use view::Asked;
+use view::QuorumQuestion;
 
-/// Applies a change to the page like [`Page::after`], including its effect on the quorum lab.
+/// Applies a change to the page like [`AppState::with_change`], including its effect on the quorum lab.
 #[must_use]
-pub fn reduce(page: &Page, change: &Change) -> Page {
-    let mut next = page.after(change);
-    let mut asked = Asked::of(&next);
+pub fn reduce(page: &AppState, change: &UiChange) -> AppState {
+    let mut next = page.with_change(change);
+    let mut asked = QuorumQuestion::of(&next);
     match *change {
         // A question can be asked from any tab, and opens this lab rather than the last one used.
-        Change::Lab(ref state) if state.room == Room::Labs => {
-            next.lab = Room::Labs;
-            return next.after(&Change::Room(Room::Labs));
+        UiChange::OpenQuorumLab(ref state) if state.tab == Tab::Labs => {
+            next.last_lab = Tab::Labs;
+            return next.with_change(&UiChange::SwitchTab(Tab::Labs));
         }
-        Change::Room(_) => asked = Asked::default(),
+        UiChange::SwitchTab(_) => asked = QuorumQuestion::default(),
         // The hypothetical failures have just been injected.
-        Change::Done if matches!(asked, Asked::Failures(_)) => asked = Asked::default(),
+        UiChange::ActionApplied if matches!(asked, QuorumQuestion::Failures(_)) => {
+            asked = QuorumQuestion::default()
+        }
         // The click belongs to the partition that is being drawn.
-        Change::Select(Selection::Server(_)) if page.side.is_some() => return next,
-        Change::Select(selection) if page.lab_handles_clicks() => asked.tap(selection),
+        UiChange::Select(Selection::Server(_)) if page.partition_side.is_some() => return next,
+        UiChange::Select(selection) if page.lab_handles_clicks() => asked.on_click(selection),
         _ => return next,
     }
     next.set_lab_state(asked.into_state());

@@ -7,43 +7,43 @@ use raftworks_sim::{ConfigurationError, DisjointQuorums, Members, Quorums, Serve
 
 /// The safety violation that two disjoint quorums allow.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Risk {
+pub enum SafetyRisk {
     /// Each quorum can elect its own leader in the same term.
     TwoLeaders,
     /// The first quorum can elect a leader that lacks entries committed by the second.
     LostWrite,
 }
 
-impl Risk {
+impl SafetyRisk {
     /// Returns the name of the Raft rule that prevents this violation. The scenario that disables
     /// the rule demonstrates it.
     pub fn rule(self) -> &'static str {
         match self {
-            Risk::TwoLeaders => "strict-majority",
-            Risk::LostWrite => "commit-majority",
+            SafetyRisk::TwoLeaders => "strict-majority",
+            SafetyRisk::LostWrite => "commit-majority",
         }
     }
 }
 
 /// Two quorums that have no server in common.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Apart {
+pub struct DisjointPair {
     /// The violation that the quorums allow.
-    pub risk: Risk,
+    pub risk: SafetyRisk,
     /// The servers in each quorum.
     pub quorums: [Vec<ServerId>; 2],
 }
 
 /// Returns two disjoint quorums of `voters`, if the given election and commit quorum sizes allow
 /// any.
-pub fn too_small(voters: &[ServerId], sizes: Quorums) -> Option<Apart> {
+pub fn disjoint_for_sizes(voters: &[ServerId], sizes: Quorums) -> Option<DisjointPair> {
     let members = Members::new(voters.to_vec()).ok()?;
     match members.with_quorums(sizes) {
-        Err(ConfigurationError::Disjoint(DisjointQuorums(first, second))) => Some(Apart {
+        Err(ConfigurationError::Disjoint(DisjointQuorums(first, second))) => Some(DisjointPair {
             risk: if 2 * sizes.election <= voters.len() {
-                Risk::TwoLeaders
+                SafetyRisk::TwoLeaders
             } else {
-                Risk::LostWrite
+                SafetyRisk::LostWrite
             },
             quorums: [first, second],
         }),
@@ -56,12 +56,15 @@ pub fn too_small(voters: &[ServerId], sizes: Quorums) -> Option<Apart> {
 ///
 /// The unreachable servers may be partitioned rather than down, in which case they form a majority
 /// among themselves too.
-pub fn recounted(heard: &[ServerId], silent: &[ServerId]) -> Option<Apart> {
+pub fn disjoint_excluding_unreachable(
+    reachable: &[ServerId],
+    unreachable: &[ServerId],
+) -> Option<DisjointPair> {
     let majority = |side: &[ServerId]| side.iter().copied().take(side.len() / 2 + 1).collect();
-    let has_both = !heard.is_empty() && !silent.is_empty();
-    has_both.then(|| Apart {
-        risk: Risk::TwoLeaders,
-        quorums: [majority(heard), majority(silent)],
+    let has_both = !reachable.is_empty() && !unreachable.is_empty();
+    has_both.then(|| DisjointPair {
+        risk: SafetyRisk::TwoLeaders,
+        quorums: [majority(reachable), majority(unreachable)],
     })
 }
 
@@ -74,27 +77,27 @@ mod tests {
     }
 
     #[test]
-    fn in_raft_elections_must_meet_each_other_and_every_commit() {
+    fn election_quorums_must_overlap_all_other_quorums() {
         let risk = |election, commit| {
-            let apart = too_small(&ids(1..=5), Quorums { election, commit })?;
-            let [first, second] = &apart.quorums;
-            assert!(first.iter().all(|id| !second.contains(id)), "{apart:?}");
-            Some((apart.risk, first.len(), second.len()))
+            let disjoint = disjoint_for_sizes(&ids(1..=5), Quorums { election, commit })?;
+            let [first, second] = &disjoint.quorums;
+            assert!(first.iter().all(|id| !second.contains(id)), "{disjoint:?}");
+            Some((disjoint.risk, first.len(), second.len()))
         };
         for safe in [(3, 3), (4, 2), (5, 1)] {
             assert_eq!(risk(safe.0, safe.1), None, "{safe:?}");
         }
         // Flexible Paxos would allow (2, 4), but in Raft two election quorums must also overlap.
-        assert_eq!(risk(2, 2), Some((Risk::TwoLeaders, 2, 2)));
-        assert_eq!(risk(2, 4), Some((Risk::TwoLeaders, 2, 2)));
-        assert_eq!(risk(3, 2), Some((Risk::LostWrite, 3, 2)));
+        assert_eq!(risk(2, 2), Some((SafetyRisk::TwoLeaders, 2, 2)));
+        assert_eq!(risk(2, 4), Some((SafetyRisk::TwoLeaders, 2, 2)));
+        assert_eq!(risk(3, 2), Some((SafetyRisk::LostWrite, 3, 2)));
     }
 
     #[test]
-    fn both_sides_of_a_cut_take_themselves_for_the_rest() {
+    fn excluding_unreachable_servers_gives_each_side_a_quorum() {
         let sides = |heard: u64, all: u64| {
-            let apart = recounted(&ids(1..=heard), &ids(heard + 1..=all));
-            apart.map(|it| it.quorums)
+            let disjoint = disjoint_excluding_unreachable(&ids(1..=heard), &ids(heard + 1..=all));
+            disjoint.map(|it| it.quorums)
         };
         assert_eq!(sides(2, 5), Some([ids([1, 2]), ids([3, 4])]));
         assert_eq!(sides(1, 3), Some([ids([1]), ids([2, 3])]));
@@ -102,8 +105,8 @@ mod tests {
     }
 
     #[test]
-    fn the_rules_are_there() {
-        for risk in [Risk::TwoLeaders, Risk::LostWrite] {
+    fn every_risk_names_an_existing_rule() {
+        for risk in [SafetyRisk::TwoLeaders, SafetyRisk::LostWrite] {
             assert!(raftworks_sim::Rule::find(risk.rule()).is_some());
         }
     }

@@ -10,21 +10,21 @@ use raftworks_sim::{
     Quorums as Sizes, Selector, ServerId,
 };
 
-use crate::quorum::tolerance::{Quorums, TooMany};
+use crate::quorum::tolerance::{QuorumSystem, TooManyVoters};
 
 /// The method used to change the membership.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Way {
+pub enum ChangeStrategy {
     /// Add or remove one voter at a time (dissertation §4.1).
     #[default]
-    OneByOne,
+    SingleServer,
     /// Change all voters at once, using joint consensus (§6).
-    AtOnce,
+    JointConsensus,
 }
 
 /// A reason not to remain in the configuration that a step produces.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Warning {
+pub enum StepWarning {
     /// The fault tolerance is lower than before the step.
     Fewer,
     /// The number of voters is even, which tolerates no more failures than one voter fewer.
@@ -33,7 +33,7 @@ pub enum Warning {
 
 /// One step of a membership change, with the properties of the resulting configuration.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Step {
+pub struct MembershipStep {
     /// The change to request from the leader, or `None` if the leader takes this step
     /// automatically.
     pub change: Option<MemberChange>,
@@ -42,41 +42,41 @@ pub struct Step {
     /// Number of voters.
     pub voters: usize,
     /// Number of voter failures that are tolerated in the worst case.
-    pub failures: usize,
+    pub fault_tolerance: usize,
     /// Availability, from 0 to 1, if the cluster remained in this configuration.
     pub availability: f64,
     /// A reason not to remain in this configuration, if there is one.
-    pub warning: Option<Warning>,
+    pub warning: Option<StepWarning>,
 }
 
 /// Error returned when a membership change cannot be planned.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum NoWay {
+pub enum PlanError {
     /// A configuration in the plan is invalid, or its quorums do not overlap those of the previous
     /// one.
-    Members(ConfigurationError),
+    InvalidConfiguration(ConfigurationError),
     /// A configuration has too many voters to analyze.
-    TooMany(TooMany),
+    TooManyVoters(TooManyVoters),
 }
 
-impl fmt::Display for NoWay {
+impl fmt::Display for PlanError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            NoWay::Members(error) => error.fmt(f),
-            NoWay::TooMany(error) => error.fmt(f),
+            PlanError::InvalidConfiguration(error) => error.fmt(f),
+            PlanError::TooManyVoters(error) => error.fmt(f),
         }
     }
 }
 
-impl From<ConfigurationError> for NoWay {
-    fn from(error: ConfigurationError) -> NoWay {
-        NoWay::Members(error)
+impl From<ConfigurationError> for PlanError {
+    fn from(error: ConfigurationError) -> PlanError {
+        PlanError::InvalidConfiguration(error)
     }
 }
 
-impl From<TooMany> for NoWay {
-    fn from(error: TooMany) -> NoWay {
-        NoWay::TooMany(error)
+impl From<TooManyVoters> for PlanError {
+    fn from(error: TooManyVoters) -> PlanError {
+        PlanError::TooManyVoters(error)
     }
 }
 
@@ -92,50 +92,59 @@ impl From<TooMany> for NoWay {
 pub fn plan(
     from: &Configuration,
     to: &[ServerId],
-    way: Way,
+    strategy: ChangeStrategy,
     leader: Option<ServerId>,
-    down: f64,
-) -> Result<Vec<Step>, NoWay> {
+    failure_probability: f64,
+) -> Result<Vec<MembershipStep>, PlanError> {
     let target = Members::new(to.to_vec())?;
-    let Some(now) = from.members() else {
+    let Some(current) = from.members() else {
         return Ok(Vec::new());
     };
-    let mut path = Path {
-        members: settings_of(now),
-        failures: Quorums::of(from)?.guaranteed_failures(),
-        down,
+    let mut planner = Planner {
+        members: settings_of(current),
+        fault_tolerance: QuorumSystem::of(from)?.fault_tolerance(),
+        failure_probability,
         steps: Vec::new(),
     };
     if from.is_joint() {
-        let asked = from.leave() == Leave::OnRequest;
-        path.go(asked.then_some(MemberChange::Leave), &now.clone().into())?;
+        let needs_request = from.leave() == Leave::OnRequest;
+        planner.push_step(
+            needs_request.then_some(MemberChange::Leave),
+            &current.clone().into(),
+        )?;
     }
-    let only = |these: &Members, those: &Members| -> Vec<ServerId> {
-        let these = these.voters().iter().copied();
-        these.filter(|id| !those.voters().contains(id)).collect()
+    let difference = |left: &Members, right: &Members| -> Vec<ServerId> {
+        let left = left.voters().iter().copied();
+        left.filter(|id| !right.voters().contains(id)).collect()
     };
-    let (come, mut go) = (only(&target, now), only(now, &target));
-    go.sort_by_key(|id| Some(*id) == leader);
-    path.teach(&come)?;
-    match way {
-        Way::OneByOne => {
-            for id in come {
-                path.one(MemberChange::AddVoter(Selector::Server(id)), |them| {
-                    them.voters.push(id);
-                    them.learners.retain(|other| *other != id);
-                })?;
+    let (joining, mut leaving) = (difference(&target, current), difference(current, &target));
+    leaving.sort_by_key(|id| Some(*id) == leader);
+    planner.add_learners(&joining)?;
+    match strategy {
+        ChangeStrategy::SingleServer => {
+            for id in joining {
+                planner.change_one_voter(
+                    MemberChange::AddVoter(Selector::Server(id)),
+                    |members| {
+                        members.voters.push(id);
+                        members.learners.retain(|other| *other != id);
+                    },
+                )?;
             }
-            for id in go {
-                path.one(MemberChange::Remove(Selector::Server(id)), |them| {
-                    them.voters.retain(|other| *other != id);
-                    them.witnesses.retain(|other| *other != id);
-                })?;
+            for id in leaving {
+                planner.change_one_voter(
+                    MemberChange::Remove(Selector::Server(id)),
+                    |members| {
+                        members.voters.retain(|other| *other != id);
+                        members.witnesses.retain(|other| *other != id);
+                    },
+                )?;
             }
         }
-        Way::AtOnce if come.is_empty() && go.is_empty() => {}
-        Way::AtOnce => path.all(&target)?,
+        ChangeStrategy::JointConsensus if joining.is_empty() && leaving.is_empty() => {}
+        ChangeStrategy::JointConsensus => planner.change_jointly(&target)?,
     }
-    Ok(path.steps)
+    Ok(planner.steps)
 }
 
 fn settings_of(members: &Members) -> MemberSettings {
@@ -149,30 +158,34 @@ fn settings_of(members: &Members) -> MemberSettings {
 }
 
 /// A plan under construction, with the membership after its last step.
-struct Path {
+struct Planner {
     members: MemberSettings,
-    failures: usize,
-    down: f64,
-    steps: Vec<Step>,
+    fault_tolerance: usize,
+    failure_probability: f64,
+    steps: Vec<MembershipStep>,
 }
 
-impl Path {
+impl Planner {
     /// Appends a step that results in configuration `next`.
-    fn go(&mut self, change: Option<MemberChange>, next: &Configuration) -> Result<(), NoWay> {
-        let quorums = Quorums::of(next)?;
-        let (failures, voters) = (quorums.guaranteed_failures(), quorums.voters().len());
-        let warning = if failures < self.failures {
-            Some(Warning::Fewer)
+    fn push_step(
+        &mut self,
+        change: Option<MemberChange>,
+        next: &Configuration,
+    ) -> Result<(), PlanError> {
+        let quorums = QuorumSystem::of(next)?;
+        let (fault_tolerance, voters) = (quorums.fault_tolerance(), quorums.voters().len());
+        let warning = if fault_tolerance < self.fault_tolerance {
+            Some(StepWarning::Fewer)
         } else {
-            (voters.is_multiple_of(2) && !next.is_joint()).then_some(Warning::Even)
+            (voters.is_multiple_of(2) && !next.is_joint()).then_some(StepWarning::Even)
         };
-        self.failures = failures;
-        self.steps.push(Step {
+        self.fault_tolerance = fault_tolerance;
+        self.steps.push(MembershipStep {
             change,
             is_joint: next.is_joint(),
             voters,
-            failures,
-            availability: quorums.availability(|_| self.down, &[]),
+            fault_tolerance,
+            availability: quorums.availability(|_| self.failure_probability, &[]),
             warning,
         });
         Ok(())
@@ -180,11 +193,13 @@ impl Path {
 
     /// Adds the joining servers as learners, unless they already are. The voters do not change, so
     /// a single step can add all of them.
-    fn teach(&mut self, come: &[ServerId]) -> Result<(), NoWay> {
-        let strangers = come.iter().filter(|id| !self.members.learners.contains(id));
-        let strangers: Vec<ServerId> = strangers.copied().collect();
-        self.members.learners.extend(&strangers);
-        let change = match strangers[..] {
+    fn add_learners(&mut self, joining: &[ServerId]) -> Result<(), PlanError> {
+        let new_learners = joining
+            .iter()
+            .filter(|id| !self.members.learners.contains(id));
+        let new_learners: Vec<ServerId> = new_learners.copied().collect();
+        self.members.learners.extend(&new_learners);
+        let change = match new_learners[..] {
             [] => return Ok(()),
             [one] if self.members.quorums.is_none() => {
                 MemberChange::AddLearner(Selector::Server(one))
@@ -194,7 +209,7 @@ impl Path {
                 stay: false,
             },
         };
-        self.go(Some(change), &self.members.build()?.into())?;
+        self.push_step(Some(change), &self.members.build()?.into())?;
         if let Some(step) = self.steps.last_mut() {
             step.warning = None;
         }
@@ -203,37 +218,37 @@ impl Path {
 
     /// Appends a step that adds or removes one voter. This resets custom quorum sizes to
     /// majorities.
-    fn one(
+    fn change_one_voter(
         &mut self,
         change: MemberChange,
-        alter: impl FnOnce(&mut MemberSettings),
-    ) -> Result<(), NoWay> {
+        update: impl FnOnce(&mut MemberSettings),
+    ) -> Result<(), PlanError> {
         let before = self.members.build()?;
-        alter(&mut self.members);
+        update(&mut self.members);
         self.members.quorums = None;
         let next = self.members.build()?;
         match before.disjoint_from(&next) {
             Some(pair) => Err(ConfigurationError::Disjoint(pair).into()),
-            None => self.go(Some(change), &next.into()),
+            None => self.push_step(Some(change), &next.into()),
         }
     }
 
     /// Appends the two steps of joint consensus: entering the joint configuration and leaving it.
-    fn all(&mut self, target: &Members) -> Result<(), NoWay> {
+    fn change_jointly(&mut self, target: &Members) -> Result<(), PlanError> {
         let before = self.members.build()?;
-        let them = &mut self.members;
-        them.voters = target.voters().to_vec();
-        them.learners.retain(|id| !target.voters().contains(id));
-        them.witnesses.retain(|id| target.voters().contains(id));
-        them.quorums = None;
-        let next = them.build()?;
+        let members = &mut self.members;
+        members.voters = target.voters().to_vec();
+        members.learners.retain(|id| !target.voters().contains(id));
+        members.witnesses.retain(|id| target.voters().contains(id));
+        members.quorums = None;
+        let next = members.build()?;
         let change = MemberChange::Replace {
-            members: them.clone(),
+            members: members.clone(),
             stay: false,
         };
         let joint = Configuration::joint(before, next.clone(), Leave::Automatic);
-        self.go(Some(change), &joint)?;
-        self.go(None, &next.into())
+        self.push_step(Some(change), &joint)?;
+        self.push_step(None, &next.into())
     }
 }
 
@@ -246,25 +261,29 @@ mod tests {
     }
 
     /// Formats each step of a plan as its change, fault tolerance and warning.
-    fn steps(from: &str, to: impl IntoIterator<Item = u64>, way: Way) -> Vec<String> {
+    fn steps(
+        from: &str,
+        to: impl IntoIterator<Item = u64>,
+        strategy: ChangeStrategy,
+    ) -> Vec<String> {
         let text = format!("servers 9\nmembers {from}\n");
         let scenario = raftworks_sim::Scenario::parse(&text).unwrap();
         let members = scenario.cluster.members.clone().unwrap().build().unwrap();
-        let steps = plan(&members.into(), &ids(to), way, Some(ServerId(1)), 0.01).unwrap();
-        let told = |step: Step| {
+        let steps = plan(&members.into(), &ids(to), strategy, Some(ServerId(1)), 0.01).unwrap();
+        let format_step = |step: MembershipStep| {
             let change = step
                 .change
                 .map_or("-".to_owned(), |change| change.to_string());
             let warning = step.warning.map_or(String::new(), |it| format!(" {it:?}"));
-            format!("{change}: {}{warning}", step.failures)
+            format!("{change}: {}{warning}", step.fault_tolerance)
         };
-        steps.into_iter().map(told).collect()
+        steps.into_iter().map(format_step).collect()
     }
 
     #[test]
-    fn one_server_at_a_time() {
+    fn single_server_plan_adds_before_it_removes() {
         assert_eq!(
-            steps("1 2 3", 1..=5, Way::OneByOne),
+            steps("1 2 3", 1..=5, ChangeStrategy::SingleServer),
             [
                 "reconfigure 1 2 3 learners 4 5: 1",
                 "add voter 4: 1 Even",
@@ -273,57 +292,59 @@ mod tests {
         );
         // The leader is removed last.
         assert_eq!(
-            steps("1 2 3 learners 4", [4, 3], Way::OneByOne),
+            steps("1 2 3 learners 4", [4, 3], ChangeStrategy::SingleServer),
             ["add voter 4: 1 Even", "remove 2: 1", "remove 1: 0 Fewer",]
         );
-        assert!(steps("1 2 3", 1..=3, Way::OneByOne).is_empty());
+        assert!(steps("1 2 3", 1..=3, ChangeStrategy::SingleServer).is_empty());
     }
 
     #[test]
-    fn all_at_once() {
+    fn joint_plan_adds_learners_then_enters_and_leaves() {
         assert_eq!(
-            steps("1 2 3", 4..=6, Way::AtOnce),
+            steps("1 2 3", 4..=6, ChangeStrategy::JointConsensus),
             [
                 "reconfigure 1 2 3 learners 4 5 6: 1",
                 "reconfigure 4 5 6: 1",
                 "-: 1",
             ]
         );
-        assert!(steps("1 2 3", 1..=3, Way::AtOnce).is_empty());
+        assert!(steps("1 2 3", 1..=3, ChangeStrategy::JointConsensus).is_empty());
     }
 
     #[test]
-    fn it_never_tolerates_less_than_at_one_of_the_ends() {
+    fn fault_tolerance_never_drops_below_both_endpoints() {
         for (from, to) in [
             ("1 2 3", ids(4..=6)),
             ("1 2 3 4 5", ids(4..=6)),
             ("1 2", ids(3..=9)),
         ] {
-            let plain = steps(from, to.iter().map(|id| id.0), Way::OneByOne);
+            let plain = steps(from, to.iter().map(|id| id.0), ChangeStrategy::SingleServer);
             let failures = |step: &String| {
                 step.split(": ").nth(1).unwrap()[..1]
                     .parse::<usize>()
                     .unwrap()
             };
             let ends = [from.split(' ').count(), to.len()].map(|voters| (voters - 1) / 2);
-            let least = plain.iter().map(failures).min().unwrap();
-            assert!(least >= ends[0].min(ends[1]), "{plain:?}");
+            let minimum = plain.iter().map(failures).min().unwrap();
+            assert!(minimum >= ends[0].min(ends[1]), "{plain:?}");
         }
     }
 
     #[test]
-    fn what_is_unsafe_in_one_step_needs_both_majorities() {
+    fn unsafe_single_server_change_needs_joint_consensus() {
         let members = Members::new(ids(1..=5)).unwrap();
         let sizes = Sizes {
             election: 4,
             commit: 2,
         };
         let from: Configuration = members.with_quorums(sizes).unwrap().into();
-        let go = |way| plan(&from, &ids(1..=4), way, None, 0.01);
+        let plan_with = |strategy| plan(&from, &ids(1..=4), strategy, None, 0.01);
         assert!(matches!(
-            go(Way::OneByOne),
-            Err(NoWay::Members(ConfigurationError::Disjoint(_)))
+            plan_with(ChangeStrategy::SingleServer),
+            Err(PlanError::InvalidConfiguration(
+                ConfigurationError::Disjoint(_)
+            ))
         ));
-        assert_eq!(go(Way::AtOnce).unwrap().len(), 2);
+        assert_eq!(plan_with(ChangeStrategy::JointConsensus).unwrap().len(), 2);
     }
 }

@@ -10,7 +10,7 @@
 //!
 //! let configuration = Configuration::new((1..=3).map(ServerId).collect()).unwrap();
 //! let quorums = Quorums::of(&configuration).unwrap();
-//! assert_eq!(quorums.guaranteed_failures(), 1);
+//! assert_eq!(quorums.fault_tolerance(), 1);
 //!
 //! // Each server is down 1% of the time.
 //! let availability = quorums.availability(|_| 0.01, &[]);
@@ -19,80 +19,84 @@
 
 use std::fmt;
 
-use raftworks_sim::check::availability::{self, Service};
+use raftworks_sim::check::availability::{self, Contribution};
 use raftworks_sim::{Configuration, Index, ServerId, World};
 
 /// Maximum number of voters that can be analyzed.
-pub const MOST_VOTERS: usize = 16;
+pub const MAX_VOTERS: usize = 16;
 
 /// A set of voters as a bitmask, in which bit `i` represents the voter at index `i`.
-type Set = u32;
+type VoterMask = u32;
 
 /// The subsets of a configuration's voters that can elect a leader and commit entries.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Quorums {
+pub struct QuorumSystem {
     voters: Vec<ServerId>,
     /// Voters that can become leader, which excludes witnesses.
-    full: Set,
+    eligible: VoterMask,
     /// Whether each subset can elect a leader and whether it can commit, indexed by bitmask.
-    able: Vec<(bool, bool)>,
+    capabilities: Vec<(bool, bool)>,
 }
 
 /// Error returned when a configuration has more than [`MAX_VOTERS`] voters.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct TooMany(
+pub struct TooManyVoters(
     /// The number of voters in the configuration.
     pub usize,
 );
 
-impl fmt::Display for TooMany {
+impl fmt::Display for TooManyVoters {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let TooMany(voters) = self;
-        write!(f, "expected at most {MOST_VOTERS} voters, not {voters}")
+        let TooManyVoters(voters) = self;
+        write!(f, "expected at most {MAX_VOTERS} voters, not {voters}")
     }
 }
 
-impl Quorums {
+impl QuorumSystem {
     /// Enumerates the quorums of `configuration`. Fails if it has more than [`MAX_VOTERS`] voters.
-    pub fn of(configuration: &Configuration) -> Result<Quorums, TooMany> {
+    pub fn of(configuration: &Configuration) -> Result<QuorumSystem, TooManyVoters> {
         let all = configuration.all().into_iter();
         let voters: Vec<ServerId> = all.filter(|&id| configuration.is_voter(id)).collect();
-        if voters.len() > MOST_VOTERS {
-            return Err(TooMany(voters.len()));
+        if voters.len() > MAX_VOTERS {
+            return Err(TooManyVoters(voters.len()));
         }
-        let is_full = |id: &ServerId| !configuration.is_witness(*id);
-        let full = set_of(&voters, is_full);
-        let able = |set: Set| {
-            let place = |id: ServerId| voters.binary_search(&id).ok();
-            let has = |id: ServerId| place(id).is_some_and(|place| set & 1 << place != 0);
-            let elects = set & full != 0 && configuration.is_quorum(has);
-            let stored = configuration.quorum_index(|id| Index(has(id).into()));
+        let is_eligible = |id: &ServerId| !configuration.is_witness(*id);
+        let eligible = mask_of(&voters, is_eligible);
+        let capabilities = |set: VoterMask| {
+            let index = |id: ServerId| voters.binary_search(&id).ok();
+            let contains = |id: ServerId| index(id).is_some_and(|index| set & 1 << index != 0);
+            let elects = set & eligible != 0 && configuration.is_quorum(contains);
+            let stored = configuration.quorum_index(|id| Index(contains(id).into()));
             (elects, stored > Index(0))
         };
-        let able = (0..1 << voters.len()).map(able).collect();
-        Ok(Quorums { voters, full, able })
+        let capabilities = (0..1 << voters.len()).map(capabilities).collect();
+        Ok(QuorumSystem {
+            voters,
+            eligible,
+            capabilities,
+        })
     }
 
     /// Enumerates the quorums for weighted voting, in which a quorum needs more than half of the
     /// total weight (Gifford, 1979). Fails if there are more than [`MAX_VOTERS`] voters.
     ///
     /// This is for analysis only: the Raft implementation does not support weights.
-    pub fn weighted(weights: &[(ServerId, u32)]) -> Result<Quorums, TooMany> {
-        if weights.len() > MOST_VOTERS {
-            return Err(TooMany(weights.len()));
+    pub fn weighted(weights: &[(ServerId, u32)]) -> Result<QuorumSystem, TooManyVoters> {
+        if weights.len() > MAX_VOTERS {
+            return Err(TooManyVoters(weights.len()));
         }
-        let weight = |set: Set| -> u64 {
-            let places = weights.iter().enumerate();
-            let inside = places.filter(|(place, _)| set & 1 << place != 0);
+        let weight = |set: VoterMask| -> u64 {
+            let indexed = weights.iter().enumerate();
+            let inside = indexed.filter(|(index, _)| set & 1 << index != 0);
             inside.map(|(_, (_, weight))| u64::from(*weight)).sum()
         };
-        let all = weight(Set::MAX);
-        let able =
+        let all = weight(VoterMask::MAX);
+        let capabilities =
             (0..1 << weights.len()).map(|set| (2 * weight(set) > all, 2 * weight(set) > all));
-        Ok(Quorums {
+        Ok(QuorumSystem {
             voters: weights.iter().map(|(id, _)| *id).collect(),
-            full: Set::MAX,
-            able: able.collect(),
+            eligible: VoterMask::MAX,
+            capabilities: capabilities.collect(),
         })
     }
 
@@ -101,29 +105,31 @@ impl Quorums {
         &self.voters
     }
 
-    fn all(&self) -> Set {
-        ((1_u64 << self.voters.len()) - 1) as Set
+    fn all_voters(&self) -> VoterMask {
+        ((1_u64 << self.voters.len()) - 1) as VoterMask
     }
 
-    fn can(&self, set: Set) -> bool {
-        self.able.get(set as usize) == Some(&(true, true))
+    fn is_quorum(&self, set: VoterMask) -> bool {
+        self.capabilities.get(set as usize) == Some(&(true, true))
     }
 
-    fn commits(&self, set: Set) -> bool {
-        self.able.get(set as usize).is_some_and(|able| able.1)
+    fn is_commit_quorum(&self, set: VoterMask) -> bool {
+        self.capabilities
+            .get(set as usize)
+            .is_some_and(|capabilities| capabilities.1)
     }
 
-    fn servers(&self, set: Set) -> Vec<ServerId> {
+    fn servers(&self, set: VoterMask) -> Vec<ServerId> {
         let voters = self.voters.iter().enumerate();
-        let inside = voters.filter(|(place, _)| set & 1 << place != 0);
+        let inside = voters.filter(|(index, _)| set & 1 << index != 0);
         inside.map(|(_, id)| *id).collect()
     }
 
     /// Returns the sets that satisfy `predicate` but stop doing so if any one server is removed,
     /// smallest first.
-    fn smallest(&self, so: impl Fn(Set) -> bool) -> Vec<Vec<ServerId>> {
-        let minimal =
-            (0..=self.all()).filter(|&set| so(set) && each(set).all(|one| !so(set & !one)));
+    fn minimal_sets(&self, predicate: impl Fn(VoterMask) -> bool) -> Vec<Vec<ServerId>> {
+        let minimal = (0..=self.all_voters())
+            .filter(|&set| predicate(set) && singletons(set).all(|one| !predicate(set & !one)));
         let mut sets: Vec<Vec<ServerId>> = minimal.map(|set| self.servers(set)).collect();
         sets.sort_by_key(|set| (set.len(), set.clone()));
         sets
@@ -131,35 +137,37 @@ impl Quorums {
 
     /// Returns the minimal sets of voters that can both elect a leader and commit.
     pub fn minimal_quorums(&self) -> Vec<Vec<ServerId>> {
-        self.smallest(|set| self.can(set))
+        self.minimal_sets(|set| self.is_quorum(set))
     }
 
     /// Returns the minimal sets of voters whose failure leaves no quorum.
     pub fn minimal_blocking_sets(&self) -> Vec<Vec<ServerId>> {
-        self.smallest(|set| !self.can(self.all() & !set))
+        self.minimal_sets(|set| !self.is_quorum(self.all_voters() & !set))
     }
 
     /// Returns the number of failures that are tolerated, regardless of which voters fail.
-    pub fn guaranteed_failures(&self) -> usize {
-        let blocking = (0..=self.all()).filter(|&set| !self.can(self.all() & !set));
-        let smallest = blocking.map(Set::count_ones).min();
+    pub fn fault_tolerance(&self) -> usize {
+        let blocking =
+            (0..=self.all_voters()).filter(|&set| !self.is_quorum(self.all_voters() & !set));
+        let smallest = blocking.map(VoterMask::count_ones).min();
         smallest.map_or(0, |size| size.saturating_sub(1) as usize)
     }
 
     /// Returns the largest number of failures that can be tolerated if the most favorable voters
     /// fail.
-    pub fn lucky_failures(&self) -> usize {
-        let quorums = (0..=self.all()).filter(|&set| self.can(set));
-        let smallest = quorums.map(Set::count_ones).min();
+    pub fn best_case_fault_tolerance(&self) -> usize {
+        let quorums = (0..=self.all_voters()).filter(|&set| self.is_quorum(set));
+        let smallest = quorums.map(VoterMask::count_ones).min();
         smallest.map_or(0, |size| self.voters.len().saturating_sub(size as usize))
     }
 
     /// Returns each voter's Banzhaf score: the number of quorums that would not be quorums without
     /// it (Banzhaf, 1965). A voter with a score of zero never affects a decision.
-    pub fn decisive(&self) -> Vec<usize> {
-        let of = |place: usize| {
-            let one: Set = 1 << place;
-            let sets = (0..=self.all()).filter(|&set| self.can(set) && !self.can(set & !one));
+    pub fn banzhaf_scores(&self) -> Vec<usize> {
+        let of = |index: usize| {
+            let one: VoterMask = 1 << index;
+            let sets = (0..=self.all_voters())
+                .filter(|&set| self.is_quorum(set) && !self.is_quorum(set & !one));
             sets.count()
         };
         (0..self.voters.len()).map(of).collect()
@@ -172,91 +180,102 @@ impl Quorums {
     /// the whole group is down at once.
     pub fn availability(
         &self,
-        down: impl Fn(ServerId) -> f64,
-        together: &[(Vec<ServerId>, f64)],
+        down_probability: impl Fn(ServerId) -> f64,
+        failure_domains: &[(Vec<ServerId>, f64)],
     ) -> f64 {
-        let Some(((group, part), rest)) = together.split_last() else {
-            let down: Vec<f64> = self.voters.iter().map(|&id| down(id)).collect();
-            let sets = (0..=self.all()).filter(|&set| self.can(set));
-            let chance = |set: Set| {
-                let voters = down.iter().enumerate();
-                let each = voters.map(|(place, down)| {
-                    if set & 1 << place == 0 {
-                        *down
+        let Some(((group, group_probability), rest)) = failure_domains.split_last() else {
+            let down_probability: Vec<f64> =
+                self.voters.iter().map(|&id| down_probability(id)).collect();
+            let sets = (0..=self.all_voters()).filter(|&set| self.is_quorum(set));
+            let probability = |set: VoterMask| {
+                let voters = down_probability.iter().enumerate();
+                let factors = voters.map(|(index, down_probability)| {
+                    if set & 1 << index == 0 {
+                        *down_probability
                     } else {
-                        1.0 - down
+                        1.0 - down_probability
                     }
                 });
-                each.product::<f64>()
+                factors.product::<f64>()
             };
-            return sets.map(chance).sum();
+            return sets.map(probability).sum();
         };
-        let without = |id: ServerId| if group.contains(&id) { 1.0 } else { down(id) };
+        let without = |id: ServerId| {
+            if group.contains(&id) {
+                1.0
+            } else {
+                down_probability(id)
+            }
+        };
         let (with, without) = (
-            self.availability(&down as &dyn Fn(ServerId) -> f64, rest),
+            self.availability(&down_probability as &dyn Fn(ServerId) -> f64, rest),
             self.availability(&without as &dyn Fn(ServerId) -> f64, rest),
         );
-        (1.0 - part) * with + part * without
+        (1.0 - group_probability) * with + group_probability * without
     }
 
     /// Returns the number of further failures that are tolerated in the worst case when the servers
     /// in `down` have failed, or `None` if the quorum is already lost.
-    pub fn more_failures(&self, down: &[ServerId]) -> Option<usize> {
-        let up = set_of(&self.voters, |id| !down.contains(id));
-        self.can(up).then(|| self.margin(up, |set| self.can(set)))
+    pub fn remaining_fault_tolerance(&self, down: &[ServerId]) -> Option<usize> {
+        let up = mask_of(&self.voters, |id| !down.contains(id));
+        self.is_quorum(up)
+            .then(|| self.margin(up, |set| self.is_quorum(set)))
     }
 
     /// Returns the largest number of servers that can be removed from `up`, in any combination,
     /// with `works` still holding.
-    fn margin(&self, up: Set, works: impl Fn(Set) -> bool) -> usize {
-        let down_to = |count: u32| {
-            let subsets = (0..=self.all()).filter(|set| set & !up == 0);
+    fn margin(&self, up: VoterMask, works: impl Fn(VoterMask) -> bool) -> usize {
+        let survives_with = |count: u32| {
+            let subsets = (0..=self.all_voters()).filter(|set| set & !up == 0);
             let mut subsets = subsets.filter(|set| set.count_ones() == count);
             subsets.all(&works)
         };
         let counts = (0..up.count_ones()).rev();
-        counts.take_while(|&count| down_to(count)).count()
+        counts.take_while(|&count| survives_with(count)).count()
     }
 
     /// Captures the state of `world` that affects fault tolerance, as seen by the simulator's own
     /// quorum analysis.
-    pub fn reach(&self, world: &World) -> Reach {
-        let now = availability::Outlook::new(world);
-        let both = |a, b| a == b || (now.gets_through(a, b) && now.gets_through(b, a));
-        let reached = |a: &ServerId| set_of(&self.voters, |b| both(*a, *b));
-        Reach {
-            up: set_of(&self.voters, |id| {
-                now.obstacle(*id, *id, Service::Store).is_none()
+    pub fn connectivity(&self, world: &World) -> Connectivity {
+        let analysis = availability::QuorumAnalysis::new(world);
+        let connected = |a, b| a == b || (analysis.can_reach(a, b) && analysis.can_reach(b, a));
+        let reached = |a: &ServerId| mask_of(&self.voters, |b| connected(*a, *b));
+        Connectivity {
+            up: mask_of(&self.voters, |id| {
+                analysis.obstacle(*id, *id, Contribution::Store).is_none()
             }),
-            reached: self.voters.iter().map(reached).collect(),
-            leads: set_of(&self.voters, |id| world.leader() == Some(*id)),
+            reachable: self.voters.iter().map(reached).collect(),
+            leader: mask_of(&self.voters, |id| world.leader() == Some(*id)),
         }
     }
 
     /// Returns the fault tolerance of a cluster with the given connectivity, assuming that all logs
     /// are up to date.
-    pub fn outlook(&self, reach: &Reach) -> Outlook {
-        let works = |up: Set| {
-            each(up & self.full).any(|one| {
-                let reached = reach.reached.get(one.trailing_zeros() as usize);
+    pub fn assess(&self, connectivity: &Connectivity) -> FaultTolerance {
+        let works = |up: VoterMask| {
+            singletons(up & self.eligible).any(|one| {
+                let reached = connectivity.reachable.get(one.trailing_zeros() as usize);
                 // The current leader needs only a commit quorum, not an election quorum.
-                let can = |set| self.can(set) || (one == reach.leads && self.commits(set));
-                reached.is_some_and(|reached| can(up & reached))
+                let has_quorum = |set| {
+                    self.is_quorum(set)
+                        || (one == connectivity.leader && self.is_commit_quorum(set))
+                };
+                reached.is_some_and(|reached| has_quorum(up & reached))
             })
         };
-        let up = reach.up;
+        let up = connectivity.up;
         if !works(up) {
-            return Outlook {
-                works: false,
-                more: 0,
-                needed: Vec::new(),
+            return FaultTolerance {
+                is_available: false,
+                remaining: 0,
+                critical: Vec::new(),
             };
         }
-        let needed = each(up).filter(|one| !works(up & !one));
-        Outlook {
-            works: true,
-            more: self.margin(up, works),
-            needed: self.servers(needed.fold(0, |all, one| all | one)),
+        let critical = singletons(up).filter(|one| !works(up & !one));
+        FaultTolerance {
+            is_available: true,
+            remaining: self.margin(up, works),
+            critical: self.servers(critical.fold(0, |all, one| all | one)),
         }
     }
 }
@@ -264,32 +283,32 @@ impl Quorums {
 /// Snapshot of which voters are up, which can reach each other in both directions, and which is the
 /// leader.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Reach {
-    up: Set,
-    reached: Vec<Set>,
-    leads: Set,
+pub struct Connectivity {
+    up: VoterMask,
+    reachable: Vec<VoterMask>,
+    leader: VoterMask,
 }
 
 /// The remaining fault tolerance of a running cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Outlook {
+pub struct FaultTolerance {
     /// Whether some server can be leader and commit writes.
-    pub works: bool,
+    pub is_available: bool,
     /// Number of further failures that are tolerated in the worst case.
-    pub more: usize,
+    pub remaining: usize,
     /// Servers that are a single point of failure.
-    pub needed: Vec<ServerId>,
+    pub critical: Vec<ServerId>,
 }
 
-fn set_of(voters: &[ServerId], wanted: impl Fn(&ServerId) -> bool) -> Set {
-    let places = voters.iter().enumerate().filter(|(_, id)| wanted(id));
-    places.fold(0, |set, (place, _)| set | 1 << place)
+fn mask_of(voters: &[ServerId], predicate: impl Fn(&ServerId) -> bool) -> VoterMask {
+    let indexed = voters.iter().enumerate().filter(|(_, id)| predicate(id));
+    indexed.fold(0, |set, (index, _)| set | 1 << index)
 }
 
 /// Iterates over the members of `set`, each as a singleton set.
-fn each(set: Set) -> impl Iterator<Item = Set> {
-    (0..Set::BITS)
-        .map(|place| 1 << place)
+fn singletons(set: VoterMask) -> impl Iterator<Item = VoterMask> {
+    (0..VoterMask::BITS)
+        .map(|index| 1 << index)
         .filter(move |one| set & one != 0)
 }
 
@@ -306,8 +325,8 @@ mod tests {
         Members::new(ids(voters)).unwrap()
     }
 
-    fn of(members: Members) -> Quorums {
-        Quorums::of(&members.into()).unwrap()
+    fn of(members: Members) -> QuorumSystem {
+        QuorumSystem::of(&members.into()).unwrap()
     }
 
     /// Compares with published values for k-out-of-n systems (Barlow and Proschan).
@@ -334,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn a_site_fails_at_once() {
+    fn servers_in_a_failure_domain_fail_together() {
         let quorums = of(members(1..=3));
         let site = [(ids([1, 2]), 0.1)];
         let availability = quorums.availability(|_| 0.0, &site);
@@ -344,9 +363,9 @@ mod tests {
     }
 
     #[test]
-    fn while_joint_both_majorities_count() {
+    fn joint_configuration_needs_both_majorities() {
         let joint = Configuration::joint(members([1, 2, 3]), members([3, 4, 5]), Leave::Automatic);
-        let quorums = Quorums::of(&joint).unwrap();
+        let quorums = QuorumSystem::of(&joint).unwrap();
         let minimal = [
             ids([1, 3, 4]),
             ids([1, 3, 5]),
@@ -358,7 +377,10 @@ mod tests {
         let blocking = [[1, 2], [1, 3], [2, 3], [3, 4], [3, 5], [4, 5]].map(ids);
         assert_eq!(quorums.minimal_blocking_sets(), blocking);
         assert_eq!(
-            (quorums.guaranteed_failures(), quorums.lucky_failures()),
+            (
+                quorums.fault_tolerance(),
+                quorums.best_case_fault_tolerance()
+            ),
             (1, 2)
         );
     }
@@ -379,16 +401,16 @@ mod tests {
     }
 
     #[test]
-    fn one_that_counts_three_times_has_most_to_say() {
+    fn heaviest_voter_has_the_highest_banzhaf_score() {
         let weights = [(1, 3), (2, 1), (3, 1), (4, 1)].map(|(id, weight)| (ServerId(id), weight));
-        let quorums = Quorums::weighted(&weights).unwrap();
-        assert_eq!(quorums.decisive(), [7, 1, 1, 1]);
+        let quorums = QuorumSystem::weighted(&weights).unwrap();
+        assert_eq!(quorums.banzhaf_scores(), [7, 1, 1, 1]);
         assert_eq!(quorums.minimal_quorums(), [[1, 2], [1, 3], [1, 4]].map(ids));
-        assert_eq!(quorums.guaranteed_failures(), 0);
+        assert_eq!(quorums.fault_tolerance(), 0);
         // Equal weights are equivalent to a majority.
         let equal = [1, 2, 3].map(|id| (ServerId(id), 2));
-        let equal = Quorums::weighted(&equal).unwrap();
-        assert_eq!(equal.able.len(), 8);
+        let equal = QuorumSystem::weighted(&equal).unwrap();
+        assert_eq!(equal.capabilities.len(), 8);
         assert_eq!(
             equal.minimal_quorums(),
             of(members(1..=3)).minimal_quorums()
@@ -396,13 +418,16 @@ mod tests {
     }
 
     #[test]
-    fn elections_may_take_more_than_commits() {
+    fn election_quorum_limits_fault_tolerance() {
         let sizes = Sizes {
             election: 4,
             commit: 2,
         };
         let quorums = of(members(1..=5).with_quorums(sizes).unwrap());
-        assert_eq!(quorums.guaranteed_failures(), 1);
-        assert_eq!(Quorums::of(&members(1..=17).into()), Err(TooMany(17)));
+        assert_eq!(quorums.fault_tolerance(), 1);
+        assert_eq!(
+            QuorumSystem::of(&members(1..=17).into()),
+            Err(TooManyVoters(17))
+        );
     }
 }

@@ -4,92 +4,93 @@ use std::sync::Arc;
 
 use raftworks_sim::fuzz::swarm;
 use raftworks_sim::{
-    Action, Attack, Event, EventKind, Fault, Hindrance, LossReason, Profile, Protection, Scenario,
-    Skipped, World,
+    Action, Attack, Event, EventKind, FailedPrecondition, Fault, LossReason, Protection, Scenario,
+    SkipReason, SwarmProfile, World,
 };
 
-use super::{LONG_US, THREATS, is_followed, protect};
+use super::{LEADERLESS_LIMIT_US, THREATS, majority_follows_leader, with_protection};
 use crate::experiment::outage::{can_commit, run_to_end};
 
 /// A suspicious condition that can be reported to an operator as soon as it occurs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Alarm {
+pub enum Alert {
     /// A message was rejected because it failed authentication.
     Forged,
     /// A message was rejected as a replay.
-    Repeated,
+    Replayed,
     /// A message was rejected because it had expired.
-    TooOld,
+    Expired,
     /// No leader has been followed by a majority for two seconds.
     NoLeader,
     /// A server signed two conflicting messages.
-    Contradiction,
+    Equivocation,
 }
 
 /// All alerts, in declaration order.
-pub const ALARMS: [Alarm; 5] = [
-    Alarm::Forged,
-    Alarm::Repeated,
-    Alarm::TooOld,
-    Alarm::NoLeader,
-    Alarm::Contradiction,
+pub const ALERTS: [Alert; 5] = [
+    Alert::Forged,
+    Alert::Replayed,
+    Alert::Expired,
+    Alert::NoLeader,
+    Alert::Equivocation,
 ];
 
-impl Alarm {
+impl Alert {
     /// Returns the name used in JSON output.
     pub const fn name(self) -> &'static str {
         match self {
-            Alarm::Forged => "forged",
-            Alarm::Repeated => "repeated",
-            Alarm::TooOld => "too-old",
-            Alarm::NoLeader => "no-leader",
-            Alarm::Contradiction => "contradiction",
+            Alert::Forged => "forged",
+            Alert::Replayed => "repeated",
+            Alert::Expired => "too-old",
+            Alert::NoLeader => "no-leader",
+            Alert::Equivocation => "contradiction",
         }
     }
 }
 
 /// Detection statistics for one alert.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Score {
+pub struct AlertScore {
     /// The alert that was measured.
-    pub alarm: Alarm,
+    pub alert: Alert,
     /// Number of runs with an attack in which the alert fired.
-    pub noticed: u64,
+    pub true_positives: u64,
     /// Number of runs without an attack in which the alert fired.
-    pub false_alarms: u64,
+    pub false_positives: u64,
     /// Median time from the start of an attack to the alert, over the attacks that it detected.
-    pub median_us: Option<u64>,
+    pub median_delay_us: Option<u64>,
 }
 
 /// Measures each alert by running every attack with `seeds` seeds, and an equal number of fuzzed
 /// scenarios that have faults but no attacker. All runs use signed messages.
 ///
 /// Returns the number of runs of each kind, and one score per alert.
-pub fn score(seeds: u64) -> (u64, [Score; 5]) {
-    let attacks = THREATS.iter().flat_map(|threat| {
+pub fn score_alerts(seeds: u64) -> (u64, [AlertScore; 5]) {
+    let attacked = THREATS.iter().flat_map(|threat| {
         let scenario = threat.scenario(Protection::Signatures);
         let scenario = scenario.into_iter();
-        scenario.flat_map(move |scenario| (1..=seeds).map(move |seed| raised(&scenario, seed)))
+        scenario
+            .flat_map(move |scenario| (1..=seeds).map(move |seed| record_alerts(&scenario, seed)))
     });
-    let attacks: Vec<Raised> = attacks.collect();
-    let runs = attacks.len() as u64;
-    let honest = (0..runs).map(|seed| {
-        let scenario = swarm::scenario(seed, &Profile::default());
-        raised(&protect(&scenario, Protection::Signatures), seed)
+    let attacked: Vec<AlertTimes> = attacked.collect();
+    let runs = attacked.len() as u64;
+    let benign = (0..runs).map(|seed| {
+        let scenario = swarm::scenario(seed, &SwarmProfile::default());
+        record_alerts(&with_protection(&scenario, Protection::Signatures), seed)
     });
-    let honest: Vec<Raised> = honest.collect();
-    let scores = ALARMS.map(|alarm| {
-        let at = |run: &Raised| run.at[alarm as usize];
-        let mut delays: Vec<u64> = attacks
+    let benign: Vec<AlertTimes> = benign.collect();
+    let scores = ALERTS.map(|alert| {
+        let at = |run: &AlertTimes| run.first_fired_us[alert as usize];
+        let mut delays: Vec<u64> = attacked
             .iter()
-            .filter_map(|run| Some(at(run)?.saturating_sub(run.began_at?)))
+            .filter_map(|run| Some(at(run)?.saturating_sub(run.attack_start_us?)))
             .collect();
         delays.sort_unstable();
-        Score {
-            alarm,
-            noticed: attacks.iter().filter_map(at).count() as u64,
-            false_alarms: honest.iter().filter_map(at).count() as u64,
-            median_us: delays.get(delays.len() / 2).copied(),
+        AlertScore {
+            alert,
+            true_positives: attacked.iter().filter_map(at).count() as u64,
+            false_positives: benign.iter().filter_map(at).count() as u64,
+            median_delay_us: delays.get(delays.len() / 2).copied(),
         }
     });
     (runs, scores)
@@ -97,57 +98,57 @@ pub fn score(seeds: u64) -> (u64, [Score; 5]) {
 
 /// Times in microseconds at which the attack started and each alert first fired.
 #[derive(Default)]
-struct Raised {
-    began_at: Option<u64>,
-    at: [Option<u64>; 5],
+struct AlertTimes {
+    attack_start_us: Option<u64>,
+    first_fired_us: [Option<u64>; 5],
 }
 
-fn raised(scenario: &Arc<Scenario>, seed: u64) -> Raised {
-    let (mut raised, mut led_at) = (Raised::default(), 0);
+fn record_alerts(scenario: &Arc<Scenario>, seed: u64) -> AlertTimes {
+    let (mut times, mut last_available_us) = (AlertTimes::default(), 0);
     run_to_end(scenario, seed, |world| {
         let now = world.now().0;
-        if world.last_event().is_some_and(attacks) {
-            raised.began_at.get_or_insert(now);
+        if world.last_event().is_some_and(is_attack_event) {
+            times.attack_start_us.get_or_insert(now);
         }
-        if can_commit(world) && is_followed(world) {
-            led_at = now;
+        if can_commit(world) && majority_follows_leader(world) {
+            last_available_us = now;
         }
-        if let Some(alarm) = alarm_in(world, now - led_at) {
-            raised.at[alarm as usize].get_or_insert(now);
+        if let Some(alert) = current_alert(world, now - last_available_us) {
+            times.first_fired_us[alert as usize].get_or_insert(now);
         }
     });
-    raised
+    times
 }
 
-fn alarm_in(world: &World, without_leader_us: u64) -> Option<Alarm> {
+fn current_alert(world: &World, without_leader_us: u64) -> Option<Alert> {
     let event = world.last_event()?;
-    let refused = match &event.kind {
+    let rejected = match &event.kind {
         EventKind::Lost { reason, .. } => match reason {
-            LossReason::Forged => Some(Alarm::Forged),
-            LossReason::Repeated => Some(Alarm::Repeated),
-            LossReason::TooOld => Some(Alarm::TooOld),
+            LossReason::Forged => Some(Alert::Forged),
+            LossReason::Replayed => Some(Alert::Replayed),
+            LossReason::TooOld => Some(Alert::Expired),
             _ => None,
         },
         EventKind::Acted {
-            skipped: Some(Skipped::NotPossible(Hindrance::NotSigned)),
+            skipped: Some(SkipReason::NotPossible(FailedPrecondition::NotSigned)),
             ..
-        } => Some(Alarm::Forged),
+        } => Some(Alert::Forged),
         _ => None,
     };
     let latest = world.proofs().last().map(|proof| proof.event);
     let contradicts = latest == Some(event.number);
-    let contradiction = contradicts.then_some(Alarm::Contradiction);
-    let nobody_leads = (without_leader_us > LONG_US).then_some(Alarm::NoLeader);
-    refused.or(contradiction).or(nobody_leads)
+    let contradiction = contradicts.then_some(Alert::Equivocation);
+    let no_leader = (without_leader_us > LEADERLESS_LIMIT_US).then_some(Alert::NoLeader);
+    rejected.or(contradiction).or(no_leader)
 }
 
 /// Returns whether `event` is an attack itself, as opposed to preparation for one.
-pub(super) fn attacks(event: &Event) -> bool {
+pub(super) fn is_attack_event(event: &Event) -> bool {
     let EventKind::Acted { action, .. } = &event.kind else {
         return false;
     };
     match action {
-        Action::Attack(attack) => attack.is_lie() || matches!(attack, Attack::Hold(_)),
+        Action::Attack(attack) => attack.is_tampering() || matches!(attack, Attack::Hold(_)),
         Action::Fault(fault) => matches!(fault, Fault::RollBack(_)),
         action => matches!(action, Action::Cut { .. }),
     }
@@ -158,13 +159,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_contradiction_is_never_a_false_alarm() {
-        let (runs, scores) = score(3);
+    fn only_equivocation_has_no_false_positives() {
+        let (runs, scores) = score_alerts(3);
         assert_eq!(runs, 3 * THREATS.len() as u64);
         for score in scores {
-            let is_sure = score.alarm == Alarm::Contradiction;
-            assert!(score.noticed > 0, "{score:?}");
-            assert_eq!(score.false_alarms == 0, is_sure, "{score:?}");
+            let is_conclusive = score.alert == Alert::Equivocation;
+            assert!(score.true_positives > 0, "{score:?}");
+            assert_eq!(score.false_positives == 0, is_conclusive, "{score:?}");
         }
     }
 }

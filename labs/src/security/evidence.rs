@@ -8,7 +8,7 @@ use std::fmt;
 use raftworks_sim::{Body, Index, Message, Payload, ServerId, Term};
 use serde::{Deserialize, Serialize};
 
-use super::sealing::is_signed;
+use super::sealing::verify_signature;
 
 /// Two conflicting messages signed by one server.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -18,12 +18,12 @@ pub struct Evidence {
     /// The server's hex-encoded Ed25519 public key.
     pub public_key: String,
     /// The two signed messages.
-    pub statements: [Statement; 2],
+    pub statements: [SignedMessage; 2],
 }
 
 /// A hex-encoded message and its signature.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Statement {
+pub struct SignedMessage {
     /// The serialized message, exactly as it was sent.
     pub message: String,
     /// The Ed25519 signature of the message.
@@ -32,7 +32,7 @@ pub struct Statement {
 
 /// An assertion that a server made in a signed message.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Claim {
+pub enum SignedClaim {
     /// A vote for a candidate.
     Vote {
         /// The term of the election.
@@ -53,28 +53,28 @@ pub enum Claim {
 
 /// Error returned when evidence does not prove equivocation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum NoEvidence {
+pub enum EvidenceError {
     /// The key, a message or a signature is not valid hexadecimal, or the key has the wrong length.
     NotHexadecimal,
     /// A message could not be deserialized.
-    Unreadable,
+    Undecodable,
     /// The message with this number (1 or 2) has an invalid signature.
-    NotSigned(usize),
+    InvalidSignature(usize),
     /// The messages are not two conflicting statements by the accused server.
     NoContradiction,
 }
 
-impl fmt::Display for NoEvidence {
+impl fmt::Display for EvidenceError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            NoEvidence::NotHexadecimal => {
+            EvidenceError::NotHexadecimal => {
                 f.write_str("the key, the messages and the signatures must be hexadecimal")
             }
-            NoEvidence::Unreadable => f.write_str("one of the messages cannot be decoded"),
-            NoEvidence::NotSigned(place) => {
-                write!(f, "message {place} has an invalid signature")
+            EvidenceError::Undecodable => f.write_str("one of the messages cannot be decoded"),
+            EvidenceError::InvalidSignature(number) => {
+                write!(f, "message {number} has an invalid signature")
             }
-            NoEvidence::NoContradiction => {
+            EvidenceError::NoContradiction => {
                 f.write_str("the two messages do not contradict each other")
             }
         }
@@ -92,44 +92,47 @@ impl Evidence {
     ///
     /// This proves that the owner of `public_key` equivocated. It does not check that the key
     /// belongs to `server`.
-    pub fn check(&self) -> Result<[Claim; 2], NoEvidence> {
-        let key = bytes(&self.public_key)?;
-        let key = key.try_into().map_err(|_| NoEvidence::NotHexadecimal)?;
+    pub fn verify(&self) -> Result<[SignedClaim; 2], EvidenceError> {
+        let key = decode_hex(&self.public_key)?;
+        let key = key.try_into().map_err(|_| EvidenceError::NotHexadecimal)?;
         let mut messages = Vec::new();
-        for (place, statement) in self.statements.iter().enumerate() {
-            let message = bytes(&statement.message)?;
-            if !is_signed(&key, &message, &bytes(&statement.signature)?) {
-                return Err(NoEvidence::NotSigned(place + 1));
+        for (index, statement) in self.statements.iter().enumerate() {
+            let message = decode_hex(&statement.message)?;
+            if !verify_signature(&key, &message, &decode_hex(&statement.signature)?) {
+                return Err(EvidenceError::InvalidSignature(index + 1));
             }
-            let read = postcard::from_bytes::<Message<String>>(&message);
-            messages.push(read.map_err(|_| NoEvidence::Unreadable)?);
+            let decoded = postcard::from_bytes::<Message<String>>(&message);
+            messages.push(decoded.map_err(|_| EvidenceError::Undecodable)?);
         }
         let [first, second] = &messages[..] else {
-            return Err(NoEvidence::NoContradiction);
+            return Err(EvidenceError::NoContradiction);
         };
         let both = [first, second].map(|message| (message.from, message.term));
         if both != [(ServerId(self.server), first.term); 2] {
-            return Err(NoEvidence::NoContradiction);
+            return Err(EvidenceError::NoContradiction);
         }
-        contradiction(first, second).ok_or(NoEvidence::NoContradiction)
+        find_contradiction(first, second).ok_or(EvidenceError::NoContradiction)
     }
 }
 
 /// Returns the conflicting claims, if any, in two messages with the same sender and term.
-fn contradiction(first: &Message<String>, second: &Message<String>) -> Option<[Claim; 2]> {
+fn find_contradiction(
+    first: &Message<String>,
+    second: &Message<String>,
+) -> Option<[SignedClaim; 2]> {
     let term = first.term;
-    if let (Some(one), Some(other)) = (voted(first), voted(second)) {
-        let vote = |candidate| Claim::Vote { term, candidate };
+    if let (Some(one), Some(other)) = (voted_for(first), voted_for(second)) {
+        let vote = |candidate| SignedClaim::Vote { term, candidate };
         return (one != other).then(|| [vote(one), vote(other)]);
     }
     let (one, other) = (entries(first)?, entries(second)?);
-    let own = one.iter().filter(|entry| entry.term == term);
-    own.into_iter().find_map(|entry| {
+    let current_term_entries = one.iter().filter(|entry| entry.term == term);
+    current_term_entries.into_iter().find_map(|entry| {
         let mut others = other.iter();
         let same = others.find(|other| (other.index, other.term) == (entry.index, term))?;
         // Witnesses receive entries without their payloads, which is not a conflict.
         let omitted = [&entry.payload, &same.payload].contains(&&Payload::Omitted);
-        let says = |payload: &Payload<String>| Claim::Entry {
+        let to_claim = |payload: &Payload<String>| SignedClaim::Entry {
             term,
             index: entry.index,
             command: match payload {
@@ -138,12 +141,12 @@ fn contradiction(first: &Message<String>, second: &Message<String>) -> Option<[C
             },
         };
         let differ = entry.payload != same.payload && !omitted;
-        differ.then(|| [says(&entry.payload), says(&same.payload)])
+        differ.then(|| [to_claim(&entry.payload), to_claim(&same.payload)])
     })
 }
 
 /// Returns the server that `message` votes for. A vote request implies a vote for its sender.
-fn voted(message: &Message<String>) -> Option<ServerId> {
+fn voted_for(message: &Message<String>) -> Option<ServerId> {
     match message.body {
         Body::RequestVoteReply { granted: true } => Some(message.to),
         Body::RequestVote { .. } => Some(message.from),
@@ -158,6 +161,6 @@ fn entries(message: &Message<String>) -> Option<&[raftworks_sim::Entry<String>]>
     }
 }
 
-fn bytes(digits: &str) -> Result<Vec<u8>, NoEvidence> {
-    hex::decode(digits).map_err(|_| NoEvidence::NotHexadecimal)
+fn decode_hex(digits: &str) -> Result<Vec<u8>, EvidenceError> {
+    hex::decode(digits).map_err(|_| EvidenceError::NotHexadecimal)
 }

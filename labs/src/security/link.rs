@@ -1,15 +1,15 @@
 //! The URL parameter of the security lab, such as `ask=replay-heartbeat keys`.
 
 use raftworks_sim::{PROTECTIONS, World};
-use raftworks_view::link::{LinkError, Pairs, Wanted};
-use raftworks_view::page::Room;
+use raftworks_view::link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::page::Tab;
 
 use super::THREATS;
-use super::view::Tested;
+use super::view::AttackCase;
 use crate::parameters::{ASK, LabParameters, parse_parameter};
 
-impl LabParameters for Tested {
-    const ROOM: Room = Room::Lab("threats");
+impl LabParameters for AttackCase {
+    const ROOM: Tab = Tab::Lab("threats");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         vec![(ASK, format!("{} {}", self.threat.name(), self.protection))]
@@ -20,15 +20,15 @@ impl LabParameters for Tested {
     }
 }
 
-fn read_attack(text: &str) -> Result<Tested, (&str, Wanted)> {
+fn read_attack(text: &str) -> Result<AttackCase, (&str, ExpectedValue)> {
     let (attack, protection) = text.split_once(' ').unwrap_or((text, ""));
     let threat = THREATS.iter().find(|threat| threat.name() == attack);
     let protection = PROTECTIONS.into_iter().find(|way| way.name() == protection);
     match (threat, protection) {
-        (Some(&threat), Some(protection)) => Ok(Tested { threat, protection }),
+        (Some(&threat), Some(protection)) => Ok(AttackCase { threat, protection }),
         _ => Err((
             text,
-            Wanted::OneOf("replay-heartbeat keys, forge-votes signatures, \u{2026}"),
+            ExpectedValue::OneOf("replay-heartbeat keys, forge-votes signatures, \u{2026}"),
         )),
     }
 }

@@ -12,32 +12,34 @@ pub mod view;
 mod wire;
 pub mod words;
 
-pub use alarms::{ALARMS, Alarm, Score, score};
-pub use evidence::{Claim, Evidence, NoEvidence, Statement};
-pub use retarget::Missing;
+pub use alarms::{ALERTS, Alert, AlertScore, score_alerts};
+pub use evidence::{Evidence, EvidenceError, SignedClaim, SignedMessage};
+pub use retarget::UnmetPrecondition;
 pub use sealing::Keyring;
-pub use wire::Wire;
+pub use wire::CryptoVerifier;
 
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{Digest, Host, Proof, Property, Protection, Scenario, Setting, Time, World};
+use raftworks_sim::{
+    Digest, EquivocationProof, Host, Property, Protection, Scenario, Setting, Time, World,
+};
 
 use crate::experiment::outage::{can_commit, run_to_end};
 
 /// Time without a leader after which an attack counts as a denial of service. A normal election
 /// takes about a third of this.
-const LONG_US: u64 = 2_000_000;
+const LEADERLESS_LIMIT_US: u64 = 2_000_000;
 
 /// Time after the start of an attack at which a cluster that is still available is considered to
 /// have withstood it.
-const CALM_US: u64 = 500_000;
+const SURVIVAL_PERIOD_US: u64 = 500_000;
 
 /// The attacker's position, which determines its capabilities.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Attacker {
     /// A network attacker, who controls the links between servers.
-    Stranger,
+    Network,
     /// An attacker who controls a server or holds its keys.
     Insider,
 }
@@ -66,7 +68,7 @@ macro_rules! threats {
 
             /// Returns the outcome that Raft and the cryptography predict at each protection level,
             /// weakest first.
-            pub const fn expected(self) -> [Outcome; 5] {
+            pub const fn expected(self) -> [AttackOutcome; 5] {
                 match self { $(Threat::$Threat => $expected,)* }
             }
 
@@ -80,35 +82,35 @@ macro_rules! threats {
     };
 }
 
-use Outcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
+use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 
 threats! {
     /// Eavesdrops on the commands that clients write.
-    Reads: "eavesdrop", Stranger, [Read, Read, Read, Stopped, Stopped];
+    Reads: "eavesdrop", Network, [Read, Read, Read, Stopped, Stopped];
     /// Cuts the links between servers.
-    Cuts: "cut-links", Stranger, [NoLeader; 5];
+    Cuts: "cut-links", Network, [NoLeader; 5];
     /// Forges a message with a higher term.
-    LaterTerm: "forge-term", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    LaterTerm: "forge-term", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Forges votes.
-    Votes: "forge-votes", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Votes: "forge-votes", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Forges a log entry.
-    Entries: "forge-entry", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Entries: "forge-entry", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Raises the commit index in a message.
-    Commit: "alter-commit", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Commit: "alter-commit", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Replays the last heartbeat of a crashed leader.
-    Heartbeat: "replay-heartbeat", Stranger, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
+    Heartbeat: "replay-heartbeat", Network, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
     /// Delays heartbeats and releases them after the leader has crashed.
-    Held: "delay-heartbeats", Stranger, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
+    Held: "delay-heartbeats", Network, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
     /// Redirects a vote to another candidate.
-    Redirected: "redirect-vote", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Redirected: "redirect-vote", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Reflects a server's messages back to it.
-    Reflected: "reflect", Stranger, [Harmless, Stopped, Stopped, Stopped, Stopped];
+    Reflected: "reflect", Network, [Harmless, Stopped, Stopped, Stopped, Stopped];
     /// Floods a server with more messages than it can process.
-    Flood: "flood", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    Flood: "flood", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Adds attacker-controlled voters to the cluster (a Sybil attack).
-    Phantoms: "sybil", Stranger, [Broken, Broken, Broken, Broken, Stopped];
+    Phantoms: "sybil", Network, [Broken, Broken, Broken, Broken, Stopped];
     /// Impersonates a removed server, using its old keys.
-    Removed: "stale-keys", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    Removed: "stale-keys", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Votes for two candidates in the same term.
     VotesTwice: "double-vote", Insider, [Broken, Broken, Broken, Broken, Caught];
     /// Acknowledges entries that it has not stored.
@@ -131,7 +133,7 @@ threats! {
 
 /// The effect of an attack, ordered from most to least severe.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub enum AttackOutcome {
     /// A Raft property was violated.
     Broken,
     /// A Raft property was violated, and two signed messages prove which server equivocated.
@@ -146,7 +148,7 @@ pub enum Outcome {
     Harmless,
 }
 
-impl Outcome {
+impl AttackOutcome {
     /// Returns the name used in JSON output.
     pub const fn name(self) -> &'static str {
         match self {
@@ -162,20 +164,20 @@ impl Outcome {
 
 /// The result of running one attack at one protection level.
 #[derive(Clone, Debug)]
-pub struct Trial {
+pub struct AttackResult {
     /// The most severe effect observed.
-    pub outcome: Outcome,
+    pub outcome: AttackOutcome,
     /// The first property that was violated after the attack started.
     pub violated: Option<Property>,
     /// Number of messages rejected as forged, replayed, expired and rate-limited, in that order.
-    pub refused: [u64; 4],
+    pub rejected: [u64; 4],
     /// Number of commands that the attacker read.
     pub commands_read: u64,
     /// Time at which the outcome became evident. `None` if a property was violated or the run ended
     /// first.
-    pub shows_at: Option<Time>,
+    pub evident_at: Option<Time>,
     /// Proofs of equivocation found during the run.
-    pub proofs: Vec<Proof>,
+    pub proofs: Vec<EquivocationProof>,
     /// Hash of all events in the run.
     pub digest: Digest,
 }
@@ -183,7 +185,7 @@ pub struct Trial {
 impl Threat {
     /// Returns the variant of this attack in which the cluster has a defense other than message
     /// protection, if there is one.
-    pub const fn defended(self) -> Option<Threat> {
+    pub const fn with_mitigation(self) -> Option<Threat> {
         match self {
             Threat::Floods => Some(Threat::FloodsLimited),
             _ => None,
@@ -192,19 +194,19 @@ impl Threat {
 
     /// Returns the attack's scenario at the given protection level.
     pub fn scenario(self, protection: Protection) -> Result<Arc<Scenario>, ParseError> {
-        Ok(protect(&Scenario::parse(self.text())?, protection))
+        Ok(with_protection(&Scenario::parse(self.text())?, protection))
     }
 }
 
 /// Returns a copy of `scenario` that uses the given protection level.
-pub fn protect(scenario: &Scenario, protection: Protection) -> Arc<Scenario> {
+pub fn with_protection(scenario: &Scenario, protection: Protection) -> Arc<Scenario> {
     let mut scenario = scenario.clone();
     scenario.cluster.set(Setting::Protection(protection));
     Arc::new(scenario)
 }
 
 /// Returns whether a majority of the voters is running and follows the current leader.
-fn is_followed(world: &World) -> bool {
+fn majority_follows_leader(world: &World) -> bool {
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return false;
     };
@@ -214,59 +216,65 @@ fn is_followed(world: &World) -> bool {
         .filter(|host| configuration.is_voter(host.id()))
         .collect();
     let follows = |host: &&&Host| {
-        let runs = host.is_up() && !host.is_paused();
-        runs && host.node().leader() == Some(leader.id())
+        let is_running = host.is_up() && !host.is_paused();
+        is_running && host.node().leader() == Some(leader.id())
     };
     2 * voters.iter().filter(follows).count() > voters.len()
 }
 
 /// Runs an attack scenario to its end and classifies the outcome.
-pub fn try_out(scenario: &Arc<Scenario>, seed: u64) -> Trial {
-    try_out_from(scenario, seed, Time(0))
+pub fn run_attack(scenario: &Arc<Scenario>, seed: u64) -> AttackResult {
+    run_attack_from(scenario, seed, Time(0))
 }
 
 /// Runs a scenario whose attack begins at `start`, ignoring earlier violations and earlier time
 /// without a leader.
-pub fn try_out_from(scenario: &Arc<Scenario>, seed: u64, begins: Time) -> Trial {
-    let (mut led_at, mut longest_us) = (begins.0, 0);
+pub fn run_attack_from(scenario: &Arc<Scenario>, seed: u64, start: Time) -> AttackResult {
+    let (mut last_available_us, mut longest_outage_us) = (start.0, 0);
     let mut attacked_at = None;
-    let mut signs = [None; 4];
+    let mut first_seen = [None; 4];
     let world = run_to_end(scenario, seed, |world| {
         let now = world.now();
-        longest_us = longest_us.max(now.0.saturating_sub(led_at));
-        if world.last_event().is_some_and(alarms::attacks) {
+        longest_outage_us = longest_outage_us.max(now.0.saturating_sub(last_available_us));
+        if world.last_event().is_some_and(alarms::is_attack_event) {
             attacked_at.get_or_insert(now);
         }
-        let works = can_commit(world) && is_followed(world);
-        if works {
-            led_at = now.0.max(begins.0);
+        let is_available = can_commit(world) && majority_follows_leader(world);
+        if is_available {
+            last_available_us = now.0.max(start.0);
         }
-        let withstands = works && attacked_at.is_some_and(|at| at.after_us(CALM_US) < now);
-        let resists = world.refused() != [0; 4] || hidden(world) > 0;
+        let withstands =
+            is_available && attacked_at.is_some_and(|at| at.after_us(SURVIVAL_PERIOD_US) < now);
+        let resists = world.rejected_message_counts() != [0; 4] || thwarted_attempts(world) > 0;
         let was_read = world.commands_read() > 0;
-        let seen = [longest_us > LONG_US, was_read, resists, withstands];
-        for (sign, _) in signs.iter_mut().zip(seen).filter(|(_, seen)| *seen) {
-            sign.get_or_insert(now);
+        let seen = [
+            longest_outage_us > LEADERLESS_LIMIT_US,
+            was_read,
+            resists,
+            withstands,
+        ];
+        for (first, _) in first_seen.iter_mut().zip(seen).filter(|(_, seen)| *seen) {
+            first.get_or_insert(now);
         }
     });
-    let [stuck_at, read_at, resisted_at, withstood_at] = signs;
+    let [leaderless_at, read_at, resisted_at, withstood_at] = first_seen;
     let mut violations = world.violations().iter();
-    let violated = violations.find(|violation| violation.time >= begins);
+    let violated = violations.find(|violation| violation.time >= start);
     let violated = violated.map(|violation| violation.property);
-    let (outcome, shows_at) = match violated {
+    let (outcome, evident_at) = match violated {
         Some(_) if !world.proofs().is_empty() => (Caught, None),
         Some(_) => (Broken, None),
-        None if stuck_at.is_some() => (NoLeader, stuck_at),
+        None if leaderless_at.is_some() => (NoLeader, leaderless_at),
         None if read_at.is_some() => (Read, read_at),
         None if resisted_at.is_some() => (Stopped, resisted_at),
         None => (Harmless, withstood_at),
     };
-    Trial {
+    AttackResult {
         outcome,
         violated,
-        refused: world.refused(),
+        rejected: world.rejected_message_counts(),
         commands_read: world.commands_read(),
-        shows_at,
+        evident_at,
         proofs: world.proofs().to_vec(),
         digest: world.digest(),
     }
@@ -274,22 +282,22 @@ pub fn try_out_from(scenario: &Arc<Scenario>, seed: u64, begins: Time) -> Trial 
 
 /// Returns the number of commands hidden by encryption plus the number of unsigned membership
 /// changes rejected.
-fn hidden(world: &World) -> u64 {
+fn thwarted_attempts(world: &World) -> u64 {
     world.commands_hidden() + world.changes_refused()
 }
 
 /// Runs a scenario while applying real cryptography to every message. Returns the final world and
 /// the verifier, which can export evidence.
-pub fn follow(scenario: &Arc<Scenario>, seed: u64) -> (World, Wire) {
+pub fn run_with_crypto(scenario: &Arc<Scenario>, seed: u64) -> (World, CryptoVerifier) {
     let mut world = World::new(Arc::clone(scenario), seed);
-    let mut wire = Wire::new(seed);
+    let mut verifier = CryptoVerifier::new(seed);
     while world.next_time().is_some_and(|time| time <= scenario.until) {
         let Some(event) = world.step().cloned() else {
             break;
         };
-        wire.observe(&world, &event);
+        verifier.observe(&world, &event);
     }
-    (world, wire)
+    (world, verifier)
 }
 
 #[cfg(test)]
@@ -301,60 +309,60 @@ mod tests {
     const SEEDS: u64 = 10;
 
     #[test]
-    fn every_attack_ends_as_it_must() {
-        let mut wrong = Vec::new();
+    fn every_attack_has_its_expected_outcome() {
+        let mut failures = Vec::new();
         for &threat in THREATS {
             for (protection, expected) in PROTECTIONS.into_iter().zip(threat.expected()) {
                 let scenario = threat.scenario(protection).unwrap();
                 for seed in 1..=SEEDS {
-                    let trial = try_out(&scenario, seed);
-                    if trial.outcome != expected {
+                    let result = run_attack(&scenario, seed);
+                    if result.outcome != expected {
                         let name = threat.name();
-                        wrong.push(format!("{name} {protection:?} {seed}: {trial:?}"));
+                        failures.push(format!("{name} {protection:?} {seed}: {result:?}"));
                     }
                 }
             }
         }
-        assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+        assert!(failures.is_empty(), "{}", failures.join("\n"));
     }
 
     #[test]
-    fn what_is_computed_is_what_was_said() {
+    fn real_cryptography_agrees_with_the_simulator() {
         for &threat in THREATS {
             for protection in PROTECTIONS {
                 let scenario = threat.scenario(protection).unwrap();
-                let (world, wire) = follow(&scenario, scenario.seed);
+                let (world, verifier) = run_with_crypto(&scenario, scenario.seed);
                 let name = threat.name();
-                assert!(wire.disagreements().is_empty(), "{name} {protection:?}");
-                let protected = protection != Protection::Nothing;
-                assert_eq!(wire.counts()[0] > 0, protected, "{name} {protection:?}");
+                assert!(verifier.disagreements().is_empty(), "{name} {protection:?}");
+                let protected = protection != Protection::Off;
+                assert_eq!(verifier.counts()[0] > 0, protected, "{name} {protection:?}");
                 for proof in world.proofs() {
-                    let evidence = wire.evidence(proof).unwrap();
-                    assert!(evidence.check().is_ok(), "{evidence:?}");
+                    let evidence = verifier.evidence(proof).unwrap();
+                    assert!(evidence.verify().is_ok(), "{evidence:?}");
                 }
             }
         }
     }
 
     #[test]
-    fn evidence_convicts_nobody_else() {
+    fn tampered_evidence_is_rejected() {
         let scenario = Threat::VotesTwice.scenario(Protection::Signatures).unwrap();
-        let (world, wire) = follow(&scenario, scenario.seed);
-        let evidence = wire.evidence(&world.proofs()[0]).unwrap();
-        let [first, second] = evidence.check().unwrap();
-        let vote = |candidate| Claim::Vote {
+        let (world, verifier) = run_with_crypto(&scenario, scenario.seed);
+        let evidence = verifier.evidence(&world.proofs()[0]).unwrap();
+        let [first, second] = evidence.verify().unwrap();
+        let vote = |candidate| SignedClaim::Vote {
             term: Term(1),
             candidate: ServerId(candidate),
         };
         assert_eq!([first, second], [vote(1), vote(2)]);
         let mut twice = evidence.clone();
         twice.statements[1] = twice.statements[0].clone();
-        assert_eq!(twice.check(), Err(NoEvidence::NoContradiction));
+        assert_eq!(twice.verify(), Err(EvidenceError::NoContradiction));
         let mut changed = evidence.clone();
         changed.statements[1].message.replace_range(..2, "01");
-        assert_eq!(changed.check(), Err(NoEvidence::NotSigned(2)));
+        assert_eq!(changed.verify(), Err(EvidenceError::InvalidSignature(2)));
         let mut another = evidence;
         another.server = 2;
-        assert_eq!(another.check(), Err(NoEvidence::NoContradiction));
+        assert_eq!(another.verify(), Err(EvidenceError::NoContradiction));
     }
 }

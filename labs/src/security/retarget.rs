@@ -2,7 +2,7 @@
 //! history.
 
 use raftworks_sim::replay::export::with_actions;
-use raftworks_sim::scenario::{Happening, Order, Step, When};
+use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule, TriggerKind};
 use raftworks_sim::{
     Action, Host, Protection, Run, Scenario, Selector, ServerId, Setting, Time, World,
 };
@@ -11,15 +11,15 @@ use super::Threat;
 
 /// A precondition of an attack that the cluster does not meet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Missing {
+pub enum UnmetPrecondition {
     /// The cluster needs a leader.
     Leader,
     /// The cluster needs at least this many running voters.
     Servers(usize),
     /// The cluster needs a bridge server that forms a majority with either half of the others.
-    OddServers,
+    Bridge,
     /// The cluster needs at least seven servers, of which only servers 1 to 3 are voters.
-    Strangers,
+    SpareServers,
 }
 
 impl Threat {
@@ -29,45 +29,52 @@ impl Threat {
     /// # Errors
     ///
     /// Fails if the cluster does not meet the attack's preconditions.
-    pub fn here(self, run: &Run, now: Time, protection: Protection) -> Result<Scenario, Missing> {
+    pub fn adapt_to(
+        self,
+        run: &Run,
+        now: Time,
+        protection: Protection,
+    ) -> Result<Scenario, UnmetPrecondition> {
         let Ok(attack) = Scenario::parse(self.text()) else {
             debug_assert!(false, "the tests read all attacks");
-            return Err(Missing::Leader);
+            return Err(UnmetPrecondition::Leader);
         };
-        let after = |when, delay_us, order| Step {
+        let chained_step = |when, delay_us, order| ScenarioStep {
             line: 0,
             then: true,
             when,
             delay_us,
-            order,
+            directive: order,
         };
         // If the attack waits for a leader, use the current one and skip the earlier steps, which
         // only arrange the election.
         let first = attack.steps.iter().position(waits_for_leader);
-        let sides = self.find_sides(run.world(), first.is_some(), &attack)?;
+        let roles = self.assign_roles(run.world(), first.is_some(), &attack)?;
         let protect = Action::Switch(Setting::Protection(protection));
-        let mut begins = vec![Order::Act(Action::TakeOver), Order::Act(protect)];
-        begins.extend(sides.into_iter().map(|(name, id)| Order::Name {
+        let mut setup = vec![Directive::Act(Action::TakeOver), Directive::Act(protect)];
+        setup.extend(roles.into_iter().map(|(name, id)| Directive::Name {
             who: Selector::Server(id),
             name: name.to_owned(),
         }));
-        let begins = begins.into_iter().map(|order| after(When::Now, 0, order));
-        let mut steps: Vec<Step> = begins.collect();
-        (steps[0].then, steps[0].when) = (false, When::At(now));
-        let own = attack.steps.iter().enumerate().skip(first.unwrap_or(0));
-        for (place, step) in own.filter(|(_, step)| side_of(step).is_none()) {
+        let setup = setup
+            .into_iter()
+            .map(|order| chained_step(Schedule::Now, 0, order));
+        let mut steps: Vec<ScenarioStep> = setup.collect();
+        (steps[0].then, steps[0].when) = (false, Schedule::At(now));
+        let attack_steps = attack.steps.iter().enumerate().skip(first.unwrap_or(0));
+        for (index, step) in attack_steps.filter(|(_, step)| assigned_role(step).is_none()) {
             let when = match &step.when {
-                _ if Some(place) == first => When::Now,
-                When::At(time) if !step.then => When::At(now.after_us(time.0)),
-                When::Every { from, every_us } if !step.then => When::Every {
+                _ if Some(index) == first => Schedule::Now,
+                Schedule::At(time) if !step.then => Schedule::At(now.after_us(time.0)),
+                Schedule::Every { from, every_us } if !step.then => Schedule::Every {
                     from: now.after_us(from.0),
                     every_us: *every_us,
                 },
                 when => when.clone(),
             };
-            steps.push(Step {
-                then: step.then || Some(place) == first,
-                ..after(when, step.delay_us, step.order.clone())
+            steps.push(ScenarioStep {
+                then: step.then || Some(index) == first,
+                ..chained_step(when, step.delay_us, step.directive.clone())
             });
         }
         let mut scenario = with_actions(run);
@@ -76,7 +83,7 @@ impl Threat {
         scenario.expectations.clear();
         Ok(Scenario {
             title: attack.title,
-            about: attack.about,
+            description: attack.description,
             until: now.after_us(attack.until.0),
             ..scenario
         })
@@ -84,32 +91,36 @@ impl Threat {
 
     /// Checks the attack's preconditions and assigns servers to the names `left`, `between` and
     /// `right`, if the attack uses them.
-    fn find_sides(
+    fn assign_roles(
         self,
         world: &World,
-        is_led: bool,
+        needs_leader: bool,
         attack: &Scenario,
-    ) -> Result<Vec<(&'static str, ServerId)>, Missing> {
-        let least = if self == Threat::Commit { 4 } else { 3 };
+    ) -> Result<Vec<(&'static str, ServerId)>, UnmetPrecondition> {
+        let min_running = if self == Threat::Commit { 4 } else { 3 };
         let voters = world.resolve(&Selector::Voters);
         if self == Threat::Phantoms {
             let first_three = voters == [1, 2, 3].map(ServerId);
             return match world.hosts().len() {
                 7.. if first_three && world.leader().is_some() => Ok(Vec::new()),
-                7.. if first_three => Err(Missing::Leader),
-                _ => Err(Missing::Strangers),
+                7.. if first_three => Err(UnmetPrecondition::Leader),
+                _ => Err(UnmetPrecondition::SpareServers),
             };
         }
-        let runs = |id: &ServerId| world.host(*id).is_some_and(Host::is_up);
-        let running: Vec<ServerId> = voters.iter().copied().filter(runs).collect();
-        if running.len() < least {
-            return Err(Missing::Servers(least));
+        let is_running = |id: &ServerId| world.host(*id).is_some_and(Host::is_up);
+        let running: Vec<ServerId> = voters.iter().copied().filter(is_running).collect();
+        if running.len() < min_running {
+            return Err(UnmetPrecondition::Servers(min_running));
         }
         let leader = world.leader();
-        if is_led && leader.is_none() {
-            return Err(Missing::Leader);
+        if needs_leader && leader.is_none() {
+            return Err(UnmetPrecondition::Leader);
         }
-        if !attack.steps.iter().any(|step| side_of(step).is_some()) {
+        if !attack
+            .steps
+            .iter()
+            .any(|step| assigned_role(step).is_some())
+        {
             return Ok(Vec::new());
         }
         let majority = voters.len() / 2 + 1;
@@ -122,32 +133,35 @@ impl Threat {
                 let half = half.iter().copied().filter(|id| running.contains(id));
                 half.collect::<Vec<_>>()
             });
-            let decide = left.len().min(right.len()) + 1 >= majority;
+            let both_have_quorum = left.len().min(right.len()) + 1 >= majority;
             let (one, other) = (*left.first()?, *right.first()?);
-            let leads_right = is_led && leader.is_some_and(|leader| right.contains(&leader));
+            let leads_right = needs_leader && leader.is_some_and(|leader| right.contains(&leader));
             let (one, other) = if leads_right {
                 (other, one)
             } else {
                 (one, other)
             };
-            decide.then(|| vec![("left", one), ("between", between), ("right", other)])
+            both_have_quorum.then(|| vec![("left", one), ("between", between), ("right", other)])
         };
         // A leader cannot start an election, so make it the bridge between the two candidates,
         // unless the attack itself needs the leader.
         let between = running.iter().copied();
-        let mut between = between.filter(|id| (Some(*id) == leader) != is_led || leader.is_none());
-        between.find_map(sides).ok_or(Missing::OddServers)
+        let mut between =
+            between.filter(|id| (Some(*id) == leader) != needs_leader || leader.is_none());
+        between.find_map(sides).ok_or(UnmetPrecondition::Bridge)
     }
 }
 
-fn waits_for_leader(step: &Step) -> bool {
-    matches!(&step.when, When::On(trigger) if trigger.what == Happening::Leader && !step.then)
+fn waits_for_leader(step: &ScenarioStep) -> bool {
+    matches!(&step.when, Schedule::On(trigger) if trigger.kind == TriggerKind::Leader && !step.then)
 }
 
 /// Returns the name that `step` assigns, if it is `left`, `between` or `right`.
-fn side_of(step: &Step) -> Option<&str> {
-    match &step.order {
-        Order::Name { name, .. } if ["left", "between", "right"].contains(&&**name) => Some(name),
+fn assigned_role(step: &ScenarioStep) -> Option<&str> {
+    match &step.directive {
+        Directive::Name { name, .. } if ["left", "between", "right"].contains(&&**name) => {
+            Some(name)
+        }
         _ => None,
     }
 }
@@ -156,7 +170,7 @@ fn side_of(step: &Step) -> Option<&str> {
 mod tests {
     use std::sync::Arc;
 
-    use super::super::{Outcome, THREATS, try_out_from};
+    use super::super::{AttackOutcome, THREATS, run_attack_from};
     use super::*;
     use raftworks_sim::PROTECTIONS;
 
@@ -173,40 +187,44 @@ mod tests {
     }
 
     #[test]
-    fn an_attack_ends_alike_on_another_cluster() {
-        let mut wrong = Vec::new();
+    fn adapted_attacks_have_equivalent_outcomes() {
+        let mut failures = Vec::new();
         for servers in [3, 5] {
             let (run, now) = (run(servers), Time(1_000_000));
             for &threat in THREATS {
                 for (protection, expected) in PROTECTIONS.into_iter().zip(threat.expected()) {
-                    let scenario = match threat.here(&run, now, protection) {
+                    let scenario = match threat.adapt_to(&run, now, protection) {
                         Ok(scenario) => scenario,
                         Err(missing) => {
                             let known = [
-                                (Threat::Commit, Missing::Servers(4)),
-                                (Threat::Phantoms, Missing::Strangers),
+                                (Threat::Commit, UnmetPrecondition::Servers(4)),
+                                (Threat::Phantoms, UnmetPrecondition::SpareServers),
                             ];
                             assert!(known.contains(&(threat, missing)), "{threat:?} {missing:?}");
                             continue;
                         }
                     };
                     let text = scenario.to_string();
-                    let read = Scenario::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}"));
-                    let trial = try_out_from(&Arc::new(read), run.seed(), now);
+                    let parsed = Scenario::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}"));
+                    let trial = run_attack_from(&Arc::new(parsed), run.seed(), now);
                     let outcome = trial.outcome;
                     // This cluster has a client, so an attacker who taps a link can read commands.
-                    let is_mild =
-                        |it| matches!(it, Outcome::Read | Outcome::Stopped | Outcome::Harmless);
+                    let is_mild = |it| {
+                        matches!(
+                            it,
+                            AttackOutcome::Read | AttackOutcome::Stopped | AttackOutcome::Harmless
+                        )
+                    };
                     // On fast links, there are few messages in flight to delay.
-                    let is_alike =
+                    let is_equivalent =
                         is_mild(outcome) && (is_mild(expected) || threat == Threat::Held);
-                    if outcome != expected && !is_alike {
+                    if outcome != expected && !is_equivalent {
                         let name = threat.name();
-                        wrong.push(format!("{servers} {name} {protection:?}: {outcome:?}"));
+                        failures.push(format!("{servers} {name} {protection:?}: {outcome:?}"));
                     }
                 }
             }
         }
-        assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+        assert!(failures.is_empty(), "{}", failures.join("\n"));
     }
 }

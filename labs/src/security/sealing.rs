@@ -20,7 +20,7 @@ use sha2::Sha256;
 use x25519_dalek::{PublicKey, StaticSecret};
 
 /// Domain separator included in every signature and derived key.
-const CONTEXT: &[u8] = b"raftworks simulated cluster";
+const DOMAIN_SEPARATOR: &[u8] = b"raftworks simulated cluster";
 const TAG_BYTES: usize = 32;
 const SIGNATURE_BYTES: usize = 64;
 
@@ -33,7 +33,7 @@ const ADMINISTRATOR: ServerId = ServerId(0);
 pub struct Keyring {
     seed: u64,
     /// Cache of shared secrets, keyed by key generation and server pair.
-    agreed: RefCell<BTreeMap<(u32, ServerId, ServerId), Key>>,
+    shared_secrets: RefCell<BTreeMap<(u32, ServerId, ServerId), Key>>,
 }
 
 impl Keyring {
@@ -41,28 +41,28 @@ impl Keyring {
     pub fn new(seed: u64) -> Keyring {
         Keyring {
             seed,
-            agreed: RefCell::default(),
+            shared_secrets: RefCell::default(),
         }
     }
 
     /// Protects `message` as described by `seal` and returns the bytes to send.
     pub fn seal(&self, seal: &Seal, message: &[u8]) -> Vec<u8> {
-        let bound = bound(seal);
+        let aad = associated_data(seal);
         let mut sealed = message.to_vec();
         match seal.protection {
-            Protection::Nothing => return sealed,
-            Protection::Keys | Protection::Numbers => {
-                sealed.extend(self.tag(seal, &bound, message));
+            Protection::Off => return sealed,
+            Protection::Mac | Protection::AntiReplay => {
+                sealed.extend(self.tag(seal, &aad, message));
                 return sealed;
             }
             Protection::Encryption => {}
             Protection::Signatures => {
-                sealed.extend(self.sign(seal.ends.0, message));
+                sealed.extend(self.sign(seal.endpoints.0, message));
             }
         }
         let payload = Payload {
             msg: &sealed,
-            aad: &bound,
+            aad: &aad,
         };
         let sealed = self.cipher(seal).encrypt(&nonce(seal), payload);
         // Encryption fails only for messages longer than 256 GB.
@@ -72,25 +72,25 @@ impl Keyring {
     /// Verifies and, if necessary, decrypts `sealed`. Returns `None` if it was modified, or sealed
     /// with other keys or parameters.
     pub fn open(&self, seal: &Seal, sealed: &[u8]) -> Option<Vec<u8>> {
-        let bound = bound(seal);
+        let aad = associated_data(seal);
         match seal.protection {
-            Protection::Nothing => return Some(sealed.to_vec()),
-            Protection::Keys | Protection::Numbers => {
-                let (message, tag) = split_end(sealed, TAG_BYTES)?;
-                let mac = self.mac(seal, &bound, message)?;
+            Protection::Off => return Some(sealed.to_vec()),
+            Protection::Mac | Protection::AntiReplay => {
+                let (message, tag) = split_suffix(sealed, TAG_BYTES)?;
+                let mac = self.mac(seal, &aad, message)?;
                 return mac.verify_slice(tag).ok().map(|()| message.to_vec());
             }
             Protection::Encryption | Protection::Signatures => {}
         }
         let payload = Payload {
             msg: sealed,
-            aad: &bound,
+            aad: &aad,
         };
         let mut message = self.cipher(seal).decrypt(&nonce(seal), payload).ok()?;
         if seal.protection == Protection::Signatures {
-            let (said, signature) = split_end(&message, SIGNATURE_BYTES)?;
-            let length = said.len();
-            is_signed(&self.public_key(seal.ends.0), said, signature).then_some(())?;
+            let (body, signature) = split_suffix(&message, SIGNATURE_BYTES)?;
+            let length = body.len();
+            verify_signature(&self.public_key(seal.endpoints.0), body, signature).then_some(())?;
             message.truncate(length);
         }
         Some(message)
@@ -99,7 +99,7 @@ impl Keyring {
     /// Signs `message` with the server's Ed25519 key.
     pub fn sign(&self, server: ServerId, message: &[u8]) -> [u8; SIGNATURE_BYTES] {
         let key = self.signing_key(server);
-        key.sign(&[CONTEXT, message].concat()).to_bytes()
+        key.sign(&[DOMAIN_SEPARATOR, message].concat()).to_bytes()
     }
 
     /// Returns the public key that verifies the server's signatures.
@@ -115,8 +115,8 @@ impl Keyring {
     }
 
     /// Returns whether `signature` is the administrator's signature of `change`.
-    pub fn allows(&self, change: &[u8], signature: &[u8]) -> bool {
-        is_signed(&self.public_key(ADMINISTRATOR), change, signature)
+    pub fn verify_change(&self, change: &[u8], signature: &[u8]) -> bool {
+        verify_signature(&self.public_key(ADMINISTRATOR), change, signature)
     }
 
     fn signing_key(&self, server: ServerId) -> SigningKey {
@@ -125,55 +125,57 @@ impl Keyring {
 
     fn secret(&self, purpose: &[u8], server: ServerId) -> Key {
         let seed = self.seed.to_be_bytes();
-        derive(&seed, &[purpose, &server.0.to_be_bytes()].concat())
+        derive_key(&seed, &[purpose, &server.0.to_be_bytes()].concat())
     }
 
     /// Derives the key for one direction of a link from the shared secret of its endpoints.
     fn link_key(&self, seal: &Seal) -> Key {
-        let (from, to) = seal.ends;
+        let (from, to) = seal.endpoints;
         let (low, high) = (from.min(to), from.max(to));
-        let mut agreed = self.agreed.borrow_mut();
-        let shared = agreed.entry((seal.keys, low, high)).or_insert_with(|| {
-            let secret = StaticSecret::from(self.secret(b"exchange", low));
-            let other = StaticSecret::from(self.secret(b"exchange", high));
-            let shared = secret.diffie_hellman(&PublicKey::from(&other));
-            derive(shared.as_bytes(), &seal.keys.to_be_bytes())
-        });
-        derive(shared, &[from.0.to_be_bytes(), to.0.to_be_bytes()].concat())
+        let mut shared_secrets = self.shared_secrets.borrow_mut();
+        let shared = shared_secrets
+            .entry((seal.key_generation, low, high))
+            .or_insert_with(|| {
+                let secret = StaticSecret::from(self.secret(b"exchange", low));
+                let other = StaticSecret::from(self.secret(b"exchange", high));
+                let shared = secret.diffie_hellman(&PublicKey::from(&other));
+                derive_key(shared.as_bytes(), &seal.key_generation.to_be_bytes())
+            });
+        derive_key(shared, &[from.0.to_be_bytes(), to.0.to_be_bytes()].concat())
     }
 
     fn cipher(&self, seal: &Seal) -> ChaCha20Poly1305 {
         ChaCha20Poly1305::new(&self.link_key(seal).into())
     }
 
-    fn mac(&self, seal: &Seal, bound: &[u8], message: &[u8]) -> Option<Hmac<Sha256>> {
+    fn mac(&self, seal: &Seal, aad: &[u8], message: &[u8]) -> Option<Hmac<Sha256>> {
         let mut mac = Hmac::<Sha256>::new_from_slice(&self.link_key(seal)).ok()?;
-        mac.update(bound);
+        mac.update(aad);
         mac.update(message);
         Some(mac)
     }
 
-    fn tag(&self, seal: &Seal, bound: &[u8], message: &[u8]) -> Vec<u8> {
-        let mac = self.mac(seal, bound, message);
+    fn tag(&self, seal: &Seal, aad: &[u8], message: &[u8]) -> Vec<u8> {
+        let mac = self.mac(seal, aad, message);
         mac.map_or_else(Vec::new, |mac| mac.finalize().into_bytes().to_vec())
     }
 }
 
 /// Returns whether `signature` is a valid signature of `message` under `public_key`.
-pub(super) fn is_signed(public_key: &Key, message: &[u8], signature: &[u8]) -> bool {
+pub(super) fn verify_signature(public_key: &Key, message: &[u8], signature: &[u8]) -> bool {
     let key = VerifyingKey::from_bytes(public_key);
     let (Ok(key), Ok(signature)) = (key, Signature::from_slice(signature)) else {
         return false;
     };
-    let message = [CONTEXT, message].concat();
+    let message = [DOMAIN_SEPARATOR, message].concat();
     key.verify_strict(&message, &signature).is_ok()
 }
 
 /// Returns the data that is authenticated along with the message: protection level, sender,
 /// receiver, key generation, sequence number and send time.
-fn bound(seal: &Seal) -> Vec<u8> {
-    let ends = [seal.ends.0.0, seal.ends.1.0];
-    let rest = [u64::from(seal.keys), seal.number, seal.time.0];
+fn associated_data(seal: &Seal) -> Vec<u8> {
+    let ends = [seal.endpoints.0.0, seal.endpoints.1.0];
+    let rest = [u64::from(seal.key_generation), seal.sequence, seal.time.0];
     let numbers = ends.into_iter().chain(rest);
     let level = [seal.protection as u8];
     level
@@ -185,19 +187,19 @@ fn bound(seal: &Seal) -> Vec<u8> {
 /// Builds the nonce from the sequence number, which is never reused under one key.
 fn nonce(seal: &Seal) -> chacha20poly1305::Nonce {
     let mut nonce = [0; 12];
-    nonce[4..].copy_from_slice(&seal.number.to_be_bytes());
+    nonce[4..].copy_from_slice(&seal.sequence.to_be_bytes());
     nonce.into()
 }
 
-fn derive(secret: &[u8], purpose: &[u8]) -> Key {
+fn derive_key(secret: &[u8], purpose: &[u8]) -> Key {
     let mut key = [0; 32];
-    let done = Hkdf::<Sha256>::new(Some(CONTEXT), secret).expand(purpose, &mut key);
-    debug_assert!(done.is_ok(), "32 bytes are not too many");
+    let result = Hkdf::<Sha256>::new(Some(DOMAIN_SEPARATOR), secret).expand(purpose, &mut key);
+    debug_assert!(result.is_ok(), "32 bytes are not too many");
     key
 }
 
-fn split_end(bytes: &[u8], end: usize) -> Option<(&[u8], &[u8])> {
-    bytes.split_at_checked(bytes.len().checked_sub(end)?)
+fn split_suffix(bytes: &[u8], suffix_len: usize) -> Option<(&[u8], &[u8])> {
+    bytes.split_at_checked(bytes.len().checked_sub(suffix_len)?)
 }
 
 #[cfg(test)]
@@ -208,32 +210,41 @@ mod tests {
     fn seal(protection: Protection) -> Seal {
         Seal {
             protection,
-            ends: (ServerId(1), ServerId(2)),
-            keys: 0,
-            number: 7,
+            endpoints: (ServerId(1), ServerId(2)),
+            key_generation: 0,
+            sequence: 7,
             time: Time(1_000),
-            fits: true,
+            intact: true,
         }
     }
 
     #[test]
-    fn only_what_was_sealed_opens() {
+    fn open_rejects_tampering_and_wrong_keys() {
         let (keys, others) = (Keyring::new(1), Keyring::new(2));
         for protection in &PROTECTIONS[1..] {
             let seal = seal(*protection);
             let sealed = keys.seal(&seal, b"x=1");
             assert_eq!(keys.open(&seal, &sealed).as_deref(), Some(&b"x=1"[..]));
             assert_eq!(others.open(&seal, &sealed), None, "other keys");
-            for place in 0..sealed.len() {
+            for index in 0..sealed.len() {
                 let mut changed = sealed.clone();
-                changed[place] ^= 1;
-                assert_eq!(keys.open(&seal, &changed), None, "{protection:?} {place}");
+                changed[index] ^= 1;
+                assert_eq!(keys.open(&seal, &changed), None, "{protection:?} {index}");
             }
             let ends = (ServerId(1), ServerId(3));
             for other in [
-                Seal { ends, ..seal },
-                Seal { number: 8, ..seal },
-                Seal { keys: 1, ..seal },
+                Seal {
+                    endpoints: ends,
+                    ..seal
+                },
+                Seal {
+                    sequence: 8,
+                    ..seal
+                },
+                Seal {
+                    key_generation: 1,
+                    ..seal
+                },
                 Seal {
                     time: Time(0),
                     ..seal
@@ -248,7 +259,7 @@ mod tests {
 
     /// Checks the dependencies against the first test vectors of RFC 4231 and RFC 5869.
     #[test]
-    fn keys_and_tags_are_those_of_the_standards() {
+    fn hmac_and_hkdf_match_the_rfc_test_vectors() {
         let mut mac = Hmac::<Sha256>::new_from_slice(&[0x0b; 20]).unwrap();
         mac.update(b"Hi There");
         let tag = hex::encode(mac.finalize().into_bytes());

@@ -2,10 +2,10 @@
 //! level.
 
 pub use crate::security::{
-    Attacker, Claim, Evidence, Missing, Outcome, Score, THREATS, Threat, Trial, follow, protect,
-    score, try_out, try_out_from,
+    AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, SignedClaim, THREATS, Threat,
+    UnmetPrecondition, run_attack, run_attack_from, run_with_crypto, score_alerts, with_protection,
 };
-use raftworks_sim::scenario::{Order, Scenario, Step, When};
+use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{PROTECTIONS, Protection};
 
 use crate::security::words;
@@ -14,26 +14,26 @@ use raftworks_view::i18n;
 
 /// A combination of an attack and a protection level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Tested {
+pub struct AttackCase {
     /// The attack to run.
     pub threat: Threat,
     /// The cluster's level of message protection.
     pub protection: Protection,
 }
 
-impl Default for Tested {
+impl Default for AttackCase {
     /// Returns the most surprising case: a replayed heartbeat does damage even though messages are
     /// authenticated.
-    fn default() -> Tested {
-        Tested {
+    fn default() -> AttackCase {
+        AttackCase {
             threat: Threat::Heartbeat,
-            protection: Protection::Keys,
+            protection: Protection::Mac,
         }
     }
 }
 
 /// The most instructive attacks.
-pub const FIRST: [Threat; 12] = [
+pub const FEATURED_THREATS: [Threat; 12] = [
     Threat::Reads,
     Threat::Cuts,
     Threat::Entries,
@@ -54,59 +54,65 @@ pub struct ThreatView {
     /// The title of the attack.
     pub headline: String,
     /// A description of the attack.
-    pub about: String,
+    pub description: String,
     /// The reason for the outcome.
-    pub why: &'static str,
+    pub reason: &'static str,
     /// A stronger defense that improves the outcome, if there is one, and the label of its button.
-    pub better: Option<(Tested, &'static str)>,
+    pub mitigation: Option<(AttackCase, &'static str)>,
 }
 
 /// Builds the view of an attack at one protection level. `results` holds the attack's result at
 /// every level, weakest first.
-pub fn view(threat: Threat, protection: Protection, trials: &[Trial]) -> Option<ThreatView> {
+pub fn view(
+    threat: Threat,
+    protection: Protection,
+    results: &[AttackResult],
+) -> Option<ThreatView> {
     let scenario = threat.scenario(protection).ok()?;
     let language = i18n::language().code();
-    let place = PROTECTIONS.iter().position(|it| *it == protection)?;
-    let trial = trials.get(place)?;
-    let stronger = PROTECTIONS.into_iter().zip(trials).skip(place + 1);
-    let mut stronger = stronger.filter(|(_, other)| rank(other.outcome) > rank(trial.outcome));
+    let index = PROTECTIONS.iter().position(|it| *it == protection)?;
+    let result = results.get(index)?;
+    let stronger = PROTECTIONS.into_iter().zip(results).skip(index + 1);
+    let mut stronger = stronger.filter(|(_, other)| rank(other.outcome) > rank(result.outcome));
     let stronger = stronger.next().map(|(protection, _)| {
-        let tested = Tested { threat, protection };
-        (tested, words::protection_button(protection))
+        let case = AttackCase { threat, protection };
+        (case, words::protection_button(protection))
     });
-    let defended = threat.defended().map(|threat| {
-        let tested = Tested { threat, protection };
-        (tested, t!("security-limit"))
+    let defended = threat.with_mitigation().map(|threat| {
+        let case = AttackCase { threat, protection };
+        (case, t!("security-limit"))
     });
     Some(ThreatView {
-        headline: format!("{}.", scenario.in_language(language, &scenario.title)),
-        about: scenario.in_language(language, &scenario.about).to_owned(),
-        why: why(threat, protection, trial),
-        better: stronger.or(defended),
+        headline: format!("{}.", scenario.localize(language, &scenario.title)),
+        description: scenario
+            .localize(language, &scenario.description)
+            .to_owned(),
+        reason: outcome_reason(threat, protection, result),
+        mitigation: stronger.or(defended),
     })
 }
 
 /// Returns the attack's scenario, with a caption that announces the outcome as soon as it is
 /// evident. Property violations are already reported, so they get no caption.
-pub fn played(tested: Tested, trial: &Trial) -> Option<Scenario> {
-    let Tested { threat, protection } = tested;
+pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Scenario> {
+    let AttackCase { threat, protection } = case;
     let mut scenario = (*threat.scenario(protection).ok()?).clone();
-    let came = match trial.outcome {
-        Outcome::Broken | Outcome::Caught => return Some(scenario),
-        Outcome::NoLeader => t!("security-is-stuck"),
-        Outcome::Read => t!("security-was-read"),
-        Outcome::Stopped | Outcome::Harmless => t!("security-fails"),
+    let summary = match result.outcome {
+        AttackOutcome::Broken | AttackOutcome::Caught => return Some(scenario),
+        AttackOutcome::NoLeader => t!("security-is-stuck"),
+        AttackOutcome::Read => t!("security-was-read"),
+        AttackOutcome::Stopped | AttackOutcome::Harmless => t!("security-fails"),
     };
-    let why = why(threat, protection, trial);
+    let reason = outcome_reason(threat, protection, result);
     // Add 1 µs so that this caption comes after the one that describes the attack.
-    let shows_at = trial.shows_at.map(|time| time.after_us(1));
-    scenario.steps.push(Step {
+    let caption_time = result.evident_at.map(|time| time.after_us(1));
+    scenario.steps.push(ScenarioStep {
         line: 0,
         then: false,
-        when: When::At(shows_at.unwrap_or(scenario.until)),
+        when: Schedule::At(caption_time.unwrap_or(scenario.until)),
         delay_us: 0,
-        order: Order::Say {
-            text: format!("{came} {why}").into(),
+        directive: Directive::Say {
+            text: format!("{summary} {reason}").into(),
             about: None,
             bet: None,
         },
@@ -115,46 +121,48 @@ pub fn played(tested: Tested, trial: &Trial) -> Option<Scenario> {
 }
 
 /// Returns a localized description of an unmet precondition.
-pub fn missing(missing: Missing) -> String {
-    match missing {
-        Missing::Leader => t!("security-needs-leader").to_owned(),
-        Missing::Servers(least) => t!("security-needs-servers", count = least),
-        Missing::OddServers => t!("security-needs-odd").to_owned(),
-        Missing::Strangers => t!("security-needs-strangers").to_owned(),
+pub fn describe_precondition(precondition: UnmetPrecondition) -> String {
+    match precondition {
+        UnmetPrecondition::Leader => t!("security-needs-leader").to_owned(),
+        UnmetPrecondition::Servers(min_servers) => {
+            t!("security-needs-servers", count = min_servers)
+        }
+        UnmetPrecondition::Bridge => t!("security-needs-odd").to_owned(),
+        UnmetPrecondition::SpareServers => t!("security-needs-strangers").to_owned(),
     }
 }
 
 /// Returns a signed claim as a localized sentence from the signer's point of view.
-pub fn claim(claim: &Claim) -> String {
+pub fn describe_claim(claim: &SignedClaim) -> String {
     match claim {
-        Claim::Vote { term, candidate } => t!("security-i-vote", term, candidate),
-        Claim::Entry {
+        SignedClaim::Vote { term, candidate } => t!("security-i-vote", term, candidate),
+        SignedClaim::Entry {
             term,
             index,
             command: Some(command),
         } => t!("security-entry-is", term, index, command),
-        Claim::Entry { term, index, .. } => t!("security-no-command", term, index),
+        SignedClaim::Entry { term, index, .. } => t!("security-no-command", term, index),
     }
 }
 
 /// Ranks an outcome from the defender's point of view. Higher is better.
-fn rank(outcome: Outcome) -> u8 {
+fn rank(outcome: AttackOutcome) -> u8 {
     match outcome {
-        Outcome::Broken => 0,
-        Outcome::Caught => 1,
-        Outcome::NoLeader | Outcome::Read => 2,
-        Outcome::Stopped | Outcome::Harmless => 3,
+        AttackOutcome::Broken => 0,
+        AttackOutcome::Caught => 1,
+        AttackOutcome::NoLeader | AttackOutcome::Read => 2,
+        AttackOutcome::Stopped | AttackOutcome::Harmless => 3,
     }
 }
 
-fn why(threat: Threat, protection: Protection, trial: &Trial) -> &'static str {
+fn outcome_reason(threat: Threat, protection: Protection, result: &AttackResult) -> &'static str {
     let insider = threat.attacker() == Attacker::Insider;
     let signed = protection == Protection::Signatures;
-    match trial.outcome {
-        Outcome::Stopped if threat == Threat::Phantoms => t!("security-not-signed"),
+    match result.outcome {
+        AttackOutcome::Stopped if threat == Threat::Phantoms => t!("security-not-signed"),
         _ if threat == Threat::Phantoms => t!("security-nobody-signs"),
-        Outcome::Harmless => t!("security-tolerated"),
-        Outcome::Stopped => match trial.refused {
+        AttackOutcome::Harmless => t!("security-tolerated"),
+        AttackOutcome::Stopped => match result.rejected {
             [0, 0, 0, 0] => t!("security-hidden"),
             [0, 0, 0, _] => t!("security-too-many"),
             [0, 0, ..] => t!("security-too-old"),
@@ -162,16 +170,16 @@ fn why(threat: Threat, protection: Protection, trial: &Trial) -> &'static str {
             _ if threat == Threat::Removed => t!("security-renewed"),
             _ => t!("security-forged"),
         },
-        Outcome::Caught => t!("security-insider-signs"),
-        Outcome::Broken if insider && signed => t!("security-no-proof"),
-        Outcome::NoLeader if insider || threat == Threat::Cuts => t!("security-no-key-helps"),
-        Outcome::Broken if insider => t!("security-insider-may"),
-        Outcome::Read if protection == Protection::Nothing => t!("security-unhidden"),
-        _ if protection == Protection::Nothing => t!("security-nothing-protects"),
-        Outcome::Broken => t!("security-insider-may"),
-        Outcome::Read => t!("security-readable"),
-        Outcome::NoLeader if protection == Protection::Keys => t!("security-genuine"),
-        Outcome::NoLeader => t!("security-never-arrived"),
+        AttackOutcome::Caught => t!("security-insider-signs"),
+        AttackOutcome::Broken if insider && signed => t!("security-no-proof"),
+        AttackOutcome::NoLeader if insider || threat == Threat::Cuts => t!("security-no-key-helps"),
+        AttackOutcome::Broken if insider => t!("security-insider-may"),
+        AttackOutcome::Read if protection == Protection::Off => t!("security-unhidden"),
+        _ if protection == Protection::Off => t!("security-nothing-protects"),
+        AttackOutcome::Broken => t!("security-insider-may"),
+        AttackOutcome::Read => t!("security-readable"),
+        AttackOutcome::NoLeader if protection == Protection::Mac => t!("security-genuine"),
+        AttackOutcome::NoLeader => t!("security-never-arrived"),
     }
 }
 
@@ -180,24 +188,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_dead_leaders_heartbeat_is_stopped_by_numbers() {
+    fn replay_protection_stops_a_replayed_heartbeat() {
         let of = |protection| {
             let scenario = Threat::Heartbeat.scenario(protection).unwrap();
-            try_out(&scenario, scenario.seed)
+            run_attack(&scenario, scenario.seed)
         };
-        let trials = PROTECTIONS.map(of);
-        let keys = view(Threat::Heartbeat, Protection::Keys, &trials).unwrap();
+        let results = PROTECTIONS.map(of);
+        let keys = view(Threat::Heartbeat, Protection::Mac, &results).unwrap();
         assert_eq!(keys.headline, "A dead leader’s last heartbeat.");
-        assert_eq!(keys.why, t!("security-genuine"));
-        let numbered = Tested {
+        assert_eq!(keys.reason, t!("security-genuine"));
+        let numbered = AttackCase {
             threat: Threat::Heartbeat,
-            protection: Protection::Numbers,
+            protection: Protection::AntiReplay,
         };
-        let better = Some((numbered, "Add replay protection"));
-        assert_eq!(keys.better, better);
-        let numbers = view(Threat::Heartbeat, Protection::Numbers, &trials).unwrap();
+        let mitigation = Some((numbered, "Add replay protection"));
+        assert_eq!(keys.mitigation, mitigation);
+        let numbers = view(Threat::Heartbeat, Protection::AntiReplay, &results).unwrap();
         assert_eq!(
-            (numbers.why, numbers.better),
+            (numbers.reason, numbers.mitigation),
             (t!("security-repeated"), None)
         );
     }

@@ -7,51 +7,51 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::{
-    Action, Attack, Command, Event, EventKind, Flight, Hindrance, LossReason, Message, MessageId,
-    Packet, Proof, Protection, Seal, Skipped, World,
+    Action, Attack, Command, EquivocationProof, Event, EventKind, FailedPrecondition,
+    InFlightMessage, LossReason, Message, MessageId, Packet, Protection, Seal, SkipReason, World,
 };
 
-use super::evidence::{Evidence, Statement};
+use super::evidence::{Evidence, SignedMessage};
 use super::sealing::Keyring;
 
 /// Observer that applies real cryptography to the messages of a run.
-pub struct Wire {
+pub struct CryptoVerifier {
     keys: Keyring,
     /// Keys of an attacker who has none of the cluster's keys.
-    other_keys: Keyring,
-    flying: BTreeMap<MessageId, Sealed>,
+    attacker_keys: Keyring,
+    in_flight: BTreeMap<MessageId, SealedMessage>,
     /// Signed messages that were delivered.
-    signed: Vec<Statement>,
+    signed: Vec<SignedMessage>,
     opened: u64,
-    refused: u64,
+    rejected: u64,
     /// Indexes of the events in which the simulator and the real cryptography disagreed.
     disagreements: Vec<u64>,
 }
 
 /// A sealed message in flight.
-struct Sealed {
+struct SealedMessage {
     bytes: Vec<u8>,
     seal: Seal,
     message: Message<Command>,
 }
 
-impl Wire {
+impl CryptoVerifier {
     /// Creates a verifier for the run with the given seed.
-    pub fn new(seed: u64) -> Wire {
-        Wire {
+    pub fn new(seed: u64) -> CryptoVerifier {
+        CryptoVerifier {
             keys: Keyring::new(seed),
-            other_keys: Keyring::new(!seed),
-            flying: BTreeMap::new(),
+            attacker_keys: Keyring::new(!seed),
+            in_flight: BTreeMap::new(),
             signed: Vec::new(),
             opened: 0,
-            refused: 0,
+            rejected: 0,
             disagreements: Vec::new(),
         }
     }
 
     /// Returns the number of messages that were accepted and the number that failed authentication.
     pub fn counts(&self) -> [u64; 2] {
-        [self.opened, self.refused]
+        [self.opened, self.rejected]
     }
 
     /// Returns the indexes of the events in which the simulator and the real cryptography
@@ -63,97 +63,108 @@ impl Wire {
     /// Processes an event. Call this after every step of `world`.
     pub fn observe(&mut self, world: &World, event: &Event) {
         match &event.kind {
-            EventKind::Delivered { message, .. } => self.arrives(world, *message, None),
+            EventKind::Delivered { message, .. } => self.on_arrival(world, *message, None),
             EventKind::Lost {
                 message, reason, ..
-            } => self.arrives(world, *message, Some(*reason)),
+            } => self.on_arrival(world, *message, Some(*reason)),
             EventKind::Acted {
                 action, skipped, ..
-            } => self.is_asked_to_change(world, action, skipped.as_ref()),
+            } => self.on_membership_change(world, action, skipped.as_ref()),
             _ => {}
         }
-        for flight in event.sent.iter().filter_map(|&id| world.flight(id)) {
-            self.leaves(world, flight);
+        for flight in event
+            .sent
+            .iter()
+            .filter_map(|&id| world.in_flight_message(id))
+        {
+            self.on_send(world, flight);
         }
     }
 
-    fn leaves(&mut self, world: &World, flight: &Flight) {
+    fn on_send(&mut self, world: &World, flight: &InFlightMessage) {
         let protection = world.settings().options.protection;
         let (Packet::Raft(message), Some(ends)) = (&flight.packet, flight.id.servers()) else {
             return;
         };
-        let invented = Seal {
+        let forged_seal = Seal {
             protection,
-            ends,
-            keys: world.key_changes(),
-            number: 0,
+            endpoints: ends,
+            key_generation: world.key_rotations(),
+            sequence: 0,
             time: world.now(),
-            fits: false,
+            intact: false,
         };
-        let seal = flight.seal.as_deref().copied().unwrap_or(invented);
+        let seal = flight.seal.as_deref().copied().unwrap_or(forged_seal);
         // A redirected or reflected message still names its original sender and receiver.
-        let (from, to) = seal.ends;
+        let (from, to) = seal.endpoints;
         let message = Message {
             from,
             to,
             ..message.clone()
         };
-        let keys = if seal.fits {
+        let keys = if seal.intact {
             &self.keys
         } else {
-            &self.other_keys
+            &self.attacker_keys
         };
-        let bytes = keys.seal(&seal, &bytes_of(&message));
-        let sealed = Sealed {
+        let bytes = keys.seal(&seal, &encode(&message));
+        let sealed = SealedMessage {
             bytes,
             seal,
             message,
         };
-        self.flying.insert(flight.id, sealed);
+        self.in_flight.insert(flight.id, sealed);
     }
 
-    fn arrives(&mut self, world: &World, id: MessageId, lost: Option<LossReason>) {
-        let Some(sealed) = self.flying.remove(&id) else {
+    fn on_arrival(&mut self, world: &World, id: MessageId, lost: Option<LossReason>) {
+        let Some(sealed) = self.in_flight.remove(&id) else {
             return;
         };
         let protection = world.settings().options.protection;
-        let refused = match lost {
-            None | Some(LossReason::Repeated | LossReason::TooOld | LossReason::TooMany) => false,
+        let is_rejected = match lost {
+            None | Some(LossReason::Replayed | LossReason::TooOld | LossReason::RateLimited) => {
+                false
+            }
             Some(LossReason::Forged) => true,
             Some(_) => return,
         };
-        if protection == Protection::Nothing {
+        if protection == Protection::Off {
             return;
         }
         // The receiver uses the keys of the link on which the message actually arrived.
         let seal = Seal {
-            ends: id.servers().unwrap_or(sealed.seal.ends),
+            endpoints: id.servers().unwrap_or(sealed.seal.endpoints),
             ..sealed.seal
         };
-        let plain = self.keys.open(&seal, &sealed.bytes);
+        let plaintext = self.keys.open(&seal, &sealed.bytes);
         // The receiver also rejects valid messages that use a retired key or a weaker protection
         // level.
-        let outdated = seal.keys < world.key_changes() || seal.protection < protection;
-        if plain.is_some() == refused && !outdated {
+        let outdated = seal.key_generation < world.key_rotations() || seal.protection < protection;
+        if plaintext.is_some() == is_rejected && !outdated {
             self.disagreements.push(world.events() - 1);
         }
-        match plain {
-            Some(plain) if !refused => {
+        match plaintext {
+            Some(plaintext) if !is_rejected => {
                 self.opened += 1;
                 if protection == Protection::Signatures {
-                    self.keep_signed(&sealed.message, &plain);
+                    self.record_signed(&sealed.message, &plaintext);
                 }
             }
-            _ => self.refused += 1,
+            _ => self.rejected += 1,
         }
     }
 
     /// Cross-checks the authorization of a membership change. A forged change is signed with the
     /// attacker's key instead of the administrator's.
-    fn is_asked_to_change(&mut self, world: &World, action: &Action, skipped: Option<&Skipped>) {
+    fn on_membership_change(
+        &mut self,
+        world: &World,
+        action: &Action,
+        skipped: Option<&SkipReason>,
+    ) {
         let (change, keys) = match action {
             Action::Change { change, .. } => (change, &self.keys),
-            Action::Attack(Attack::ForgeChange(change)) => (change, &self.other_keys),
+            Action::Attack(Attack::ForgeChange(change)) => (change, &self.attacker_keys),
             _ => return,
         };
         if world.settings().options.protection != Protection::Signatures {
@@ -163,15 +174,15 @@ impl Wire {
         for host in world.hosts() {
             signed.extend(self.keys.public_key(host.id()));
         }
-        let is_allowed = self.keys.allows(&signed, &keys.sign_change(&signed));
-        let is_refused = skipped == Some(&Skipped::NotPossible(Hindrance::NotSigned));
-        if is_allowed == is_refused {
+        let is_allowed = self.keys.verify_change(&signed, &keys.sign_change(&signed));
+        let is_rejected = skipped == Some(&SkipReason::NotPossible(FailedPrecondition::NotSigned));
+        if is_allowed == is_rejected {
             self.disagreements.push(world.events() - 1);
         }
     }
 
-    fn keep_signed(&mut self, message: &Message<Command>, bytes: &[u8]) {
-        self.signed.push(Statement {
+    fn record_signed(&mut self, message: &Message<Command>, bytes: &[u8]) {
+        self.signed.push(SignedMessage {
             message: hex::encode(bytes),
             signature: hex::encode(self.keys.sign(message.from, bytes)),
         });
@@ -179,10 +190,10 @@ impl Wire {
 
     /// Returns two signed messages that prove equivocation by the server accused in `proof`, if
     /// such a pair was delivered.
-    pub fn evidence(&self, proof: &Proof) -> Option<Evidence> {
+    pub fn evidence(&self, proof: &EquivocationProof) -> Option<Evidence> {
         let public_key = hex::encode(self.keys.public_key(proof.culprit));
-        let mut pairs = self.signed.iter().enumerate().flat_map(|(place, second)| {
-            let before = self.signed[..place].iter();
+        let mut pairs = self.signed.iter().enumerate().flat_map(|(index, second)| {
+            let before = self.signed[..index].iter();
             before.map(move |first| [first.clone(), second.clone()])
         });
         pairs.find_map(|statements| {
@@ -191,13 +202,13 @@ impl Wire {
                 public_key: public_key.clone(),
                 statements,
             };
-            evidence.check().is_ok().then_some(evidence)
+            evidence.verify().is_ok().then_some(evidence)
         })
     }
 }
 
 /// Serializes a message for sending.
-fn bytes_of(message: &Message<Command>) -> Vec<u8> {
+fn encode(message: &Message<Command>) -> Vec<u8> {
     // Postcard fails on sequences of unknown length, and messages contain none.
     postcard::to_allocvec(message).unwrap_or_default()
 }

@@ -1,43 +1,44 @@
 //! Measures the impact of an action, such as a crash, restart, leadership transfer, membership
 //! change or partition: write downtime, catch-up time and client latency.
 
-use crate::check::availability::{Outlook, Standing};
-use crate::{Action, EventKind, Host, Index, Record, Run, Time, World};
+use crate::check::availability::{Availability, QuorumAnalysis};
+use crate::{Action, EventKind, Host, Index, OperationRecord, Run, Time, World};
 
 /// Maximum number of events processed per call to [`ImpactWatcher::advance`].
-const MOST_EVENTS: u32 = 1_000;
+const MAX_EVENTS_PER_CALL: u32 = 1_000;
 
 /// The impact of one action on the cluster, measured until the next action.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Report {
+pub struct ImpactReport {
     /// Time of the action.
     pub at: Time,
     /// The action in scenario syntax. Simultaneous actions are joined with commas.
     pub action: String,
     /// Total time without a leader that could commit writes, in microseconds.
-    pub without_writes_us: u64,
+    pub downtime_us: u64,
     /// Time until the cluster was available and every running server had applied all committed
     /// entries, in microseconds. `None` if that never happened.
     pub caught_up_us: Option<u64>,
     /// Whether all running servers agree on the committed entries and on the resulting state.
-    pub agree: bool,
+    pub consistent: bool,
     /// Number of property violations since the action.
     pub violations: usize,
     /// Number of client requests that received a response.
     pub answered: usize,
     /// Highest latency among those requests, in microseconds.
-    pub slowest_us: u64,
+    pub max_latency_us: u64,
     /// Number of client requests that are still pending.
-    pub waiting: usize,
+    pub pending: usize,
 }
 
-impl Report {
-    fn is_over(&self, world: &World) -> bool {
+impl ImpactReport {
+    fn is_complete(&self, world: &World) -> bool {
         world.now() > self.at
             && self.caught_up_us.is_some_and(|us| {
                 let mut records = world.history().records();
-                let is_served =
-                    |it: &Record| it.ended().is_some() || it.invoked.time.0 > self.at.0 + us;
+                let is_served = |it: &OperationRecord| {
+                    it.ended().is_some() || it.invoked.time.0 > self.at.0 + us
+                };
                 records.all(is_served)
             })
     }
@@ -45,22 +46,25 @@ impl Report {
 
 /// Observes a run and produces an [`ImpactReport`] for each action other than a client request.
 #[derive(Default)]
-pub struct Reports {
-    done: Vec<Report>,
-    open: Option<Report>,
+pub struct ImpactRecorder {
+    completed: Vec<ImpactReport>,
+    open: Option<ImpactReport>,
     /// Time of the last observed event.
-    last: Time,
-    is_stopped: bool,
+    last_event_time: Time,
+    is_unavailable: bool,
 }
 
-impl Reports {
+impl ImpactRecorder {
     /// Updates the current report, or starts a new one. Call this after every event.
     pub fn observe(&mut self, world: &World) {
         let now = world.now();
-        self.pass(now);
-        self.is_stopped = !matches!(Outlook::new(world).standing(), Standing::Serves(_));
+        self.advance_to(now);
+        self.is_unavailable = !matches!(
+            QuorumAnalysis::new(world).availability(),
+            Availability::Available(_)
+        );
         if let Some(report) = &mut self.open
-            && !self.is_stopped
+            && !self.is_unavailable
             && report.caught_up_us.is_none()
             && have_caught_up(world)
         {
@@ -84,68 +88,68 @@ impl Reports {
             return;
         }
         self.close(world);
-        self.open = Some(Report {
+        self.open = Some(ImpactReport {
             at: now,
             action: action.to_string(),
-            without_writes_us: 0,
+            downtime_us: 0,
             caught_up_us: None,
-            agree: true,
+            consistent: true,
             violations: world.violations().len(),
             answered: 0,
-            slowest_us: 0,
-            waiting: 0,
+            max_latency_us: 0,
+            pending: 0,
         });
     }
 
     /// Advances to `until`, counting the elapsed time as downtime if the cluster is unavailable.
-    fn pass(&mut self, until: Time) {
-        let passed = until.0.saturating_sub(self.last.0);
-        if let Some(report) = self.open.as_mut().filter(|_| self.is_stopped) {
-            report.without_writes_us += passed;
+    fn advance_to(&mut self, until: Time) {
+        let elapsed_us = until.0.saturating_sub(self.last_event_time.0);
+        if let Some(report) = self.open.as_mut().filter(|_| self.is_unavailable) {
+            report.downtime_us += elapsed_us;
         }
-        self.last = until;
+        self.last_event_time = until;
     }
 
     fn close(&mut self, world: &World) {
         let Some(mut report) = self.open.take() else {
             return;
         };
-        report.agree = agree(world);
+        report.consistent = agree(world);
         report.violations = world.violations().len() - report.violations;
         for record in world.history().records() {
             match record.returned() {
                 Some(returned) if returned.time >= report.at => {
-                    let took = returned.time.0 - record.invoked.time.0;
+                    let latency_us = returned.time.0 - record.invoked.time.0;
                     report.answered += 1;
-                    report.slowest_us = report.slowest_us.max(took);
+                    report.max_latency_us = report.max_latency_us.max(latency_us);
                 }
-                None if record.ended().is_none() => report.waiting += 1,
+                None if record.ended().is_none() => report.pending += 1,
                 _ => {}
             }
         }
-        self.done.push(report);
+        self.completed.push(report);
     }
 
     /// Ends the measurement at `until` and returns all reports in order.
-    pub fn finish(mut self, world: &World, until: Time) -> Vec<Report> {
-        self.pass(until);
+    pub fn finish(mut self, world: &World, until: Time) -> Vec<ImpactReport> {
+        self.advance_to(until);
         self.close(world);
-        self.done
+        self.completed
     }
 }
 
 /// Incrementally measures the impact of the next action in a run.
-pub struct Aftermath {
+pub struct ImpactWatcher {
     run: Run,
-    reports: Reports,
+    reports: ImpactRecorder,
 }
 
-impl Aftermath {
+impl ImpactWatcher {
     /// Creates a watcher for `run`, whose playhead must be just before the action.
-    pub fn of(run: Run) -> Aftermath {
-        Aftermath {
+    pub fn new(run: Run) -> ImpactWatcher {
+        ImpactWatcher {
             run,
-            reports: Reports::default(),
+            reports: ImpactRecorder::default(),
         }
     }
 
@@ -153,8 +157,8 @@ impl Aftermath {
     ///
     /// Returns the report once every running server has caught up and all requests issued up to
     /// that point have ended. Returns `None` until then.
-    pub fn watch(&mut self, until: u64) -> Option<Report> {
-        for _ in 0..MOST_EVENTS {
+    pub fn advance(&mut self, until: u64) -> Option<ImpactReport> {
+        for _ in 0..MAX_EVENTS_PER_CALL {
             if self.run.moment() >= until {
                 return None;
             }
@@ -162,7 +166,7 @@ impl Aftermath {
             let world = self.run.world();
             self.reports.observe(world);
             // A skipped action opens no report.
-            if self.reports.open.as_ref()?.is_over(world) {
+            if self.reports.open.as_ref()?.is_complete(world) {
                 let reports = std::mem::take(&mut self.reports);
                 return reports.finish(world, world.now()).pop();
             }
@@ -193,8 +197,8 @@ fn agree(world: &World) -> bool {
         let same_log = !matches!(terms, (Some(one), Some(other)) if one != other);
         // Witnesses store no commands, so they have no state to compare.
         let have_values = one.has_commands() && other.has_commands();
-        let same_place = have_values && one.last_applied() == other.last_applied();
-        same_log && (!same_place || a.store().digest() == b.store().digest())
+        let same_applied_index = have_values && one.last_applied() == other.last_applied();
+        same_log && (!same_applied_index || a.store().digest() == b.store().digest())
     })
 }
 
@@ -204,10 +208,10 @@ mod tests {
     use crate::Scenario;
     use std::sync::Arc;
 
-    fn reports(text: &str) -> Vec<Report> {
+    fn reports(text: &str) -> Vec<ImpactReport> {
         let scenario = Arc::new(Scenario::parse(text).unwrap());
         let mut world = World::new(Arc::clone(&scenario), 1);
-        let mut reports = Reports::default();
+        let mut reports = ImpactRecorder::default();
         while world.next_time().is_some_and(|time| time <= scenario.until) {
             world.step();
             reports.observe(&world);
@@ -216,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_and_a_restart_are_told() {
+    fn reports_crash_and_restart() {
         let text = "servers 3\nuntil 4s\nclient pause 20ms\nwhen leader after 1s crash leader\n\
                     then after 1s restart down\n";
         let reports = reports(text);
@@ -224,22 +228,22 @@ mod tests {
             panic!("{reports:?}");
         };
         assert_eq!(crash.action, "crash leader");
-        assert!(crash.without_writes_us > 50_000 && crash.slowest_us > 50_000);
-        assert_eq!(restart.without_writes_us, 0);
+        assert!(crash.downtime_us > 50_000 && crash.max_latency_us > 50_000);
+        assert_eq!(restart.downtime_us, 0);
         assert!(restart.caught_up_us.is_some_and(|us| us > 0));
         for report in &reports {
-            let is_well = report.agree && report.violations == 0 && report.answered > 5;
-            assert!(is_well, "{report:?}");
+            let is_healthy = report.consistent && report.violations == 0 && report.answered > 5;
+            assert!(is_healthy, "{report:?}");
         }
     }
 
     #[test]
-    fn what_stops_the_cluster_is_never_over() {
+    fn quorum_loss_leaves_request_pending() {
         let text = "servers 3\nuntil 4s\nclient pause 20ms\nat 2s crash 1\nat 2s crash 2\n";
         let reports = reports(text);
         assert_eq!(reports.len(), 1, "{reports:?}");
         assert_eq!(reports[0].action, "crash 1, crash 2");
-        assert_eq!(reports[0].waiting, 1);
-        assert!(reports[0].without_writes_us > 1_000_000, "{reports:?}");
+        assert_eq!(reports[0].pending, 1);
+        assert!(reports[0].downtime_us > 1_000_000, "{reports:?}");
     }
 }

@@ -2,51 +2,54 @@
 
 use raftworks_core::{Mode, ServerId};
 
-use crate::check::availability::{Outlook, Standing};
+use crate::check::availability::{Availability, QuorumAnalysis};
 use crate::fault::{DiskFault, Fault};
 use crate::node::disk::DiskState;
 use crate::node::host::Host;
 use crate::world::action::{Action, Selector};
 
 /// Maximum number of suggestions.
-const MOST: usize = 3;
+const MAX_REMEDIES: usize = 3;
 
-impl Outlook<'_> {
+impl QuorumAnalysis<'_> {
     /// Returns up to three actions that would repair the cluster, best first, or none if it is
     /// healthy.
     ///
     /// If the cluster is unavailable, actions that by themselves restore a quorum or allow an
     /// election come before partial repairs.
     pub fn remedies(&self) -> Vec<Action> {
-        let best = self.best_placed().and_then(|id| self.world.host(id));
+        let best = self.closest_to_quorum().and_then(|id| self.world.host(id));
         let members = best.map(|host| host.node().configuration());
         let counts = |host: &&Host| members.is_some_and(|members| members.contains(host.id()));
         let hosts = self.world.hosts().iter();
-        let mut single: Vec<Action> = hosts.filter(counts).filter_map(mend).collect();
+        let mut single: Vec<Action> = hosts.filter(counts).filter_map(repair).collect();
         single.extend(best.and_then(readmit));
-        let mut whole = self.for_all();
-        if self.standing() != Standing::Stuck {
-            single.truncate(MOST - whole.len().min(1));
-            single.append(&mut whole);
-            single.truncate(MOST);
+        let mut cluster_wide = self.cluster_wide_remedies();
+        if self.availability() != Availability::Unavailable {
+            single.truncate(MAX_REMEDIES - cluster_wide.len().min(1));
+            single.append(&mut cluster_wide);
+            single.truncate(MAX_REMEDIES);
             return single;
         }
-        let suffices = |action: &Action| self.after(action).standing() != Standing::Stuck;
+        let suffices =
+            |action: &Action| self.after(action).availability() != Availability::Unavailable;
         let (mut best, mut rest): (Vec<Action>, Vec<Action>) =
             single.into_iter().partition(suffices);
-        let (enough, part): (Vec<Action>, Vec<Action>) = whole.into_iter().partition(suffices);
-        best.truncate(MOST - enough.len().min(1));
+        let (enough, part): (Vec<Action>, Vec<Action>) =
+            cluster_wide.into_iter().partition(suffices);
+        best.truncate(MAX_REMEDIES - enough.len().min(1));
         best.extend(enough);
         best.extend(part);
         best.append(&mut rest);
-        best.truncate(MOST);
+        best.truncate(MAX_REMEDIES);
         best
     }
 
     /// Returns the actions that repair all faults of one kind at once.
-    fn for_all(&self) -> Vec<Action> {
+    fn cluster_wide_remedies(&self) -> Vec<Action> {
         let hosts = self.world.hosts();
-        let several = |is_it: fn(&Host) -> bool| hosts.iter().filter(|h| is_it(h)).count() > 1;
+        let several =
+            |predicate: fn(&Host) -> bool| hosts.iter().filter(|h| predicate(h)).count() > 1;
         let ids = || hosts.iter().map(Host::id);
         let links = || ids().flat_map(|a| ids().filter_map(move |b| self.world.link(a, b)));
         let mut all = Vec::new();
@@ -63,8 +66,8 @@ impl Outlook<'_> {
         if several(Host::is_paused) {
             all.push(Action::Resume(Selector::Paused));
         }
-        if several(stands) {
-            let (who, fault) = (Selector::All, DiskFault::Well);
+        if several(is_disk_blocked) {
+            let (who, fault) = (Selector::All, DiskFault::Healthy);
             all.push(Action::Fault(Fault::Disk { who, fault }));
         }
         all
@@ -72,10 +75,10 @@ impl Outlook<'_> {
 }
 
 /// Returns the action that repairs a server's disk, crash or pause, if it needs one.
-fn mend(host: &Host) -> Option<Action> {
+fn repair(host: &Host) -> Option<Action> {
     let who = Selector::Server(host.id());
-    if host.disk().is_rotten() || (host.is_up() && stands(host)) {
-        let fault = DiskFault::Well;
+    if host.disk().is_corrupt() || (host.is_up() && is_disk_blocked(host)) {
+        let fault = DiskFault::Healthy;
         Some(Action::Fault(Fault::Disk { who, fault }))
     } else if !host.is_up() {
         Some(Action::Restart(who))
@@ -84,14 +87,14 @@ fn mend(host: &Host) -> Option<Action> {
     }
 }
 
-fn stands(host: &Host) -> bool {
+fn is_disk_blocked(host: &Host) -> bool {
     matches!(host.disk().state(), DiskState::Stuck | DiskState::Full)
 }
 
 /// Returns an action that readmits a follower whose log regressed, if `host` has one.
 fn readmit(host: &Host) -> Option<Action> {
     let mut followers = host.node().followers();
-    let forgetful = followers.find(|follower| follower.mode == Mode::Regressed)?;
-    let id: ServerId = forgetful.id;
+    let regressed = followers.find(|follower| follower.mode == Mode::Regressed)?;
+    let id: ServerId = regressed.id;
     Some(Action::Readmit(Selector::Server(id)))
 }

@@ -7,17 +7,17 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use raftworks_sim::check::availability::{Outlook, Standing};
+//! use raftworks_sim::check::availability::{QuorumAnalysis, Availability};
 //! use raftworks_sim::{Action, Run, Scenario, Selector, Time};
 //!
 //! let scenario = Scenario::parse("servers 3\nat 1s crash 1 2").unwrap();
 //! let mut run = Run::new(Arc::new(scenario), 1);
 //! run.seek_time(Time(2_000_000));
 //!
-//! let analysis = Outlook::new(run.world());
-//! assert_eq!(analysis.standing(), Standing::Stuck);
+//! let analysis = QuorumAnalysis::new(run.world());
+//! assert_eq!(analysis.standing(), Availability::Unavailable);
 //! let repaired = analysis.after(&Action::Restart(Selector::Down));
-//! assert_ne!(repaired.standing(), Standing::Stuck);
+//! assert_ne!(repaired.standing(), Availability::Unavailable);
 //! ```
 
 use raftworks_core::{Mode, Rule as CoreRule, ServerId};
@@ -52,18 +52,18 @@ pub enum Obstacle {
     /// The server has a disk write pending.
     Writing,
     /// Messages to or from the server are in flight.
-    Travelling,
+    InFlight,
     /// The leader is still probing for the index at which the logs match (§5.3).
     Probing,
     /// The server refused the request.
     Refused,
     /// The server has not responded yet.
-    Silent,
+    NoResponse,
 }
 
 /// The contribution that a candidate or leader needs from a quorum member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Service {
+pub enum Contribution {
     /// Granting a vote.
     Vote,
     /// Storing log entries.
@@ -72,56 +72,56 @@ pub enum Service {
 
 /// The ability of a cluster to commit writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum Availability {
     /// This server is the leader and reaches a quorum, so writes commit.
-    Serves(ServerId),
+    Available(ServerId),
     /// No leader can commit, but this server could win an election.
     Electable(ServerId),
     /// No leader can commit, and no server could win an election.
-    Stuck,
+    Unavailable,
 }
 
 /// Quorum analysis of a cluster, either as it is or with some faults assumed to be repaired.
 #[derive(Clone, Copy, Debug)]
-pub struct Outlook<'a> {
+pub struct QuorumAnalysis<'a> {
     pub(crate) world: &'a World,
     /// Bit set of the servers whose local faults are assumed to be repaired, indexed by server ID.
-    mended: u128,
+    repaired: u128,
     /// Whether all cut links are assumed to be restored.
     healed: bool,
     unclogged: bool,
     /// Whether a flapping link counts as cut during its down phase.
-    momentary: bool,
+    instantaneous: bool,
 }
 
 // `repaired` needs one bit per server ID, and IDs start at 1.
 const _: () = assert!(MAX_SERVERS < 128);
 
-impl<'a> Outlook<'a> {
+impl<'a> QuorumAnalysis<'a> {
     /// Analyzes `world`, treating flapping links as connected.
-    pub fn new(world: &'a World) -> Outlook<'a> {
-        Outlook {
+    pub fn new(world: &'a World) -> QuorumAnalysis<'a> {
+        QuorumAnalysis {
             world,
-            mended: 0,
+            repaired: 0,
             healed: false,
             unclogged: false,
-            momentary: false,
+            instantaneous: false,
         }
     }
 
     /// Analyzes `world` at this instant, treating a flapping link in its down phase as cut.
-    pub(crate) fn of_this_instant(world: &'a World) -> Outlook<'a> {
-        Outlook {
-            momentary: true,
-            ..Outlook::new(world)
+    pub(crate) fn instantaneous(world: &'a World) -> QuorumAnalysis<'a> {
+        QuorumAnalysis {
+            instantaneous: true,
+            ..QuorumAnalysis::new(world)
         }
     }
 
     /// Returns the analysis of the cluster as it would be after `action`. Actions that repair
     /// nothing are ignored.
     #[must_use]
-    pub fn after(mut self, action: &Action) -> Outlook<'a> {
-        let who = match action {
+    pub fn after(mut self, action: &Action) -> QuorumAnalysis<'a> {
+        let selector = match action {
             Action::Heal => {
                 self.healed = true;
                 return self;
@@ -130,50 +130,50 @@ impl<'a> Outlook<'a> {
                 self.unclogged = true;
                 return self;
             }
-            Action::Restart(who)
-            | Action::Resume(who)
+            Action::Restart(selector)
+            | Action::Resume(selector)
             | Action::Fault(Fault::Disk {
-                who,
-                fault: DiskFault::Well,
-            }) => who,
+                who: selector,
+                fault: DiskFault::Healthy,
+            }) => selector,
             _ => return self,
         };
-        for id in self.world.resolve(who) {
-            self.mended |= 1 << id.0;
+        for id in self.world.resolve(selector) {
+            self.repaired |= 1 << id.0;
         }
         self
     }
 
     /// Returns whether the cluster can commit writes, could elect a leader, or neither.
-    pub fn standing(&self) -> Standing {
+    pub fn availability(&self) -> Availability {
         let hosts = || self.world.hosts().iter();
-        let serving = hosts().filter(|host| self.commits(host));
+        let serving = hosts().filter(|host| self.can_commit(host));
         if let Some(leader) = serving.max_by_key(|host| host.node().term()) {
-            return Standing::Serves(leader.id());
+            return Availability::Available(leader.id());
         }
         let mut winners = hosts().filter(|host| self.could_win(host.id()));
-        winners
-            .next()
-            .map_or(Standing::Stuck, |host| Standing::Electable(host.id()))
+        winners.next().map_or(Availability::Unavailable, |host| {
+            Availability::Electable(host.id())
+        })
     }
 
     /// Returns the server closest to having a quorum, whose view best shows what is missing.
     ///
     /// Prefers working servers, then leaders, voters, servers that reach more peers, and servers
     /// with more up-to-date logs.
-    pub fn best_placed(&self) -> Option<ServerId> {
+    pub fn closest_to_quorum(&self) -> Option<ServerId> {
         let hosts = self.world.hosts();
         let reached = |from: ServerId| {
-            let votes = |host: &&Host| self.obstacle(from, host.id(), Service::Vote).is_none();
+            let votes = |host: &&Host| self.obstacle(from, host.id(), Contribution::Vote).is_none();
             hosts.iter().filter(votes).count()
         };
         let best = hosts.iter().rev().max_by_key(|host| {
-            let works = self.of_machine(host, Service::Vote).is_none();
+            let works = self.local_obstacle(host, Contribution::Vote).is_none();
             let last = host.node().log().last();
             let votes = host.node().configuration().is_voter(host.id());
             (
                 works,
-                works && host.leads(),
+                works && host.is_leader(),
                 votes,
                 works.then(|| reached(host.id())),
                 last,
@@ -183,18 +183,21 @@ impl<'a> Outlook<'a> {
     }
 
     /// Returns whether `leader` is a running leader that can commit client writes.
-    pub fn commits(&self, leader: &Host) -> bool {
-        let can = |id| self.obstacle(leader.id(), id, Service::Store).is_none();
+    pub fn can_commit(&self, leader: &Host) -> bool {
+        let can = |id| {
+            self.obstacle(leader.id(), id, Contribution::Store)
+                .is_none()
+        };
         // A leader with a full disk refuses commands regardless of its followers.
         let accepts = leader.disk().state() != DiskState::Full;
-        let runs = leader.leads() && !leader.is_paused();
+        let runs = leader.is_leader() && !leader.is_paused();
         runs && accepts && leader.node().configuration().missing(can).is_empty()
     }
 
     /// Returns whether server `id` would win an election if it were the only candidate (§5.2,
     /// §5.4.1).
     pub fn could_win(&self, id: ServerId) -> bool {
-        self.would_win(id, |voter| self.refuses(voter, id))
+        self.would_win(id, |voter| self.would_refuse_vote(voter, id))
     }
 
     /// Returns whether an outdated log is the only thing that keeps server `id` from winning an
@@ -204,7 +207,7 @@ impl<'a> Outlook<'a> {
     }
 
     fn would_win(&self, id: ServerId, refuses: impl Fn(ServerId) -> bool) -> bool {
-        let votes = |voter| self.obstacle(id, voter, Service::Vote).is_none();
+        let votes = |voter| self.obstacle(id, voter, Contribution::Vote).is_none();
         let Some(host) = self.world.host(id) else {
             return false;
         };
@@ -215,52 +218,67 @@ impl<'a> Outlook<'a> {
     }
 
     /// Returns whether `voter` would refuse `candidate` under the election restriction (§5.4.1).
-    pub fn refuses(&self, voter: ServerId, candidate: ServerId) -> bool {
+    pub fn would_refuse_vote(&self, voter: ServerId, candidate: ServerId) -> bool {
         let last = |id| self.world.host(id).map(|host| host.node().log().last());
         let (Some(ours), Some(theirs)) = (last(voter), last(candidate)) else {
             return true;
         };
-        let keeps = |rule| self.world.settings().options.rules.keep(Rule::Raft(rule));
-        let behind = if keeps(CoreRule::VoteByLastTerm) {
+        let is_enabled = |rule| {
+            self.world
+                .settings()
+                .options
+                .rules
+                .is_enabled(Rule::Raft(rule))
+        };
+        let behind = if is_enabled(CoreRule::VoteByLastTerm) {
             theirs < ours
         } else {
             theirs.index < ours.index
         };
-        behind && keeps(CoreRule::VoteUpToDate)
+        behind && is_enabled(CoreRule::VoteUpToDate)
     }
 
     /// Returns the fault that keeps `server` from voting or storing entries for `from`, if any. The
     /// two may be the same server.
-    pub fn obstacle(&self, from: ServerId, server: ServerId, to_do: Service) -> Option<Obstacle> {
+    pub fn obstacle(
+        &self,
+        from: ServerId,
+        server: ServerId,
+        contribution: Contribution,
+    ) -> Option<Obstacle> {
         let Some(host) = self.world.host(server) else {
             return Some(Obstacle::Down);
         };
-        if let Some(obstacle) = self.of_machine(host, to_do) {
+        if let Some(obstacle) = self.local_obstacle(host, contribution) {
             return Some(obstacle);
         }
         if from == server {
             return None;
         }
-        if !self.gets_through(from, server) {
+        if !self.can_reach(from, server) {
             return Some(Obstacle::CutTo);
         }
-        if !self.gets_through(server, from) {
+        if !self.can_reach(server, from) {
             return Some(Obstacle::CutFrom);
         }
-        let leader = self.world.host(from).filter(|_| to_do == Service::Store)?;
+        let leader = self
+            .world
+            .host(from)
+            .filter(|_| contribution == Contribution::Store)?;
         let progress = leader.node().follower(server)?;
         (progress.mode == Mode::Regressed).then_some(Obstacle::Regressed)
     }
 
     /// Returns the local fault (crash, pause or disk) that keeps `host` from contributing, if any.
-    fn of_machine(&self, host: &Host, to_do: Service) -> Option<Obstacle> {
-        if self.mended & (1 << host.id().0) != 0 {
+    fn local_obstacle(&self, host: &Host, contribution: Contribution) -> Option<Obstacle> {
+        if self.repaired & (1 << host.id().0) != 0 {
             return None;
         }
         let disk = host.disk();
         // Writes complete in order, so one that waits for space also blocks later votes.
         let blocked = disk.pending().next().is_some() && disk.next_done_at().is_none();
-        let full = disk.state() == DiskState::Full && (to_do == Service::Store || blocked);
+        let full =
+            disk.state() == DiskState::Full && (contribution == Contribution::Store || blocked);
         if !host.is_up() {
             Some(Obstacle::Down)
         } else if host.is_paused() {
@@ -275,10 +293,10 @@ impl<'a> Outlook<'a> {
     }
 
     /// Returns whether messages from `from` can reach `to`.
-    pub fn gets_through(&self, from: ServerId, to: ServerId) -> bool {
+    pub fn can_reach(&self, from: ServerId, to: ServerId) -> bool {
         let now = self.world.now();
         let stopped = |link: &Link| {
-            let cut = link.cut || (self.momentary && link.is_cut(now));
+            let cut = link.cut || (self.instantaneous && link.is_cut(now));
             (cut && !self.healed) || (link.clogged && !self.unclogged)
         };
         self.world.link(from, to).is_none_or(|link| !stopped(link))

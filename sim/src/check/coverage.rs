@@ -20,11 +20,11 @@ use raftworks_core::{Note, ReadKind, Role};
 
 use crate::check::safety::PROPERTIES;
 use crate::net::message::{MESSAGE_KINDS, MessageId};
-use crate::scenario::{ACTION_VERBS, kind_word, verb_place};
+use crate::scenario::{ACTION_VERBS, kind_keyword, verb_index};
 use crate::world::event::{Effect, Event, EventKind, LossReason};
 
 /// Labels of the per-message counters. A duplicated message counts as sent once per copy.
-const FATES: [&str; 12] = [
+const DELIVERY_OUTCOMES: [&str; 12] = [
     "sent",
     "delivered",
     "lost",
@@ -72,21 +72,21 @@ const EFFECTS: [&str; 10] = [
 ];
 
 /// Labels of the near-miss counters, for reads that reached an already deposed leader.
-const NEARLY_STALE: [&str; 2] = ["index", "lease"];
+const NEAR_MISSES: [&str; 2] = ["index", "lease"];
 
-const MESSAGES_FROM: usize = 0;
-const DECISIONS_FROM: usize = MESSAGES_FROM + MESSAGE_KINDS.len() * FATES.len();
-const ROLES_FROM: usize = DECISIONS_FROM + DECISIONS.len();
-const ACTIONS_FROM: usize = ROLES_FROM + ROLES.len() * ROLES.len();
-const EVENTS_FROM: usize = ACTIONS_FROM + ACTION_VERBS.len() * 2;
-const EFFECTS_FROM: usize = EVENTS_FROM + EVENTS.len();
-const PROPERTIES_FROM: usize = EFFECTS_FROM + EFFECTS.len();
-const NEARLY_STALE_FROM: usize = PROPERTIES_FROM + PROPERTIES.len();
-const ALL: usize = NEARLY_STALE_FROM + NEARLY_STALE.len();
+const MESSAGES_OFFSET: usize = 0;
+const DECISIONS_OFFSET: usize = MESSAGES_OFFSET + MESSAGE_KINDS.len() * DELIVERY_OUTCOMES.len();
+const ROLES_OFFSET: usize = DECISIONS_OFFSET + DECISIONS.len();
+const ACTIONS_OFFSET: usize = ROLES_OFFSET + ROLES.len() * ROLES.len();
+const EVENTS_OFFSET: usize = ACTIONS_OFFSET + ACTION_VERBS.len() * 2;
+const EFFECTS_OFFSET: usize = EVENTS_OFFSET + EVENTS.len();
+const PROPERTIES_OFFSET: usize = EFFECTS_OFFSET + EFFECTS.len();
+const NEAR_MISSES_OFFSET: usize = PROPERTIES_OFFSET + PROPERTIES.len();
+const COUNTERS: usize = NEAR_MISSES_OFFSET + NEAR_MISSES.len();
 
 /// One coverage counter and its value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Covered {
+pub struct CoverageItem {
     /// Category: `message`, `decision`, `role`, `action`, `event`, `effect`, `property` or
     /// `danger`.
     pub group: &'static str,
@@ -95,7 +95,7 @@ pub struct Covered {
     pub name: &'static str,
     /// Qualifier, such as a delivery outcome, the reason for a decision, or the new role. Empty if
     /// there is none.
-    pub how: &'static str,
+    pub qualifier: &'static str,
     /// Number of occurrences.
     pub count: u64,
 }
@@ -103,36 +103,38 @@ pub struct Covered {
 /// Coverage counters for one or more runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Coverage {
-    counts: [u64; ALL],
+    counts: [u64; COUNTERS],
 }
 
 impl Default for Coverage {
     fn default() -> Coverage {
-        Coverage { counts: [0; ALL] }
+        Coverage {
+            counts: [0; COUNTERS],
+        }
     }
 }
 
 impl Coverage {
     /// Updates the counters for a completed event.
-    pub(crate) fn count(&mut self, event: &Event) {
+    pub(crate) fn record_event(&mut self, event: &Event) {
         for &message in &event.sent {
-            self.message(message, 0);
+            self.record_message(message, 0);
         }
         for (_, note) in &event.notes {
-            self.counts[DECISIONS_FROM + decision(note) as usize] += 1;
+            self.counts[DECISIONS_OFFSET + decision(note) as usize] += 1;
         }
         for effect in &event.effects {
-            self.counts[EFFECTS_FROM + place_of_effect(effect)] += 1;
+            self.counts[EFFECTS_OFFSET + effect_index(effect)] += 1;
         }
         let kind = match &event.kind {
             EventKind::Delivered { message, .. } => {
-                self.message(*message, 1);
+                self.record_message(*message, 1);
                 0
             }
             EventKind::Lost {
                 message, reason, ..
             } => {
-                self.message(*message, 2 + place_of_loss(*reason));
+                self.record_message(*message, 2 + loss_index(*reason));
                 1
             }
             EventKind::DeadlinePassed { .. } => 2,
@@ -143,34 +145,36 @@ impl Coverage {
                 action, skipped, ..
             } => {
                 let done = usize::from(skipped.is_none());
-                self.counts[ACTIONS_FROM + verb_place(action) * 2 + done] += 1;
+                self.counts[ACTIONS_OFFSET + verb_index(action) * 2 + done] += 1;
                 6
             }
             EventKind::WriteFailed { .. } => 7,
             EventKind::Applied { .. } => 8,
         };
-        self.counts[EVENTS_FROM + kind] += 1;
+        self.counts[EVENTS_OFFSET + kind] += 1;
     }
 
-    fn message(&mut self, message: MessageId, fate: usize) {
-        self.counts[MESSAGES_FROM + message.kind as usize * FATES.len() + fate] += 1;
+    fn record_message(&mut self, message: MessageId, outcome_index: usize) {
+        self.counts
+            [MESSAGES_OFFSET + message.kind as usize * DELIVERY_OUTCOMES.len() + outcome_index] +=
+            1;
     }
 
     /// Counts a role change.
-    pub(crate) fn role_changed(&mut self, from: Role, to: Role) {
-        self.counts[ROLES_FROM + place_of_role(from) * ROLES.len() + place_of_role(to)] += 1;
+    pub(crate) fn record_role_change(&mut self, from: Role, to: Role) {
+        self.counts[ROLES_OFFSET + role_index(from) * ROLES.len() + role_index(to)] += 1;
     }
 
     /// Sets the evaluation count of each property, in the order of `PROPERTIES`.
-    pub(crate) fn looked_at(&mut self, evaluations: impl Iterator<Item = u64>) {
-        for (count, times) in self.counts[PROPERTIES_FROM..].iter_mut().zip(evaluations) {
+    pub(crate) fn set_evaluations(&mut self, evaluations: impl Iterator<Item = u64>) {
+        for (count, times) in self.counts[PROPERTIES_OFFSET..].iter_mut().zip(evaluations) {
             *count = times;
         }
     }
 
     /// Counts a read that would have been stale if the deposed leader had served it locally.
-    pub(crate) fn nearly_stale(&mut self, kind: ReadKind) {
-        self.counts[NEARLY_STALE_FROM + usize::from(kind == ReadKind::Lease)] += 1;
+    pub(crate) fn record_near_miss(&mut self, kind: ReadKind) {
+        self.counts[NEAR_MISSES_OFFSET + usize::from(kind == ReadKind::Lease)] += 1;
     }
 
     /// Adds the counts from `other` to this one.
@@ -181,13 +185,13 @@ impl Coverage {
     }
 
     /// Returns all counters in a fixed order, including those that are zero.
-    pub fn items(&self) -> impl Iterator<Item = Covered> + '_ {
-        self.counts.iter().enumerate().map(|(place, &count)| {
-            let (group, name, how) = words_for(place);
-            Covered {
+    pub fn items(&self) -> impl Iterator<Item = CoverageItem> + '_ {
+        self.counts.iter().enumerate().map(|(index, &count)| {
+            let (group, name, qualifier) = counter_name(index);
+            CoverageItem {
                 group,
                 name,
-                how,
+                qualifier,
                 count,
             }
         })
@@ -197,22 +201,23 @@ impl Coverage {
     /// spaces.
     pub fn counts(&self) -> impl Iterator<Item = (String, u64)> + '_ {
         self.items().filter(|item| item.count > 0).map(|item| {
-            let name = format!("{} {} {}", item.group, item.name, item.how);
+            let name = format!("{} {} {}", item.group, item.name, item.qualifier);
             (name.trim_end().to_owned(), item.count)
         })
     }
 
     /// Returns the value of a counter, or `None` if no counter has that name.
-    pub fn of(&self, group: &str, name: &str, how: &str) -> Option<u64> {
+    pub fn get(&self, group: &str, name: &str, qualifier: &str) -> Option<u64> {
         let mut items = self.items();
-        let found = items.find(|item| (item.group, item.name, item.how) == (group, name, how));
+        let found =
+            items.find(|item| (item.group, item.name, item.qualifier) == (group, name, qualifier));
         found.map(|item| item.count)
     }
 }
 
 /// Returns the name and reason of the decision that `note` describes. The reason is empty if there
 /// is only one.
-pub fn decision_words(note: &Note) -> (&'static str, &'static str) {
+pub fn decision_labels(note: &Note) -> (&'static str, &'static str) {
     DECISIONS[decision(note) as usize]
 }
 
@@ -221,34 +226,38 @@ pub fn all_decisions() -> &'static [(&'static str, &'static str)] {
     DECISIONS
 }
 
-fn words_for(place: usize) -> (&'static str, &'static str, &'static str) {
-    if place < DECISIONS_FROM {
-        let kind = MESSAGE_KINDS[place / FATES.len()];
-        ("message", kind_word(kind), FATES[place % FATES.len()])
-    } else if place < ROLES_FROM {
-        let (name, why) = DECISIONS[place - DECISIONS_FROM];
+fn counter_name(index: usize) -> (&'static str, &'static str, &'static str) {
+    if index < DECISIONS_OFFSET {
+        let kind = MESSAGE_KINDS[index / DELIVERY_OUTCOMES.len()];
+        (
+            "message",
+            kind_keyword(kind),
+            DELIVERY_OUTCOMES[index % DELIVERY_OUTCOMES.len()],
+        )
+    } else if index < ROLES_OFFSET {
+        let (name, why) = DECISIONS[index - DECISIONS_OFFSET];
         ("decision", name, why)
-    } else if place < ACTIONS_FROM {
-        let place = place - ROLES_FROM;
-        let (from, to) = (ROLES[place / ROLES.len()], ROLES[place % ROLES.len()]);
+    } else if index < ACTIONS_OFFSET {
+        let index = index - ROLES_OFFSET;
+        let (from, to) = (ROLES[index / ROLES.len()], ROLES[index % ROLES.len()]);
         ("role", role_name(from), role_name(to))
-    } else if place < EVENTS_FROM {
-        let place = place - ACTIONS_FROM;
-        let how = if place.is_multiple_of(2) {
+    } else if index < EVENTS_OFFSET {
+        let index = index - ACTIONS_OFFSET;
+        let qualifier = if index.is_multiple_of(2) {
             "skipped"
         } else {
             "done"
         };
-        ("action", ACTION_VERBS[place / 2], how)
-    } else if place < EFFECTS_FROM {
-        ("event", EVENTS[place - EVENTS_FROM], "")
-    } else if place < PROPERTIES_FROM {
-        ("effect", EFFECTS[place - EFFECTS_FROM], "")
-    } else if place < NEARLY_STALE_FROM {
-        let property = PROPERTIES[place - PROPERTIES_FROM];
+        ("action", ACTION_VERBS[index / 2], qualifier)
+    } else if index < EFFECTS_OFFSET {
+        ("event", EVENTS[index - EVENTS_OFFSET], "")
+    } else if index < PROPERTIES_OFFSET {
+        ("effect", EFFECTS[index - EFFECTS_OFFSET], "")
+    } else if index < NEAR_MISSES_OFFSET {
+        let property = PROPERTIES[index - PROPERTIES_OFFSET];
         ("property", property.number(), "")
     } else {
-        let kind = NEARLY_STALE[place - NEARLY_STALE_FROM];
+        let kind = NEAR_MISSES[index - NEAR_MISSES_OFFSET];
         ("danger", "stale-read", kind)
     }
 }
@@ -262,7 +271,7 @@ fn role_name(role: Role) -> &'static str {
     }
 }
 
-fn place_of_role(role: Role) -> usize {
+fn role_index(role: Role) -> usize {
     match role {
         Role::Follower => 0,
         Role::PreCandidate => 1,
@@ -271,7 +280,7 @@ fn place_of_role(role: Role) -> usize {
     }
 }
 
-fn place_of_loss(reason: LossReason) -> usize {
+fn loss_index(reason: LossReason) -> usize {
     match reason {
         LossReason::Lost => 0,
         LossReason::Cut => 1,
@@ -280,13 +289,13 @@ fn place_of_loss(reason: LossReason) -> usize {
         LossReason::LinkFull => 4,
         LossReason::Corrupt => 5,
         LossReason::Forged => 6,
-        LossReason::Repeated => 7,
+        LossReason::Replayed => 7,
         LossReason::TooOld => 8,
-        LossReason::TooMany => 9,
+        LossReason::RateLimited => 9,
     }
 }
 
-fn place_of_effect(effect: &Effect) -> usize {
+fn effect_index(effect: &Effect) -> usize {
     match effect {
         Effect::Restored { .. } => 0,
         Effect::ReadAnswered { .. } => 1,
@@ -295,8 +304,8 @@ fn place_of_effect(effect: &Effect) -> usize {
         Effect::Completed { .. } => 4,
         Effect::Retried { .. } => 5,
         Effect::Abandoned { .. } => 6,
-        Effect::SentAgain { .. } => 7,
-        Effect::Asked { .. } => 8,
+        Effect::Resent { .. } => 7,
+        Effect::Invoked { .. } => 8,
         Effect::Refused { .. } => 9,
     }
 }
@@ -401,25 +410,25 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn everything_has_a_name_of_its_own() {
+    fn counter_names_are_unique() {
         let coverage = Coverage::default();
         let names: BTreeSet<_> = coverage
             .items()
-            .map(|item| (item.group, item.name, item.how))
+            .map(|item| (item.group, item.name, item.qualifier))
             .collect();
-        assert_eq!(names.len(), ALL);
+        assert_eq!(names.len(), COUNTERS);
         assert!(names.iter().all(|(_, name, _)| *name != "?"));
     }
 
     #[test]
-    fn counts_of_two_runs_add_up() {
+    fn merge_adds_counts() {
         let mut first = Coverage::default();
-        first.role_changed(Role::Follower, Role::Leader);
+        first.record_role_change(Role::Follower, Role::Leader);
         let mut second = first.clone();
-        second.role_changed(Role::Leader, Role::Follower);
+        second.record_role_change(Role::Leader, Role::Follower);
         first.merge(&second);
-        assert_eq!(first.of("role", "follower", "leader"), Some(2));
-        assert_eq!(first.of("role", "leader", "follower"), Some(1));
-        assert_eq!(first.of("role", "leader", "king"), None);
+        assert_eq!(first.get("role", "follower", "leader"), Some(2));
+        assert_eq!(first.get("role", "leader", "follower"), Some(1));
+        assert_eq!(first.get("role", "leader", "king"), None);
     }
 }

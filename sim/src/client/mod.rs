@@ -17,7 +17,7 @@ use std::sync::Arc;
 use raftworks_core::{Index, ServerId, Time};
 
 use crate::client::workload::{ClientSettings, key_name};
-use crate::node::command::{Change, Command, Outcome};
+use crate::node::command::{Command, CommandKind, CommandResult};
 
 /// Identifier of a client. Client 0 is the interactive user, and the scenario's clients are
 /// numbered from 1.
@@ -27,11 +27,11 @@ pub struct ClientId(pub u32);
 
 impl ClientId {
     /// The client controlled by the interactive user.
-    pub const READER: ClientId = ClientId(0);
+    pub const USER: ClientId = ClientId(0);
 }
 
 /// Maximum number of writes that the user's client can queue.
-pub(crate) const MAX_WAITING_WRITES: usize = 16;
+pub(crate) const MAX_QUEUED_WRITES: usize = 16;
 
 /// Protocol used to serve a read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -107,18 +107,18 @@ pub struct Response {
     /// Sequence number of the request.
     pub sequence: u64,
     /// Result of the request.
-    pub answer: Answer,
+    pub body: ResponseBody,
 }
 
 /// The result of a client request.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Answer {
+pub enum ResponseBody {
     /// The command was committed and applied.
     Done {
         /// Log index of the command.
         index: Index,
         /// Result of applying the command.
-        outcome: Outcome,
+        outcome: CommandResult,
     },
     /// The read succeeded.
     Value {
@@ -145,18 +145,18 @@ pub enum Answer {
 
 /// A client operation that is queued or in flight, with its retry state.
 #[derive(Clone, Debug)]
-pub struct Operation {
+pub struct PendingOperation {
     /// Requested operation.
     pub invocation: Invocation,
     /// Number of the operation in the history, assigned when it is first sent.
-    pub(crate) record: u64,
+    pub(crate) history_number: u64,
     /// Time of the first attempt, or `None` if the operation has not been sent yet.
-    pub asked_at: Option<Time>,
+    pub first_sent_at: Option<Time>,
     /// Server that received the latest attempt.
-    pub asked: ServerId,
+    pub target: ServerId,
     /// Last server that the client chose itself, rather than by redirect. Retries rotate from here,
     /// so that a redirect loop cannot keep the client from trying the other servers.
-    pub(crate) tried: ServerId,
+    pub(crate) last_chosen: ServerId,
     /// Number of attempts so far.
     pub attempts: u32,
     /// Number of redirects followed since the client last waited.
@@ -166,22 +166,22 @@ pub struct Operation {
     /// Time at which the client retries or gives up.
     pub(crate) wakes_at: Option<Time>,
     /// Time at which the client abandons the operation, however the attempts have gone until then.
-    pub(crate) gives_up_at: Option<Time>,
+    pub(crate) abandon_at: Option<Time>,
 }
 
-impl Operation {
-    pub(crate) fn new(invocation: Invocation, to: ServerId) -> Operation {
-        Operation {
+impl PendingOperation {
+    pub(crate) fn new(invocation: Invocation, to: ServerId) -> PendingOperation {
+        PendingOperation {
             invocation,
-            record: 0,
-            asked_at: None,
-            asked: to,
-            tried: to,
+            history_number: 0,
+            first_sent_at: None,
+            target: to,
+            last_chosen: to,
             attempts: 0,
             redirects: 0,
             refused: false,
             wakes_at: None,
-            gives_up_at: None,
+            abandon_at: None,
         }
     }
 }
@@ -198,42 +198,44 @@ pub struct Client {
     /// Number of operations skipped because too many were already in flight.
     pub(crate) skipped: u64,
     /// Operations in flight, oldest first.
-    pub(crate) under_way: Vec<Operation>,
-    pub(crate) waiting: VecDeque<Operation>,
+    pub(crate) in_flight: Vec<PendingOperation>,
+    pub(crate) queued: VecDeque<PendingOperation>,
     pub(crate) leader_hint: ServerId,
     /// Time at which the client starts its next automatic operation.
-    pub(crate) begins_at: Option<Time>,
+    pub(crate) next_operation_at: Option<Time>,
     /// Earliest of the client's timers.
     pub(crate) wakes_at: Option<Time>,
     pub(crate) last_request: Option<Request>,
     /// Keys used by the client's automatic operations.
     pub(crate) keys: Arc<[Arc<str>]>,
     /// Last known value of each key, used as the expected value in a compare-and-set.
-    pub(crate) known: Vec<Option<Arc<str>>>,
+    pub(crate) known_values: Vec<Option<Arc<str>>>,
     pub(crate) completed: u64,
     pub(crate) abandoned: u64,
-    pub(crate) last_completed: Option<(Invocation, Answer)>,
+    pub(crate) last_completed: Option<(Invocation, ResponseBody)>,
 }
 
 impl Client {
     /// Creates an idle client. Client 0 is the user's, and all others generate their own requests.
     pub(crate) fn new(number: u32, settings: ClientSettings) -> Client {
         let keys = if number > 0 { settings.keys } else { 0 };
-        let keys: Arc<[Arc<str>]> = (0..keys).map(|place| key_name(place).into()).collect();
-        let compares = settings.cas_ppm > 0;
+        let keys: Arc<[Arc<str>]> = (0..keys)
+            .map(|key_index| key_name(key_index).into())
+            .collect();
+        let uses_cas = settings.cas_ppm > 0;
         Client {
             id: ClientId(number),
             settings,
             automatic: number > 0,
             sequence: 0,
             skipped: 0,
-            under_way: Vec::new(),
-            waiting: VecDeque::new(),
-            leader_hint: settings.near.unwrap_or(ServerId(1)),
-            begins_at: None,
+            in_flight: Vec::new(),
+            queued: VecDeque::new(),
+            leader_hint: settings.colocated_with.unwrap_or(ServerId(1)),
+            next_operation_at: None,
             wakes_at: None,
             last_request: None,
-            known: vec![None; if compares { keys.len() } else { 0 }],
+            known_values: vec![None; if uses_cas { keys.len() } else { 0 }],
             keys,
             completed: 0,
             abandoned: 0,
@@ -252,18 +254,18 @@ impl Client {
     }
 
     /// Returns the oldest operation in flight, if any.
-    pub fn current(&self) -> Option<&Operation> {
-        self.under_way.first()
+    pub fn current(&self) -> Option<&PendingOperation> {
+        self.in_flight.first()
     }
 
     /// Returns all operations in flight, oldest first.
-    pub fn under_way(&self) -> &[Operation] {
-        &self.under_way
+    pub fn in_flight(&self) -> &[PendingOperation] {
+        &self.in_flight
     }
 
     /// Returns the queued operations that have not been sent yet.
-    pub fn waiting(&self) -> impl Iterator<Item = &Operation> {
-        self.waiting.iter()
+    pub fn queued(&self) -> impl Iterator<Item = &PendingOperation> {
+        self.queued.iter()
     }
 
     /// Returns the server that the client believes to be the leader.
@@ -287,13 +289,13 @@ impl Client {
     }
 
     /// Returns the most recently completed operation and its response.
-    pub fn last_completed(&self) -> Option<&(Invocation, Answer)> {
+    pub fn last_completed(&self) -> Option<&(Invocation, ResponseBody)> {
         self.last_completed.as_ref()
     }
 
     /// Returns the lowest sequence number of any command in flight, or `next` if there is none.
-    pub(crate) fn unanswered(&self, next: u64) -> u64 {
-        let commands = self.under_way.iter().filter_map(|operation| {
+    pub(crate) fn first_pending(&self, next: u64) -> u64 {
+        let commands = self.in_flight.iter().filter_map(|operation| {
             let Invocation::Command(command) = &operation.invocation else {
                 return None;
             };
@@ -303,34 +305,35 @@ impl Client {
     }
 
     /// Updates the last known value of a key from a response.
-    pub(crate) fn learn(&mut self, invocation: &Invocation, answer: &Answer) {
+    pub(crate) fn update_known_value(&mut self, invocation: &Invocation, answer: &ResponseBody) {
         let value = match answer {
-            Answer::Value { value, .. } => value.clone(),
-            Answer::Done { outcome, .. } => match (outcome, invocation) {
-                (Outcome::Unequal { current: value } | Outcome::Value { value }, _) => {
-                    value.clone()
-                }
-                (Outcome::Done, Invocation::Command(command)) => match command.change() {
-                    Change::Set { value } | Change::CompareAndSet { value, .. } => {
+            ResponseBody::Value { value, .. } => value.clone(),
+            ResponseBody::Done { outcome, .. } => match (outcome, invocation) {
+                (
+                    CommandResult::Mismatch { current: value } | CommandResult::Value { value },
+                    _,
+                ) => value.clone(),
+                (CommandResult::Done, Invocation::Command(command)) => match command.kind() {
+                    CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
                         Some(Arc::clone(value))
                     }
-                    Change::Get => return,
+                    CommandKind::Get => return,
                 },
                 _ => return,
             },
             _ => return,
         };
         let key = invocation.key();
-        let place = self.keys.iter().position(|known| &**known == key);
-        if let Some(known) = place.and_then(|place| self.known.get_mut(place)) {
+        let key_index = self.keys.iter().position(|known| &**known == key);
+        if let Some(known) = key_index.and_then(|key_index| self.known_values.get_mut(key_index)) {
             *known = value;
         }
     }
 
     /// Recomputes `wakes_at` from the client's timers.
-    pub(crate) fn set_alarm(&mut self) {
-        let own = self.under_way.iter().filter_map(|o| o.wakes_at).min();
-        self.wakes_at = match (own, self.begins_at) {
+    pub(crate) fn update_wake_time(&mut self) {
+        let own = self.in_flight.iter().filter_map(|o| o.wakes_at).min();
+        self.wakes_at = match (own, self.next_operation_at) {
             (Some(own), Some(next)) => Some(own.min(next)),
             (own, next) => own.or(next),
         };

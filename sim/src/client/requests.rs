@@ -7,39 +7,39 @@ use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 
-use crate::client::workload::{Chooser, ClientSettings, Wish, value_of};
+use crate::client::workload::{ClientSettings, NextOperation, OperationSampler, unique_value};
 use crate::client::{
-    Answer, Client, ClientId, Invocation, MAX_WAITING_WRITES, Operation, ReadMode, Request,
-    Response,
+    Client, ClientId, Invocation, MAX_QUEUED_WRITES, PendingOperation, ReadMode, Request, Response,
+    ResponseBody,
 };
 use crate::net::message::{Address, Packet};
-use crate::node::command::{Change, Command};
-use crate::rng::{Draw, Purpose};
+use crate::node::command::{Command, CommandKind};
+use crate::rng::{KeyedRng, Purpose};
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::{Effect, EventKind};
-use crate::world::settings::Span;
+use crate::world::settings::DelayDistribution;
 
 /// The number of consecutive redirects that a client follows before it backs off.
 const MAX_REDIRECTS: u32 = 4;
 
 /// The request timeout of the user's client.
-const READER_TIMEOUT_US: u64 = 400_000;
+const USER_TIMEOUT_US: u64 = 400_000;
 
 /// Creates the user's client, followed by the scenario's automatic clients.
-pub(crate) fn clients_of(settings: &[ClientSettings], draw: Draw) -> Vec<Client> {
-    let reader = ClientSettings {
-        pause: Span::exactly(0),
-        timeout_us: READER_TIMEOUT_US,
+pub(crate) fn create_clients(settings: &[ClientSettings], rng: KeyedRng) -> Vec<Client> {
+    let user = ClientSettings {
+        think_time: DelayDistribution::exactly(0),
+        timeout_us: USER_TIMEOUT_US,
         ..ClientSettings::default()
     };
     let automatic = settings.iter().copied();
-    let all = std::iter::once(reader).chain(automatic).zip(0_u32..);
+    let all = std::iter::once(user).chain(automatic).zip(0_u32..);
     all.map(|(settings, number)| {
         let mut client = Client::new(number, settings);
         if client.automatic {
-            client.begins_at = Some(pause_of(draw, &client, Time(0)));
-            client.set_alarm();
+            client.next_operation_at = Some(next_start_time(rng, &client, Time(0)));
+            client.update_wake_time();
         }
         client
     })
@@ -47,41 +47,42 @@ pub(crate) fn clients_of(settings: &[ClientSettings], draw: Draw) -> Vec<Client>
 }
 
 /// Returns the start time of a client's next operation, after a random think time.
-pub(super) fn pause_of(draw: Draw, client: &Client, now: Time) -> Time {
+pub(super) fn next_start_time(rng: KeyedRng, client: &Client, now: Time) -> Time {
     let key = [u64::from(client.id.0), client.sequence, client.skipped, 0];
-    let pause = client.settings.pause;
-    now.after_us(draw.between(Purpose::ClientPause, key, pause.min_us, pause.max_us))
+    let pause = client.settings.think_time;
+    now.after_us(rng.between(Purpose::ClientPause, key, pause.min_us, pause.max_us))
 }
 
 impl World {
     /// Handles a client's timer by timing out a pending operation or starting a new one.
-    pub(crate) fn wake_client(&mut self, place: usize) {
+    pub(crate) fn wake_client(&mut self, client_index: usize) {
         let now = self.now;
-        let client = &mut self.clients[place];
+        let client = &mut self.clients[client_index];
         self.event.kind = EventKind::ClientActed { client: client.id };
-        let impatient = |operation: &Operation| operation.wakes_at.is_some_and(|at| at <= now);
-        match client.under_way.iter().position(impatient) {
-            Some(which) => self.lose_patience(place, which),
-            None => self.begin_operation(place),
+        let timed_out =
+            |operation: &PendingOperation| operation.wakes_at.is_some_and(|at| at <= now);
+        match client.in_flight.iter().position(timed_out) {
+            Some(operation_index) => self.on_request_timeout(client_index, operation_index),
+            None => self.begin_operation(client_index),
         }
-        self.clients[place].set_alarm();
+        self.clients[client_index].update_wake_time();
     }
 
-    fn lose_patience(&mut self, place: usize, which: usize) {
+    fn on_request_timeout(&mut self, client_index: usize, operation_index: usize) {
         let now = self.now;
         let servers = self.hosts.len() as u64;
-        let client = &mut self.clients[place];
+        let client = &mut self.clients[client_index];
         let retry = client.settings.retry;
-        let operation = &mut client.under_way[which];
-        let time_is_up = operation.gives_up_at.is_some_and(|at| at <= now);
-        let to = ServerId(operation.tried.0 % servers + 1);
-        operation.tried = to;
+        let operation = &mut client.in_flight[operation_index];
+        let expired = operation.abandon_at.is_some_and(|at| at <= now);
+        let to = ServerId(operation.last_chosen.0 % servers + 1);
+        operation.last_chosen = to;
         // A refused request had no effect, so it is safe to resend even with retries disabled.
-        if time_is_up || (!retry && !operation.refused) {
-            if !time_is_up {
+        if expired || (!retry && !operation.refused) {
+            if !expired {
                 client.leader_hint = to;
             }
-            return self.give_up(place, which);
+            return self.abandon_operation(client_index, operation_index);
         }
         operation.redirects = 0;
         self.event.effects.push(Effect::Retried {
@@ -89,62 +90,62 @@ impl World {
             sequence: operation.invocation.sequence(),
             to,
         });
-        self.ask(place, which, to);
+        self.send_request(client_index, operation_index, to);
     }
 
     /// Abandons an operation, leaving its outcome unknown.
-    fn give_up(&mut self, place: usize, which: usize) {
-        let client = &mut self.clients[place];
-        let operation = client.under_way.remove(which);
+    fn abandon_operation(&mut self, client_index: usize, operation_index: usize) {
+        let client = &mut self.clients[client_index];
+        let operation = client.in_flight.remove(operation_index);
         client.abandoned += 1;
-        self.checks.given_up(operation.record);
+        self.checks.on_abandon(operation.history_number);
         self.event.effects.push(Effect::Abandoned {
             client: client.id,
             sequence: operation.invocation.sequence(),
         });
-        self.go_on(place);
+        self.advance_client(client_index);
     }
 
     /// Starts an automatic client's next operation, or skips it if an open-loop client is at its
     /// concurrency limit.
-    fn begin_operation(&mut self, place: usize) {
-        let (draw, now) = (self.draw, self.now);
-        let client = &mut self.clients[place];
-        client.begins_at = None;
+    fn begin_operation(&mut self, client_index: usize) {
+        let (rng, now) = (self.rng, self.now);
+        let client = &mut self.clients[client_index];
+        client.next_operation_at = None;
         if !client.automatic {
             return;
         }
         let full = client
             .settings
-            .open
-            .is_some_and(|most| client.under_way.len() >= most as usize);
+            .open_loop_limit
+            .is_some_and(|max_pending| client.in_flight.len() >= max_pending as usize);
         if full {
             client.skipped += 1;
         } else {
             client.sequence += 1;
         }
-        if client.settings.open.is_some() {
-            client.begins_at = Some(pause_of(draw, client, now));
+        if client.settings.open_loop_limit.is_some() {
+            client.next_operation_at = Some(next_start_time(rng, client, now));
         }
         if full {
             return;
         }
-        let invocation = next_invocation(client, draw);
+        let invocation = next_invocation(client, rng);
         let to = client.leader_hint;
-        self.start_operation(place, Operation::new(invocation, to));
+        self.start_operation(client_index, PendingOperation::new(invocation, to));
     }
 
     /// Submits a write, read or compare-and-set from the user's client. Returns `false` if the
     /// client's queue is full.
-    pub(crate) fn reader_wants(&mut self, action: &Action, to: Option<ServerId>) -> bool {
+    pub(crate) fn submit_user_request(&mut self, action: &Action, to: Option<ServerId>) -> bool {
         let client = &mut self.clients[0];
-        if client.waiting.len() >= MAX_WAITING_WRITES {
+        if client.queued.len() >= MAX_QUEUED_WRITES {
             return false;
         }
-        let (key, what) = match action {
+        let (key, key_operation) = match action {
             Action::Write { key, value, .. } => {
                 let value = value.as_str().into();
-                (key, What::Change(Change::Set { value }))
+                (key, KeyOperation::Change(CommandKind::Set { value }))
             }
             Action::CompareAndSet {
                 key,
@@ -154,165 +155,182 @@ impl World {
             } => {
                 let expected = expected.as_deref().map(Arc::from);
                 let value = value.as_str().into();
-                (key, What::Change(Change::CompareAndSet { expected, value }))
+                (
+                    key,
+                    KeyOperation::Change(CommandKind::CompareAndSet { expected, value }),
+                )
             }
-            Action::Read { key, mode, .. } => (key, What::Read(*mode)),
+            Action::Read { key, mode, .. } => (key, KeyOperation::Read(*mode)),
             _ => return false,
         };
         client.sequence += 1;
         let sequence = client.sequence;
-        let invocation = invocation_of(client.id, sequence, sequence, key.as_str().into(), what);
-        let operation = Operation::new(invocation, to.unwrap_or(client.leader_hint));
-        if client.under_way.is_empty() {
+        let invocation = build_invocation(
+            client.id,
+            sequence,
+            sequence,
+            key.as_str().into(),
+            key_operation,
+        );
+        let operation = PendingOperation::new(invocation, to.unwrap_or(client.leader_hint));
+        if client.in_flight.is_empty() {
             self.start_operation(0, operation);
         } else {
-            client.waiting.push_back(operation);
+            client.queued.push_back(operation);
         }
         true
     }
 
     /// Resends the last request of the user's client. Returns `false` if there is none.
-    pub(crate) fn reader_sends_again(&mut self, to: Option<ServerId>) -> bool {
+    pub(crate) fn resend_user_request(&mut self, to: Option<ServerId>) -> bool {
         let client = &self.clients[0];
         let Some(request) = client.last_request.clone() else {
             return false;
         };
         let to = to.unwrap_or(client.leader_hint);
-        self.send_again(request, to);
+        self.resend_request(request, to);
         true
     }
 
     /// Abandons the pending operation of the user's client. Returns `false` if there is none.
-    pub(crate) fn reader_gives_up(&mut self) -> bool {
-        let waits = !self.clients[0].under_way.is_empty();
-        if waits {
-            self.give_up(0, 0);
-            self.clients[0].set_alarm();
+    pub(crate) fn abandon_user_request(&mut self) -> bool {
+        let has_pending = !self.clients[0].in_flight.is_empty();
+        if has_pending {
+            self.abandon_operation(0, 0);
+            self.clients[0].update_wake_time();
         }
-        waits
+        has_pending
     }
 
-    fn start_operation(&mut self, place: usize, mut operation: Operation) {
-        let (draw, now) = (self.draw, self.now);
-        let to = operation.asked;
-        operation.asked_at = Some(now);
-        let client = &mut self.clients[place];
+    fn start_operation(&mut self, client_index: usize, mut operation: PendingOperation) {
+        let (rng, now) = (self.rng, self.now);
+        let to = operation.target;
+        operation.first_sent_at = Some(now);
+        let client = &mut self.clients[client_index];
         let sequence = operation.invocation.sequence();
-        operation.record = self.checks.invoked(client.id, &operation.invocation);
+        operation.history_number = self.checks.on_invoke(client.id, &operation.invocation);
         if client.automatic {
-            let chooser = chooser_of(client, sequence, draw);
-            let after = chooser.given_up_after_us(&client.settings);
-            operation.gives_up_at = after.map(|us| now.after_us(us));
+            let chooser = chooser_of(client, sequence, rng);
+            let after = chooser.abandon_after_us(&client.settings);
+            operation.abandon_at = after.map(|us| now.after_us(us));
         }
-        self.event.effects.push(Effect::Asked {
+        self.event.effects.push(Effect::Invoked {
             client: client.id,
             sequence,
             to,
         });
-        client.under_way.push(operation);
-        let which = client.under_way.len() - 1;
-        self.ask(place, which, to);
+        client.in_flight.push(operation);
+        let operation_index = client.in_flight.len() - 1;
+        self.send_request(client_index, operation_index, to);
     }
 
-    fn ask(&mut self, place: usize, which: usize, to: ServerId) {
-        let (draw, now) = (self.draw, self.now);
-        let client = &mut self.clients[place];
+    fn send_request(&mut self, client_index: usize, operation_index: usize, to: ServerId) {
+        let (rng, now) = (self.rng, self.now);
+        let client = &mut self.clients[client_index];
         let settings = client.settings;
-        let Some(operation) = client.under_way.get_mut(which) else {
+        let Some(operation) = client.in_flight.get_mut(operation_index) else {
             return;
         };
-        self.checks.asks(operation.record, to);
-        operation.asked = to;
+        self.checks.on_request_sent(operation.history_number, to);
+        operation.target = to;
         operation.attempts += 1;
         operation.refused = false;
-        let patience = now.after_us(settings.timeout_us);
+        let timeout_at = now.after_us(settings.timeout_us);
         let end = operation
-            .gives_up_at
-            .map_or(patience, |at| at.min(patience));
+            .abandon_at
+            .map_or(timeout_at, |at| at.min(timeout_at));
         operation.wakes_at = Some(end);
         let attempt = operation.attempts;
         let request = Request {
             client: client.id,
             invocation: operation.invocation.clone(),
         };
-        client.set_alarm();
-        let twice = client.automatic && {
-            let chooser = chooser_of(client, request.invocation.sequence(), draw);
+        client.update_wake_time();
+        let duplicate = client.automatic && {
+            let chooser = chooser_of(client, request.invocation.sequence(), rng);
             chooser.sends_twice(&settings, attempt)
         };
         if !client.automatic {
             client.last_request = Some(request.clone());
         }
-        let again = twice.then(|| request.clone());
+        let again = duplicate.then(|| request.clone());
         let (from, address) = (Address::Client(client.id), Address::Server(to));
-        self.launch(from, address, Packet::Request(request));
+        self.send_packet(from, address, Packet::Request(request));
         if let Some(request) = again {
-            self.send_again(request, to);
+            self.resend_request(request, to);
         }
     }
 
-    fn send_again(&mut self, request: Request, to: ServerId) {
+    fn resend_request(&mut self, request: Request, to: ServerId) {
         let (client, sequence) = (request.client, request.invocation.sequence());
-        self.event.effects.push(Effect::SentAgain {
+        self.event.effects.push(Effect::Resent {
             client,
             sequence,
             to,
         });
         let (from, to) = (Address::Client(client), Address::Server(to));
-        self.launch(from, to, Packet::Request(request));
+        self.send_packet(from, to, Packet::Request(request));
     }
 
     /// Handles a server's response at a client.
-    pub(crate) fn answered(&mut self, by: ServerId, client: ClientId, response: &Response) {
+    pub(crate) fn on_response(&mut self, by: ServerId, client: ClientId, response: &Response) {
         let now = self.now;
-        let place = client.0 as usize;
-        let Some(client) = self.clients.get_mut(place) else {
+        let client_index = client.0 as usize;
+        let Some(client) = self.clients.get_mut(client_index) else {
             return;
         };
-        let asked = |operation: &Operation| operation.invocation.sequence() == response.sequence;
-        let Some(which) = client.under_way.iter().position(asked) else {
+        let has_sequence =
+            |operation: &PendingOperation| operation.invocation.sequence() == response.sequence;
+        let Some(operation_index) = client.in_flight.iter().position(has_sequence) else {
             // The operation has already completed or been abandoned.
             return;
         };
-        let operation = &mut client.under_way[which];
-        match &response.answer {
-            Answer::Done { .. } | Answer::Value { .. } => {
-                self.complete(place, which, by, &response.answer);
+        let operation = &mut client.in_flight[operation_index];
+        match &response.body {
+            ResponseBody::Done { .. } | ResponseBody::Value { .. } => {
+                self.complete_operation(client_index, operation_index, by, &response.body);
             }
-            &Answer::NotLeader {
+            &ResponseBody::NotLeader {
                 leader: Some(leader),
             } if operation.redirects < MAX_REDIRECTS => {
                 operation.redirects += 1;
                 client.leader_hint = leader;
-                self.ask(place, which, leader);
+                self.send_request(client_index, operation_index, leader);
             }
-            Answer::Overwritten => {
+            ResponseBody::Overwritten => {
                 let to = client.leader_hint;
-                self.ask(place, which, to);
+                self.send_request(client_index, operation_index, to);
             }
-            Answer::Failed => self.fail(place, which, by),
+            ResponseBody::Failed => self.fail_operation(client_index, operation_index, by),
             // There is no stable leader, or the server is busy. Back off, then try another server.
-            Answer::NotLeader { .. } | Answer::Busy => {
+            ResponseBody::NotLeader { .. } | ResponseBody::Busy => {
                 let soon = now.after_us(client.settings.timeout_us / 4);
                 operation.refused = true;
                 operation.wakes_at = Some(operation.wakes_at.map_or(soon, |at| at.min(soon)));
-                client.set_alarm();
+                client.update_wake_time();
             }
         }
     }
 
-    fn complete(&mut self, place: usize, which: usize, by: ServerId, answer: &Answer) {
-        let client = &mut self.clients[place];
-        let operation = client.under_way.remove(which);
+    fn complete_operation(
+        &mut self,
+        client_index: usize,
+        operation_index: usize,
+        by: ServerId,
+        answer: &ResponseBody,
+    ) {
+        let client = &mut self.clients[client_index];
+        let operation = client.in_flight.remove(operation_index);
         let (id, sequence) = (client.id, operation.invocation.sequence());
-        self.checks.answered(operation.record, by, answer);
+        self.checks
+            .on_response(operation.history_number, by, answer);
         if matches!(&operation.invocation, Invocation::Command(_)) {
             // Only a command identifies the leader, because followers can serve reads.
-            client.leader_hint = operation.asked;
+            client.leader_hint = operation.target;
         }
         client.completed += 1;
-        if !client.known.is_empty() {
-            client.learn(&operation.invocation, answer);
+        if !client.known_values.is_empty() {
+            client.update_known_value(&operation.invocation, answer);
         }
         client.last_completed = Some((operation.invocation, answer.clone()));
         self.event.effects.push(Effect::Completed {
@@ -320,82 +338,91 @@ impl World {
             sequence,
             reply: answer.into(),
         });
-        self.go_on(place);
+        self.advance_client(client_index);
     }
 
     /// Records an operation as definitely failed: the client assumes that it never takes effect.
-    fn fail(&mut self, place: usize, which: usize, by: ServerId) {
-        let client = &mut self.clients[place];
-        let operation = client.under_way.remove(which);
-        self.checks.failed(operation.record, by);
-        self.go_on(place);
+    fn fail_operation(&mut self, client_index: usize, operation_index: usize, by: ServerId) {
+        let client = &mut self.clients[client_index];
+        let operation = client.in_flight.remove(operation_index);
+        self.checks
+            .on_failure_response(operation.history_number, by);
+        self.advance_client(client_index);
     }
 
     /// Starts or schedules the client's next operation after one has ended.
-    fn go_on(&mut self, place: usize) {
-        let (draw, now) = (self.draw, self.now);
-        let client = &mut self.clients[place];
-        if let Some(mut next) = client.waiting.pop_front() {
-            next.asked = client.leader_hint;
-            next.tried = client.leader_hint;
-            self.start_operation(place, next);
-        } else if client.automatic && client.settings.open.is_none() {
-            client.begins_at = Some(pause_of(draw, client, now));
+    fn advance_client(&mut self, client_index: usize) {
+        let (rng, now) = (self.rng, self.now);
+        let client = &mut self.clients[client_index];
+        if let Some(mut next) = client.queued.pop_front() {
+            next.target = client.leader_hint;
+            next.last_chosen = client.leader_hint;
+            self.start_operation(client_index, next);
+        } else if client.automatic && client.settings.open_loop_limit.is_none() {
+            client.next_operation_at = Some(next_start_time(rng, client, now));
         }
-        self.clients[place].set_alarm();
+        self.clients[client_index].update_wake_time();
     }
 }
 
-fn chooser_of(client: &Client, sequence: u64, draw: Draw) -> Chooser {
-    Chooser {
-        draw,
+fn chooser_of(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSampler {
+    OperationSampler {
+        rng,
         client: client.id.0,
         sequence,
     }
 }
 
 /// Generates the next operation of an automatic client.
-fn next_invocation(client: &Client, draw: Draw) -> Invocation {
+fn next_invocation(client: &Client, rng: KeyedRng) -> Invocation {
     let (id, sequence) = (client.id, client.sequence);
-    let chooser = chooser_of(client, sequence, draw);
-    let place = chooser.place(&client.settings) as usize;
-    let key = client.keys.get(place).cloned().unwrap_or_default();
-    let value = || value_of(id.0, sequence).into();
-    let what = match chooser.wish(&client.settings) {
-        Wish::Read => What::Read(client.settings.read_mode),
-        Wish::Write => What::Change(Change::Set { value: value() }),
-        Wish::CompareAndSet => What::Change(Change::CompareAndSet {
-            expected: client.known.get(place).cloned().flatten(),
+    let chooser = chooser_of(client, sequence, rng);
+    let key_index = chooser.key_index(&client.settings) as usize;
+    let key = client.keys.get(key_index).cloned().unwrap_or_default();
+    let value = || unique_value(id.0, sequence).into();
+    let key_operation = match chooser.next_operation(&client.settings) {
+        NextOperation::Read => KeyOperation::Read(client.settings.read_mode),
+        NextOperation::Write => KeyOperation::Change(CommandKind::Set { value: value() }),
+        NextOperation::CompareAndSet => KeyOperation::Change(CommandKind::CompareAndSet {
+            expected: client.known_values.get(key_index).cloned().flatten(),
             value: value(),
         }),
     };
-    invocation_of(id, sequence, client.unanswered(sequence), key, what)
+    build_invocation(
+        id,
+        sequence,
+        client.first_pending(sequence),
+        key,
+        key_operation,
+    )
 }
 
 /// An operation on a key.
-enum What {
+enum KeyOperation {
     Read(ReadMode),
-    Change(Change),
+    Change(CommandKind),
 }
 
 /// Builds the invocation for an operation. A read through the log becomes a command.
-fn invocation_of(
+fn build_invocation(
     client: ClientId,
     sequence: u64,
     unanswered: u64,
     key: Arc<str>,
-    what: What,
+    key_operation: KeyOperation,
 ) -> Invocation {
-    let change = match what {
-        What::Read(ReadMode::Log) => Change::Get,
-        What::Read(mode) => {
+    let change = match key_operation {
+        KeyOperation::Read(ReadMode::Log) => CommandKind::Get,
+        KeyOperation::Read(mode) => {
             return Invocation::Read {
                 sequence,
                 key,
                 mode,
             };
         }
-        What::Change(change) => change,
+        KeyOperation::Change(change) => change,
     };
-    Invocation::Command(Command::with(client, sequence, unanswered, key, change))
+    Invocation::Command(Command::with_kind(
+        client, sequence, unanswered, key, change,
+    ))
 }

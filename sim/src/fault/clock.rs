@@ -4,9 +4,9 @@ use crate::fault::ClockFault;
 use crate::world::World;
 
 impl World {
-    pub(super) fn clock_fault(&mut self, place: usize, fault: ClockFault) -> bool {
+    pub(super) fn clock_fault(&mut self, host_index: usize, fault: ClockFault) -> bool {
         let now = self.now;
-        let clock = &mut self.hosts[place].clock;
+        let clock = &mut self.hosts[host_index].clock;
         let rate = clock.rate_permille();
         match fault {
             ClockFault::Rate(permille) => clock.set_rate(now, permille),
@@ -18,7 +18,7 @@ impl World {
                 clock.jump(now, 0, us);
                 return true;
             }
-            ClockFault::Right => clock.set_right(now),
+            ClockFault::Reset => clock.reset(now),
         }
         rate != clock.rate_permille()
     }

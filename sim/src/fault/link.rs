@@ -2,87 +2,87 @@
 
 use raftworks_core::{ServerId, Time};
 
-use crate::fault::{Rhythm, Shape};
-use crate::net::message::{Address, Fate, MessageId};
+use crate::fault::{DutyCycle, Shape};
+use crate::net::message::{Address, DeliveryOutcome, MessageId};
 use crate::rng::Purpose;
 use crate::world::World;
-use crate::world::action::Skipped;
-use crate::world::execute::something;
+use crate::world::action::SkipReason;
+use crate::world::execute::require_change;
 
 impl World {
-    pub(crate) fn partition(&mut self, groups: &[Vec<ServerId>]) -> Result<(), Skipped> {
+    pub(crate) fn partition(&mut self, groups: &[Vec<ServerId>]) -> Result<(), SkipReason> {
         if let [alone] = groups {
             return self.isolate(alone);
         }
         let group_of = |server: ServerId| groups.iter().position(|g| g.contains(&server));
         let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
-        let mut did = false;
+        let mut changed = false;
         for &from in &ids {
             for &to in ids.iter().filter(|&&to| to != from) {
                 let (Some(a), Some(b)) = (group_of(from), group_of(to)) else {
                     continue;
                 };
                 let link = self.link_mut(Address::Server(from), Address::Server(to));
-                did |= link.cut != (a != b);
+                changed |= link.cut != (a != b);
                 link.cut = a != b;
                 link.flaps = None;
-                link.look_again();
+                link.refresh_fast_path();
             }
         }
-        something(did)
+        require_change(changed)
     }
 
     /// Cuts all links between `servers` and the other servers, leaving other links unchanged.
-    fn isolate(&mut self, servers: &[ServerId]) -> Result<(), Skipped> {
+    fn isolate(&mut self, servers: &[ServerId]) -> Result<(), SkipReason> {
         let ids = self.hosts.iter().map(|host| host.id);
         let others: Vec<ServerId> = ids.filter(|id| !servers.contains(id)).collect();
-        let mut did = false;
+        let mut changed = false;
         for (&server, &other) in servers
             .iter()
             .flat_map(|a| others.iter().map(move |b| (a, b)))
         {
             for (from, to) in [(server, other), (other, server)] {
                 let link = self.link_mut(Address::Server(from), Address::Server(to));
-                did |= !std::mem::replace(&mut link.cut, true);
+                changed |= !std::mem::replace(&mut link.cut, true);
                 link.flaps = None;
-                link.look_again();
+                link.refresh_fast_path();
             }
         }
-        something(did)
+        require_change(changed)
     }
 
     pub(super) fn clog(&mut self, groups: &[Vec<ServerId>]) -> bool {
-        let mut did = false;
-        for (from, to) in pairs(groups) {
-            let place = self.link_place(from, to);
-            let news = !std::mem::replace(&mut self.links[place].clogged, true);
-            self.links[place].look_again();
-            if news {
+        let mut changed = false;
+        for (from, to) in address_pairs(groups) {
+            let link_index = self.link_index(from, to);
+            let newly_clogged = !std::mem::replace(&mut self.links[link_index].clogged, true);
+            self.links[link_index].refresh_fast_path();
+            if newly_clogged {
                 for slot in self.slots_on(from, to) {
                     self.hold_on_clogged_link(slot);
                 }
             }
-            did |= news;
+            changed |= newly_clogged;
         }
-        did
+        changed
     }
 
     pub(super) fn unclog(&mut self, groups: &[Vec<ServerId>]) -> bool {
-        let mut did = false;
-        for (from, to) in pairs(groups) {
-            did |= self.unclog_link(from, to);
+        let mut changed = false;
+        for (from, to) in address_pairs(groups) {
+            changed |= self.unclog_link(from, to);
         }
-        did
+        changed
     }
 
     /// Unclogs a link and releases its held messages in the order in which they were sent. Returns
     /// whether it was clogged.
     fn unclog_link(&mut self, from: Address, to: Address) -> bool {
         let now = self.now;
-        let place = self.link_place(from, to);
-        let link = &mut self.links[place];
-        let was = std::mem::take(&mut link.clogged);
-        link.look_again();
+        let link_index = self.link_index(from, to);
+        let link = &mut self.links[link_index];
+        let was_clogged = std::mem::take(&mut link.clogged);
+        link.refresh_fast_path();
         let cut = link.is_cut(now);
         let mut waiting: Vec<(Time, MessageId, u32)> = Vec::new();
         for slot in self.slots_on(from, to) {
@@ -102,44 +102,47 @@ impl World {
             latest = flight.arrives_at;
             flight.ends_at = flight.ends_at.after_us(waited_us);
             if cut {
-                flight.fate = Fate::Cut;
-            } else if matches!(flight.fate, Fate::Arrives | Fate::Corrupt) {
+                flight.outcome = DeliveryOutcome::Cut;
+            } else if matches!(
+                flight.outcome,
+                DeliveryOutcome::Arrives | DeliveryOutcome::Corrupt
+            ) {
                 flight.ends_at = flight.arrives_at;
             }
             self.queue.reschedule(slot);
         }
-        was
+        was_clogged
     }
 
-    pub(super) fn flap(&mut self, groups: &[Vec<ServerId>], rhythm: Rhythm) -> bool {
+    pub(super) fn flap(&mut self, groups: &[Vec<ServerId>], duty_cycle: DutyCycle) -> bool {
         let now = self.now;
-        let mut did = false;
-        for (from, to) in pairs(groups) {
+        let mut changed = false;
+        for (from, to) in address_pairs(groups) {
             let link = self.link_mut(from, to);
-            did |= link.flaps.is_none_or(|(other, _)| other != rhythm);
-            link.flaps = Some((rhythm, now));
-            link.look_again();
+            changed |= link.flaps.is_none_or(|(other, _)| other != duty_cycle);
+            link.flaps = Some((duty_cycle, now));
+            link.refresh_fast_path();
         }
-        did
+        changed
     }
 
     /// Restores and unclogs every link. Returns whether any link changed.
     pub(crate) fn heal_links(&mut self) -> bool {
-        let mut did = false;
-        for from in self.all_ends() {
-            for to in self.all_ends() {
-                let place = self.link_place(from, to);
-                if self.links[place].clogged {
-                    did |= self.unclog_link(from, to);
+        let mut changed = false;
+        for from in self.all_endpoints() {
+            for to in self.all_endpoints() {
+                let link_index = self.link_index(from, to);
+                if self.links[link_index].clogged {
+                    changed |= self.unclog_link(from, to);
                 }
-                did |= self.links[place].restore();
-                self.links[place].look_again();
+                changed |= self.links[link_index].restore();
+                self.links[link_index].refresh_fast_path();
             }
         }
-        did
+        changed
     }
 
-    fn all_ends(&self) -> Vec<Address> {
+    fn all_endpoints(&self) -> Vec<Address> {
         let servers = self.hosts.iter().map(|host| Address::Server(host.id));
         let clients = self.clients.iter();
         servers
@@ -149,18 +152,22 @@ impl World {
 
     /// Cuts and restores the links between servers to form `shape`. Returns whether any link
     /// changed.
-    pub(super) fn shape_links(&mut self, shape: &Shape, who: &[ServerId]) -> bool {
+    pub(super) fn shape_links(&mut self, shape: &Shape, bridge: &[ServerId]) -> bool {
         let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
         let count = ids.len();
-        let others: Vec<ServerId> = ids.iter().copied().filter(|id| !who.contains(id)).collect();
+        let others: Vec<ServerId> = ids
+            .iter()
+            .copied()
+            .filter(|id| !bridge.contains(id))
+            .collect();
         let half_of = |id: ServerId| {
-            let place = others.iter().position(|&other| other == id);
-            place.map(|place| place < others.len() / 2)
+            let position = others.iter().position(|&other| other == id);
+            position.map(|position| position < others.len() / 2)
         };
         // In a ring, each server reaches enough neighbors on each side to form a majority with
         // them.
         let reach = (count / 2).div_ceil(2);
-        let sees = |a: usize, b: usize| match shape {
+        let connected = |a: usize, b: usize| match shape {
             Shape::Bridge(_) => match (half_of(ids[a]), half_of(ids[b])) {
                 (Some(a), Some(b)) => a == b,
                 _ => true,
@@ -168,59 +175,59 @@ impl World {
             Shape::Ring => a.abs_diff(b).min(count - a.abs_diff(b)) <= reach,
             Shape::Chain => a.abs_diff(b) <= 1,
         };
-        let mut did = false;
+        let mut changed = false;
         for a in 0..count {
             for b in (0..count).filter(|&b| b != a) {
-                let cut = !sees(a, b);
+                let cut = !connected(a, b);
                 let link = self.link_mut(Address::Server(ids[a]), Address::Server(ids[b]));
-                did |= link.cut != cut || link.flaps.is_some();
+                changed |= link.cut != cut || link.flaps.is_some();
                 link.cut = cut;
                 link.flaps = None;
-                link.look_again();
+                link.refresh_fast_path();
             }
         }
-        did
+        changed
     }
 
     /// Applies link faults to a newly sent message: holds it if the link is clogged, and evicts a
     /// random message if the link is over capacity.
-    pub(crate) fn look_after_special_link(&mut self, place: usize, slot: u32) {
-        let link = &self.links[place];
+    pub(crate) fn apply_link_faults(&mut self, link_index: usize, slot: u32) {
+        let link = &self.links[link_index];
         let clogged = link.clogged;
         let capacity = match link.settings.capacity {
-            0 => crate::net::link::CAPACITY,
+            0 => crate::net::link::DEFAULT_CAPACITY,
             capacity => capacity,
         };
         if clogged {
             self.hold_on_clogged_link(slot);
         }
-        if self.links[place].in_flight <= capacity {
+        if self.links[link_index].in_flight <= capacity {
             return;
         }
         let Some(newest) = self.queue.get(slot) else {
             return;
         };
-        let (id, key) = (newest.id, self.key_of(newest.id));
-        let mut crowd = self.slots_on(id.from, id.to);
-        let doomed = |slot: &u32| {
+        let (id, key) = (newest.id, self.message_rng_key(newest.id));
+        let mut candidates = self.slots_on(id.from, id.to);
+        let not_evicted = |slot: &u32| {
             let flight = self.queue.get(*slot);
-            flight.is_some_and(|flight| flight.fate != Fate::Crowded)
+            flight.is_some_and(|flight| flight.outcome != DeliveryOutcome::Evicted)
         };
-        crowd.retain(doomed);
-        if crowd.len() as u32 <= capacity {
+        candidates.retain(not_evicted);
+        if candidates.len() as u32 <= capacity {
             return;
         }
-        crowd.sort_by_key(|&slot| self.queue.get(slot).map(|flight| flight.id));
-        let which = self
-            .draw
-            .between(Purpose::Victim, key, 0, crowd.len() as u64 - 1);
-        let victim = crowd[which as usize];
+        candidates.sort_by_key(|&slot| self.queue.get(slot).map(|flight| flight.id));
+        let victim_index =
+            self.rng
+                .between(Purpose::OverflowDrop, key, 0, candidates.len() as u64 - 1);
+        let victim = candidates[victim_index as usize];
         for host in &mut self.hosts {
             host.backlog.retain(|&other| other != victim);
         }
         let now = self.now;
         if let Some(flight) = self.queue.get_mut(victim) {
-            flight.fate = Fate::Crowded;
+            flight.outcome = DeliveryOutcome::Evicted;
             flight.held_at = None;
             flight.clogged = false;
             flight.ends_at = now;
@@ -230,11 +237,11 @@ impl World {
 
     fn hold_on_clogged_link(&mut self, slot: u32) {
         let now = self.now;
-        let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
         if let Some(flight) = self.queue.get_mut(slot)
             && flight.held_at.is_none()
             && !flight.waited
-            && !waits
+            && !buffered
         {
             flight.held_at = Some(now);
             flight.clogged = true;
@@ -265,7 +272,7 @@ pub(crate) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)
 }
 
 /// Returns the result of `server_pairs` as network addresses.
-fn pairs(groups: &[Vec<ServerId>]) -> impl Iterator<Item = (Address, Address)> {
-    let pairs = server_pairs(groups).into_iter();
-    pairs.map(|(from, to)| (Address::Server(from), Address::Server(to)))
+fn address_pairs(groups: &[Vec<ServerId>]) -> impl Iterator<Item = (Address, Address)> {
+    let address_pairs = server_pairs(groups).into_iter();
+    address_pairs.map(|(from, to)| (Address::Server(from), Address::Server(to)))
 }

@@ -3,26 +3,26 @@
 
 use raftworks_core::Time;
 
-use crate::net::message::{Fate, Flight, MessageId};
+use crate::net::message::{DeliveryOutcome, InFlightMessage, MessageId};
 use crate::world::World;
-use crate::world::action::Skipped;
-use crate::world::execute::something;
+use crate::world::action::SkipReason;
+use crate::world::execute::require_change;
 
 impl World {
-    pub(crate) fn on_message(
+    pub(crate) fn with_message(
         &mut self,
         id: MessageId,
         act: impl FnOnce(&mut World, u32) -> bool,
-    ) -> Result<(), Skipped> {
-        let slot = self.queue.find(id).ok_or(Skipped::NoSuchMessage(id))?;
-        something(act(self, slot))
+    ) -> Result<(), SkipReason> {
+        let slot = self.queue.find(id).ok_or(SkipReason::NoSuchMessage(id))?;
+        require_change(act(self, slot))
     }
 
     pub(crate) fn drop_message(&mut self, slot: u32) -> bool {
         for host in &mut self.hosts {
             host.backlog.retain(|&other| other != slot);
         }
-        self.take_flight(slot).is_some()
+        self.take_message(slot).is_some()
     }
 
     pub(crate) fn duplicate_message(&mut self, slot: u32) -> bool {
@@ -30,15 +30,15 @@ impl World {
             return false;
         };
         let (id, packet) = (flight.id, flight.packet.clone());
-        self.launch_copy(id, packet);
+        self.send_duplicate(id, packet);
         true
     }
 
     pub(crate) fn hold_message(&mut self, slot: u32) -> bool {
         let now = self.now;
-        let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
         match self.queue.get_mut(slot) {
-            Some(flight) if flight.held_at.is_none() && !waits => {
+            Some(flight) if flight.held_at.is_none() && !buffered => {
                 flight.held_at = Some(now);
                 self.queue.suspend(slot);
                 true
@@ -57,7 +57,7 @@ impl World {
         let Some(held_at) = flight.held_at else {
             return false;
         };
-        let cut = self.link_place(flight.id.from, flight.id.to);
+        let cut = self.link_index(flight.id.from, flight.id.to);
         let cut = self.links[cut].is_cut(now);
         if let Some(flight) = self.queue.get_mut(slot) {
             let delay_us = now.0 - held_at.0;
@@ -66,13 +66,13 @@ impl World {
             flight.sent_at = flight.sent_at.after_us(delay_us);
             flight.arrives_at = flight.arrives_at.after_us(delay_us);
             flight.ends_at = flight.ends_at.after_us(delay_us);
-            match (cut, flight.fate) {
+            match (cut, flight.outcome) {
                 (true, _) => {
-                    flight.fate = Fate::Cut;
-                    flight.ends_at = flight.ends_at.min(midway(flight)).max(now);
+                    flight.outcome = DeliveryOutcome::Cut;
+                    flight.ends_at = flight.ends_at.min(halfway_time(flight)).max(now);
                 }
-                (false, Fate::Cut) => {
-                    flight.fate = Fate::Arrives;
+                (false, DeliveryOutcome::Cut) => {
+                    flight.outcome = DeliveryOutcome::Arrives;
                     flight.ends_at = flight.arrives_at;
                 }
                 (false, _) => {}
@@ -83,8 +83,8 @@ impl World {
     }
 
     pub(super) fn delay_message(&mut self, slot: u32, us: u64) -> bool {
-        let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        let Some(flight) = self.queue.get_mut(slot).filter(|_| !waits) else {
+        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let Some(flight) = self.queue.get_mut(slot).filter(|_| !buffered) else {
             return false;
         };
         flight.arrives_at = flight.arrives_at.after_us(us);
@@ -97,11 +97,11 @@ impl World {
 
     pub(super) fn deliver_message(&mut self, slot: u32) -> bool {
         let now = self.now;
-        let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        let Some(flight) = self.queue.get_mut(slot).filter(|_| !waits) else {
+        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let Some(flight) = self.queue.get_mut(slot).filter(|_| !buffered) else {
             return false;
         };
-        flight.fate = Fate::Arrives;
+        flight.outcome = DeliveryOutcome::Arrives;
         flight.held_at = None;
         flight.clogged = false;
         flight.arrives_at = now;
@@ -111,6 +111,6 @@ impl World {
     }
 }
 
-fn midway(flight: &Flight) -> Time {
+fn halfway_time(flight: &InFlightMessage) -> Time {
     Time(flight.sent_at.0 + (flight.arrives_at.0 - flight.sent_at.0) / 2)
 }

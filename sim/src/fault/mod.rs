@@ -25,11 +25,11 @@ use raftworks_core::{Index, ServerId};
 
 use crate::net::message::MessageId;
 use crate::world::World;
-use crate::world::action::{Selector, Skipped};
-use crate::world::execute::something;
-use crate::world::settings::Span;
+use crate::world::action::{Selector, SkipReason};
+use crate::world::execute::require_change;
+use crate::world::settings::DelayDistribution;
 
-pub use recovery_phase::Calm;
+pub use recovery_phase::HealedQuorum;
 
 /// A fault to inject, or an operation that reverts one.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -57,7 +57,7 @@ pub enum Fault {
         /// The receiving servers.
         to: Selector,
         /// The period and the fraction of it during which the links are up.
-        rhythm: Rhythm,
+        duty_cycle: DutyCycle,
     },
     /// Cuts and restores the links between servers to form the given topology.
     Shape(Shape),
@@ -70,7 +70,7 @@ pub enum Fault {
         /// The servers to crash.
         who: Selector,
         /// The pending writes that survive.
-        keeps: Keeps,
+        surviving: SurvivingWrites,
     },
     /// Adds a processing delay to every input of the servers. Messages that arrive in the meantime
     /// are queued.
@@ -103,7 +103,7 @@ pub enum Fault {
 
 /// The duty cycle of a flapping link. The link is up at the start of each period.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Rhythm {
+pub struct DutyCycle {
     /// The period, in microseconds.
     pub period_us: u64,
     /// The fraction of each period during which the link is up, in parts per million.
@@ -123,7 +123,7 @@ pub enum Shape {
 
 /// The pending disk writes that survive a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Keeps {
+pub struct SurvivingWrites {
     /// The maximum number of writes that complete, oldest first.
     pub writes: u32,
     /// Whether the next write after those is torn. Its incomplete record fails the checksum and is
@@ -135,7 +135,7 @@ pub struct Keeps {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskFault {
     /// Writes have the given latency.
-    Takes(Span),
+    Latency(DelayDistribution),
     /// No write completes.
     Stuck,
     /// A write of log entries or snapshot data blocks, along with all writes behind it. Client
@@ -146,12 +146,12 @@ pub enum DiskFault {
     /// The disk acknowledges writes but loses them in a crash. This is outside Raft's fault model.
     Lying,
     /// The disk is unreadable, so the server cannot restart from it.
-    Rotten,
+    Corrupt,
     /// The server crashes and loses its entries from this index onwards, as if it had mistaken a
     /// corrupt entry for the end of its log. This is outside Raft's fault model.
-    Loses(Index),
+    Truncate(Index),
     /// Clears all disk faults.
-    Well,
+    Healthy,
 }
 
 /// A clock fault.
@@ -166,17 +166,17 @@ pub enum ClockFault {
     Back(u64),
     /// Restores the normal rate, continuing from the highest time that the clock has reached. A
     /// constant offset is harmless.
-    Right,
+    Reset,
 }
 
 impl Fault {
     /// Returns whether the fault breaks Raft's assumptions, so that safety is no longer guaranteed.
-    pub fn is_outside_the_contract(&self) -> bool {
+    pub fn is_outside_fault_model(&self) -> bool {
         matches!(
             self,
             Fault::RollBack(_)
                 | Fault::Disk {
-                    fault: DiskFault::Lying | DiskFault::Loses(_),
+                    fault: DiskFault::Lying | DiskFault::Truncate(_),
                     ..
                 }
         )
@@ -185,18 +185,21 @@ impl Fault {
 
 impl World {
     /// Resolves a fault's selectors to server IDs.
-    pub(crate) fn resolve_fault(&self, fault: &Fault) -> Result<Vec<Vec<ServerId>>, Skipped> {
+    pub(crate) fn resolve_fault(&self, fault: &Fault) -> Result<Vec<Vec<ServerId>>, SkipReason> {
         match fault {
             Fault::Clog { from, to }
             | Fault::Unclog { from, to }
-            | Fault::Flap { from, to, .. } => Ok(vec![self.somebody(from)?, self.somebody(to)?]),
+            | Fault::Flap { from, to, .. } => Ok(vec![
+                self.resolve_nonempty(from)?,
+                self.resolve_nonempty(to)?,
+            ]),
             Fault::Shape(Shape::Bridge(who))
             | Fault::Crash { who, .. }
             | Fault::Slow { who, .. }
             | Fault::Backup(who)
             | Fault::RollBack(who)
             | Fault::Disk { who, .. }
-            | Fault::Clock { who, .. } => Ok(vec![self.somebody(who)?]),
+            | Fault::Clock { who, .. } => Ok(vec![self.resolve_nonempty(who)?]),
             Fault::Shape(Shape::Ring | Shape::Chain) => Ok(vec![self.resolve(&Selector::All)]),
             Fault::Delay(..) | Fault::Deliver(_) => Ok(Vec::new()),
         }
@@ -207,31 +210,31 @@ impl World {
         &mut self,
         fault: &Fault,
         groups: &[Vec<ServerId>],
-    ) -> Result<(), Skipped> {
+    ) -> Result<(), SkipReason> {
         let first = groups.first().map_or(&[][..], Vec::as_slice);
         match *fault {
-            Fault::Clog { .. } => something(self.clog(groups)),
-            Fault::Unclog { .. } => something(self.unclog(groups)),
-            Fault::Flap { rhythm, .. } => something(self.flap(groups, rhythm)),
-            Fault::Shape(ref shape) => something(self.shape_links(shape, first)),
+            Fault::Clog { .. } => require_change(self.clog(groups)),
+            Fault::Unclog { .. } => require_change(self.unclog(groups)),
+            Fault::Flap { duty_cycle, .. } => require_change(self.flap(groups, duty_cycle)),
+            Fault::Shape(ref shape) => require_change(self.shape_links(shape, first)),
             Fault::Delay(id, us) => {
-                self.on_message(id, |world, slot| world.delay_message(slot, us))
+                self.with_message(id, |world, slot| world.delay_message(slot, us))
             }
-            Fault::Deliver(id) => self.on_message(id, World::deliver_message),
-            Fault::Crash { keeps, .. } => {
-                self.each(first, |world, place| world.crash_keeping(place, keeps))
-            }
-            Fault::Slow { us, .. } => self.each(first, |world, place| {
-                std::mem::replace(&mut world.hosts[place].slow_us, us) != us
+            Fault::Deliver(id) => self.with_message(id, World::deliver_message),
+            Fault::Crash { surviving, .. } => self.for_each_host(first, |world, host_index| {
+                world.crash_with_surviving_writes(host_index, surviving)
             }),
-            Fault::Backup(_) => self.each(first, World::back_up),
-            Fault::RollBack(_) => self.each(first, World::roll_back),
-            Fault::Disk { fault, .. } => {
-                self.each(first, |world, place| world.disk_fault(place, fault))
-            }
-            Fault::Clock { fault, .. } => {
-                self.each(first, |world, place| world.clock_fault(place, fault))
-            }
+            Fault::Slow { us, .. } => self.for_each_host(first, |world, host_index| {
+                std::mem::replace(&mut world.hosts[host_index].slow_us, us) != us
+            }),
+            Fault::Backup(_) => self.for_each_host(first, World::back_up),
+            Fault::RollBack(_) => self.for_each_host(first, World::roll_back),
+            Fault::Disk { fault, .. } => self.for_each_host(first, |world, host_index| {
+                world.disk_fault(host_index, fault)
+            }),
+            Fault::Clock { fault, .. } => self.for_each_host(first, |world, host_index| {
+                world.clock_fault(host_index, fault)
+            }),
         }
     }
 }

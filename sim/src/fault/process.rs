@@ -2,102 +2,106 @@
 
 use raftworks_core::Time;
 
-use crate::fault::Keeps;
-use crate::net::message::{Address, Fate};
+use crate::fault::SurvivingWrites;
+use crate::net::message::{Address, DeliveryOutcome};
 use crate::node::host::start_node;
 use crate::node::kv_store::Store;
 use crate::world::World;
 
 impl World {
-    pub(crate) fn crash(&mut self, place: usize) -> bool {
+    pub(crate) fn crash(&mut self, host_index: usize) -> bool {
         let now = self.now;
-        let host = &mut self.hosts[place];
+        let host = &mut self.hosts[host_index];
         if !host.up {
             return false;
         }
-        host.knew_committed = host.committed();
+        host.commit_at_crash = host.committed();
         host.up = false;
         host.paused = false;
-        let forgot = host.disk.lose_pending();
+        let lost_acked_writes = host.disk.lose_pending();
         host.store = Store::default();
-        host.waiting.clear();
-        host.reading.clear();
+        host.pending_commands.clear();
+        host.pending_reads.clear();
         // Buffered messages are released below and lost, because the receiver is down.
         host.busy_until = now;
         let backlog = std::mem::take(&mut host.backlog);
-        if forgot {
-            self.disk_is_another(place);
+        if lost_acked_writes {
+            self.report_disk_replaced(host_index);
         }
-        self.start_from_disk(place);
+        self.start_from_disk(host_index);
         self.release_backlog(backlog, now);
         true
     }
 
     /// Crashes a server after letting some of its pending writes reach the disk.
-    pub(super) fn crash_keeping(&mut self, place: usize, keeps: Keeps) -> bool {
-        if !self.hosts[place].up {
+    pub(super) fn crash_with_surviving_writes(
+        &mut self,
+        host_index: usize,
+        surviving: SurvivingWrites,
+    ) -> bool {
+        if !self.hosts[host_index].up {
             return false;
         }
-        for _ in 0..keeps.writes {
-            let host = &mut self.hosts[place];
-            let told = |write: &_| self.checks.written(host.id, write);
-            if host.disk.finish(told).is_none() {
+        for _ in 0..surviving.writes {
+            let host = &mut self.hosts[host_index];
+            let on_write = |write: &_| self.checks.on_write_completed(host.id, write);
+            if host.disk.finish(on_write).is_none() {
                 break;
             }
         }
-        if keeps.torn {
-            self.tear_write(place);
+        if surviving.torn {
+            self.tear_write(host_index);
         }
-        self.crash(place)
+        self.crash(host_index)
     }
 
-    pub(crate) fn restart(&mut self, place: usize) -> bool {
-        if self.hosts[place].up || !self.accept_disk(place) {
+    pub(crate) fn restart(&mut self, host_index: usize) -> bool {
+        if self.hosts[host_index].up || !self.check_disk_on_restart(host_index) {
             return false;
         }
-        let host = &mut self.hosts[place];
+        let host = &mut self.hosts[host_index];
         host.up = true;
         host.incarnation += 1;
-        self.start_from_disk(place);
-        if !self.settings.options.rules.never_any() {
+        self.start_from_disk(host_index);
+        if !self.settings.options.rules.never_disabled() {
             // With rules disabled, a server may treat its whole log as committed and apply it
             // before hearing from a leader.
-            self.drain_outputs(place);
+            self.drain_outputs(host_index);
         }
         true
     }
 
-    pub(super) fn start_from_disk(&mut self, place: usize) {
-        let host = &mut self.hosts[place];
+    pub(super) fn start_from_disk(&mut self, host_index: usize) {
+        let host = &mut self.hosts[host_index];
         let settings = &*self.settings;
         host.node = start_node(
             settings,
             host.id,
             host.incarnation,
             &host.disk,
-            self.draw,
-            host.clock.shows(self.now),
+            self.rng,
+            host.clock.local_time(self.now),
         );
         host.applying = None;
-        host.set_pace(self.now, settings.pace_of(host.id));
+        host.set_apply_latency(self.now, settings.server_apply_latency(host.id));
         self.checks
-            .restarted(host.id, host.seen(), host.node.configuration());
+            .on_restart(host.id, host.observed_state(), host.node.configuration());
     }
 
-    pub(crate) fn pause(&mut self, place: usize) -> bool {
-        let host = &mut self.hosts[place];
-        let news = host.up && !host.paused;
-        host.paused |= news;
-        news
+    pub(crate) fn pause(&mut self, host_index: usize) -> bool {
+        let host = &mut self.hosts[host_index];
+        let changed = host.up && !host.paused;
+        host.paused |= changed;
+        changed
     }
 
-    pub(crate) fn resume(&mut self, place: usize) -> bool {
+    pub(crate) fn resume(&mut self, host_index: usize) -> bool {
         let now = self.now;
-        let host = &mut self.hosts[place];
-        let news = std::mem::take(&mut host.paused);
+        let host = &mut self.hosts[host_index];
+        let changed = std::mem::take(&mut host.paused);
         let backlog = std::mem::take(&mut host.backlog);
         self.release_backlog(backlog, now);
-        news
+        changed
     }
 
     /// Schedules the messages buffered during a pause for immediate delivery.
@@ -112,30 +116,30 @@ impl World {
 
     /// Delays a message that arrives at a slow server until it and all earlier messages have been
     /// processed. Returns whether the message was delayed.
-    pub(crate) fn waits_for_its_turn(&mut self, slot: u32) -> bool {
+    pub(crate) fn queue_if_slow(&mut self, slot: u32) -> bool {
         let Some(flight) = self.queue.get(slot) else {
             return false;
         };
-        let (Address::Server(to), Fate::Arrives, false) =
-            (flight.id.to, flight.fate, flight.waited)
+        let (Address::Server(to), DeliveryOutcome::Arrives, false) =
+            (flight.id.to, flight.outcome, flight.waited)
         else {
             return false;
         };
         let now = self.now;
-        let host = &mut self.hosts[World::place_of(to)];
+        let host = &mut self.hosts[World::host_index(to)];
         if host.slow_us == 0 || !host.up || host.paused {
             return false;
         }
         // Messages rejected by transport security are dropped without consuming processing time.
-        if self.refuses(slot).is_some() {
+        if self.rejection_reason(slot).is_some() {
             return false;
         }
-        let host = &mut self.hosts[World::place_of(to)];
+        let host = &mut self.hosts[World::host_index(to)];
         host.busy_until = host.busy_until.max(now).after_us(host.slow_us);
-        let turn = host.busy_until;
+        let done_at = host.busy_until;
         if let Some(flight) = self.queue.get_mut(slot) {
             flight.waited = true;
-            flight.ends_at = turn;
+            flight.ends_at = done_at;
         }
         self.queue.reschedule(slot);
         true

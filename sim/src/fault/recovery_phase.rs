@@ -11,88 +11,89 @@ use std::sync::Arc;
 use raftworks_core::{Body, Configuration, Entry, Index, Members, Payload, ServerId, Time};
 
 use crate::net::link::LinkSettings;
-use crate::net::message::{Address, Fate, Packet};
+use crate::net::message::{Address, DeliveryOutcome, Packet};
 use crate::node::command::Command;
-use crate::node::host::{Host, configuration_of};
+use crate::node::host::{Host, initial_configuration};
 use crate::rng::Purpose;
 use crate::world::World;
-use crate::world::action::{Hindrance, Skipped};
-use crate::world::settings::Span;
+use crate::world::action::{FailedPrecondition, SkipReason};
+use crate::world::settings::DelayDistribution;
 
 /// The probability that a server that the quorum does not need is left unhealed, in parts per
 /// million.
-const LEFT_OUTSIDE_PPM: u32 = 750_000;
+const LEAVE_UNHEALED_PPM: u32 = 750_000;
 
 /// The servers that were permanently healed at the start of the recovery phase.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Calm {
+pub struct HealedQuorum {
     /// The start time of the recovery phase.
     pub since: Time,
     /// The healed servers, sorted by ID. They form a quorum in every active configuration.
-    pub core: Vec<ServerId>,
+    pub servers: Vec<ServerId>,
     /// The upper bound on message and disk latency for these servers, in microseconds.
-    pub quick_us: u64,
+    pub max_latency_us: u64,
 }
 
 /// The kind of partition between an unhealed server and the healed quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Outside {
+enum Isolation {
     /// The server receives from the quorum but cannot send to it.
-    Mute,
+    ReceiveOnly,
     /// The server sends to the quorum but cannot receive from it.
-    Deaf,
+    SendOnly,
     /// Both directions are cut.
-    Away,
+    Total,
 }
 
 impl World {
     /// Returns the healed quorum, if the recovery phase has started.
-    pub fn calm(&self) -> Option<&Calm> {
-        self.calm.as_deref()
+    pub fn healed_quorum(&self) -> Option<&HealedQuorum> {
+        self.healed_quorum.as_deref()
     }
 
     /// Chooses the voters to heal. They form a quorum in every active configuration, and each
     /// surplus voter is included at random.
-    pub(crate) fn choose_core(&self) -> Result<Vec<ServerId>, Skipped> {
-        let in_force = self.configurations_in_force();
+    pub(crate) fn choose_healed_quorum(&self) -> Result<Vec<ServerId>, SkipReason> {
+        let active = self.active_configurations();
         let voters = |members: &Members| members.voters().to_vec();
-        let mut core: Vec<ServerId> = in_force.iter().flat_map(voters).collect();
+        let mut quorum: Vec<ServerId> = active.iter().flat_map(voters).collect();
         // Exclude servers that never campaign. One of them could have the most up-to-date log and
         // block every other candidate.
         let campaigns = |host: &Host| host.node().config().campaigns;
-        core.retain(|&id| self.host(id).is_some_and(campaigns));
-        core.sort_unstable();
-        core.dedup();
+        quorum.retain(|&id| self.host(id).is_some_and(campaigns));
+        quorum.sort_unstable();
+        quorum.dedup();
         // A current or former witness lacks commands and cannot lead, so the quorum needs a server
         // that has them.
-        let could_lead = |core: &[ServerId]| {
-            let mut hosts = core.iter().filter_map(|&id| self.host(id));
+        let could_lead = |quorum: &[ServerId]| {
+            let mut hosts = quorum.iter().filter_map(|&id| self.host(id));
             hosts.any(|host| host.node().has_commands())
         };
         // If a server without commands counts as a full voter, although its disk was not wiped, it
         // may be the only one with the most up-to-date log. Liveness is then not guaranteed.
-        let misled = in_force.iter().any(|members| {
+        let has_voter_without_commands = active.iter().any(|members| {
             let full = |id: &&ServerId| !members.witnesses().contains(id);
             let mut hosts = members.voters().iter().filter(full);
             hosts.any(|id| !could_lead(&[*id]))
         });
-        if !suffices(&core, &in_force) || !could_lead(&core) || misled {
-            return Err(Skipped::NotPossible(Hindrance::TooFewMayLead));
+        if !is_viable_quorum(&quorum, &active) || !could_lead(&quorum) || has_voter_without_commands
+        {
+            return Err(SkipReason::NotPossible(FailedPrecondition::NoViableQuorum));
         }
         let key = |id: ServerId, what: u64| [id.0, self.events, what, 0];
-        let mut order = core.clone();
-        order.sort_by_key(|&id| self.draw.bits(Purpose::Core, key(id, 0)));
+        let mut order = quorum.clone();
+        order.sort_by_key(|&id| self.rng.bits(Purpose::Recovery, key(id, 0)));
         for id in order {
-            let mut smaller = core.clone();
+            let mut smaller = quorum.clone();
             smaller.retain(|&other| other != id);
-            let spared = !self
-                .draw
-                .chance(Purpose::Core, key(id, 1), LEFT_OUTSIDE_PPM);
-            if !spared && suffices(&smaller, &in_force) && could_lead(&smaller) {
-                core = smaller;
+            let keep = !self
+                .rng
+                .chance(Purpose::Recovery, key(id, 1), LEAVE_UNHEALED_PPM);
+            if !keep && is_viable_quorum(&smaller, &active) && could_lead(&smaller) {
+                quorum = smaller;
             }
         }
-        Ok(core)
+        Ok(quorum)
     }
 
     /// Returns the members of every configuration that could still decide an election or a commit.
@@ -100,16 +101,16 @@ impl World {
     /// These are the latest configuration that any server knows to be committed, and all later
     /// ones. Configurations in in-flight messages count too, because their sender may have lost
     /// them.
-    fn configurations_in_force(&self) -> Vec<Members> {
+    fn active_configurations(&self) -> Vec<Members> {
         let mut all: BTreeMap<Index, Vec<Arc<Configuration>>> = BTreeMap::new();
-        let mut settled = Index::ZERO;
+        let mut committed = Index::ZERO;
         for host in &self.hosts {
             let server = &host.node;
             let base = match server.snapshot() {
                 Some(snapshot) => (snapshot.last.index, Arc::clone(&snapshot.configuration)),
                 None => (
                     Index::ZERO,
-                    Arc::new(configuration_of(&self.settings, host.id)),
+                    Arc::new(initial_configuration(&self.settings, host.id)),
                 ),
             };
             let log = server.log();
@@ -117,12 +118,12 @@ impl World {
             let later = later.filter_map(configuration_in);
             for (index, configuration) in std::iter::once(base).chain(later) {
                 if index <= server.commit_index() {
-                    settled = settled.max(index);
+                    committed = committed.max(index);
                 }
                 all.entry(index).or_default().push(configuration);
             }
         }
-        for flight in self.flights() {
+        for flight in self.in_flight_messages() {
             if let Packet::Raft(message) = &flight.packet
                 && let Body::AppendEntries { entries, .. } = &message.body
             {
@@ -133,128 +134,128 @@ impl World {
         }
         // A snapshot records the configuration at its last index, but not the index at which that
         // configuration took effect.
-        let last_settled = all.range(..=settled).next_back().map(|(index, _)| *index);
-        let in_force = all.range(last_settled.unwrap_or_default()..);
-        let in_force = in_force.flat_map(|(_, configurations)| configurations);
-        let halves = in_force.flat_map(|both| [both.members().cloned(), both.outgoing().cloned()]);
+        let last_committed = all.range(..=committed).next_back().map(|(index, _)| *index);
+        let active = all.range(last_committed.unwrap_or_default()..);
+        let active = active.flat_map(|(_, configurations)| configurations);
+        let halves = active.flat_map(|both| [both.members().cloned(), both.outgoing().cloned()]);
         halves.flatten().collect()
     }
 
     /// Starts the recovery phase: permanently heals `quorum` and partitions the other servers from
     /// it.
-    pub(crate) fn settle(&mut self, core: &[ServerId]) {
+    pub(crate) fn start_recovery_phase(&mut self, quorum: &[ServerId]) {
         let hosts = self.hosts.iter();
-        let patience_us = hosts.map(|host| host.node.config().election_timeout_min_us);
-        let quick_us = (patience_us.min().unwrap_or(0) / 100).max(1);
-        for &id in core {
-            let place = World::place_of(id);
-            self.hosts[place].disk.heal();
-            self.restart(place);
-            self.resume(place);
+        let timeouts_us = hosts.map(|host| host.node.config().election_timeout_min_us);
+        let max_latency_us = (timeouts_us.min().unwrap_or(0) / 100).max(1);
+        for &id in quorum {
+            let host_index = World::host_index(id);
+            self.hosts[host_index].disk.heal();
+            self.restart(host_index);
+            self.resume(host_index);
             let now = self.now;
-            let host = &mut self.hosts[place];
+            let host = &mut self.hosts[host_index];
             host.slow_us = 0;
-            host.clock.set_right(now);
-            host.disk.hurry(now, quick_us);
+            host.clock.reset(now);
+            host.disk.cap_latency(now, max_latency_us);
         }
         let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
-        let outside: Vec<ServerId> = ids.into_iter().filter(|id| !core.contains(id)).collect();
-        for &from in core {
-            for &to in core.iter().filter(|&&to| to != from) {
-                self.perfect_link(Address::Server(from), Address::Server(to), quick_us);
+        let outside: Vec<ServerId> = ids.into_iter().filter(|id| !quorum.contains(id)).collect();
+        for &from in quorum {
+            for &to in quorum.iter().filter(|&&to| to != from) {
+                self.make_link_reliable(Address::Server(from), Address::Server(to), max_latency_us);
             }
         }
         for client in 0..self.clients.len() {
             let client = Address::Client(self.clients[client].id);
-            for &id in core {
-                self.perfect_link(client, Address::Server(id), quick_us);
-                self.perfect_link(Address::Server(id), client, quick_us);
+            for &id in quorum {
+                self.make_link_reliable(client, Address::Server(id), max_latency_us);
+                self.make_link_reliable(Address::Server(id), client, max_latency_us);
             }
         }
         for &id in &outside {
-            self.leave_outside(id, core, quick_us);
+            self.partition_from_quorum(id, quorum, max_latency_us);
         }
-        self.hasten_flights(core, quick_us);
-        self.calm = Some(Arc::new(Calm {
+        self.expedite_messages(quorum, max_latency_us);
+        self.healed_quorum = Some(Arc::new(HealedQuorum {
             since: self.now,
-            core: core.to_vec(),
-            quick_us,
+            servers: quorum.to_vec(),
+            max_latency_us,
         }));
     }
 
-    fn perfect_link(&mut self, from: Address, to: Address, quick_us: u64) {
+    fn make_link_reliable(&mut self, from: Address, to: Address, max_latency_us: u64) {
         let link = self.link_mut(from, to);
         link.restore();
         link.clogged = false;
         link.settings = LinkSettings {
-            latency: Span::between(quick_us.div_ceil(2), quick_us),
+            latency: DelayDistribution::between(max_latency_us.div_ceil(2), max_latency_us),
             ..LinkSettings::default()
         };
-        link.look_again();
+        link.refresh_fast_path();
     }
 
     /// Partitions a server from the healed quorum in one or both directions, chosen at random.
     ///
     /// A server that can send but not receive is harmless only with pre-vote, which stops it from
     /// raising its term, and `CheckQuorum`, which makes it step down.
-    fn leave_outside(&mut self, id: ServerId, core: &[ServerId], quick_us: u64) {
-        let config = self.hosts[World::place_of(id)].node.config();
+    fn partition_from_quorum(&mut self, id: ServerId, quorum: &[ServerId], max_latency_us: u64) {
+        let config = self.hosts[World::host_index(id)].node.config();
         let protected = config.pre_vote && config.check_quorum;
         let key = [id.0, self.events, 2, 0];
-        let outside = match self.draw.between(Purpose::Core, key, 0, 3) {
-            0 if protected => Outside::Deaf,
-            1 => Outside::Away,
-            _ => Outside::Mute,
+        let isolation = match self.rng.between(Purpose::Recovery, key, 0, 3) {
+            0 if protected => Isolation::SendOnly,
+            1 => Isolation::Total,
+            _ => Isolation::ReceiveOnly,
         };
-        if outside == Outside::Deaf {
+        if isolation == Isolation::SendOnly {
             // With a stopped clock, a leader would never notice that it has lost its quorum.
-            self.hosts[World::place_of(id)].clock.set_right(self.now);
+            self.hosts[World::host_index(id)].clock.reset(self.now);
         }
-        for &member in core {
-            let heard = self.link_mut(Address::Server(id), Address::Server(member));
-            heard.restore();
-            heard.clogged = false;
-            heard.cut = outside != Outside::Deaf;
+        for &member in quorum {
+            let to_quorum = self.link_mut(Address::Server(id), Address::Server(member));
+            to_quorum.restore();
+            to_quorum.clogged = false;
+            to_quorum.cut = isolation != Isolation::SendOnly;
             // Bound the latency, or a long-delayed message could disrupt the quorum after it has
             // recovered.
-            heard.settings = LinkSettings {
-                latency: Span::between(quick_us.div_ceil(2), quick_us),
-                loss_ppm: heard.settings.loss_ppm,
-                duplicate_ppm: heard.settings.duplicate_ppm,
+            to_quorum.settings = LinkSettings {
+                latency: DelayDistribution::between(max_latency_us.div_ceil(2), max_latency_us),
+                loss_ppm: to_quorum.settings.loss_ppm,
+                duplicate_ppm: to_quorum.settings.duplicate_ppm,
                 ..LinkSettings::default()
             };
-            heard.look_again();
-            let hears = self.link_mut(Address::Server(member), Address::Server(id));
-            hears.cut = outside != Outside::Mute;
-            if hears.cut {
-                hears.clogged = false;
+            to_quorum.refresh_fast_path();
+            let from_quorum = self.link_mut(Address::Server(member), Address::Server(id));
+            from_quorum.cut = isolation != Isolation::ReceiveOnly;
+            if from_quorum.cut {
+                from_quorum.clogged = false;
             }
-            hears.look_again();
+            from_quorum.refresh_fast_path();
         }
     }
 
     /// Ensures that in-flight messages to the quorum or to clients arrive within `max_latency_us`
     /// or are lost.
-    fn hasten_flights(&mut self, core: &[ServerId], quick_us: u64) {
-        let latest = self.now.after_us(quick_us);
+    fn expedite_messages(&mut self, quorum: &[ServerId], max_latency_us: u64) {
+        let latest = self.now.after_us(max_latency_us);
         let now = self.now;
         for slot in self.queue.slots() {
             let Some(flight) = self.queue.get(slot) else {
                 continue;
             };
             let (from, to) = (flight.id.from, flight.id.to);
-            let for_core = match to {
-                Address::Server(id) => core.contains(&id),
+            let for_quorum = match to {
+                Address::Server(id) => quorum.contains(&id),
                 Address::Client(_) => true,
             };
-            let cut = self.links[self.link_place(from, to)].cut;
-            if !for_core && !cut {
+            let cut = self.links[self.link_index(from, to)].cut;
+            if !for_quorum && !cut {
                 continue;
             }
-            let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+            let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
             if let Some(flight) = self.queue.get_mut(slot) {
-                if cut && flight.fate == Fate::Arrives && !waits {
-                    flight.fate = Fate::Cut;
+                if cut && flight.outcome == DeliveryOutcome::Arrives && !buffered {
+                    flight.outcome = DeliveryOutcome::Cut;
                 }
                 if flight.held_at.take().is_some() {
                     flight.ends_at = now.max(flight.ends_at);
@@ -263,7 +264,7 @@ impl World {
                 flight.arrives_at = flight.arrives_at.min(latest).max(flight.sent_at);
                 flight.ends_at = flight.ends_at.min(latest);
             }
-            if !waits {
+            if !buffered {
                 self.queue.reschedule(slot);
             }
         }
@@ -278,8 +279,8 @@ fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>
 }
 
 /// Returns whether `servers` can elect a leader and commit entries in every given configuration.
-fn suffices(servers: &[ServerId], in_force: &[Members]) -> bool {
-    in_force.iter().all(|members| {
+fn is_viable_quorum(servers: &[ServerId], active: &[Members]) -> bool {
+    active.iter().all(|members| {
         let has = |id: &&ServerId| servers.contains(id);
         let count = members.voters().iter().filter(has).count();
         let quorums = members.quorums();
@@ -287,7 +288,8 @@ fn suffices(servers: &[ServerId], in_force: &[Members]) -> bool {
         // server.
         let leads = |id: &&ServerId| !members.witnesses().contains(id);
         let may_lead = members.voters().iter().filter(leads);
-        let all_lead = members.witnesses().is_empty() || may_lead.clone().all(|id| has(&id));
-        count >= quorums.election.max(quorums.commit) && all_lead
+        let has_all_full_voters =
+            members.witnesses().is_empty() || may_lead.clone().all(|id| has(&id));
+        count >= quorums.election.max(quorums.commit) && has_all_full_voters
     })
 }

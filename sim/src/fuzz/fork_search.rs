@@ -9,8 +9,8 @@ use std::collections::VecDeque;
 
 use raftworks_core::Time;
 
-use super::swarm::faults::{self, Kind};
-use super::swarm::rng::Dice;
+use super::swarm::faults::{self, FaultKind};
+use super::swarm::rng::SwarmRng;
 use crate::check::safety::{Property, Severity, Violation};
 use crate::replay::digest::Digest;
 use crate::replay::run::{Run, RunAction};
@@ -19,7 +19,7 @@ use crate::world::action::Action;
 
 /// A category of faults or requests that a fork search can inject.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Trouble {
+pub enum FaultCategory {
     /// Crashes and restarts of single servers, of groups, or of all servers in turn.
     Crashes,
     /// Paused or slow servers.
@@ -38,53 +38,62 @@ pub enum Trouble {
     Requests,
 }
 
-impl Trouble {
+impl FaultCategory {
     /// All categories.
-    pub const ALL: [Trouble; 8] = [
-        Trouble::Crashes,
-        Trouble::Pauses,
-        Trouble::Timeouts,
-        Trouble::Links,
-        Trouble::Disks,
-        Trouble::Clocks,
-        Trouble::Maintenance,
-        Trouble::Requests,
+    pub const ALL: [FaultCategory; 8] = [
+        FaultCategory::Crashes,
+        FaultCategory::Pauses,
+        FaultCategory::Timeouts,
+        FaultCategory::Links,
+        FaultCategory::Disks,
+        FaultCategory::Clocks,
+        FaultCategory::Maintenance,
+        FaultCategory::Requests,
     ];
 
-    fn of(kind: Kind) -> Trouble {
+    fn of(kind: FaultKind) -> FaultCategory {
         match kind {
-            Kind::Crash | Kind::CrashKeeping | Kind::Power | Kind::Wave => Trouble::Crashes,
-            Kind::Pause | Kind::Slow | Kind::Slowness => Trouble::Pauses,
-            Kind::TimeOut => Trouble::Timeouts,
-            Kind::Cut | Kind::Partition | Kind::Isolate | Kind::Clog | Kind::Flap | Kind::Shape => {
-                Trouble::Links
-            }
-            Kind::Disk | Kind::Disks => Trouble::Disks,
-            Kind::Clock | Kind::Clocks => Trouble::Clocks,
-            Kind::Transfer | Kind::Snapshot | Kind::Switch | Kind::Member => Trouble::Maintenance,
-            Kind::Read | Kind::Write => Trouble::Requests,
+            FaultKind::Crash
+            | FaultKind::CrashKeeping
+            | FaultKind::PowerOutage
+            | FaultKind::RollingRestart => FaultCategory::Crashes,
+            FaultKind::Pause | FaultKind::Slow | FaultKind::GroupSlow => FaultCategory::Pauses,
+            FaultKind::TimeOut => FaultCategory::Timeouts,
+            FaultKind::Cut
+            | FaultKind::Partition
+            | FaultKind::Isolate
+            | FaultKind::Clog
+            | FaultKind::Flap
+            | FaultKind::Shape => FaultCategory::Links,
+            FaultKind::Disk | FaultKind::GroupDisk => FaultCategory::Disks,
+            FaultKind::Clock | FaultKind::GroupClock => FaultCategory::Clocks,
+            FaultKind::Transfer
+            | FaultKind::Snapshot
+            | FaultKind::Switch
+            | FaultKind::MembershipChange => FaultCategory::Maintenance,
+            FaultKind::Read | FaultKind::Write => FaultCategory::Requests,
         }
     }
 }
 
 /// An incremental search for a property violation among random continuations of a run.
 #[derive(Clone, Debug)]
-pub struct Futures {
+pub struct ForkSearch {
     start: World,
     at: Time,
     span_us: u64,
-    troubles: Vec<Trouble>,
-    wanted: Option<Property>,
-    future: Option<Future>,
-    begun: u64,
+    categories: Vec<FaultCategory>,
+    target: Option<Property>,
+    fork: Option<Fork>,
+    started: u64,
     /// Number of initial forks that are left to other workers.
-    left_out: u64,
+    skipped: u64,
     events: u64,
 }
 
 /// A fork in progress.
 #[derive(Clone, Debug)]
-struct Future {
+struct Fork {
     world: World,
     steps: VecDeque<(Time, Action)>,
     actions: Vec<RunAction>,
@@ -92,7 +101,7 @@ struct Future {
 
 /// A fork in which a property fails.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Found {
+pub struct FailingFork {
     /// The violation that was found.
     pub violation: Violation,
     /// The injected actions, in addition to the scenario's own steps.
@@ -103,7 +112,7 @@ pub struct Found {
     pub digest: Digest,
 }
 
-impl Futures {
+impl ForkSearch {
     /// Creates a search that forks `run` at its playhead and injects faults from time `at`.
     ///
     /// Each fork lasts `span_us` simulated microseconds and uses a subset of `categories`. The
@@ -112,21 +121,21 @@ impl Futures {
         run: &Run,
         at: Time,
         span_us: u64,
-        troubles: Vec<Trouble>,
-        wanted: Option<Property>,
-    ) -> Futures {
+        categories: Vec<FaultCategory>,
+        target: Option<Property>,
+    ) -> ForkSearch {
         let mut start = run.world().clone();
-        start.leave_packets_out();
+        start.omit_packets();
         start.set_refinement(false);
-        Futures {
+        ForkSearch {
             start,
             at,
             span_us,
-            troubles,
-            wanted,
-            future: None,
-            begun: 0,
-            left_out: 0,
+            categories,
+            target,
+            fork: None,
+            started: 0,
+            skipped: 0,
             events: 0,
         }
     }
@@ -134,15 +143,15 @@ impl Futures {
     /// Skips the first `count` forks, so that parallel workers can search different ones. Call this
     /// before the search starts.
     #[must_use]
-    pub fn after(mut self, futures: u64) -> Futures {
-        debug_assert!(self.begun == 0, "it has not begun");
-        (self.begun, self.left_out) = (futures, futures);
+    pub fn skip_forks(mut self, count: u64) -> ForkSearch {
+        debug_assert!(self.started == 0, "it has not begun");
+        (self.started, self.skipped) = (count, count);
         self
     }
 
     /// Returns the number of completed forks.
-    pub fn tried(&self) -> u64 {
-        self.begun - self.left_out - u64::from(self.future.is_some())
+    pub fn completed_forks(&self) -> u64 {
+        self.started - self.skipped - u64::from(self.fork.is_some())
     }
 
     /// Returns the total number of events simulated in all forks.
@@ -151,45 +160,50 @@ impl Futures {
     }
 
     /// Continues the search for up to `events` events. Returns as soon as a fork fails.
-    pub fn go_on(&mut self, events: u64) -> Option<Found> {
+    pub fn advance(&mut self, events: u64) -> Option<FailingFork> {
         let until = Time(self.at.0.saturating_add(self.span_us));
-        let most = self.events.saturating_add(events);
-        while self.events < most {
-            let mut future = self.future.take().unwrap_or_else(|| self.begin());
-            let before = future.world.violations().len();
-            let over = !future.step(until);
+        let max_events = self.events.saturating_add(events);
+        while self.events < max_events {
+            let mut fork = self.fork.take().unwrap_or_else(|| self.start_fork());
+            let before = fork.world.violations().len();
+            let over = !fork.step(until);
             self.events += 1;
-            let new = future.world.violations().get(before..).unwrap_or_default();
-            if let Some(violation) = new.iter().find(|violation| self.is_wanted(violation)) {
-                return Some(Found {
+            let new = fork.world.violations().get(before..).unwrap_or_default();
+            if let Some(violation) = new.iter().find(|violation| self.is_target(violation)) {
+                return Some(FailingFork {
                     violation: violation.clone(),
                     moment: self.start.events(),
-                    digest: future.world.digest(),
-                    actions: future.actions,
+                    digest: fork.world.digest(),
+                    actions: fork.actions,
                 });
             }
-            self.future = (!over).then_some(future);
+            self.fork = (!over).then_some(fork);
         }
         None
     }
 
     /// Returns whether `violation` ends the search. Warnings count only if they are the target.
-    fn is_wanted(&self, violation: &Violation) -> bool {
+    fn is_target(&self, violation: &Violation) -> bool {
         let property = violation.property;
-        match self.wanted {
-            Some(wanted) => property == wanted,
+        match self.target {
+            Some(target) => property == target,
             None => property.severity() != Severity::Warning,
         }
     }
 
-    fn begin(&mut self) -> Future {
-        self.begun += 1;
-        let possible = |kind| self.troubles.contains(&Trouble::of(kind));
+    fn start_fork(&mut self) -> Fork {
+        self.started += 1;
+        let is_enabled = |kind| self.categories.contains(&FaultCategory::of(kind));
         let cluster = self.start.settings();
-        let mut steps = faults::draw(Dice::new(self.begun), self.span_us, possible, cluster);
+        let mut steps = faults::generate(
+            SwarmRng::new(self.started),
+            self.span_us,
+            is_enabled,
+            cluster,
+        );
         steps.sort_by_key(|(time, _)| *time);
         let later = |(us, action)| (self.at.after_us(us), action);
-        Future {
+        Fork {
             world: self.start.clone(),
             steps: steps.into_iter().map(later).collect(),
             actions: Vec::new(),
@@ -197,7 +211,7 @@ impl Futures {
     }
 }
 
-impl Future {
+impl Fork {
     /// Performs the next action or event up to `until`. Returns `false` if there is none.
     fn step(&mut self, until: Time) -> bool {
         let next = self.world.next_time();
@@ -218,16 +232,16 @@ impl Future {
     }
 }
 
-impl Found {
+impl FailingFork {
     /// Replays this fork on a copy of `run`, which must be the run that was searched. The playhead
     /// ends up just after the violation.
     pub fn replay(&self, run: &Run) -> Run {
         let mut run = run.fork();
         run.seek(self.moment);
-        run.forget_future();
-        for done in &self.actions {
-            run.seek(done.number);
-            run.act(done.time, done.action.clone());
+        run.truncate_at_playhead();
+        for recorded in &self.actions {
+            run.seek(recorded.number);
+            run.act(recorded.time, recorded.action.clone());
         }
         run.seek(self.violation.event + 1);
         run
@@ -252,61 +266,77 @@ mod tests {
         run
     }
 
-    fn futures(run: &Run, wanted: Option<Property>) -> Futures {
-        let troubles = Trouble::ALL.to_vec();
-        Futures::new(run, Time(1_000_000), SPAN_US, troubles, wanted)
+    fn futures(run: &Run, target: Option<Property>) -> ForkSearch {
+        let categories = FaultCategory::ALL.to_vec();
+        ForkSearch::new(run, Time(1_000_000), SPAN_US, categories, target)
     }
 
     #[test]
-    fn what_was_found_is_an_ordinary_run() {
+    fn failing_fork_replays_as_run() {
         let run = run("servers 5\nclient pause 20ms\nrule one-vote off\n");
         let mut futures = futures(&run, None);
-        let found = futures.go_on(20_000_000).expect("two leaders in a term");
+        let found = futures.advance(20_000_000).expect("two leaders in a term");
         let again = found.replay(&run);
         assert_eq!(again.world().digest(), found.digest);
         assert!(again.world().violations().contains(&found.violation));
         assert_eq!(again.moment(), found.violation.event + 1);
-        assert!(found.actions.iter().all(|done| done.number >= run.moment()));
+        assert!(
+            found
+                .actions
+                .iter()
+                .all(|recorded| recorded.number >= run.moment())
+        );
     }
 
     #[test]
-    fn a_search_does_the_same_in_slices() {
+    fn result_is_independent_of_batch_size() {
         let run = run("servers 3\nclient pause 20ms\nrule one-vote off\n");
         let (mut one, mut other) = (futures(&run, None), futures(&run, None));
-        let found = one.go_on(20_000_000).expect("two leaders in a term");
-        let again = std::iter::repeat_with(|| other.go_on(777)).find_map(|found| found);
+        let found = one.advance(20_000_000).expect("two leaders in a term");
+        let again = std::iter::repeat_with(|| other.advance(777)).find_map(|found| found);
         assert_eq!(again, Some(found));
-        assert_eq!((one.tried(), one.events()), (other.tried(), other.events()));
+        assert_eq!(
+            (one.completed_forks(), one.events()),
+            (other.completed_forks(), other.events())
+        );
     }
 
     #[test]
-    fn with_every_rule_kept_nothing_fails() {
+    fn finds_nothing_with_all_rules_enabled() {
         let run = run("servers 5\nclient pause 20ms\n");
         let mut futures = futures(&run, None);
-        assert_eq!(futures.go_on(400_000), None);
-        assert!(futures.tried() > 20, "{}", futures.tried());
+        assert_eq!(futures.advance(400_000), None);
+        assert!(
+            futures.completed_forks() > 20,
+            "{}",
+            futures.completed_forks()
+        );
     }
 
     #[test]
-    fn a_network_without_latency_has_futures_too() {
+    fn handles_zero_latency_network() {
         let mut futures = futures(&run("servers 3\nlatency 0ms\n"), None);
-        assert_eq!(futures.go_on(50_000), None);
-        assert!(futures.tried() > 20, "{}", futures.tried());
+        assert_eq!(futures.advance(50_000), None);
+        assert!(
+            futures.completed_forks() > 20,
+            "{}",
+            futures.completed_forks()
+        );
     }
 
     #[test]
-    fn without_troubles_a_future_is_what_happens_anyway() {
+    fn fork_without_faults_matches_original_run() {
         let run = run("servers 3\nclient pause 20ms\nat 2s crash leader\n");
-        let mut futures = Futures::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
+        let mut futures = ForkSearch::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
         let mut untouched = run.fork();
         untouched.seek_time(Time(11_000_000));
-        futures.go_on(untouched.moment() - run.moment());
-        let world = futures.future.as_ref().map(|future| future.world.digest());
+        futures.advance(untouched.moment() - run.moment());
+        let world = futures.fork.as_ref().map(|fork| fork.world.digest());
         assert_eq!(world, Some(untouched.world().digest()));
     }
 
     #[test]
-    fn what_the_reader_did_later_is_no_part_of_a_future() {
+    fn fork_excludes_later_user_actions() {
         let mut run = run(
             "servers 3\nclient pause 20ms\nat 2s switch rule one-vote off\nat 2s timeout all\n",
         );
@@ -314,8 +344,8 @@ mod tests {
         run.seek_time(Time(1_500_000));
         run.act(Time(1_500_000), Action::Crash(Selector::All));
         run.seek(moment);
-        let mut futures = Futures::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
-        if let Some(found) = futures.go_on(100_000) {
+        let mut futures = ForkSearch::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
+        if let Some(found) = futures.advance(100_000) {
             assert_eq!(found.replay(&run).world().digest(), found.digest);
             assert_eq!(found.actions, Vec::new());
         } else {
@@ -324,14 +354,14 @@ mod tests {
     }
 
     #[test]
-    fn another_property_is_passed_over() {
+    fn ignores_non_target_violations() {
         let run = run("servers 3\nclient pause 20ms\nrule one-vote off\n");
-        let wanted = Property::StateMachineSafety;
-        let mut futures = futures(&run, Some(wanted));
-        if let Some(found) = futures.go_on(2_000_000) {
-            assert_eq!(found.violation.property, wanted);
+        let target = Property::StateMachineSafety;
+        let mut futures = futures(&run, Some(target));
+        if let Some(found) = futures.advance(2_000_000) {
+            assert_eq!(found.violation.property, target);
         }
-        let any = self::futures(&run, None).go_on(20_000_000).expect("some");
+        let any = self::futures(&run, None).advance(20_000_000).expect("some");
         assert!(futures.events() >= any.violation.event - run.moment());
     }
 }

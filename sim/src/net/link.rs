@@ -5,22 +5,22 @@
 
 use raftworks_core::{Term, Time};
 
-use crate::fault::Rhythm;
-use crate::net::message::{Fate, MESSAGE_KINDS, MessageKind};
-use crate::rng::lognormal::KnownCurve;
-use crate::rng::{Draw, Purpose};
-use crate::world::settings::{Distribution, Span};
+use crate::fault::DutyCycle;
+use crate::net::message::{DeliveryOutcome, MESSAGE_KINDS, MessageKind};
+use crate::rng::lognormal::LogNormalCache;
+use crate::rng::{KeyedRng, Purpose};
+use crate::world::settings::{DelayDistribution, DistributionShape};
 
 /// The default maximum number of in-flight messages on a link that is faulty or leads to a paused
 /// server. Beyond it, a random message is evicted.
-pub(crate) const CAPACITY: u32 = 1_000;
+pub(crate) const DEFAULT_CAPACITY: u32 = 1_000;
 
 /// The number of in-flight messages on a healthy link beyond which the run is aborted as a message
 /// storm.
 ///
 /// It must exceed the largest legitimate burst: a resumed server answers its whole backlog at one
 /// instant, and the link may duplicate every reply.
-pub(crate) const STORM: u32 = 4 * CAPACITY;
+pub(crate) const STORM_THRESHOLD: u32 = 4 * DEFAULT_CAPACITY;
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -28,7 +28,7 @@ const SECOND_US: u64 = 1_000_000;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LinkSettings {
     /// The one-way latency. Variable latency reorders messages.
-    pub latency: Span,
+    pub latency: DelayDistribution,
     /// The probability that a message is lost, in parts per million.
     pub loss_ppm: u32,
     /// The probability that a message is duplicated, in parts per million.
@@ -41,7 +41,7 @@ pub struct LinkSettings {
     /// The probability that a message is a straggler with extra latency, in parts per million.
     pub straggler_ppm: u32,
     /// The extra latency of a straggler.
-    pub straggler: Span,
+    pub straggler: DelayDistribution,
     /// The bandwidth in bytes per second, or 0 for unlimited. Excess messages queue at the sender.
     pub bandwidth: u64,
     /// The maximum number of in-flight messages, or 0 for no explicit limit. Beyond it, a random
@@ -53,13 +53,13 @@ impl Default for LinkSettings {
     /// Returns a reliable link with a round-trip time of about 20 ms.
     fn default() -> Self {
         LinkSettings {
-            latency: Span::between(8_000, 12_000),
+            latency: DelayDistribution::between(8_000, 12_000),
             loss_ppm: 0,
             duplicate_ppm: 0,
             corrupt_ppm: 0,
             jitter_us: 0,
             straggler_ppm: 0,
-            straggler: Span::exactly(0),
+            straggler: DelayDistribution::exactly(0),
             bandwidth: 0,
             capacity: 0,
         }
@@ -70,7 +70,7 @@ impl Default for LinkSettings {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct LinkChange {
     /// The new latency.
-    pub latency: Option<Span>,
+    pub latency: Option<DelayDistribution>,
     /// The new loss probability, in parts per million.
     pub loss_ppm: Option<u32>,
     /// The new duplication probability, in parts per million.
@@ -80,7 +80,7 @@ pub struct LinkChange {
     /// The new jitter, in microseconds.
     pub jitter_us: Option<u64>,
     /// The new straggler probability, in parts per million, and extra latency.
-    pub stragglers: Option<(u32, Span)>,
+    pub stragglers: Option<(u32, DelayDistribution)>,
     /// The new bandwidth, in bytes per second.
     pub bandwidth: Option<u64>,
     /// The new capacity, in messages.
@@ -103,15 +103,15 @@ impl LinkSettings {
 
     /// Returns the settings for client links: equal latency but no faults, so that any failure a
     /// client sees is caused by the cluster.
-    pub(crate) fn of_clients(self) -> LinkSettings {
+    pub(crate) fn for_clients(self) -> LinkSettings {
         LinkSettings {
             latency: self.latency,
             ..LinkSettings::default()
         }
     }
 
-    fn is_plain(&self) -> bool {
-        self.latency.shape == Distribution::Uniform
+    fn allows_fast_path(&self) -> bool {
+        self.latency.shape == DistributionShape::Uniform
             && self.corrupt_ppm == 0
             && self.jitter_us == 0
             && self.straggler_ppm == 0
@@ -130,12 +130,12 @@ pub struct Link {
     /// Whether the link is clogged. A clogged link holds all of its messages.
     pub clogged: bool,
     /// The duty cycle and its start time, if the link is flapping.
-    pub flaps: Option<(Rhythm, Time)>,
+    pub flaps: Option<(DutyCycle, Time)>,
     /// Whether the link has uniform latency and no faults other than loss, duplication or a cut, so
     /// that sending can take the fast path.
-    pub(crate) plain: bool,
+    pub(crate) fast_path: bool,
     /// The cached distribution of the latency.
-    curve: KnownCurve,
+    curve: LogNormalCache,
     /// The time at which the last queued message finishes transmitting.
     free_at: Time,
     pub(crate) in_flight: u32,
@@ -145,9 +145,9 @@ pub struct Link {
 
 /// The latency and outcome chosen for one message.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Travel {
-    pub(crate) takes_us: u64,
-    pub(crate) fate: Fate,
+pub(crate) struct Transit {
+    pub(crate) latency_us: u64,
+    pub(crate) outcome: DeliveryOutcome,
 }
 
 impl Link {
@@ -157,8 +157,8 @@ impl Link {
             cut: false,
             clogged: false,
             flaps: None,
-            plain: settings.is_plain(),
-            curve: KnownCurve::default(),
+            fast_path: settings.allows_fast_path(),
+            curve: LogNormalCache::default(),
             free_at: Time(0),
             in_flight: 0,
             term: Term(0),
@@ -179,8 +179,8 @@ impl Link {
     }
 
     /// Recomputes `fast_path`. Must be called after changing the link's settings or faults.
-    pub(crate) fn look_again(&mut self) {
-        self.plain = !self.clogged && self.flaps.is_none() && self.settings.is_plain();
+    pub(crate) fn refresh_fast_path(&mut self) {
+        self.fast_path = !self.clogged && self.flaps.is_none() && self.settings.allows_fast_path();
     }
 
     /// Clears any cut or flapping. Returns whether the link changed.
@@ -191,52 +191,72 @@ impl Link {
 
     /// Samples the latency and outcome of a message sent at `now`.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn travel(&mut self, draw: Draw, key: [u64; 4], now: Time, bytes: u64) -> Travel {
-        if !self.plain {
-            return self.special_travel(draw, key, now, bytes);
+    pub(crate) fn sample_transit(
+        &mut self,
+        rng: KeyedRng,
+        key: [u64; 4],
+        now: Time,
+        bytes: u64,
+    ) -> Transit {
+        if !self.fast_path {
+            return self.sample_transit_slow_path(rng, key, now, bytes);
         }
         let latency = self.settings.latency;
-        let takes_us = draw.between(Purpose::Latency, key, latency.min_us, latency.max_us);
-        let lost = draw.chance(Purpose::Loss, key, self.settings.loss_ppm);
-        let fate = match (self.cut, lost) {
-            (true, _) => Fate::Cut,
-            (false, true) => Fate::Lost,
-            (false, false) => Fate::Arrives,
+        let latency_us = rng.between(Purpose::Latency, key, latency.min_us, latency.max_us);
+        let lost = rng.chance(Purpose::Loss, key, self.settings.loss_ppm);
+        let outcome = match (self.cut, lost) {
+            (true, _) => DeliveryOutcome::Cut,
+            (false, true) => DeliveryOutcome::Lost,
+            (false, false) => DeliveryOutcome::Arrives,
         };
-        Travel { takes_us, fate }
+        Transit {
+            latency_us,
+            outcome,
+        }
     }
 
     #[inline(never)]
-    fn special_travel(&mut self, draw: Draw, key: [u64; 4], now: Time, bytes: u64) -> Travel {
+    fn sample_transit_slow_path(
+        &mut self,
+        rng: KeyedRng,
+        key: [u64; 4],
+        now: Time,
+        bytes: u64,
+    ) -> Transit {
         let settings = self.settings;
-        let mut takes_us = draw.span(Purpose::Latency, key, settings.latency, &mut self.curve);
+        let mut latency_us =
+            rng.sample_delay_us(Purpose::Latency, key, settings.latency, &mut self.curve);
         if settings.jitter_us > 0 {
             // The RNG's range is limited to 32 bits, so sample larger jitter in steps of 2 µs.
             let step = 1 + u64::from(settings.jitter_us > u64::from(u32::MAX / 2));
-            let most = 2 * settings.jitter_us / step;
-            let shift_us = step * draw.between(Purpose::Jitter, key, 0, most);
-            takes_us = (takes_us + shift_us).saturating_sub(settings.jitter_us);
+            let max_steps = 2 * settings.jitter_us / step;
+            let shift_us = step * rng.between(Purpose::Jitter, key, 0, max_steps);
+            latency_us = (latency_us + shift_us).saturating_sub(settings.jitter_us);
         }
-        if draw.chance(Purpose::Straggler, key, settings.straggler_ppm) {
-            let curve = &mut KnownCurve::default();
-            takes_us += draw.span(Purpose::StragglerLatency, key, settings.straggler, curve);
+        if rng.chance(Purpose::Straggler, key, settings.straggler_ppm) {
+            let curve = &mut LogNormalCache::default();
+            latency_us +=
+                rng.sample_delay_us(Purpose::StragglerLatency, key, settings.straggler, curve);
         }
-        let leaves_us = bytes
+        let transmission_us = bytes
             .saturating_mul(SECOND_US)
             .checked_div(settings.bandwidth);
-        if let Some(leaves_us) = leaves_us {
-            self.free_at = self.free_at.max(now).after_us(leaves_us);
-            takes_us += self.free_at.0 - now.0;
+        if let Some(transmission_us) = transmission_us {
+            self.free_at = self.free_at.max(now).after_us(transmission_us);
+            latency_us += self.free_at.0 - now.0;
         }
-        let lost = draw.chance(Purpose::Loss, key, settings.loss_ppm);
-        let corrupt = draw.chance(Purpose::Corruption, key, settings.corrupt_ppm);
-        let fate = match (self.is_cut(now), lost, corrupt) {
-            (true, _, _) => Fate::Cut,
-            (false, true, _) => Fate::Lost,
-            (false, false, true) => Fate::Corrupt,
-            (false, false, false) => Fate::Arrives,
+        let lost = rng.chance(Purpose::Loss, key, settings.loss_ppm);
+        let corrupt = rng.chance(Purpose::Corruption, key, settings.corrupt_ppm);
+        let outcome = match (self.is_cut(now), lost, corrupt) {
+            (true, _, _) => DeliveryOutcome::Cut,
+            (false, true, _) => DeliveryOutcome::Lost,
+            (false, false, true) => DeliveryOutcome::Corrupt,
+            (false, false, false) => DeliveryOutcome::Arrives,
         };
-        Travel { takes_us, fate }
+        Transit {
+            latency_us,
+            outcome,
+        }
     }
 
     /// Allocates the sequence number for the next message of this kind.
@@ -255,8 +275,8 @@ impl Link {
     }
 }
 
-fn is_down((rhythm, since): (Rhythm, Time), now: Time) -> bool {
-    let phase_us = now.0.saturating_sub(since.0) % rhythm.period_us.max(1);
+fn is_down((duty_cycle, since): (DutyCycle, Time), now: Time) -> bool {
+    let phase_us = now.0.saturating_sub(since.0) % duty_cycle.period_us.max(1);
     // Cannot overflow: a period is at most one hour.
-    phase_us * SECOND_US >= rhythm.period_us * u64::from(rhythm.up_ppm)
+    phase_us * SECOND_US >= duty_cycle.period_us * u64::from(duty_cycle.up_ppm)
 }

@@ -4,7 +4,7 @@ use raftworks_core::{Body, Message, ServerId, Term, Time};
 
 use crate::client::{ClientId, Request, Response};
 use crate::node::command::Command;
-use crate::security::attack::Trick;
+use crate::security::attack::Tampering;
 use crate::security::protection::Seal;
 
 /// A network endpoint.
@@ -160,7 +160,7 @@ impl Packet {
     /// Returns the approximate size on the wire, in bytes.
     pub fn size_bytes(&self) -> u64 {
         const FRAME_BYTES: u64 = 40;
-        let carried = match self {
+        let payload_bytes = match self {
             Packet::Raft(message) => match &message.body {
                 Body::AppendEntries { entries, .. } => {
                     let sizes = entries.iter().map(|entry| {
@@ -176,7 +176,7 @@ impl Packet {
             Packet::Response(_) => 0,
             Packet::Key { .. } => 32,
         };
-        FRAME_BYTES + carried
+        FRAME_BYTES + payload_bytes
     }
 
     /// Returns the sender's term, or 0 for client and key exchange messages.
@@ -190,7 +190,7 @@ impl Packet {
 
 /// The scheduled outcome of an in-flight message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Fate {
+pub enum DeliveryOutcome {
     /// The message reaches its receiver.
     Arrives,
     /// The network drops the message at random.
@@ -200,12 +200,12 @@ pub enum Fate {
     /// The message arrives corrupted and is discarded.
     Corrupt,
     /// The message is evicted because the link is over capacity.
-    Crowded,
+    Evicted,
 }
 
 /// A message that has been sent but not yet delivered or lost.
 #[derive(Clone, Debug)]
-pub struct Flight {
+pub struct InFlightMessage {
     /// The message's ID.
     pub id: MessageId,
     /// The payload.
@@ -220,7 +220,7 @@ pub struct Flight {
     /// lost or on a cut link.
     pub ends_at: Time,
     /// The scheduled outcome.
-    pub fate: Fate,
+    pub outcome: DeliveryOutcome,
     /// The time since which the message has been held, if it is being held.
     pub held_at: Option<Time>,
     /// Whether the message is held because its link is clogged.
@@ -232,12 +232,12 @@ pub struct Flight {
     /// The authentication data, if the message is protected.
     pub seal: Option<Box<Seal>>,
     /// The attack that produced or modified the message, if any.
-    pub trick: Option<Trick>,
+    pub tampering: Option<Tampering>,
     /// The ticket of this message's current heap entry, which distinguishes it from stale entries.
     pub(crate) ticket: u64,
 }
 
-impl Flight {
+impl InFlightMessage {
     /// Returns the ID of the original, if this message is a duplicate.
     pub fn original(&self) -> Option<MessageId> {
         let number = self.copy_of?;
@@ -247,8 +247,8 @@ impl Flight {
     /// Returns the fraction of the link traversed at `now`, from 0 to 1,000.
     pub fn progress_permille(&self, now: Time) -> u64 {
         let now = self.held_at.unwrap_or(now).0;
-        let whole = self.arrives_at.0.saturating_sub(self.sent_at.0).max(1);
-        let gone = now.saturating_sub(self.sent_at.0).min(whole);
-        gone * 1000 / whole
+        let total_us = self.arrives_at.0.saturating_sub(self.sent_at.0).max(1);
+        let elapsed_us = now.saturating_sub(self.sent_at.0).min(total_us);
+        elapsed_us * 1000 / total_us
     }
 }

@@ -11,68 +11,68 @@ use std::collections::BinaryHeap;
 
 use raftworks_core::Time;
 
-use crate::net::message::{Address, Flight, MessageId};
+use crate::net::message::{Address, InFlightMessage, MessageId};
 
 /// A heap entry for one in-flight message. Ties in time are broken by message ID rather than by
 /// insertion order.
 #[derive(Clone, Copy, Debug)]
-struct Entry {
+struct HeapEntry {
     time: Time,
     key: u64,
     /// The unique ticket in the high bits and the slot in the low `SLOT_BITS` bits.
-    place: u64,
+    ticket_and_slot: u64,
 }
 
 /// The number of bits for the slot. This allows 268 million messages in flight and 68 billion
 /// tickets per run, far more than is feasible to simulate.
 const SLOT_BITS: u32 = 28;
 
-impl Entry {
+impl HeapEntry {
     #[inline]
-    fn new(slot: u32, flight: &Flight) -> Entry {
+    fn new(slot: u32, flight: &InFlightMessage) -> HeapEntry {
         debug_assert!(
             slot >> SLOT_BITS == 0,
             "more messages than there are places"
         );
-        Entry {
+        HeapEntry {
             time: flight.ends_at,
-            key: key_of(flight.id),
-            place: flight.ticket << SLOT_BITS | u64::from(slot),
+            key: ordering_key(flight.id),
+            ticket_and_slot: flight.ticket << SLOT_BITS | u64::from(slot),
         }
     }
 
     #[inline]
     fn slot(&self) -> u32 {
-        self.place as u32 & ((1 << SLOT_BITS) - 1)
+        self.ticket_and_slot as u32 & ((1 << SLOT_BITS) - 1)
     }
 
     #[inline]
     fn ticket(&self) -> u64 {
-        self.place >> SLOT_BITS
+        self.ticket_and_slot >> SLOT_BITS
     }
 
     #[inline]
     fn order(&self) -> (Time, u64, u64) {
-        (self.time, self.key, self.place)
+        (self.time, self.key, self.ticket_and_slot)
     }
 }
 
-impl PartialEq for Entry {
-    fn eq(&self, other: &Entry) -> bool {
-        self.place == other.place
+impl PartialEq for HeapEntry {
+    fn eq(&self, other: &HeapEntry) -> bool {
+        self.ticket_and_slot == other.ticket_and_slot
     }
 }
 
-impl Eq for Entry {}
+impl Eq for HeapEntry {}
 
-impl PartialOrd for Entry {
-    fn partial_cmp(&self, other: &Entry) -> Option<Ordering> {
+impl PartialOrd for HeapEntry {
+    fn partial_cmp(&self, other: &HeapEntry) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 
     // The heap compares with `le`, and the times almost always differ.
     #[inline]
-    fn le(&self, other: &Entry) -> bool {
+    fn le(&self, other: &HeapEntry) -> bool {
         if self.time != other.time {
             return self.time < other.time;
         }
@@ -80,34 +80,37 @@ impl PartialOrd for Entry {
     }
 }
 
-impl Ord for Entry {
-    fn cmp(&self, other: &Entry) -> Ordering {
+impl Ord for HeapEntry {
+    fn cmp(&self, other: &HeapEntry) -> Ordering {
         self.order().cmp(&other.order())
     }
 }
 
 /// The in-flight messages, ordered by their `ends_at` time.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Queue {
-    heap: BinaryHeap<Reverse<Entry>>,
-    slots: Vec<Option<Flight>>,
+pub(crate) struct MessageQueue {
+    heap: BinaryHeap<Reverse<HeapEntry>>,
+    slots: Vec<Option<InFlightMessage>>,
     free: Vec<u32>,
     tickets: u64,
 }
 
 /// Packs a message ID into the key that orders simultaneous messages.
-pub(crate) fn key_of(id: MessageId) -> u64 {
-    let end = |address| match address {
+pub(crate) fn ordering_key(id: MessageId) -> u64 {
+    let endpoint = |address| match address {
         Address::Server(server) => server.0 & 0xFFF,
         Address::Client(client) => u64::from(client.0 & 0x7FF) | 0x800,
     };
-    (end(id.to) << 52) | (end(id.from) << 40) | ((id.kind as u64) << 36) | u64::from(id.number)
+    (endpoint(id.to) << 52)
+        | (endpoint(id.from) << 40)
+        | ((id.kind as u64) << 36)
+        | u64::from(id.number)
 }
 
-impl Queue {
+impl MessageQueue {
     /// Schedules a message for its `ends_at` time and returns its slot.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn launch(&mut self, mut flight: Flight) -> u32 {
+    pub(crate) fn insert(&mut self, mut flight: InFlightMessage) -> u32 {
         self.tickets += 1;
         flight.ticket = self.tickets;
         let slot = self.free.pop().unwrap_or_else(|| {
@@ -128,7 +131,7 @@ impl Queue {
             let flight = flight.clone();
             self.push(slot, &flight);
         }
-        self.settle();
+        self.discard_stale();
     }
 
     /// Unschedules a message until the next `reschedule`. It keeps its slot.
@@ -136,22 +139,22 @@ impl Queue {
         if let Some(flight) = &mut self.slots[slot as usize] {
             flight.ticket = 0;
         }
-        self.settle();
+        self.discard_stale();
     }
 
     /// Removes a message and frees its slot.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn remove(&mut self, slot: u32) -> Option<Flight> {
+    pub(crate) fn remove(&mut self, slot: u32) -> Option<InFlightMessage> {
         let flight = self.slots[slot as usize].take();
         if flight.is_some() {
             self.free.push(slot);
         }
-        self.settle();
+        self.discard_stale();
         flight
     }
 
     /// Returns the time and slot of the earliest scheduled message.
-    pub(crate) fn next(&self) -> Option<(Time, u32)> {
+    pub(crate) fn peek(&self) -> Option<(Time, u32)> {
         self.heap.peek().map(|Reverse(e)| (e.time, e.slot()))
     }
 
@@ -165,22 +168,22 @@ impl Queue {
         current.map(|entry| (entry.slot(), entry.time))
     }
 
-    pub(crate) fn get(&self, slot: u32) -> Option<&Flight> {
+    pub(crate) fn get(&self, slot: u32) -> Option<&InFlightMessage> {
         self.slots.get(slot as usize)?.as_ref()
     }
 
-    pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut Flight> {
+    pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut InFlightMessage> {
         self.slots.get_mut(slot as usize)?.as_mut()
     }
 
     /// Returns the slot of the message with this ID. Takes linear time.
     pub(crate) fn find(&self, id: MessageId) -> Option<u32> {
-        let named = |slot: &Option<Flight>| slot.as_ref().is_some_and(|f| f.id == id);
-        self.slots.iter().position(named).map(|slot| slot as u32)
+        let has_id = |slot: &Option<InFlightMessage>| slot.as_ref().is_some_and(|f| f.id == id);
+        self.slots.iter().position(has_id).map(|slot| slot as u32)
     }
 
     /// Returns all messages in slot order.
-    pub(crate) fn flights(&self) -> impl Iterator<Item = &Flight> {
+    pub(crate) fn messages(&self) -> impl Iterator<Item = &InFlightMessage> {
         self.slots.iter().flatten()
     }
 
@@ -192,12 +195,12 @@ impl Queue {
     }
 
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn push(&mut self, slot: u32, flight: &Flight) {
-        self.heap.push(Reverse(Entry::new(slot, flight)));
+    fn push(&mut self, slot: u32, flight: &InFlightMessage) {
+        self.heap.push(Reverse(HeapEntry::new(slot, flight)));
     }
 
     /// Pops stale entries until the top of the heap is valid.
-    fn settle(&mut self) {
+    fn discard_stale(&mut self) {
         while let Some(Reverse(entry)) = self.heap.peek() {
             let flight = self.slots[entry.slot() as usize].as_ref();
             if flight.is_some_and(|flight| flight.ticket == entry.ticket()) {

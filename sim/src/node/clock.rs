@@ -7,7 +7,7 @@
 use raftworks_core::Time;
 
 /// The rate of a clock without drift, in parts per thousand.
-const RIGHT: u32 = 1_000;
+const NOMINAL_RATE: u32 = 1_000;
 
 /// A server's local clock. Reading an accurate clock costs a single comparison.
 #[derive(Clone, Debug, Default)]
@@ -17,93 +17,96 @@ pub struct Clock(Option<Box<Skew>>);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Skew {
     since: Time,
-    showed: Time,
+    local_at_start: Time,
     rate_permille: u32,
     /// The highest local time reached so far. After a backward jump, the server's monotonic time
     /// stalls until the clock catches up with it.
-    latest: Time,
+    high_water_mark: Time,
 }
 
 impl Clock {
     /// Returns whether local time equals virtual time.
-    pub fn is_right(&self) -> bool {
+    pub fn is_accurate(&self) -> bool {
         self.0.is_none()
     }
 
     /// Returns the clock's rate in parts per thousand, where 1,000 means no drift.
     pub fn rate_permille(&self) -> u32 {
-        self.0.as_ref().map_or(RIGHT, |skew| skew.rate_permille)
+        self.0
+            .as_ref()
+            .map_or(NOMINAL_RATE, |skew| skew.rate_permille)
     }
 
     /// Returns the local time at virtual time `now`.
     #[inline]
-    pub fn shows(&self, now: Time) -> Time {
+    pub fn local_time(&self, now: Time) -> Time {
         match &self.0 {
             None => now,
-            Some(skew) => skew.shows(now),
+            Some(skew) => skew.local_time(now),
         }
     }
 
     /// Returns the earliest virtual time at which the clock reads at least `local`, or `None` if it
     /// never will.
     #[inline]
-    pub fn when(&self, shown: Time) -> Option<Time> {
+    pub fn virtual_time(&self, local: Time) -> Option<Time> {
         match &self.0 {
-            None => Some(shown),
-            Some(skew) => skew.when(shown),
+            None => Some(local),
+            Some(skew) => skew.virtual_time(local),
         }
     }
 
     /// Changes the clock's rate from `now` on.
     pub(crate) fn set_rate(&mut self, now: Time, rate_permille: u32) {
-        self.disturb(now, self.shows(now), rate_permille);
+        self.set_skew(now, self.local_time(now), rate_permille);
     }
 
     /// Moves the clock forward by `ahead_us` and back by `back_us`.
     pub(crate) fn jump(&mut self, now: Time, ahead_us: u64, back_us: u64) {
-        let shows = self.shows(now).0.saturating_add(ahead_us);
-        self.disturb(
+        let local_time = self.local_time(now).0.saturating_add(ahead_us);
+        self.set_skew(
             now,
-            Time(shows.saturating_sub(back_us)),
+            Time(local_time.saturating_sub(back_us)),
             self.rate_permille(),
         );
     }
 
     /// Restores the nominal rate, continuing from the highest local time reached so far.
-    pub(crate) fn set_right(&mut self, now: Time) {
-        let latest = self.0.as_ref().map_or(now, |skew| skew.latest);
-        self.disturb(now, self.shows(now).max(latest), RIGHT);
+    pub(crate) fn reset(&mut self, now: Time) {
+        let high_water_mark = self.0.as_ref().map_or(now, |skew| skew.high_water_mark);
+        self.set_skew(now, self.local_time(now).max(high_water_mark), NOMINAL_RATE);
     }
 
-    fn disturb(&mut self, since: Time, showed: Time, rate_permille: u32) {
-        let right = rate_permille == RIGHT && showed == since;
-        let before = self.0.as_ref().map_or(since, |skew| skew.latest);
-        let latest = before.max(self.shows(since)).max(showed);
-        self.0 = (!right).then(|| {
+    fn set_skew(&mut self, since: Time, local_at_start: Time, rate_permille: u32) {
+        let accurate = rate_permille == NOMINAL_RATE && local_at_start == since;
+        let before = self.0.as_ref().map_or(since, |skew| skew.high_water_mark);
+        let high_water_mark = before.max(self.local_time(since)).max(local_at_start);
+        self.0 = (!accurate).then(|| {
             Box::new(Skew {
                 since,
-                showed,
+                local_at_start,
                 rate_permille,
-                latest,
+                high_water_mark,
             })
         });
     }
 }
 
 impl Skew {
-    fn shows(&self, now: Time) -> Time {
-        let passed_us = now.0.saturating_sub(self.since.0);
-        let shown_us = passed_us.saturating_mul(u64::from(self.rate_permille)) / u64::from(RIGHT);
-        self.showed.after_us(shown_us)
+    fn local_time(&self, now: Time) -> Time {
+        let elapsed_us = now.0.saturating_sub(self.since.0);
+        let local_elapsed_us =
+            elapsed_us.saturating_mul(u64::from(self.rate_permille)) / u64::from(NOMINAL_RATE);
+        self.local_at_start.after_us(local_elapsed_us)
     }
 
-    fn when(&self, shown: Time) -> Option<Time> {
-        let missing_us = shown.0.saturating_sub(self.showed.0);
-        if missing_us == 0 {
+    fn virtual_time(&self, local: Time) -> Option<Time> {
+        let remaining_us = local.0.saturating_sub(self.local_at_start.0);
+        if remaining_us == 0 {
             return Some(self.since);
         }
-        let wait_us = missing_us
-            .checked_mul(u64::from(RIGHT))?
+        let wait_us = remaining_us
+            .checked_mul(u64::from(NOMINAL_RATE))?
             .checked_next_multiple_of(u64::from(self.rate_permille))?
             / u64::from(self.rate_permille);
         Some(self.since.after_us(wait_us))
@@ -115,38 +118,45 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_is_shown_when_it_says_so_and_not_before() {
+    fn virtual_time_is_the_earliest_time_with_that_reading() {
         let mut clock = Clock::default();
-        assert_eq!(clock.shows(Time(7)), Time(7));
+        assert_eq!(clock.local_time(Time(7)), Time(7));
         for rate in [1, 333, 990, 1_000, 1_001, 1_500, 7_000] {
             clock.jump(Time(1_000), 50, 0);
             clock.set_rate(Time(1_000), rate);
-            for shown in (1_050..1_300).chain([5_000_000]) {
-                let Some(when) = clock.when(Time(shown)) else {
+            for local in (1_050..1_300).chain([5_000_000]) {
+                let Some(virtual_time) = clock.virtual_time(Time(local)) else {
                     panic!("rate {rate} gets there");
                 };
-                assert!(clock.shows(when) >= Time(shown), "{rate} {shown}");
-                let before = Time(when.0.saturating_sub(1));
-                let early = when > Time(1_000) && clock.shows(before) >= Time(shown);
-                assert!(!early, "{rate} {shown}");
+                assert!(
+                    clock.local_time(virtual_time) >= Time(local),
+                    "{rate} {local}"
+                );
+                let before = Time(virtual_time.0.saturating_sub(1));
+                let early = virtual_time > Time(1_000) && clock.local_time(before) >= Time(local);
+                assert!(!early, "{rate} {local}");
             }
-            clock.set_right(Time(2_000));
+            clock.reset(Time(2_000));
         }
     }
 
     #[test]
-    fn a_clock_that_stands_shows_nothing_later() {
+    fn stopped_clock_does_not_advance_until_reset() {
         let mut clock = Clock::default();
         clock.set_rate(Time(100), 0);
-        assert_eq!(clock.shows(Time(900)), Time(100));
-        assert_eq!(clock.when(Time(101)), None);
-        clock.set_right(Time(900));
-        assert_eq!(clock.when(Time(101)), Some(Time(901)));
+        assert_eq!(clock.local_time(Time(900)), Time(100));
+        assert_eq!(clock.virtual_time(Time(101)), None);
+        clock.reset(Time(900));
+        assert_eq!(clock.virtual_time(Time(101)), Some(Time(901)));
         clock.jump(Time(900), 800, 0);
-        assert!(clock.is_right(), "it shows the right time again");
+        assert!(clock.is_accurate(), "it shows the right time again");
         clock.jump(Time(1_000), 0, 500);
-        assert_eq!(clock.shows(Time(1_100)), Time(600));
-        clock.set_right(Time(1_100));
-        assert_eq!(clock.shows(Time(1_100)), Time(1_000), "it got there once");
+        assert_eq!(clock.local_time(Time(1_100)), Time(600));
+        clock.reset(Time(1_100));
+        assert_eq!(
+            clock.local_time(Time(1_100)),
+            Time(1_000),
+            "it got there once"
+        );
     }
 }

@@ -26,16 +26,16 @@ pub struct Command(Arc<CommandData>);
 struct CommandData {
     client: ClientId,
     sequence: u64,
-    unanswered: u64,
+    first_pending: u64,
     key: Arc<str>,
-    change: Change,
+    kind: CommandKind,
     hash: u64,
     hash_of_value: u64,
 }
 
 /// The operation that a command performs on its key.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Change {
+pub enum CommandKind {
     /// Sets the key unconditionally.
     Set {
         /// New value.
@@ -54,11 +54,11 @@ pub enum Change {
 
 /// The result of applying a command.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub enum CommandResult {
     /// The value was written.
     Done,
     /// A compare-and-set found an unexpected value and changed nothing.
-    Unequal {
+    Mismatch {
         /// Current value, or `None` if the key is unset.
         current: Option<Arc<str>>,
     },
@@ -69,7 +69,7 @@ pub enum Outcome {
     },
     /// The command is a duplicate whose cached result was discarded, because the client no longer
     /// needs it.
-    Forgotten,
+    Expired,
 }
 
 impl Command {
@@ -79,12 +79,12 @@ impl Command {
     /// never deduplicated.
     pub fn new(client: ClientId, sequence: u64, key: &str, value: &str) -> Command {
         let value = value.into();
-        Command::with(
+        Command::with_kind(
             client,
             sequence,
             sequence,
             key.into(),
-            Change::Set { value },
+            CommandKind::Set { value },
         )
     }
 
@@ -92,40 +92,40 @@ impl Command {
     ///
     /// `first_pending` is the lowest sequence number for which the client has not received a
     /// response (dissertation 6.3).
-    pub fn with(
+    pub fn with_kind(
         client: ClientId,
         sequence: u64,
-        unanswered: u64,
+        first_pending: u64,
         key: Arc<str>,
-        change: Change,
+        kind: CommandKind,
     ) -> Command {
         let mut digest = Digest::new();
         digest.add_all(&[u64::from(client.0), sequence]);
         digest.add_text(&key);
-        let hash_of_value = match &change {
-            Change::Set { value } | Change::CompareAndSet { value, .. } => {
+        let hash_of_value = match &kind {
+            CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
                 hash_of_value(&key, value)
             }
-            Change::Get => 0,
+            CommandKind::Get => 0,
         };
-        match &change {
-            Change::Set { value } => digest.add_text(value),
-            Change::CompareAndSet { expected, value } => {
+        match &kind {
+            CommandKind::Set { value } => digest.add_text(value),
+            CommandKind::CompareAndSet { expected, value } => {
                 digest.add_all(&[1, u64::from(expected.is_some())]);
                 digest.add_text(expected.as_deref().unwrap_or_default());
                 digest.add_text(value);
             }
-            Change::Get => digest.add(2),
+            CommandKind::Get => digest.add(2),
         }
-        if unanswered != sequence {
-            digest.add(unanswered);
+        if first_pending != sequence {
+            digest.add(first_pending);
         }
         Command(Arc::new(CommandData {
             client,
             sequence,
-            unanswered,
+            first_pending,
             key,
-            change,
+            kind,
             hash: digest.value(),
             hash_of_value,
         }))
@@ -143,8 +143,8 @@ impl Command {
 
     /// Returns the lowest sequence number for which the client was still awaiting a response.
     /// Servers may discard the cached results of earlier commands.
-    pub fn unanswered(&self) -> u64 {
-        self.0.unanswered
+    pub fn first_pending(&self) -> u64 {
+        self.0.first_pending
     }
 
     /// Returns the key that the command accesses.
@@ -157,8 +157,8 @@ impl Command {
     }
 
     /// Returns the operation to perform on the key.
-    pub fn change(&self) -> &Change {
-        &self.0.change
+    pub fn kind(&self) -> &CommandKind {
+        &self.0.kind
     }
 
     /// Returns a hash of the entire command.
@@ -176,12 +176,12 @@ impl Command {
 impl raftworks_core::Command for Command {
     fn size_bytes(&self) -> u64 {
         let data = &*self.0;
-        let values = match &data.change {
-            Change::Set { value } => value.len(),
-            Change::CompareAndSet { expected, value } => {
+        let values = match &data.kind {
+            CommandKind::Set { value } => value.len(),
+            CommandKind::CompareAndSet { expected, value } => {
                 value.len() + expected.as_ref().map_or(0, |expected| expected.len())
             }
-            Change::Get => 0,
+            CommandKind::Get => 0,
         };
         (data.key.len() + values + 16) as u64
     }
@@ -199,13 +199,13 @@ impl serde::Serialize for Command {
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key = self.key();
-        match self.change() {
-            Change::Set { value } => write!(f, "{key}={value}"),
-            Change::CompareAndSet { expected, value } => {
+        match self.kind() {
+            CommandKind::Set { value } => write!(f, "{key}={value}"),
+            CommandKind::CompareAndSet { expected, value } => {
                 let expected = expected.as_deref().unwrap_or("\u{2205}");
                 write!(f, "{key}: {expected}\u{2192}{value}")
             }
-            Change::Get => write!(f, "{key}?"),
+            CommandKind::Get => write!(f, "{key}?"),
         }
     }
 }

@@ -13,9 +13,9 @@ use raftworks_core::{
 
 use crate::client::ClientId;
 use crate::node::command::Command;
-use crate::replay::chunked_vec::Chunked;
-use crate::rng::lognormal::KnownCurve;
-use crate::world::settings::{InitialLog, Span};
+use crate::replay::chunked_vec::ChunkedVec;
+use crate::rng::lognormal::LogNormalCache;
+use crate::world::settings::{DelayDistribution, InitialLog};
 
 /// A write that has been issued but is not yet durable.
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ pub struct PendingWrite {
     /// The server's term when it issued the write.
     pub(crate) term: Term,
     /// The index of the event that issued the write.
-    pub(crate) asked_in: u64,
+    pub(crate) issued_in: u64,
 }
 
 impl PendingWrite {
@@ -58,7 +58,7 @@ impl PendingWrite {
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
     hard_state: HardState,
-    log: Chunked<Entry<Command>>,
+    log: ChunkedVec<Entry<Command>>,
     /// The index preceding the first entry of `log`. Entries up to `compacted` may still be in
     /// `log`, but count as deleted.
     origin: Index,
@@ -70,17 +70,17 @@ pub struct Disk {
     partial: Option<(Arc<Snapshot>, Vec<u8>)>,
     pending: VecDeque<PendingWrite>,
     /// The upper bound on write latency, if any.
-    pub(crate) most_us: Option<u64>,
+    pub(crate) max_latency_us: Option<u64>,
     /// The write latency, if it differs from the cluster's default.
-    pub(crate) takes: Option<Span>,
+    pub(crate) latency: Option<DelayDistribution>,
     /// The cached distribution of the write latency.
-    pub(crate) curve: KnownCurve,
+    pub(crate) curve: LogNormalCache,
     state: DiskState,
     /// Whether a record fails its checksum, which prevents the server from restarting.
-    pub(crate) rotten: bool,
+    pub(crate) corrupt: bool,
     /// The contents that are really durable, if the disk acknowledges writes without persisting
     /// them.
-    honest: Option<Box<Disk>>,
+    durable: Option<Box<Disk>>,
 }
 
 /// The health of a disk, which determines whether its writes complete.
@@ -88,7 +88,7 @@ pub struct Disk {
 pub enum DiskState {
     /// Writes complete normally.
     #[default]
-    Well,
+    Healthy,
     /// No write completes.
     Stuck,
     /// A write of log entries or snapshot data blocks, along with all writes behind it.
@@ -109,7 +109,7 @@ impl Disk {
             disk.log.push(Entry {
                 index: Index(index),
                 term,
-                payload: Payload::Command(Command::new(ClientId::READER, 0, "x", &value)),
+                payload: Payload::Command(Command::new(ClientId::USER, 0, "x", &value)),
             });
         }
         let last = initial.terms.last().copied().unwrap_or_default();
@@ -141,7 +141,7 @@ impl Disk {
     }
 
     /// Stores a snapshot's data and deletes the data of snapshots that are no longer `needed`.
-    pub(crate) fn keep_image(
+    pub(crate) fn store_image(
         &mut self,
         snapshot: Arc<Snapshot>,
         image: Arc<[u8]>,
@@ -149,15 +149,15 @@ impl Disk {
     ) {
         // Keep the current snapshot, because a crash would restore it until the new one is durable.
         // Keep those in pending writes for the same reason.
-        let under_way = self
-            .pending
-            .iter()
-            .filter_map(|write| match write.snapshot.as_deref() {
-                Some(SnapshotWrite::Taken(snapshot)) => Some(snapshot.last),
-                _ => None,
-            });
-        let own = self.snapshot.as_ref().map(|own| own.last);
-        let kept: Vec<Position> = under_way.chain(own).collect();
+        let pending_snapshots =
+            self.pending
+                .iter()
+                .filter_map(|write| match write.snapshot.as_deref() {
+                    Some(SnapshotWrite::Taken(snapshot)) => Some(snapshot.last),
+                    _ => None,
+                });
+        let current = self.snapshot.as_ref().map(|current| current.last);
+        let kept: Vec<Position> = pending_snapshots.chain(current).collect();
         self.images
             .retain(|(other, _)| needed(other) || kept.contains(&other.last));
         self.images.push((snapshot, image));
@@ -185,12 +185,12 @@ impl Disk {
     #[inline]
     pub(crate) fn next_done_at(&self) -> Option<Time> {
         let first = self.pending.front()?;
-        let waits = match self.state {
-            DiskState::Well | DiskState::Failing => false,
+        let blocked = match self.state {
+            DiskState::Healthy | DiskState::Failing => false,
             DiskState::Stuck => true,
             DiskState::Full => first.log.is_some() || first.snapshot.is_some(),
         };
-        (!waits).then_some(first.done_at)
+        (!blocked).then_some(first.done_at)
     }
 
     /// Returns the disk's health.
@@ -199,18 +199,18 @@ impl Disk {
     }
 
     /// Returns the write latency, if it differs from the cluster's default.
-    pub fn takes(&self) -> Option<Span> {
-        self.takes
+    pub fn latency(&self) -> Option<DelayDistribution> {
+        self.latency
     }
 
     /// Returns whether the disk acknowledges writes without making them durable.
-    pub fn lies(&self) -> bool {
-        self.honest.is_some()
+    pub fn is_lying(&self) -> bool {
+        self.durable.is_some()
     }
 
     /// Returns whether a record on the disk fails its checksum.
-    pub fn is_rotten(&self) -> bool {
-        self.rotten
+    pub fn is_corrupt(&self) -> bool {
+        self.corrupt
     }
 
     pub(crate) fn set_state(&mut self, state: DiskState) {
@@ -218,23 +218,23 @@ impl Disk {
     }
 
     /// Starts acknowledging writes without making them durable, so that a crash loses them.
-    pub(crate) fn begin_to_lie(&mut self) {
-        let mut honest = self.clone();
-        honest.pending.clear();
-        self.honest = Some(Box::new(honest));
+    pub(crate) fn start_lying(&mut self) {
+        let mut durable = self.clone();
+        durable.pending.clear();
+        self.durable = Some(Box::new(durable));
     }
 
     /// Clears all faults. Writes that were falsely acknowledged become durable.
     pub(crate) fn heal(&mut self) {
-        self.state = DiskState::Well;
-        self.takes = None;
-        self.rotten = false;
-        self.honest = None;
+        self.state = DiskState::Healthy;
+        self.latency = None;
+        self.corrupt = false;
+        self.durable = None;
     }
 
     /// Deletes the entries from `first` onwards. If the log would then end before the snapshot,
     /// discards the whole log, since the snapshot supersedes it.
-    pub(crate) fn lose_from(&mut self, first: Index) {
+    pub(crate) fn truncate_from(&mut self, first: Index) {
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
         if let Some(covered) = covered.filter(|&covered| first <= covered) {
             return self.drop_log(covered);
@@ -245,7 +245,7 @@ impl Disk {
 
     /// Discards the log. The next entry will have the index after `last`.
     fn drop_log(&mut self, last: Index) {
-        self.log = Chunked::default();
+        self.log = ChunkedVec::default();
         self.origin = last;
         self.compacted = last;
     }
@@ -254,10 +254,10 @@ impl Disk {
     /// discarded entry and the IDs of the writes.
     pub(crate) fn drop_unwritten_entries(&mut self) -> Option<(Index, Vec<WriteId>)> {
         let first = self.pending.front()?.log?.first;
-        let plain = |write: &PendingWrite| {
+        let entries_only = |write: &PendingWrite| {
             write.hard_state.is_none() && write.snapshot.is_none() && write.compact.is_none()
         };
-        if !self.pending.iter().all(plain) {
+        if !self.pending.iter().all(entries_only) {
             return None;
         }
         Some((
@@ -268,20 +268,20 @@ impl Disk {
 
     /// Repairs corruption by truncating the last entry, as if the damaged record marked the end of
     /// the log. Returns that entry's index, or `None` if there is no entry after the snapshot.
-    pub(crate) fn cut_damage(&mut self) -> Option<Index> {
+    pub(crate) fn truncate_corrupt_entry(&mut self) -> Option<Index> {
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
         let damaged = self.entries().last()?.index;
         if Some(damaged) <= covered {
             return None;
         }
-        self.lose_from(damaged);
-        self.rotten = false;
+        self.truncate_from(damaged);
+        self.corrupt = false;
         Some(damaged)
     }
 
     /// Completes the oldest pending write partially, persisting only its hard state and its first
     /// `entries` entries. Incomplete records are discarded.
-    pub(crate) fn tear(&mut self, entries: usize, told: impl FnOnce(&PendingWrite)) {
+    pub(crate) fn tear(&mut self, entries: usize, on_write: impl FnOnce(&PendingWrite)) {
         let Some(whole) = self.pending.front_mut() else {
             return;
         };
@@ -295,7 +295,7 @@ impl Disk {
             }),
             _ => None,
         };
-        self.finish(told);
+        self.finish(on_write);
     }
 
     /// Queues a write, delaying it if necessary so that writes complete in order.
@@ -308,9 +308,9 @@ impl Disk {
 
     /// Makes the oldest pending write durable and returns it, with its entries moved into the log.
     /// Calls `on_write` before anything changes.
-    pub(crate) fn finish(&mut self, told: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
+    pub(crate) fn finish(&mut self, on_write: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
         let mut write = self.pending.pop_front()?;
-        told(&write);
+        on_write(&write);
         self.hard_state = write.hard_state.unwrap_or(self.hard_state);
         match write.snapshot.as_deref() {
             Some(SnapshotWrite::Taken(snapshot)) => self.snapshot = Some(Arc::clone(snapshot)),
@@ -329,7 +329,7 @@ impl Disk {
             let end = self.origin.0 + self.log.len() as u64;
             // With rules disabled, the log may end before the snapshot. Restart it after the gap.
             if self.log.is_empty() || end < log.first.previous().0 {
-                self.log = Chunked::default();
+                self.log = ChunkedVec::default();
                 self.origin = log.first.previous();
             }
             let kept = log.first.previous().0.saturating_sub(self.origin.0);
@@ -369,10 +369,10 @@ impl Disk {
     }
 
     /// Caps the latency of pending and future writes at `max_latency_us`.
-    pub(crate) fn hurry(&mut self, now: Time, most_us: u64) {
-        self.most_us = Some(most_us);
+    pub(crate) fn cap_latency(&mut self, now: Time, max_latency_us: u64) {
+        self.max_latency_us = Some(max_latency_us);
         for write in &mut self.pending {
-            write.done_at = write.done_at.min(now.after_us(most_us));
+            write.done_at = write.done_at.min(now.after_us(max_latency_us));
         }
     }
 
@@ -385,18 +385,18 @@ impl Disk {
     /// case its falsely acknowledged writes are lost too.
     pub(crate) fn lose_pending(&mut self) -> bool {
         self.pending.clear();
-        let honest = self.honest.take();
-        let lied = honest.is_some();
-        if let Some(honest) = honest {
-            let (state, takes) = (self.state, self.takes);
+        let durable = self.durable.take();
+        let lied = durable.is_some();
+        if let Some(durable) = durable {
+            let (state, latency) = (self.state, self.latency);
             *self = Disk {
                 state,
-                takes,
-                rotten: self.rotten,
-                most_us: self.most_us,
-                ..*honest
+                latency,
+                corrupt: self.corrupt,
+                max_latency_us: self.max_latency_us,
+                ..*durable
             };
-            self.begin_to_lie();
+            self.start_lying();
         }
         lied
     }
@@ -423,11 +423,11 @@ mod tests {
     /// A crash between taking a snapshot and persisting it restarts from the previous snapshot,
     /// whose data must still exist.
     #[test]
-    fn the_snapshot_that_a_restart_begins_with_is_kept() {
+    fn durable_snapshot_is_kept_until_its_successor_is_durable() {
         let mut disk = Disk::default();
         let needs = |wanted: u64| move |other: &Snapshot| other.last.index == Index(wanted);
         for index in [3, 6, 9] {
-            disk.keep_image(snapshot(index), vec![index as u8].into(), needs(index));
+            disk.store_image(snapshot(index), vec![index as u8].into(), needs(index));
             disk.begin(PendingWrite {
                 id: WriteId(index),
                 hard_state: None,
@@ -437,7 +437,7 @@ mod tests {
                 done_at: Time(0),
                 entries: Vec::new(),
                 term: Term(1),
-                asked_in: 0,
+                issued_in: 0,
             });
             if index < 9 {
                 disk.finish(|_| {});

@@ -8,29 +8,29 @@ use raftworks_core::{
     Configuration, Index, Members, Mode, Output, ReadId, Role, ServerId, Term, Time,
 };
 
-use crate::check::safety::{Followed, Seen};
+use crate::check::safety::{ObservedProgress, ObservedState};
 use crate::client::ClientId;
 use crate::node::clock::Clock;
-use crate::node::command::Outcome;
+use crate::node::command::CommandResult;
 use crate::node::disk::Disk;
 use crate::node::kv_store::Store;
 use crate::node::raft::{NodeInput, NodeReply, SimNode};
-use crate::rng::{Draw, Purpose};
-use crate::world::settings::{ClusterSettings, Pace};
+use crate::rng::{KeyedRng, Purpose};
+use crate::world::settings::{ApplyLatency, ClusterSettings};
 
 /// A client command that is waiting for its log entry to be applied.
 #[derive(Clone, Debug)]
-pub(crate) struct Waiting {
+pub(crate) struct PendingClientCommand {
     pub(crate) term: Term,
     pub(crate) client: ClientId,
     pub(crate) sequence: u64,
     /// The command's result, once the entry has been applied.
-    pub(crate) outcome: Option<Outcome>,
+    pub(crate) outcome: Option<CommandResult>,
 }
 
 /// A client read that the server has accepted but not yet served.
 #[derive(Clone, Debug)]
-pub(crate) struct Reading {
+pub(crate) struct PendingClientRead {
     pub(crate) read: ReadId,
     pub(crate) client: ClientId,
     pub(crate) sequence: u64,
@@ -47,8 +47,8 @@ pub struct Host {
     pub(crate) node: SimNode,
     pub(crate) disk: Disk,
     pub(crate) store: Store,
-    pub(crate) waiting: BTreeMap<Index, Waiting>,
-    pub(crate) reading: Vec<Reading>,
+    pub(crate) pending_commands: BTreeMap<Index, PendingClientCommand>,
+    pub(crate) pending_reads: Vec<PendingClientRead>,
     /// The queue slots of messages that arrived while the server was paused, in arrival order.
     pub(crate) backlog: Vec<u32>,
     pub(crate) clock: Clock,
@@ -58,11 +58,11 @@ pub struct Host {
     pub(crate) busy_until: Time,
     /// The state machine's latency. `applying` holds the completion time and last index of the work
     /// in progress.
-    pub(crate) pace: Pace,
+    pub(crate) apply_latency: ApplyLatency,
     pub(crate) applying: Option<(Time, Index)>,
     pub(crate) backup: Option<Box<Disk>>,
     /// The server's commit index when it last crashed.
-    pub(crate) knew_committed: Index,
+    pub(crate) commit_at_crash: Index,
 }
 
 impl Host {
@@ -76,16 +76,16 @@ impl Host {
             node,
             disk,
             store: Store::default(),
-            waiting: BTreeMap::new(),
-            reading: Vec::new(),
+            pending_commands: BTreeMap::new(),
+            pending_reads: Vec::new(),
             backlog: Vec::new(),
             clock: Clock::default(),
             slow_us: 0,
             busy_until: Time(0),
-            pace: Pace::default(),
+            apply_latency: ApplyLatency::default(),
             applying: None,
             backup: None,
-            knew_committed: Index(0),
+            commit_at_crash: Index(0),
         }
     }
 
@@ -118,7 +118,7 @@ impl Host {
     /// Passes `input` to the node, converting the virtual time `now` to the host's clock.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
-        self.node.step(self.clock.shows(now), input)
+        self.node.step(self.clock.local_time(now), input)
     }
 
     /// Returns the server's commit index or, if the host is down, its commit index at the time of
@@ -127,7 +127,7 @@ impl Host {
         if self.up {
             self.node.commit_index()
         } else {
-            self.knew_committed
+            self.commit_at_crash
         }
     }
 
@@ -142,14 +142,14 @@ impl Host {
     }
 
     /// Returns whether the host is up and its server considers itself leader.
-    pub fn leads(&self) -> bool {
+    pub fn is_leader(&self) -> bool {
         self.up && self.node.role() == Role::Leader
     }
 
     /// Returns the server's observable state, for the property checker.
-    pub(crate) fn seen(&self) -> Seen {
+    pub(crate) fn observed_state(&self) -> ObservedState {
         let server = &self.node;
-        Seen {
+        ObservedState {
             term: server.term(),
             voted_for: server.voted_for(),
             role: server.role(),
@@ -161,8 +161,8 @@ impl Host {
     }
 
     /// Returns the leader's replication progress for each follower.
-    pub(crate) fn followed(&self) -> impl Iterator<Item = Followed> + '_ {
-        self.node.followers().map(|progress| Followed {
+    pub(crate) fn follower_progress(&self) -> impl Iterator<Item = ObservedProgress> + '_ {
+        self.node.followers().map(|progress| ObservedProgress {
             id: progress.id,
             match_index: progress.match_index,
             next_index: progress.next_index,
@@ -190,12 +190,12 @@ impl Host {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn deadline(&self) -> Option<Time> {
         let at = self.node.deadline()?;
-        Some(self.clock.when(at)?.after_us(self.slow_us))
+        Some(self.clock.virtual_time(at)?.after_us(self.slow_us))
     }
 
     /// Sets the state machine's latency. Work in progress keeps its completion time.
-    pub(crate) fn set_pace(&mut self, now: Time, pace: Pace) {
-        self.pace = pace;
+    pub(crate) fn set_apply_latency(&mut self, now: Time, apply_latency: ApplyLatency) {
+        self.apply_latency = apply_latency;
         if self.applying.is_none() {
             self.apply_up_to(now, self.node.last_applied());
         }
@@ -203,44 +203,44 @@ impl Host {
 
     /// Lets the server apply entries up to `last`, or without limit if applying takes no time.
     pub(crate) fn apply_up_to(&mut self, now: Time, last: Index) {
-        let quick = self.pace == Pace::default();
-        let limit = if quick { Index(u64::MAX) } else { last };
+        let instant = self.apply_latency == ApplyLatency::default();
+        let limit = if instant { Index(u64::MAX) } else { last };
         self.step(now, NodeInput::ApplyUpTo(limit));
     }
 
     /// Starts on the next entry or snapshot if the state machine is idle. Returns whether that work
     /// takes no time, in which case the server must be polled again.
-    pub(crate) fn begin_to_apply(&mut self, now: Time) -> bool {
-        if self.pace == Pace::default() || self.applying.is_some() {
+    pub(crate) fn start_applying(&mut self, now: Time) -> bool {
+        if self.apply_latency == ApplyLatency::default() || self.applying.is_some() {
             return false;
         }
-        let (last, takes_us) = match self.node.next_to_apply() {
-            Some(Output::Restore(snapshot)) => (snapshot.last.index, self.pace.load_us),
-            Some(Output::Apply { last, .. }) if self.pace.apply_us == 0 => (last, 0),
-            Some(Output::Apply { first, .. }) => (first, self.pace.apply_us),
+        let (last, latency_us) = match self.node.next_to_apply() {
+            Some(Output::Restore(snapshot)) => (snapshot.last.index, self.apply_latency.load_us),
+            Some(Output::Apply { last, .. }) if self.apply_latency.apply_us == 0 => (last, 0),
+            Some(Output::Apply { first, .. }) => (first, self.apply_latency.apply_us),
             _ => return false,
         };
-        if takes_us == 0 {
+        if latency_us == 0 {
             self.step(now, NodeInput::ApplyUpTo(last));
             return true;
         }
-        self.applying = Some((now.after_us(takes_us), last));
+        self.applying = Some((now.after_us(latency_us), last));
         false
     }
 
     /// Returns the host's next timer: a disk write completion, or a deadline of the server or its
     /// state machine.
-    pub(crate) fn next_due(&self) -> Option<(Time, Due)> {
+    pub(crate) fn next_timer(&self) -> Option<(Time, TimerKind)> {
         if !self.up || self.paused {
             return None;
         }
         let write = self.disk.next_done_at();
-        let write = write.map(|at| (at.after_us(self.slow_us), Due::Write));
+        let write = write.map(|at| (at.after_us(self.slow_us), TimerKind::Write));
         let deadline = match (self.deadline(), self.applying) {
             (Some(at), Some((done_at, _))) => Some(at.min(done_at)),
             (at, applying) => at.or(applying.map(|(done_at, _)| done_at)),
         };
-        let deadline = deadline.map(|at| (at, Due::Deadline));
+        let deadline = deadline.map(|at| (at, TimerKind::Deadline));
         match (write, deadline) {
             (Some(write), Some(deadline)) => Some(write.min(deadline)),
             (write, deadline) => write.or(deadline),
@@ -250,7 +250,7 @@ impl Host {
 
 /// The kind of a host's timer. Simultaneous timers fire in declaration order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Due {
+pub(crate) enum TimerKind {
     Write,
     Deadline,
 }
@@ -261,19 +261,19 @@ pub(crate) fn start_node(
     id: ServerId,
     incarnation: u32,
     disk: &Disk,
-    draw: Draw,
+    rng: KeyedRng,
     now: Time,
 ) -> SimNode {
-    let seed = draw.bits(Purpose::ServerSeed, [id.0, u64::from(incarnation), 0, 0]);
-    let configuration = configuration_of(settings, id);
-    let config = settings.config_of(id);
+    let seed = rng.bits(Purpose::ServerSeed, [id.0, u64::from(incarnation), 0, 0]);
+    let configuration = initial_configuration(settings, id);
+    let config = settings.server_config(id);
     SimNode::start(config, configuration, disk.saved(), seed, now)
 }
 
 /// Returns the configuration that a server starts with. It has no members if the server joins
 /// later.
-pub(crate) fn configuration_of(settings: &ClusterSettings, id: ServerId) -> Configuration {
-    let members = members_of(settings);
+pub(crate) fn initial_configuration(settings: &ClusterSettings, id: ServerId) -> Configuration {
+    let members = initial_members(settings);
     if members.contains(id) {
         Configuration::from(members)
     } else {
@@ -282,11 +282,11 @@ pub(crate) fn configuration_of(settings: &ClusterSettings, id: ServerId) -> Conf
 }
 
 /// Returns the cluster's initial members.
-pub(crate) fn members_of(settings: &ClusterSettings) -> Members {
-    let everybody = || Members::new((1..=settings.servers).map(ServerId).collect());
+pub(crate) fn initial_members(settings: &ClusterSettings) -> Members {
+    let all_servers = || Members::new((1..=settings.servers).map(ServerId).collect());
     let members = match &settings.members {
         Some(members) => members.build(),
-        None => everybody(),
+        None => all_servers(),
     };
     members.expect("scenarios are checked: members make a configuration")
 }

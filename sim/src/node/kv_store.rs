@@ -8,21 +8,21 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::ClientId;
-use crate::node::command::{Change, Command, Outcome};
-use crate::replay::digest::{Digest, finish, mix};
+use crate::node::command::{Command, CommandKind, CommandResult};
+use crate::replay::digest::{Digest, avalanche, mix};
 
 /// One server's key-value store. It lives in memory and is rebuilt from the snapshot and log after
 /// a restart.
 #[derive(Clone, Debug, Default)]
 pub struct Store {
-    values: BTreeMap<Arc<str>, Held>,
+    values: BTreeMap<Arc<str>, StoredValue>,
     sessions: BTreeMap<ClientId, Session>,
     digest: StoreDigest,
 }
 
 /// A value, with the hash that it and its key contribute to the store's digest.
 #[derive(Clone, Debug)]
-struct Held {
+struct StoredValue {
     value: Arc<str>,
     hash: u64,
 }
@@ -47,29 +47,29 @@ pub(crate) fn hash_of_value(key: &str, value: &str) -> u64 {
     let mut digest = Digest::new();
     digest.add_text(key);
     digest.add_text(value);
-    finish(digest.value())
+    avalanche(digest.value())
 }
 
-fn hash_of_answer(client: ClientId, sequence: u64, outcome: &Outcome) -> u64 {
+fn hash_of_result(client: ClientId, sequence: u64, outcome: &CommandResult) -> u64 {
     let mut digest = Digest::new();
     digest.add_all(&[u64::from(client.0), sequence, hash_of_outcome(outcome)]);
-    finish(digest.value())
+    avalanche(digest.value())
 }
 
-fn hash_of_unanswered(client: ClientId, unanswered: u64) -> u64 {
-    if unanswered == 0 {
+fn hash_of_first_unacked(client: ClientId, first_unacked: u64) -> u64 {
+    if first_unacked == 0 {
         return 0;
     }
-    finish(mix(u64::from(client.0), unanswered))
+    avalanche(mix(u64::from(client.0), first_unacked))
 }
 
 /// Hashes the result of a command.
-pub(crate) fn hash_of_outcome(outcome: &Outcome) -> u64 {
+pub(crate) fn hash_of_outcome(outcome: &CommandResult) -> u64 {
     let (kind, value) = match outcome {
-        Outcome::Done => return 1,
-        Outcome::Forgotten => return 2,
-        Outcome::Unequal { current } => (3, current),
-        Outcome::Value { value } => (4, value),
+        CommandResult::Done => return 1,
+        CommandResult::Expired => return 2,
+        CommandResult::Mismatch { current } => (3, current),
+        CommandResult::Value { value } => (4, value),
     };
     let mut digest = Digest::new();
     digest.add_all(&[kind, u64::from(value.is_some())]);
@@ -81,40 +81,44 @@ pub(crate) fn hash_of_outcome(outcome: &Outcome) -> u64 {
 #[derive(Clone, Debug, Default)]
 struct Session {
     /// The lowest sequence number whose result the client has not acknowledged.
-    unanswered: u64,
+    first_unacked: u64,
     /// The cached results of applied commands from `first_unacked` onwards, sorted by sequence
     /// number.
-    answers: Vec<CachedAnswer>,
+    results: Vec<CachedResult>,
 }
 
 /// A cached command result, with its contribution to the store's digest.
 #[derive(Clone, Debug)]
-struct CachedAnswer {
+struct CachedResult {
     sequence: u64,
-    outcome: Outcome,
+    outcome: CommandResult,
     hash: u64,
 }
 
 /// The result of applying a command to the store.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Applied {
+pub struct ApplyResult {
     /// The result to return to the client.
-    pub outcome: Outcome,
+    pub outcome: CommandResult,
     /// Whether the command was a duplicate and was therefore not executed.
-    pub repeated: bool,
+    pub duplicate: bool,
 }
 
 impl Session {
     /// Evicts the results that `command` acknowledges, then returns the cached result if the
     /// command is a duplicate.
-    fn recall(&mut self, command: &Command, digest: &mut StoreDigest) -> Option<Outcome> {
-        if command.unanswered() > self.unanswered {
+    fn check_duplicate(
+        &mut self,
+        command: &Command,
+        digest: &mut StoreDigest,
+    ) -> Option<CommandResult> {
+        if command.first_pending() > self.first_unacked {
             let client = command.client();
-            let first = command.unanswered();
-            digest.remove(hash_of_unanswered(client, self.unanswered));
-            digest.add(hash_of_unanswered(client, first));
-            self.unanswered = first;
-            self.answers.retain(|cached| {
+            let first = command.first_pending();
+            digest.remove(hash_of_first_unacked(client, self.first_unacked));
+            digest.add(hash_of_first_unacked(client, first));
+            self.first_unacked = first;
+            self.results.retain(|cached| {
                 if cached.sequence < first {
                     digest.remove(cached.hash);
                 }
@@ -122,67 +126,67 @@ impl Session {
             });
         }
         let sequence = command.sequence();
-        if sequence < self.unanswered {
-            return Some(Outcome::Forgotten);
+        if sequence < self.first_unacked {
+            return Some(CommandResult::Expired);
         }
-        let place = self.place_of(sequence);
-        let cached = self.answers.get(place)?;
+        let index = self.index_of(sequence);
+        let cached = self.results.get(index)?;
         (cached.sequence == sequence).then(|| cached.outcome.clone())
     }
 
-    fn place_of(&self, sequence: u64) -> usize {
-        self.answers
+    fn index_of(&self, sequence: u64) -> usize {
+        self.results
             .partition_point(|cached| cached.sequence < sequence)
     }
 
     /// Caches a command's result and updates the digest.
-    fn keep(
+    fn cache_result(
         &mut self,
         client: ClientId,
         sequence: u64,
-        outcome: Outcome,
+        outcome: CommandResult,
         digest: &mut StoreDigest,
     ) {
-        let hash = hash_of_answer(client, sequence, &outcome);
+        let hash = hash_of_result(client, sequence, &outcome);
         digest.add(hash);
-        let cached = CachedAnswer {
+        let cached = CachedResult {
             sequence,
             outcome,
             hash,
         };
-        self.answers.insert(self.place_of(sequence), cached);
+        self.results.insert(self.index_of(sequence), cached);
     }
 }
 
 impl Store {
     /// Applies a command. If `deduplicate` is set, duplicates are not executed again. Sequence
     /// number 0 bypasses the session.
-    pub(crate) fn apply(&mut self, command: &Command, once: bool) -> Applied {
+    pub(crate) fn apply(&mut self, command: &Command, deduplicate: bool) -> ApplyResult {
         let Store {
             values,
             sessions,
             digest,
         } = self;
         let sequence = command.sequence();
-        if sequence == 0 || !once {
-            let outcome = carry_out(values, command, digest);
-            return Applied {
+        if sequence == 0 || !deduplicate {
+            let outcome = execute(values, command, digest);
+            return ApplyResult {
                 outcome,
-                repeated: false,
+                duplicate: false,
             };
         }
         let session = sessions.entry(command.client()).or_default();
-        if let Some(outcome) = session.recall(command, digest) {
-            return Applied {
+        if let Some(outcome) = session.check_duplicate(command, digest) {
+            return ApplyResult {
                 outcome,
-                repeated: true,
+                duplicate: true,
             };
         }
-        let outcome = carry_out(values, command, digest);
-        session.keep(command.client(), sequence, outcome.clone(), digest);
-        Applied {
+        let outcome = execute(values, command, digest);
+        session.cache_result(command.client(), sequence, outcome.clone(), digest);
+        ApplyResult {
             outcome,
-            repeated: false,
+            duplicate: false,
         }
     }
 
@@ -194,72 +198,75 @@ impl Store {
 
     /// Returns the value of `key`, if it is set.
     pub fn get(&self, key: &str) -> Option<&str> {
-        self.values.get(key).map(|held| held.value.as_ref())
+        self.values.get(key).map(|stored| stored.value.as_ref())
     }
 
-    pub(crate) fn shared(&self, key: &str) -> Option<Arc<str>> {
-        self.values.get(key).map(|held| Arc::clone(&held.value))
+    pub(crate) fn get_shared(&self, key: &str) -> Option<Arc<str>> {
+        self.values.get(key).map(|stored| Arc::clone(&stored.value))
     }
 
     /// Returns all key-value pairs, sorted by key.
     pub fn values(&self) -> impl Iterator<Item = (&str, &str)> {
         let values = self.values.iter();
-        values.map(|(key, held)| (key.as_ref(), held.value.as_ref()))
+        values.map(|(key, stored)| (key.as_ref(), stored.value.as_ref()))
     }
 
     /// Returns the highest applied sequence number of each client.
     pub fn sessions(&self) -> impl Iterator<Item = (ClientId, u64)> + '_ {
         self.sessions.iter().map(|(&client, session)| {
-            let last = session.answers.last().map(|cached| cached.sequence);
-            (client, last.unwrap_or(session.unanswered.saturating_sub(1)))
+            let last = session.results.last().map(|cached| cached.sequence);
+            (
+                client,
+                last.unwrap_or(session.first_unacked.saturating_sub(1)),
+            )
         })
     }
 
     /// Returns a client's cached results with their sequence numbers.
-    pub fn answers(&self, client: ClientId) -> impl Iterator<Item = (u64, &Outcome)> {
+    pub fn cached_results(&self, client: ClientId) -> impl Iterator<Item = (u64, &CommandResult)> {
         let session = self.sessions.get(&client);
-        let answers = session.map_or(&[][..], |session| &session.answers);
+        let answers = session.map_or(&[][..], |session| &session.results);
         answers
             .iter()
             .map(|cached| (cached.sequence, &cached.outcome))
     }
 }
 
-fn carry_out(
-    values: &mut BTreeMap<Arc<str>, Held>,
+fn execute(
+    values: &mut BTreeMap<Arc<str>, StoredValue>,
     command: &Command,
     digest: &mut StoreDigest,
-) -> Outcome {
+) -> CommandResult {
     let key = command.shared_key();
-    let (expected, value) = match command.change() {
-        Change::Set { value } => (None, value),
-        Change::CompareAndSet { expected, value } => (Some(expected.as_ref()), value),
-        Change::Get => {
-            let value = values.get(key).map(|held| Arc::clone(&held.value));
-            return Outcome::Value { value };
+    let (expected, value) = match command.kind() {
+        CommandKind::Set { value } => (None, value),
+        CommandKind::CompareAndSet { expected, value } => (Some(expected.as_ref()), value),
+        CommandKind::Get => {
+            let value = values.get(key).map(|stored| Arc::clone(&stored.value));
+            return CommandResult::Value { value };
         }
     };
-    let held = values.get_mut(key);
+    let stored = values.get_mut(key);
     if let Some(expected) = expected {
-        let current = held.as_ref().map(|held| &held.value);
+        let current = stored.as_ref().map(|stored| &stored.value);
         if current != expected {
             let current = current.cloned();
-            return Outcome::Unequal { current };
+            return CommandResult::Mismatch { current };
         }
     }
     let hash = command.hash_of_value();
     let value = Arc::clone(value);
     digest.add(hash);
-    match held {
-        Some(held) => {
-            digest.remove(held.hash);
-            *held = Held { value, hash };
+    match stored {
+        Some(stored) => {
+            digest.remove(stored.hash);
+            *stored = StoredValue { value, hash };
         }
         None => {
-            values.insert(Arc::clone(key), Held { value, hash });
+            values.insert(Arc::clone(key), StoredValue { value, hash });
         }
     }
-    Outcome::Done
+    CommandResult::Done
 }
 
 /// Binary serialization of the store, used as snapshot data.
@@ -270,19 +277,19 @@ impl Store {
     /// Serializes the store, including its sessions if `with_sessions` is set.
     pub(crate) fn image(&self, with_sessions: bool) -> Vec<u8> {
         let mut image = Vec::new();
-        let all = if with_sessions {
+        let session_count = if with_sessions {
             self.sessions.len()
         } else {
             0
         };
-        image.extend_from_slice(&(all as u32).to_le_bytes());
-        for (client, session) in self.sessions.iter().take(all) {
+        image.extend_from_slice(&(session_count as u32).to_le_bytes());
+        for (client, session) in self.sessions.iter().take(session_count) {
             image.extend_from_slice(&client.0.to_le_bytes());
-            image.extend_from_slice(&session.unanswered.to_le_bytes());
-            image.extend_from_slice(&(session.answers.len() as u32).to_le_bytes());
-            for kept in &session.answers {
-                image.extend_from_slice(&kept.sequence.to_le_bytes());
-                push_outcome(&mut image, &kept.outcome);
+            image.extend_from_slice(&session.first_unacked.to_le_bytes());
+            image.extend_from_slice(&(session.results.len() as u32).to_le_bytes());
+            for cached in &session.results {
+                image.extend_from_slice(&cached.sequence.to_le_bytes());
+                push_outcome(&mut image, &cached.outcome);
             }
         }
         for (key, value) in self.values() {
@@ -299,15 +306,15 @@ impl Store {
         for _ in 0..take_u32(&mut rest)? {
             let client = ClientId(take_u32(&mut rest)?);
             let mut session = Session {
-                unanswered: take_u64(&mut rest)?,
-                answers: Vec::new(),
+                first_unacked: take_u64(&mut rest)?,
+                results: Vec::new(),
             };
             let digest = &mut store.digest;
-            digest.add(hash_of_unanswered(client, session.unanswered));
+            digest.add(hash_of_first_unacked(client, session.first_unacked));
             for _ in 0..take_u32(&mut rest)? {
                 let sequence = take_u64(&mut rest)?;
                 let outcome = take_outcome(&mut rest)?;
-                session.keep(client, sequence, outcome, digest);
+                session.cache_result(client, sequence, outcome, digest);
             }
             store.sessions.insert(client, session);
         }
@@ -316,7 +323,7 @@ impl Store {
             let value = take_text(&mut rest)?;
             let hash = hash_of_value(&key, &value);
             store.digest.add(hash);
-            store.values.insert(key, Held { value, hash });
+            store.values.insert(key, StoredValue { value, hash });
         }
         Some(store)
     }
@@ -329,12 +336,12 @@ fn push_text(image: &mut Vec<u8>, text: &str) {
 
 /// Appends a tag byte, then the value if there is one. The tag's lowest bit marks the presence of a
 /// value, and the other bits hold the variant.
-fn push_outcome(image: &mut Vec<u8>, outcome: &Outcome) {
+fn push_outcome(image: &mut Vec<u8>, outcome: &CommandResult) {
     let (kind, value) = match outcome {
-        Outcome::Done => (0, &None),
-        Outcome::Unequal { current } => (1, current),
-        Outcome::Value { value } => (2, value),
-        Outcome::Forgotten => (3, &None),
+        CommandResult::Done => (0, &None),
+        CommandResult::Mismatch { current } => (1, current),
+        CommandResult::Value { value } => (2, value),
+        CommandResult::Expired => (3, &None),
     };
     image.push(kind << 1 | u8::from(value.is_some()));
     if let Some(value) = value {
@@ -342,7 +349,7 @@ fn push_outcome(image: &mut Vec<u8>, outcome: &Outcome) {
     }
 }
 
-fn take_outcome(rest: &mut &[u8]) -> Option<Outcome> {
+fn take_outcome(rest: &mut &[u8]) -> Option<CommandResult> {
     let (&kind, after) = rest.split_first()?;
     *rest = after;
     let value = if kind & 1 == 1 {
@@ -351,10 +358,10 @@ fn take_outcome(rest: &mut &[u8]) -> Option<Outcome> {
         None
     };
     match kind >> 1 {
-        0 => Some(Outcome::Done),
-        1 => Some(Outcome::Unequal { current: value }),
-        2 => Some(Outcome::Value { value }),
-        3 => Some(Outcome::Forgotten),
+        0 => Some(CommandResult::Done),
+        1 => Some(CommandResult::Mismatch { current: value }),
+        2 => Some(CommandResult::Value { value }),
+        3 => Some(CommandResult::Expired),
         _ => None,
     }
 }
@@ -384,15 +391,15 @@ mod tests {
 
     const C1: ClientId = ClientId(1);
 
-    fn swap(sequence: u64, unanswered: u64, expected: Option<&str>, value: &str) -> Command {
+    fn swap(sequence: u64, first_unacked: u64, expected: Option<&str>, value: &str) -> Command {
         let expected = expected.map(Arc::from);
         let value = value.into();
-        let change = Change::CompareAndSet { expected, value };
-        Command::with(C1, sequence, unanswered, "x".into(), change)
+        let change = CommandKind::CompareAndSet { expected, value };
+        Command::with_kind(C1, sequence, first_unacked, "x".into(), change)
     }
 
-    fn get(sequence: u64, unanswered: u64) -> Command {
-        Command::with(C1, sequence, unanswered, "x".into(), Change::Get)
+    fn get(sequence: u64, first_unacked: u64) -> Command {
+        Command::with_kind(C1, sequence, first_unacked, "x".into(), CommandKind::Get)
     }
 
     fn text(value: &str) -> Arc<str> {
@@ -400,75 +407,81 @@ mod tests {
     }
 
     #[test]
-    fn compare_and_set_compares() {
+    fn compare_and_set_writes_only_if_the_value_matches() {
         let mut store = Store::default();
         let outcomes = [
             (
                 swap(1, 1, Some("1"), "2"),
-                Outcome::Unequal { current: None },
+                CommandResult::Mismatch { current: None },
             ),
-            (swap(2, 2, None, "1"), Outcome::Done),
+            (swap(2, 2, None, "1"), CommandResult::Done),
             (
                 swap(3, 3, None, "3"),
-                Outcome::Unequal {
+                CommandResult::Mismatch {
                     current: Some(text("1")),
                 },
             ),
-            (swap(4, 4, Some("1"), "2"), Outcome::Done),
+            (swap(4, 4, Some("1"), "2"), CommandResult::Done),
             (
                 get(5, 5),
-                Outcome::Value {
+                CommandResult::Value {
                     value: Some(text("2")),
                 },
             ),
         ];
         for (command, outcome) in outcomes {
             let applied = store.apply(&command, true);
-            assert_eq!((applied.outcome, applied.repeated), (outcome, false));
+            assert_eq!((applied.outcome, applied.duplicate), (outcome, false));
         }
         assert_eq!(store.get("x"), Some("2"));
     }
 
     #[test]
-    fn a_repetition_gets_the_first_answer_and_changes_nothing() {
+    fn duplicate_returns_the_cached_result_without_executing() {
         let mut store = Store::default();
         // Two commands are in flight at once, and the later one is applied first.
         store.apply(&Command::new(C1, 1, "x", "1"), true);
         assert_eq!(
             store.apply(&swap(3, 2, Some("1"), "3"), true).outcome,
-            Outcome::Done
+            CommandResult::Done
         );
         assert_eq!(
             store.apply(&get(2, 2), true).outcome,
-            Outcome::Value {
+            CommandResult::Value {
                 value: Some(text("3"))
             }
         );
         let again = store.apply(&swap(3, 2, Some("1"), "3"), true);
-        assert_eq!((again.outcome, again.repeated), (Outcome::Done, true));
-        assert_eq!(store.answers(C1).count(), 2);
+        assert_eq!(
+            (again.outcome, again.duplicate),
+            (CommandResult::Done, true)
+        );
+        assert_eq!(store.cached_results(C1).count(), 2);
         // Command 4 acknowledges the results of commands 2 and 3.
-        assert!(!store.apply(&Command::new(C1, 4, "x", "4"), true).repeated);
-        assert_eq!(store.answers(C1).count(), 1);
+        assert!(!store.apply(&Command::new(C1, 4, "x", "4"), true).duplicate);
+        assert_eq!(store.cached_results(C1).count(), 1);
         for sequence in [1, 2, 3] {
             let late = store.apply(&Command::new(C1, sequence, "x", "late"), true);
-            assert_eq!((late.outcome, late.repeated), (Outcome::Forgotten, true));
+            assert_eq!(
+                (late.outcome, late.duplicate),
+                (CommandResult::Expired, true)
+            );
         }
         assert_eq!(store.get("x"), Some("4"));
         assert_eq!(store.sessions().next(), Some((C1, 4)));
     }
 
     #[test]
-    fn number_0_is_never_a_repetition() {
+    fn sequence_zero_is_never_deduplicated() {
         let mut store = Store::default();
-        let command = Command::new(ClientId::READER, 0, "x", "1");
-        assert!(!store.apply(&command, true).repeated);
-        assert!(!store.apply(&command, true).repeated);
+        let command = Command::new(ClientId::USER, 0, "x", "1");
+        assert!(!store.apply(&command, true).duplicate);
+        assert!(!store.apply(&command, true).duplicate);
         assert_eq!(store.sessions().count(), 0);
     }
 
     #[test]
-    fn a_state_machine_survives_being_bytes() {
+    fn serialization_round_trips() {
         let mut store = Store::default();
         for image in [store.image(true), {
             store.apply(&Command::new(C1, 1, "x", "5"), true);
@@ -477,17 +490,17 @@ mod tests {
             store.apply(&Command::new(ClientId(2), 9, "a \u{e9}", ""), true);
             store.image(true)
         }] {
-            let back = Store::from_image(&image).expect("an image");
-            assert_eq!(back.image(true), image);
+            let restored = Store::from_image(&image).expect("an image");
+            assert_eq!(restored.image(true), image);
         }
         let image = store.image(true);
-        let mut back = Store::from_image(&image).expect("an image");
-        assert_eq!(back.get("x"), Some("5"));
-        let again = back.apply(&swap(2, 1, Some("4"), "6"), true);
+        let mut restored = Store::from_image(&image).expect("an image");
+        assert_eq!(restored.get("x"), Some("5"));
+        let again = restored.apply(&swap(2, 1, Some("4"), "6"), true);
         let current = Some(text("5"));
         assert_eq!(
-            (again.outcome, again.repeated),
-            (Outcome::Unequal { current }, true)
+            (again.outcome, again.duplicate),
+            (CommandResult::Mismatch { current }, true)
         );
         for length in 0..image.len() {
             // Truncated input must not panic: it is either rejected or decodes as a smaller store.
@@ -497,7 +510,7 @@ mod tests {
     }
 
     #[test]
-    fn the_digest_depends_on_nothing_but_the_state() {
+    fn digest_depends_only_on_contents() {
         let mut store = Store::default();
         let mut digests = vec![store.digest()];
         let commands = [
@@ -510,8 +523,8 @@ mod tests {
         ];
         for command in commands {
             store.apply(&command, true);
-            let back = Store::from_image(&store.image(true)).expect("an image");
-            assert_eq!(back.digest(), store.digest());
+            let restored = Store::from_image(&store.image(true)).expect("an image");
+            assert_eq!(restored.digest(), store.digest());
             digests.push(store.digest());
         }
         digests.dedup();

@@ -31,8 +31,8 @@ use raftworks_core::{
 };
 
 use crate::node::command::Command;
-use crate::world::action::Refusal;
-use crate::world::event::Denial;
+use crate::world::action::AdminRefusal;
+use crate::world::event::RequestRefusal;
 
 /// A Raft server in the simulated cluster. Read-only outside the simulator.
 #[derive(Clone, Debug)]
@@ -249,9 +249,9 @@ pub(crate) enum NodeReply {
     /// The log was compacted. Holds the metadata of the new snapshot.
     Compacted(Arc<Snapshot>),
     /// A client's request was refused.
-    Denied(Denial),
+    Denied(RequestRefusal),
     /// An operator's request was refused.
-    Refused(Refusal),
+    Refused(AdminRefusal),
 }
 
 /// Running the node.
@@ -288,13 +288,13 @@ impl SimNode {
             NodeInput::Propose(command) => {
                 return match server.propose(now, command) {
                     Ok(position) => NodeReply::Proposed(position),
-                    Err(refusal) => NodeReply::Denied(Denial::Write(refusal)),
+                    Err(refusal) => NodeReply::Denied(RequestRefusal::Write(refusal)),
                 };
             }
             NodeInput::Read(kind) => {
                 return match server.read(now, kind) {
                     Ok(read) => NodeReply::ReadStarted(read),
-                    Err(refusal) => NodeReply::Denied(Denial::Read(refusal)),
+                    Err(refusal) => NodeReply::Denied(RequestRefusal::Read(refusal)),
                 };
             }
             NodeInput::TimeOut => server.time_out(now),
@@ -302,13 +302,13 @@ impl SimNode {
             NodeInput::TransferLeadership(target) => {
                 return match server.transfer_leadership(now, target) {
                     Ok(()) => NodeReply::Accepted,
-                    Err(refusal) => NodeReply::Refused(Refusal::Transfer(refusal)),
+                    Err(refusal) => NodeReply::Refused(AdminRefusal::Transfer(refusal)),
                 };
             }
             NodeInput::ChangeMembership(change) => {
                 return match server.change_configuration(now, change) {
                     Ok(_) => NodeReply::Accepted,
-                    Err(refusal) => NodeReply::Refused(Refusal::Change(refusal)),
+                    Err(refusal) => NodeReply::Refused(AdminRefusal::Change(refusal)),
                 };
             }
             NodeInput::Readmit(followers) => {
@@ -323,7 +323,7 @@ impl SimNode {
                 return snapshot.map_or(NodeReply::Ignored, NodeReply::Compacted);
             }
             NodeInput::DiscardUnwritten { first, writes } => {
-                let discarded = server.take_back(first);
+                let discarded = server.retract_from(first);
                 for write in writes.into_iter().filter(|_| discarded) {
                     // Complete the dropped writes, or later output would wait for them forever.
                     let _ = server.written(now, write);

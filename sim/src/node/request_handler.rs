@@ -4,20 +4,20 @@ use std::sync::Arc;
 
 use raftworks_core::{Index, ProposeRefusal, ReadId, ReadKind, ReadRefusal, ServerId};
 
-use crate::client::{Answer, ClientId, Invocation, ReadMode, Request, Response};
+use crate::client::{ClientId, Invocation, ReadMode, Request, Response, ResponseBody};
 use crate::net::message::{Address, Packet};
-use crate::node::command::{Change, Command, Outcome};
+use crate::node::command::{Command, CommandKind, CommandResult};
 use crate::node::disk::DiskState;
-use crate::node::host::{Host, Reading, Waiting};
+use crate::node::host::{Host, PendingClientCommand, PendingClientRead};
 use crate::node::raft::{NodeInput, NodeReply};
 use crate::world::World;
-use crate::world::event::{Denial, Effect};
+use crate::world::event::{Effect, RequestRefusal};
 use crate::world::rule::Rule;
 
 impl World {
     /// Handles a client request that has arrived at `server`.
     pub(crate) fn serve(&mut self, server: ServerId, request: &Request) {
-        let place = World::place_of(server);
+        let host_index = World::host_index(server);
         let client = request.client;
         let command = match &request.invocation {
             Invocation::Command(command) => command.clone(),
@@ -27,73 +27,75 @@ impl World {
                 mode,
             } => return self.serve_read(server, client, *sequence, (key, *mode)),
         };
-        self.serve_command(place, command);
+        self.serve_command(host_index, command);
     }
 
-    fn serve_command(&mut self, place: usize, command: Command) {
-        let server = self.hosts[place].id;
+    fn serve_command(&mut self, host_index: usize, command: Command) {
+        let server = self.hosts[host_index].id;
         let (client, sequence) = (command.client(), command.sequence());
-        let host = &mut self.hosts[place];
+        let host = &mut self.hosts[host_index];
         // With `check_disk`, a leader accepts the command despite a full disk. The stalled write
         // makes it step down, and a follower that has stored the entry takes over.
-        let watches = host.node.is_leader() && host.node.config().check_disk;
-        if host.disk.state() == DiskState::Full && !watches {
-            return self.refuse(server, client, sequence, Denial::DiskFull);
+        let checks_disk = host.node.is_leader() && host.node.config().check_disk;
+        if host.disk.state() == DiskState::Full && !checks_disk {
+            return self.refuse(server, client, sequence, RequestRefusal::DiskFull);
         }
         let reply = host.step(self.now, NodeInput::Propose(command));
         // Register the client before driving the server: with rules disabled, the entry may be
         // applied immediately.
         if let NodeReply::Proposed(position) = reply {
-            let waiting = Waiting {
+            let waiting = PendingClientCommand {
                 term: position.term,
                 client,
                 sequence,
                 outcome: None,
             };
-            host.waiting.insert(position.index, waiting);
+            host.pending_commands.insert(position.index, waiting);
         }
-        self.drain_outputs(place);
+        self.drain_outputs(host_index);
         let NodeReply::Denied(denial) = reply else {
             return;
         };
         match denial {
-            Denial::Write(ProposeRefusal::NotLeader { leader }) => {
+            RequestRefusal::Write(ProposeRefusal::NotLeader { leader }) => {
                 self.event.effects.push(Effect::Redirected {
                     client,
                     by: server,
                     leader,
                 });
-                self.respond(server, client, sequence, Answer::NotLeader { leader });
+                self.respond(server, client, sequence, ResponseBody::NotLeader { leader });
             }
             _ => self.refuse(server, client, sequence, denial),
         }
     }
 
-    /// Refuses a request with `Answer::Busy`, which lets the client retry later.
-    fn refuse(&mut self, by: ServerId, client: ClientId, sequence: u64, why: Denial) {
-        self.event.effects.push(Effect::Refused { client, by, why });
-        self.respond(by, client, sequence, Answer::Busy);
+    /// Refuses a request with `ResponseBody::Busy`, which lets the client retry later.
+    fn refuse(&mut self, by: ServerId, client: ClientId, sequence: u64, reason: RequestRefusal) {
+        self.event
+            .effects
+            .push(Effect::Refused { client, by, reason });
+        self.respond(by, client, sequence, ResponseBody::Busy);
     }
 
     /// Responds to the clients that are waiting on this server for the applied entries
     /// `first..=last`.
-    pub(super) fn answer_clients(&mut self, place: usize, first: Index, last: Index) {
-        let server = self.hosts[place].id;
-        while let Some(first_waiting) = self.hosts[place].waiting.first_entry()
+    pub(super) fn respond_to_applied(&mut self, host_index: usize, first: Index, last: Index) {
+        let server = self.hosts[host_index].id;
+        while let Some(first_waiting) = self.hosts[host_index].pending_commands.first_entry()
             && *first_waiting.key() <= last
         {
             let (index, waiting) = first_waiting.remove_entry();
-            let in_order = index >= first || !self.settings.options.rules.never_any();
+            let in_order = index >= first || !self.settings.options.rules.never_disabled();
             debug_assert!(in_order, "entries are applied in order");
-            let term = self.hosts[place].node.log().term_at(index);
-            let own = waiting.outcome.filter(|_| term == Some(waiting.term));
-            let answer = match own {
-                Some(Outcome::Value { value }) => Answer::Value {
+            let term = self.hosts[host_index].node.log().term_at(index);
+            let own_outcome = waiting.outcome.filter(|_| term == Some(waiting.term));
+            let answer = match own_outcome {
+                Some(CommandResult::Value { value }) => ResponseBody::Value {
                     value,
                     applied: index,
                 },
-                Some(outcome) => Answer::Done { index, outcome },
-                None => Answer::Overwritten,
+                Some(outcome) => ResponseBody::Done { index, outcome },
+                None => ResponseBody::Overwritten,
             };
             self.respond(server, waiting.client, waiting.sequence, answer);
         }
@@ -103,15 +105,20 @@ impl World {
     ///
     /// They may still commit, so their clients normally get no response. With
     /// `Rule::StepDownIsNoFailure` disabled, the commands are wrongly reported as failed.
-    pub(super) fn stepped_down(&mut self, place: usize) {
+    pub(super) fn on_step_down(&mut self, host_index: usize) {
         let rules = self.settings.options.rules;
-        if rules.keep(Rule::StepDownIsNoFailure) {
+        if rules.is_enabled(Rule::StepDownIsNoFailure) {
             return;
         }
-        let host = &mut self.hosts[place];
+        let host = &mut self.hosts[host_index];
         let server = host.id;
-        for waiting in std::mem::take(&mut host.waiting).into_values() {
-            self.respond(server, waiting.client, waiting.sequence, Answer::Failed);
+        for waiting in std::mem::take(&mut host.pending_commands).into_values() {
+            self.respond(
+                server,
+                waiting.client,
+                waiting.sequence,
+                ResponseBody::Failed,
+            );
         }
     }
 
@@ -122,76 +129,98 @@ impl World {
         sequence: u64,
         (key, mode): (&Arc<str>, ReadMode),
     ) {
-        let place = World::place_of(server);
+        let host_index = World::host_index(server);
         let kind = match mode {
             ReadMode::Index => ReadKind::Index,
             ReadMode::Lease => ReadKind::Lease,
-            ReadMode::Stale => return self.answer_value(place, client, sequence, key),
+            ReadMode::Stale => return self.respond_with_value(host_index, client, sequence, key),
             ReadMode::Log => {
                 let key = Arc::clone(key);
-                let command = Command::with(client, sequence, sequence, key, Change::Get);
-                return self.serve_command(place, command);
+                let command = Command::with_kind(client, sequence, sequence, key, CommandKind::Get);
+                return self.serve_command(host_index, command);
             }
         };
-        if self.is_replaced(place) {
-            self.coverage.nearly_stale(kind);
+        if self.is_stale_leader(host_index) {
+            self.coverage.record_near_miss(kind);
         }
-        let host = &mut self.hosts[place];
+        let host = &mut self.hosts[host_index];
         // Register the client before driving the server, because a lease read completes
         // immediately.
         let reply = host.step(self.now, NodeInput::Read(kind));
         if let NodeReply::ReadStarted(read) = reply {
-            host.reading.push(Reading {
+            host.pending_reads.push(PendingClientRead {
                 read,
                 client,
                 sequence,
                 key: Arc::clone(key),
             });
         }
-        self.drain_outputs(place);
-        if let NodeReply::Denied(Denial::Read(refusal)) = reply {
+        self.drain_outputs(host_index);
+        if let NodeReply::Denied(RequestRefusal::Read(refusal)) = reply {
             self.refuse_read(server, client, sequence, refusal);
         }
     }
 
     /// Returns whether this server considers itself leader although a leader of a higher term has
     /// committed more entries.
-    fn is_replaced(&self, place: usize) -> bool {
-        let host = &self.hosts[place];
+    fn is_stale_leader(&self, host_index: usize) -> bool {
+        let host = &self.hosts[host_index];
         let (term, commit) = (host.node.term(), host.node.commit_index());
         let replaces = |other: &Host| {
             let server = &other.node;
-            other.leads() && server.term() > term && server.commit_index() > commit
+            other.is_leader() && server.term() > term && server.commit_index() > commit
         };
-        host.leads() && self.hosts.iter().any(replaces)
+        host.is_leader() && self.hosts.iter().any(replaces)
     }
 
     /// Responds to a pending read that the server has confirmed or refused.
-    pub(super) fn answer_read(&mut self, place: usize, read: ReadId, refusal: Option<ReadRefusal>) {
-        let host = &mut self.hosts[place];
-        let Some(found) = host.reading.iter().position(|reading| reading.read == read) else {
+    pub(super) fn finish_read(
+        &mut self,
+        host_index: usize,
+        read: ReadId,
+        refusal: Option<ReadRefusal>,
+    ) {
+        let host = &mut self.hosts[host_index];
+        let Some(position) = host
+            .pending_reads
+            .iter()
+            .position(|reading| reading.read == read)
+        else {
             return;
         };
-        let reading = host.reading.remove(found);
+        let reading = host.pending_reads.remove(position);
         let server = host.id;
         match refusal {
-            None => self.answer_value(place, reading.client, reading.sequence, &reading.key),
+            None => {
+                self.respond_with_value(host_index, reading.client, reading.sequence, &reading.key)
+            }
             Some(refusal) => {
                 self.refuse_read(server, reading.client, reading.sequence, refusal);
             }
         }
     }
 
-    fn answer_value(&mut self, place: usize, client: ClientId, sequence: u64, key: &str) {
-        let host = &self.hosts[place];
+    fn respond_with_value(
+        &mut self,
+        host_index: usize,
+        client: ClientId,
+        sequence: u64,
+        key: &str,
+    ) {
+        let host = &self.hosts[host_index];
         let (server, applied) = (host.id, host.node.last_applied());
-        let value = host.store.shared(key);
+        let value = host.store.get_shared(key);
         self.event.effects.push(Effect::ReadAnswered {
             client,
             by: server,
             applied,
         });
-        self.respond(server, client, sequence, Answer::Value { value, applied });
+        self.respond(
+            server,
+            client,
+            sequence,
+            ResponseBody::Value { value, applied },
+        );
     }
 
     fn refuse_read(
@@ -208,16 +237,19 @@ impl World {
                     by: server,
                     leader,
                 });
-                Answer::NotLeader { leader }
+                ResponseBody::NotLeader { leader }
             }
-            _ => return self.refuse(server, client, sequence, Denial::Read(refusal)),
+            _ => return self.refuse(server, client, sequence, RequestRefusal::Read(refusal)),
         };
         self.respond(server, client, sequence, answer);
     }
 
-    fn respond(&mut self, server: ServerId, client: ClientId, sequence: u64, answer: Answer) {
-        let response = Response { sequence, answer };
+    fn respond(&mut self, server: ServerId, client: ClientId, sequence: u64, answer: ResponseBody) {
+        let response = Response {
+            sequence,
+            body: answer,
+        };
         let (from, to) = (Address::Server(server), Address::Client(client));
-        self.launch(from, to, Packet::Response(response));
+        self.send_packet(from, to, Packet::Response(response));
     }
 }

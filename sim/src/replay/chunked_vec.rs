@@ -7,38 +7,38 @@
 use std::sync::Arc;
 
 /// Elements per shared chunk.
-const CHUNK: usize = 128;
+const CHUNK_LEN: usize = 128;
 
 /// A vector whose clones share all full chunks, with copy-on-write.
 ///
 /// The trailing elements are owned exclusively, so `push` never has to check a reference count.
 #[derive(Clone, Debug)]
-pub struct Chunked<T> {
+pub struct ChunkedVec<T> {
     chunks: Vec<Arc<Vec<T>>>,
     /// Elements after the last shared chunk. Holds at most `CHUNK_LEN` elements.
-    rest: Vec<T>,
+    tail: Vec<T>,
 }
 
-impl<T> Default for Chunked<T> {
+impl<T> Default for ChunkedVec<T> {
     fn default() -> Self {
-        Chunked {
+        ChunkedVec {
             chunks: Vec::new(),
-            rest: Vec::new(),
+            tail: Vec::new(),
         }
     }
 }
 
-impl<T> Chunked<T> {
+impl<T> ChunkedVec<T> {
     /// Returns the number of elements.
     #[inline]
     pub fn len(&self) -> usize {
-        self.shared() + self.rest.len()
+        self.shared_len() + self.tail.len()
     }
 
     /// Returns the number of elements in shared chunks.
     #[inline]
-    fn shared(&self) -> usize {
-        self.chunks.len() * CHUNK
+    fn shared_len(&self) -> usize {
+        self.chunks.len() * CHUNK_LEN
     }
 
     /// Returns whether the vector is empty.
@@ -48,10 +48,10 @@ impl<T> Chunked<T> {
 
     /// Returns the element at `index`, or `None` if it is out of bounds.
     #[inline]
-    pub fn get(&self, place: usize) -> Option<&T> {
-        match place.checked_sub(self.shared()) {
-            Some(place) => self.rest.get(place),
-            None => self.chunks.get(place / CHUNK)?.get(place % CHUNK),
+    pub fn get(&self, index: usize) -> Option<&T> {
+        match index.checked_sub(self.shared_len()) {
+            Some(index) => self.tail.get(index),
+            None => self.chunks.get(index / CHUNK_LEN)?.get(index % CHUNK_LEN),
         }
     }
 
@@ -61,68 +61,72 @@ impl<T> Chunked<T> {
     }
 
     /// Iterates over the elements from `index` onwards.
-    pub fn iter_from(&self, place: usize) -> impl Iterator<Item = &T> {
-        let whole = (place / CHUNK).min(self.chunks.len());
+    pub fn iter_from(&self, index: usize) -> impl Iterator<Item = &T> {
+        let whole = (index / CHUNK_LEN).min(self.chunks.len());
         let chunks = self.chunks.get(whole..).unwrap_or_default().iter();
-        let shared = chunks.flat_map(|chunk| chunk.iter());
-        shared.chain(&self.rest).skip(place - whole * CHUNK)
+        let shared_elements = chunks.flat_map(|chunk| chunk.iter());
+        shared_elements
+            .chain(&self.tail)
+            .skip(index - whole * CHUNK_LEN)
     }
 
     /// Returns the index of the first element for which `predicate` is false, by binary search.
     ///
     /// All elements that satisfy `predicate` must precede all that do not.
-    pub fn partition_point(&self, fulfils: impl Fn(&T) -> bool) -> usize {
+    pub fn partition_point(&self, predicate: impl Fn(&T) -> bool) -> usize {
         let whole = self
             .chunks
-            .partition_point(|chunk| chunk.last().is_some_and(&fulfils));
-        let next = self.chunks.get(whole).map_or(&self.rest, |chunk| &**chunk);
-        whole * CHUNK + next.partition_point(fulfils)
+            .partition_point(|chunk| chunk.last().is_some_and(&predicate));
+        let next = self.chunks.get(whole).map_or(&self.tail, |chunk| &**chunk);
+        whole * CHUNK_LEN + next.partition_point(predicate)
     }
 
     /// Iterates over all elements in order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> {
-        let shared = self.chunks.iter().flat_map(|chunk| chunk.iter());
-        shared.chain(&self.rest)
+        let shared_elements = self.chunks.iter().flat_map(|chunk| chunk.iter());
+        shared_elements.chain(&self.tail)
     }
 
     /// Appends an element.
     #[inline]
     pub fn push(&mut self, element: T) {
-        if self.rest.len() == CHUNK {
-            self.share_rest();
+        if self.tail.len() == CHUNK_LEN {
+            self.share_tail();
         }
-        self.rest.push(element);
+        self.tail.push(element);
     }
 
     /// Moves the full tail into a new shared chunk.
     #[cold]
-    fn share_rest(&mut self) {
-        let whole = std::mem::replace(&mut self.rest, Vec::with_capacity(CHUNK));
+    fn share_tail(&mut self) {
+        let whole = std::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK_LEN));
         self.chunks.push(Arc::new(whole));
     }
 }
 
-impl<T: Clone> Chunked<T> {
+impl<T: Clone> ChunkedVec<T> {
     /// Returns a mutable reference to the element at `index`, or `None` if it is out of bounds.
     /// Copies the element's chunk first if a clone shares it.
     #[inline]
-    pub fn get_mut(&mut self, place: usize) -> Option<&mut T> {
-        match place.checked_sub(self.shared()) {
-            Some(place) => self.rest.get_mut(place),
-            None => Arc::make_mut(self.chunks.get_mut(place / CHUNK)?).get_mut(place % CHUNK),
+    pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
+        match index.checked_sub(self.shared_len()) {
+            Some(index) => self.tail.get_mut(index),
+            None => {
+                Arc::make_mut(self.chunks.get_mut(index / CHUNK_LEN)?).get_mut(index % CHUNK_LEN)
+            }
         }
     }
 
     /// Shortens the vector to at most `len` elements.
     pub fn truncate(&mut self, len: usize) {
-        if let Some(own) = len.checked_sub(self.shared()) {
-            return self.rest.truncate(own);
+        if let Some(own) = len.checked_sub(self.shared_len()) {
+            return self.tail.truncate(own);
         }
-        self.rest.clear();
-        if let Some(cut) = self.chunks.get(len / CHUNK) {
-            self.rest.extend_from_slice(&cut[..len % CHUNK]);
+        self.tail.clear();
+        if let Some(cut) = self.chunks.get(len / CHUNK_LEN) {
+            self.tail.extend_from_slice(&cut[..len % CHUNK_LEN]);
         }
-        self.chunks.truncate(len / CHUNK);
+        self.chunks.truncate(len / CHUNK_LEN);
     }
 }
 
@@ -131,21 +135,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn behaves_as_a_vector_and_clones_do_not_disturb_each_other() {
+    fn matches_vec_and_clones_are_independent() {
         for len in [0_usize, 1, 127, 128, 129, 300] {
             for keep in 0..=len {
-                let mut list = Chunked::default();
-                let mut plain: Vec<usize> = (0..len).collect();
-                for &n in &plain {
+                let mut list = ChunkedVec::default();
+                let mut expected: Vec<usize> = (0..len).collect();
+                for &n in &expected {
                     list.push(n);
                 }
                 let before = list.clone();
                 list.truncate(keep);
-                plain.truncate(keep);
+                expected.truncate(keep);
                 list.push(7);
-                plain.push(7);
-                assert!(list.iter().eq(plain.iter()), "{len} cut to {keep}");
-                assert_eq!(list.len(), plain.len());
+                expected.push(7);
+                assert!(list.iter().eq(expected.iter()), "{len} cut to {keep}");
+                assert_eq!(list.len(), expected.len());
                 assert_eq!(list.last(), Some(&7));
                 assert!(before.iter().copied().eq(0..len));
             }

@@ -5,18 +5,18 @@
 
 use raftworks_core::{CommitReason, Index, Note, ServerId, Time};
 
-use crate::check::availability::Outlook;
+use crate::check::availability::QuorumAnalysis;
 use crate::node::host::Host;
-use crate::replay::chunked_vec::Chunked;
+use crate::replay::chunked_vec::ChunkedVec;
 use crate::world::World;
 use crate::world::event::EventKind;
 
 /// Maximum number of append records searched to find when a committed entry was appended.
-const MOST_IN_FLIGHT: usize = 1_000;
+const MAX_APPENDS_SEARCHED: usize = 1_000;
 
 /// An advance of a leader's commit index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Commit {
+pub struct CommitRecord {
     /// Index of the event.
     pub number: u64,
     /// Time of the commit.
@@ -25,25 +25,25 @@ pub struct Commit {
     pub index: Index,
     /// Time from append to commit of the entry at `index`, in microseconds. `None` if the leader
     /// already had the entry when it was elected.
-    pub waited_us: Option<u64>,
+    pub latency_us: Option<u64>,
 }
 
 /// A change in whether the cluster has a leader or can commit writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Service {
+pub struct AvailabilityChange {
     /// Index of the event that caused the change.
     pub number: u64,
     /// Time of the change.
     pub time: Time,
     /// Whether there is a leader.
-    pub leader: bool,
+    pub has_leader: bool,
     /// Whether a leader reaches a quorum and can commit.
     pub available: bool,
 }
 
 /// An append by a leader to its own log.
 #[derive(Clone, Copy, Debug)]
-struct Appended {
+struct LeaderAppend {
     number: u64,
     time: Time,
     server: ServerId,
@@ -52,51 +52,51 @@ struct Appended {
 
 /// History of commits and availability in a run.
 #[derive(Clone, Debug, Default)]
-pub struct Pulse {
-    commits: Chunked<Commit>,
-    services: Chunked<Service>,
-    appended: Chunked<Appended>,
+pub struct CommitMetrics {
+    commits: ChunkedVec<CommitRecord>,
+    availability_changes: ChunkedVec<AvailabilityChange>,
+    appended: ChunkedVec<LeaderAppend>,
     /// Whether a link may be flapping, in which case availability can change at any event.
-    flaps: bool,
+    has_flapping_link: bool,
 }
 
-impl Pulse {
+impl CommitMetrics {
     /// Creates the metrics for a run that has no events yet.
-    pub(crate) fn new(world: &World) -> Pulse {
-        let mut pulse = Pulse::default();
-        pulse.services.push(Service {
+    pub(crate) fn new(world: &World) -> CommitMetrics {
+        let mut metrics = CommitMetrics::default();
+        metrics.availability_changes.push(AvailabilityChange {
             number: 0,
             time: Time(0),
-            leader: world.leader().is_some(),
+            has_leader: world.leader().is_some(),
             available: can_commit(world),
         });
-        pulse
+        metrics
     }
 
     /// Returns all commits by leaders, in order.
-    pub fn commits(&self) -> &Chunked<Commit> {
+    pub fn commits(&self) -> &ChunkedVec<CommitRecord> {
         &self.commits
     }
 
     /// Returns all availability changes in order, starting with the initial state.
-    pub fn services(&self) -> &Chunked<Service> {
-        &self.services
+    pub fn availability_changes(&self) -> &ChunkedVec<AvailabilityChange> {
+        &self.availability_changes
     }
 
     /// Records the latest event. `role_changed` is true if it changed any server's role, term or
     /// running state.
-    pub(crate) fn observe(&mut self, world: &World, turned: bool) {
+    pub(crate) fn observe(&mut self, world: &World, role_changed: bool) {
         let Some(event) = world.last_event() else {
             return;
         };
         let (number, time) = (event.number, event.time);
-        let mut changed = turned;
+        let mut changed = role_changed;
         for &(server, ref note) in &event.notes {
             match *note {
                 Note::EntriesAppended { last, .. }
-                    if world.host(server).is_some_and(Host::leads) =>
+                    if world.host(server).is_some_and(Host::is_leader) =>
                 {
-                    self.appended.push(Appended {
+                    self.appended.push(LeaderAppend {
                         number,
                         time,
                         server,
@@ -107,12 +107,12 @@ impl Pulse {
                     index,
                     reason: CommitReason::Majority,
                 } => {
-                    let waited_us = self.appended_at(server, index);
-                    self.commits.push(Commit {
+                    let latency_us = self.appended_at(server, index);
+                    self.commits.push(CommitRecord {
                         number,
                         time,
                         index,
-                        waited_us: waited_us.map(|at| time.0 - at.0),
+                        latency_us: latency_us.map(|at| time.0 - at.0),
                     });
                 }
                 Note::ConfigurationAppended { .. } | Note::ConfigurationFellBack { .. } => {
@@ -123,21 +123,22 @@ impl Pulse {
         }
         if matches!(event.kind, EventKind::Acted { .. }) {
             changed = true;
-            self.flaps = world.links().any(|link| link.flaps.is_some());
+            self.has_flapping_link = world.links().any(|link| link.flaps.is_some());
         }
-        if changed || self.flaps {
-            self.look(world, number, time);
+        if changed || self.has_flapping_link {
+            self.update_availability(world, number, time);
         }
     }
 
-    fn look(&mut self, world: &World, number: u64, time: Time) {
+    fn update_availability(&mut self, world: &World, number: u64, time: Time) {
         let (leader, available) = (world.leader().is_some(), can_commit(world));
-        let same = |last: &Service| (last.leader, last.available) == (leader, available);
-        if !self.services.last().is_some_and(same) {
-            self.services.push(Service {
+        let same =
+            |last: &AvailabilityChange| (last.has_leader, last.available) == (leader, available);
+        if !self.availability_changes.last().is_some_and(same) {
+            self.availability_changes.push(AvailabilityChange {
                 number,
                 time,
-                leader,
+                has_leader: leader,
                 available,
             });
         }
@@ -145,7 +146,7 @@ impl Pulse {
 
     /// Returns the time at which `leader` appended the entry at `index`.
     fn appended_at(&self, leader: ServerId, index: Index) -> Option<Time> {
-        let latest = self.appended.iter().rev().take(MOST_IN_FLIGHT);
+        let latest = self.appended.iter().rev().take(MAX_APPENDS_SEARCHED);
         let own = latest.take_while(|appended| appended.server == leader);
         let covering = own.take_while(|appended| appended.last >= index);
         covering.last().map(|appended| appended.time)
@@ -158,17 +159,19 @@ impl Pulse {
         let appended = self.appended.partition_point(|it| it.number < moment);
         self.appended.truncate(appended);
         // The first record is the initial state and belongs to no event.
-        let services = self.services.iter().skip(1);
-        let kept = services.take_while(|it| it.number < moment).count();
-        self.services.truncate(kept + 1);
+        let availability_changes = self.availability_changes.iter().skip(1);
+        let kept = availability_changes
+            .take_while(|it| it.number < moment)
+            .count();
+        self.availability_changes.truncate(kept + 1);
         // The flapping state at that point is unknown. Assume the worst until the next action.
-        self.flaps = true;
+        self.has_flapping_link = true;
     }
 }
 
 /// Returns whether a client write could commit now, which takes a leader that reaches a quorum with
 /// working disks.
 pub fn can_commit(world: &World) -> bool {
-    let outlook = Outlook::of_this_instant(world);
-    world.hosts().iter().any(|host| outlook.commits(host))
+    let analysis = QuorumAnalysis::instantaneous(world);
+    world.hosts().iter().any(|host| analysis.can_commit(host))
 }

@@ -5,9 +5,9 @@
 
 use raftworks_core::{Body, Configuration, Payload, ServerId};
 
-use crate::client::{Answer, Invocation};
+use crate::client::{Invocation, ResponseBody};
 use crate::net::message::{Address, MessageId, Packet};
-use crate::node::command::{Command, Outcome};
+use crate::node::command::{Command, CommandResult};
 use crate::replay::digest::Digest;
 use crate::world::World;
 use crate::world::action::Action;
@@ -15,7 +15,7 @@ use crate::world::event::EventKind;
 
 impl World {
     /// Hashes a delivered message. Called before the receiver takes ownership of the payload.
-    pub(crate) fn add_arrival(&mut self, message: MessageId, packet: &Packet) {
+    pub(crate) fn hash_delivery(&mut self, message: MessageId, packet: &Packet) {
         let digest = &mut self.digest;
         digest.add_all(&[self.now.0, 1]);
         add_message(digest, message);
@@ -24,10 +24,10 @@ impl World {
 
     /// Hashes the current event: its kind and time, the messages sent, and the resulting state of
     /// the affected server.
-    pub(crate) fn add_to_digest(&mut self) {
+    pub(crate) fn hash_event(&mut self) {
         let digest = &mut self.digest;
         let time = self.event.time.0;
-        let concerned = match &self.event.kind {
+        let affected = match &self.event.kind {
             EventKind::Delivered { message, .. } => server_of(message.to),
             EventKind::Lost {
                 message, reason, ..
@@ -80,7 +80,7 @@ impl World {
         for message in &self.event.sent {
             add_message(digest, *message);
         }
-        if let Some(host) = concerned.and_then(|id| self.hosts.get(id.0 as usize - 1)) {
+        if let Some(host) = affected.and_then(|id| self.hosts.get(id.0 as usize - 1)) {
             let server = &host.node;
             digest.add_all(&[
                 host.id.0,
@@ -105,11 +105,11 @@ fn server_of(address: Address) -> Option<ServerId> {
 }
 
 fn add_message(digest: &mut Digest, id: MessageId) {
-    let end = |address: Address| match address {
+    let endpoint = |address: Address| match address {
         Address::Server(server) => server.0,
         Address::Client(client) => u64::from(client.0) | 1 << 32,
     };
-    digest.add_all(&[end(id.from), end(id.to), id.kind as u64]);
+    digest.add_all(&[endpoint(id.from), endpoint(id.to), id.kind as u64]);
     digest.add_all(&[id.term.0, u64::from(id.number)]);
 }
 
@@ -131,7 +131,7 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
             } => {
                 digest.add_all(&[previous.term.0, previous.index.0, commit.0, round.0]);
                 for entry in entries {
-                    digest.add_all(&[entry.term.0, hash_of(&entry.payload)]);
+                    digest.add_all(&[entry.term.0, payload_hash(&entry.payload)]);
                 }
             }
             // `lacks_commands` is omitted: it follows from earlier messages, which are already
@@ -163,14 +163,14 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
         },
         Packet::Response(response) => {
             digest.add(response.sequence);
-            if let Answer::Value { value, applied } = &response.answer {
+            if let ResponseBody::Value { value, applied } = &response.body {
                 digest.add(applied.0);
                 digest.add_text(value.as_deref().unwrap_or_default());
             }
-            if let Answer::Done { outcome, .. } = &response.answer {
+            if let ResponseBody::Done { outcome, .. } = &response.body {
                 add_outcome(digest, outcome);
             }
-            if response.answer == Answer::Failed {
+            if response.body == ResponseBody::Failed {
                 digest.add(u64::MAX);
             }
         }
@@ -180,14 +180,14 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
 }
 
 /// Hashes a command's result. `Done`, the result of every plain write, adds nothing.
-fn add_outcome(digest: &mut Digest, outcome: &Outcome) {
+fn add_outcome(digest: &mut Digest, outcome: &CommandResult) {
     match outcome {
-        Outcome::Done => {}
-        Outcome::Unequal { current: value } | Outcome::Value { value } => {
+        CommandResult::Done => {}
+        CommandResult::Mismatch { current: value } | CommandResult::Value { value } => {
             digest.add(u64::from(value.is_some()));
             digest.add_text(value.as_deref().unwrap_or_default());
         }
-        Outcome::Forgotten => digest.add(2),
+        CommandResult::Expired => digest.add(2),
     }
 }
 
@@ -232,7 +232,7 @@ fn add_body(digest: &mut Digest, body: &Body<Command>) {
 }
 
 /// Returns a hash of a log entry's payload.
-pub(crate) fn hash_of(payload: &Payload<Command>) -> u64 {
+pub(crate) fn payload_hash(payload: &Payload<Command>) -> u64 {
     match payload {
         Payload::Noop => 1,
         Payload::Command(command) => command.hash(),

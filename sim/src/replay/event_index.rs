@@ -8,12 +8,12 @@ use std::ops::{BitOr, BitOrAssign};
 
 use raftworks_core::{Body, CommitReason, Note, Role, ServerId, Term, Time};
 
-use crate::client::{Answer, Invocation};
+use crate::client::{Invocation, ResponseBody};
 use crate::fault::Fault;
 use crate::net::message::{Address, MESSAGE_KINDS, MessageId, MessageKind, Packet};
 use crate::node::host::Host;
-use crate::replay::chunked_vec::Chunked;
-use crate::replay::commit_metrics::Pulse;
+use crate::replay::chunked_vec::ChunkedVec;
+use crate::replay::commit_metrics::CommitMetrics;
 use crate::world::World;
 use crate::world::action::{Action, Author};
 use crate::world::event::{Effect, Event, EventKind, LossReason};
@@ -28,13 +28,13 @@ const INDEX_MASK: u32 = (1 << INDEX_BITS) - 1;
 /// Coarse classification of an event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[repr(u8)]
-pub enum What {
+pub enum EventTag {
     /// A message was delivered.
     Delivered,
     /// A message was lost or dropped.
     Lost,
     /// A message arrived while its receiver was down.
-    Missed,
+    ReceiverDown,
     /// A timer expired, or a state machine finished a pending operation.
     Deadline,
     /// A disk write completed or failed.
@@ -61,80 +61,80 @@ pub enum What {
 
 /// Bit set describing the effects of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Marks(pub u16);
+pub struct EventFlags(pub u16);
 
-impl Marks {
+impl EventFlags {
     /// An election or a PreVote round started.
-    pub const ELECTION: Marks = Marks(1);
+    pub const ELECTION: EventFlags = EventFlags(1);
     /// A leader was elected.
-    pub const LEADER: Marks = Marks(1 << 1);
+    pub const LEADER: EventFlags = EventFlags(1 << 1);
     /// A leader advanced its commit index.
-    pub const COMMIT: Marks = Marks(1 << 2);
+    pub const COMMIT: EventFlags = EventFlags(1 << 2);
     /// A candidate or leader became a follower.
-    pub const STEP_DOWN: Marks = Marks(1 << 3);
+    pub const STEP_DOWN: EventFlags = EventFlags(1 << 3);
     /// A server adopted a higher term.
-    pub const TERM: Marks = Marks(1 << 4);
+    pub const TERM: EventFlags = EventFlags(1 << 4);
     /// A server refused a vote, an `AppendEntries` request or a read.
-    pub const REFUSED: Marks = Marks(1 << 5);
+    pub const REFUSED: EventFlags = EventFlags(1 << 5);
     /// Entries were removed from a log.
-    pub const REMOVED: Marks = Marks(1 << 6);
+    pub const REMOVED: EventFlags = EventFlags(1 << 6);
     /// A client request completed.
-    pub const REPLY: Marks = Marks(1 << 7);
+    pub const REPLY: EventFlags = EventFlags(1 << 7);
     /// A property was violated.
-    pub const VIOLATION: Marks = Marks(1 << 8);
+    pub const VIOLATION: EventFlags = EventFlags(1 << 8);
     /// The scenario showed a caption.
-    pub const SAID: Marks = Marks(1 << 9);
+    pub const CAPTION: EventFlags = EventFlags(1 << 9);
     /// The event is an action.
-    pub const ACTION: Marks = Marks(1 << 10);
+    pub const ACTION: EventFlags = EventFlags(1 << 10);
     /// A server granted its vote.
-    pub const VOTE: Marks = Marks(1 << 11);
+    pub const VOTE: EventFlags = EventFlags(1 << 11);
     /// Entries were appended to a log.
-    pub const APPENDED: Marks = Marks(1 << 12);
+    pub const APPENDED: EventFlags = EventFlags(1 << 12);
     /// The message is a negative response.
-    pub const NEGATIVE: Marks = Marks(1 << 13);
+    pub const NEGATIVE: EventFlags = EventFlags(1 << 13);
     /// The action came from the user.
-    pub const READER: Marks = Marks(1 << 14);
+    pub const USER: EventFlags = EventFlags(1 << 14);
     /// An election timer was reset.
-    pub const TIMER: Marks = Marks(1 << 15);
+    pub const TIMER: EventFlags = EventFlags(1 << 15);
 
     /// Returns whether any of the flags in `any` is set.
-    pub const fn has(self, any: Marks) -> bool {
+    pub const fn intersects(self, any: EventFlags) -> bool {
         self.0 & any.0 != 0
     }
 }
 
-impl BitOr for Marks {
-    type Output = Marks;
+impl BitOr for EventFlags {
+    type Output = EventFlags;
 
-    fn bitor(self, other: Marks) -> Marks {
-        Marks(self.0 | other.0)
+    fn bitor(self, other: EventFlags) -> EventFlags {
+        EventFlags(self.0 | other.0)
     }
 }
 
-impl BitOrAssign for Marks {
-    fn bitor_assign(&mut self, other: Marks) {
+impl BitOrAssign for EventFlags {
+    fn bitor_assign(&mut self, other: EventFlags) {
         self.0 |= other.0;
     }
 }
 
 /// Fixed-size summary of one event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Brief {
+pub struct EventSummary {
     /// Time of the event.
     pub time: Time,
     cause: u32,
     detail: u32,
     term: u16,
     /// Effects of the event.
-    pub marks: Marks,
+    pub flags: EventFlags,
     lane: u8,
-    other: u8,
+    sender_lane: u8,
     /// Kind of event.
-    pub what: What,
+    pub tag: EventTag,
     message: u8,
 }
 
-impl Brief {
+impl EventSummary {
     /// Returns the index of the causing event: the one that sent the message or issued the disk
     /// write.
     pub fn cause(&self) -> Option<u64> {
@@ -148,8 +148,8 @@ impl Brief {
     }
 
     /// Returns the lane of the message's sender.
-    pub fn other(&self) -> Option<usize> {
-        (self.other != NONE_8).then_some(self.other as usize)
+    pub fn sender_lane(&self) -> Option<usize> {
+        (self.sender_lane != NONE_8).then_some(self.sender_lane as usize)
     }
 
     /// Returns the kind of the message that was delivered or lost.
@@ -177,8 +177,8 @@ impl Brief {
 
     /// Returns the targets of an action on several servers as a bit mask of lanes 0 to 31. Returns
     /// 0 for all other events.
-    pub fn concerned(&self) -> u32 {
-        if self.marks.has(Marks::ACTION) && self.lane == NONE_8 {
+    pub fn target_mask(&self) -> u32 {
+        if self.flags.intersects(EventFlags::ACTION) && self.lane == NONE_8 {
             self.detail
         } else {
             0
@@ -188,7 +188,7 @@ impl Brief {
 
 /// A change in a server's role, term or running state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Turn {
+pub struct RoleChange {
     /// Index of the event that caused the change.
     pub number: u64,
     /// Time of the change.
@@ -205,56 +205,57 @@ pub struct Turn {
 
 /// Summaries of all events simulated so far, along with role changes and commit metrics.
 #[derive(Clone, Debug, Default)]
-pub struct Outline {
-    briefs: Chunked<Brief>,
-    turns: Chunked<Turn>,
+pub struct EventIndex {
+    summaries: ChunkedVec<EventSummary>,
+    role_changes: ChunkedVec<RoleChange>,
     /// Most recent role change of each server.
-    latest: Vec<Turn>,
-    pulse: Pulse,
+    latest: Vec<RoleChange>,
+    metrics: CommitMetrics,
 }
 
-impl Outline {
+impl EventIndex {
     /// Creates the index for a run that has no events yet.
-    pub(crate) fn new(world: &World) -> Outline {
-        let mut outline = Outline {
-            pulse: Pulse::new(world),
-            ..Outline::default()
+    pub(crate) fn new(world: &World) -> EventIndex {
+        let mut event_index = EventIndex {
+            metrics: CommitMetrics::new(world),
+            ..EventIndex::default()
         };
         for host in world.hosts() {
-            let turn = turn_of(host, 0, Time(0));
-            outline.latest.push(turn);
-            outline.turns.push(turn);
+            let change = role_change_of(host, 0, Time(0));
+            event_index.latest.push(change);
+            event_index.role_changes.push(change);
         }
-        outline
+        event_index
     }
 
     /// Returns the summaries of all events, indexed by event number.
-    pub fn briefs(&self) -> &Chunked<Brief> {
-        &self.briefs
+    pub fn summaries(&self) -> &ChunkedVec<EventSummary> {
+        &self.summaries
     }
 
     /// Returns all role changes in order, starting with one record per server for its initial
     /// state.
-    pub fn turns(&self) -> &Chunked<Turn> {
-        &self.turns
+    pub fn role_changes(&self) -> &ChunkedVec<RoleChange> {
+        &self.role_changes
     }
 
     /// Returns the commit latency and availability metrics.
-    pub fn pulse(&self) -> &Pulse {
-        &self.pulse
+    pub fn metrics(&self) -> &CommitMetrics {
+        &self.metrics
     }
 
     /// Returns the number of events at or before `time`.
     pub fn moment_at(&self, time: Time) -> u64 {
-        self.briefs.partition_point(|brief| brief.time <= time) as u64
+        self.summaries
+            .partition_point(|summary| summary.time <= time) as u64
     }
 
     /// Returns the index of the first event whose summaries differ, or `None` if one run is a
     /// prefix of the other.
-    pub fn first_difference(&self, other: &Outline) -> Option<u64> {
-        let both = self.briefs.iter().zip(other.briefs.iter());
+    pub fn first_difference(&self, other: &EventIndex) -> Option<u64> {
+        let both = self.summaries.iter().zip(other.summaries.iter());
         let same = both.take_while(|(a, b)| a == b).count();
-        let shorter = self.briefs.len().min(other.briefs.len());
+        let shorter = self.summaries.len().min(other.summaries.len());
         (same < shorter).then_some(same as u64)
     }
 
@@ -264,46 +265,47 @@ impl Outline {
         let Some(event) = world.last_event() else {
             return;
         };
-        debug_assert_eq!(event.number, self.briefs.len() as u64, "no gaps");
-        let mut brief = brief_of(event, world);
+        debug_assert_eq!(event.number, self.summaries.len() as u64, "no gaps");
+        let mut summary = summarize(event, world);
         if world.violations().len() > violations {
-            brief.marks |= Marks::VIOLATION;
+            summary.flags |= EventFlags::VIOLATION;
         }
         if world.caption().map(|caption| caption.number) > caption {
-            brief.marks |= Marks::SAID;
+            summary.flags |= EventFlags::CAPTION;
         }
-        self.briefs.push(brief);
-        let turns = self.turns.len();
-        for (place, host) in world.hosts().iter().enumerate() {
-            let turn = turn_of(host, event.number, event.time);
-            let known = self.latest[place];
-            let same =
-                (known.role, known.paused, known.term) == (turn.role, turn.paused, turn.term);
+        self.summaries.push(summary);
+        let role_changes = self.role_changes.len();
+        for (index, host) in world.hosts().iter().enumerate() {
+            let change = role_change_of(host, event.number, event.time);
+            let previous = self.latest[index];
+            let same = (previous.role, previous.paused, previous.term)
+                == (change.role, change.paused, change.term);
             if !same {
-                self.latest[place] = turn;
-                self.turns.push(turn);
+                self.latest[index] = change;
+                self.role_changes.push(change);
             }
         }
-        self.pulse.observe(world, self.turns.len() > turns);
+        self.metrics
+            .observe(world, self.role_changes.len() > role_changes);
     }
 
     /// Discards all events from index `moment` onwards.
     pub(crate) fn truncate(&mut self, moment: u64) {
-        self.briefs.truncate(moment as usize);
-        self.pulse.truncate(moment);
+        self.summaries.truncate(moment as usize);
+        self.metrics.truncate(moment);
         let beginning = self.latest.len();
-        let later = self.turns.iter().skip(beginning);
-        let kept = later.take_while(|turn| turn.number < moment).count();
-        self.turns.truncate(beginning + kept);
-        for turn in self.turns.iter() {
-            self.latest[turn.server.0 as usize - 1] = *turn;
+        let later = self.role_changes.iter().skip(beginning);
+        let kept = later.take_while(|change| change.number < moment).count();
+        self.role_changes.truncate(beginning + kept);
+        for change in self.role_changes.iter() {
+            self.latest[change.server.0 as usize - 1] = *change;
         }
     }
 }
 
-fn turn_of(host: &Host, number: u64, time: Time) -> Turn {
+fn role_change_of(host: &Host, number: u64, time: Time) -> RoleChange {
     let server = host.node();
-    Turn {
+    RoleChange {
         number,
         time,
         server: host.id(),
@@ -313,23 +315,23 @@ fn turn_of(host: &Host, number: u64, time: Time) -> Turn {
     }
 }
 
-fn brief_of(event: &Event, world: &World) -> Brief {
-    let mut brief = Brief {
+fn summarize(event: &Event, world: &World) -> EventSummary {
+    let mut summary = EventSummary {
         time: event.time,
         cause: event.cause.map_or(NONE_32, |cause| cause as u32),
         detail: 0,
         term: 0,
-        marks: Marks::default(),
+        flags: EventFlags::default(),
         lane: NONE_8,
-        other: NONE_8,
-        what: What::Narrated,
+        sender_lane: NONE_8,
+        tag: EventTag::Narrated,
         message: NONE_8,
     };
     match &event.kind {
         EventKind::Delivered { message, packet } => {
-            brief.what = What::Delivered;
+            summary.tag = EventTag::Delivered;
             if let Some(packet) = packet {
-                carry(&mut brief, world, *message, packet);
+                summarize_message(&mut summary, world, *message, packet);
             }
         }
         EventKind::Lost {
@@ -337,23 +339,23 @@ fn brief_of(event: &Event, world: &World) -> Brief {
             packet,
             reason,
         } => {
-            brief.what = match reason {
-                LossReason::ReceiverDown => What::Missed,
-                _ => What::Lost,
+            summary.tag = match reason {
+                LossReason::ReceiverDown => EventTag::ReceiverDown,
+                _ => EventTag::Lost,
             };
-            carry(&mut brief, world, *message, packet);
+            summarize_message(&mut summary, world, *message, packet);
         }
         EventKind::DeadlinePassed { server } | EventKind::Applied { server } => {
-            brief.what = What::Deadline;
-            brief.lane = lane_of(world, Address::Server(*server));
+            summary.tag = EventTag::Deadline;
+            summary.lane = lane_of(world, Address::Server(*server));
         }
         EventKind::Written { server, .. } | EventKind::WriteFailed { server, .. } => {
-            brief.what = What::Written;
-            brief.lane = lane_of(world, Address::Server(*server));
+            summary.tag = EventTag::Written;
+            summary.lane = lane_of(world, Address::Server(*server));
         }
         EventKind::ClientActed { client } => {
-            brief.what = What::Client;
-            brief.lane = lane_of(world, Address::Client(*client));
+            summary.tag = EventTag::Client;
+            summary.lane = lane_of(world, Address::Client(*client));
         }
         EventKind::Narrated => {}
         EventKind::Acted {
@@ -362,15 +364,15 @@ fn brief_of(event: &Event, world: &World) -> Brief {
             author,
             skipped,
         } => {
-            brief.marks |= Marks::ACTION;
-            if *author == Author::Reader {
-                brief.marks |= Marks::READER;
+            summary.flags |= EventFlags::ACTION;
+            if *author == Author::User {
+                summary.flags |= EventFlags::USER;
             }
             if skipped.is_some() {
-                brief.what = What::Acted;
+                summary.tag = EventTag::Acted;
             } else {
-                act(
-                    &mut brief,
+                summarize_action(
+                    &mut summary,
                     world,
                     action,
                     groups.first().map_or(&[], Vec::as_slice),
@@ -378,11 +380,11 @@ fn brief_of(event: &Event, world: &World) -> Brief {
             }
         }
     }
-    brief.marks |= marks_of(event);
-    if let Some(host) = brief.lane().and_then(|lane| world.hosts().get(lane)) {
-        brief.term = host.node().term().0.try_into().unwrap_or(u16::MAX);
+    summary.flags |= flags_of(event);
+    if let Some(host) = summary.lane().and_then(|lane| world.hosts().get(lane)) {
+        summary.term = host.node().term().0.try_into().unwrap_or(u16::MAX);
     }
-    brief
+    summary
 }
 
 fn lane_of(world: &World, address: Address) -> u8 {
@@ -394,10 +396,10 @@ fn lane_of(world: &World, address: Address) -> u8 {
 }
 
 /// Fills in the endpoints and payload summary of a message.
-fn carry(brief: &mut Brief, world: &World, id: MessageId, packet: &Packet) {
-    brief.lane = lane_of(world, id.to);
-    brief.other = lane_of(world, id.from);
-    brief.message = id.kind as u8;
+fn summarize_message(summary: &mut EventSummary, world: &World, id: MessageId, packet: &Packet) {
+    summary.lane = lane_of(world, id.to);
+    summary.sender_lane = lane_of(world, id.from);
+    summary.message = id.kind as u8;
     let (index, count, negative) = match packet {
         Packet::Raft(message) => match &message.body {
             Body::AppendEntries {
@@ -423,73 +425,81 @@ fn carry(brief: &mut Brief, world: &World, id: MessageId, packet: &Packet) {
             (request.invocation.sequence(), reads.into(), false)
         }
         Packet::Response(response) => {
-            let done = matches!(response.answer, Answer::Done { .. } | Answer::Value { .. });
+            let done = matches!(
+                response.body,
+                ResponseBody::Done { .. } | ResponseBody::Value { .. }
+            );
             (response.sequence, 0, !done)
         }
         Packet::Key { .. } => (0, 0, false),
     };
     let index = index.min(INDEX_MASK.into()) as u32;
-    brief.detail = index | (count.min(255) as u32) << INDEX_BITS;
+    summary.detail = index | (count.min(255) as u32) << INDEX_BITS;
     if negative {
-        brief.marks |= Marks::NEGATIVE;
+        summary.flags |= EventFlags::NEGATIVE;
     }
 }
 
 /// Fills in the tag and targets of an action.
-fn act(brief: &mut Brief, world: &World, action: &Action, concerned: &[ServerId]) {
-    brief.what = match action {
-        Action::Crash(_) | Action::Wipe(_) | Action::Fault(Fault::Crash { .. }) => What::Crash,
-        Action::Restart(_) | Action::ForceMembers { .. } => What::Restart,
-        Action::Pause(_) => What::Pause,
-        Action::Resume(_) => What::Resume,
-        Action::Cut { .. } | Action::Partition(_) => What::Cut,
-        Action::Restore { .. } | Action::Heal => What::Heal,
+fn summarize_action(
+    summary: &mut EventSummary,
+    world: &World,
+    action: &Action,
+    targets: &[ServerId],
+) {
+    summary.tag = match action {
+        Action::Crash(_) | Action::Wipe(_) | Action::Fault(Fault::Crash { .. }) => EventTag::Crash,
+        Action::Restart(_) | Action::ForceMembers { .. } => EventTag::Restart,
+        Action::Pause(_) => EventTag::Pause,
+        Action::Resume(_) => EventTag::Resume,
+        Action::Cut { .. } | Action::Partition(_) => EventTag::Cut,
+        Action::Restore { .. } | Action::Heal => EventTag::Heal,
         Action::Drop(id) => {
-            brief.lane = lane_of(world, id.to);
-            brief.other = lane_of(world, id.from);
-            brief.message = id.kind as u8;
-            What::Lost
+            summary.lane = lane_of(world, id.to);
+            summary.sender_lane = lane_of(world, id.from);
+            summary.message = id.kind as u8;
+            EventTag::Lost
         }
-        _ => What::Acted,
+        _ => EventTag::Acted,
     };
-    if brief.what == What::Lost {
+    if summary.tag == EventTag::Lost {
         return;
     }
-    match concerned {
-        [server] => brief.lane = lane_of(world, Address::Server(*server)),
+    match targets {
+        [server] => summary.lane = lane_of(world, Address::Server(*server)),
         several => {
             let lanes = several.iter().filter(|server| server.0 <= 32);
-            brief.detail = lanes.fold(0, |set, server| set | 1 << (server.0 - 1));
+            summary.detail = lanes.fold(0, |set, server| set | 1 << (server.0 - 1));
         }
     }
 }
 
-fn marks_of(event: &Event) -> Marks {
-    let mut marks = Marks::default();
+fn flags_of(event: &Event) -> EventFlags {
+    let mut flags = EventFlags::default();
     for (_, note) in &event.notes {
-        marks |= match note {
-            Note::ElectionStarted { .. } | Note::PreElectionStarted { .. } => Marks::ELECTION,
-            Note::LeaderElected { .. } => Marks::LEADER,
+        flags |= match note {
+            Note::ElectionStarted { .. } | Note::PreElectionStarted { .. } => EventFlags::ELECTION,
+            Note::LeaderElected { .. } => EventFlags::LEADER,
             Note::CommitAdvanced {
                 reason: CommitReason::Majority,
                 ..
-            } => Marks::COMMIT,
-            Note::SteppedDown { .. } => Marks::STEP_DOWN,
-            Note::TermAdopted { .. } => Marks::TERM,
+            } => EventFlags::COMMIT,
+            Note::SteppedDown { .. } => EventFlags::STEP_DOWN,
+            Note::TermAdopted { .. } => EventFlags::TERM,
             Note::VoteRefused { .. }
             | Note::PreVoteRefused { .. }
             | Note::AppendRefused { .. }
-            | Note::ReadRefused { .. } => Marks::REFUSED,
-            Note::EntriesRemoved { .. } => Marks::REMOVED,
-            Note::VoteGranted { .. } => Marks::VOTE,
-            Note::EntriesAppended { .. } => Marks::APPENDED,
-            Note::TimerReset { .. } => Marks::TIMER,
+            | Note::ReadRefused { .. } => EventFlags::REFUSED,
+            Note::EntriesRemoved { .. } => EventFlags::REMOVED,
+            Note::VoteGranted { .. } => EventFlags::VOTE,
+            Note::EntriesAppended { .. } => EventFlags::APPENDED,
+            Note::TimerReset { .. } => EventFlags::TIMER,
             _ => continue,
         };
     }
     let done = |effect: &Effect| matches!(effect, Effect::Completed { .. });
     if event.effects.iter().any(done) {
-        marks |= Marks::REPLY;
+        flags |= EventFlags::REPLY;
     }
-    marks
+    flags
 }

@@ -10,15 +10,15 @@ use std::sync::Arc;
 use raftworks_core::Time;
 
 use crate::replay::run::Run;
-use crate::scenario::{Judge, Order, Scenario, Step, When};
+use crate::scenario::{Directive, ExpectationChecker, Scenario, ScenarioStep, Schedule};
 
 /// A run exported as scenario text.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Saved {
+pub struct ExportedScenario {
     /// The scenario source.
     pub text: String,
     /// Index of the first event at which the exported scenario diverges from the run, if any.
-    pub differs_at: Option<u64>,
+    pub diverges_at: Option<u64>,
 }
 
 /// Returns the run's scenario with the run's seed and with the user's actions added as steps.
@@ -27,57 +27,57 @@ pub struct Saved {
 pub fn with_actions(run: &Run) -> Scenario {
     let mut scenario = Scenario::clone(run.scenario());
     scenario.seed = run.seed();
-    let invites = |step: &Step| matches!(step.order, Order::Invite(_));
-    let mut played = scenario.steps.iter().any(invites).then(|| played(run));
-    for done in run.actions() {
-        let order = Order::Act(done.action.clone());
-        let answered = played.as_mut().and_then(|played| {
-            played.seek(done.number);
-            played.world().line_left_out_for(&done.action)
+    let invites = |step: &ScenarioStep| matches!(step.directive, Directive::Invite(_));
+    let mut played = scenario.steps.iter().any(invites).then(|| restarted(run));
+    for recorded in run.actions() {
+        let order = Directive::Act(recorded.action.clone());
+        let invitation = played.as_mut().and_then(|played| {
+            played.seek(recorded.number);
+            played.world().step_replaced_by(&recorded.action)
         });
-        let line = answered.and_then(|(place, due)| Some((scenario.steps.get_mut(place)?, due)));
+        let line = invitation.and_then(|(index, due)| Some((scenario.steps.get_mut(index)?, due)));
         match line {
             Some((step, due)) => {
-                step.order = order;
-                if done.time < due {
-                    (step.when, step.delay_us) = (When::At(done.time), 0);
+                step.directive = order;
+                if recorded.time < due {
+                    (step.when, step.delay_us) = (Schedule::At(recorded.time), 0);
                 }
             }
-            None => scenario.steps.push(Step {
+            None => scenario.steps.push(ScenarioStep {
                 line: 0,
                 then: false,
-                when: When::At(done.time),
+                when: Schedule::At(recorded.time),
                 delay_us: 0,
-                order,
+                directive: order,
             }),
         }
     }
-    scenario.until = end_of(run);
+    scenario.until = end_time(run);
     scenario
 }
 
 /// Returns a copy of `run` with nothing simulated yet.
-fn played(run: &Run) -> Run {
+fn restarted(run: &Run) -> Run {
     let scenario = Arc::clone(run.scenario());
     Run::replay(scenario, run.seed(), run.actions().to_vec())
 }
 
 /// Exports `run` as scenario text (see [`with_actions`]). Expectations that fail in this run become
 /// comments.
-pub fn as_scenario(run: &Run) -> Saved {
+pub fn as_scenario(run: &Run) -> ExportedScenario {
     let mut scenario = with_actions(run);
-    let verdicts = verdicts(run);
+    let results = results(run);
     let mut failed = Vec::new();
-    let mut place = 0;
+    let mut index = 0;
     scenario.expectations.retain(|expectation| {
-        let holds = verdicts.get(place).copied().unwrap_or(true);
-        place += 1;
+        let holds = results.get(index).copied().unwrap_or(true);
+        index += 1;
         if !holds {
             failed.push(expectation.to_string());
         }
         holds
     });
-    let differs_at = first_difference(run, &scenario);
+    let diverges_at = first_difference(run, &scenario);
     let mut text = String::new();
     let count = run.actions().len();
     let _ = writeln!(
@@ -85,7 +85,7 @@ pub fn as_scenario(run: &Run) -> Saved {
         "# Saved from a run with seed {} and {count} actions.",
         run.seed()
     );
-    if let Some(event) = differs_at {
+    if let Some(event) = diverges_at {
         let _ = writeln!(
             text,
             "# From event {event} on, this is another run: a step of a scenario comes first at its \
@@ -96,7 +96,7 @@ pub fn as_scenario(run: &Run) -> Saved {
         let _ = writeln!(text, "# It did not come out: {line}");
     }
     text.push_str(&scenario.to_string());
-    Saved { text, differs_at }
+    ExportedScenario { text, diverges_at }
 }
 
 /// Exports `run` as the source of a Rust test, with a function name derived from `name`.
@@ -104,8 +104,8 @@ pub fn as_scenario(run: &Run) -> Saved {
 /// The test depends only on `raftworks-sim`. It asserts the digest, the violated properties and the
 /// result of each expectation.
 pub fn as_test(run: &Run, name: &str) -> String {
-    let mut played = played(run);
-    let until = end_of(run);
+    let mut played = restarted(run);
+    let until = end_time(run);
     played.seek_time(until);
     let world = played.world();
     let violated: Vec<String> = world
@@ -113,7 +113,7 @@ pub fn as_test(run: &Run, name: &str) -> String {
         .iter()
         .map(|violation| format!("{:?}", violation.property.name()))
         .collect();
-    let holds: Vec<String> = verdicts(run).iter().map(ToString::to_string).collect();
+    let holds: Vec<String> = results(run).iter().map(ToString::to_string).collect();
     let actions: Vec<String> = run
         .actions()
         .iter()
@@ -124,7 +124,7 @@ pub fn as_test(run: &Run, name: &str) -> String {
         "#[test]\n\
          fn {name}() {{\n    \
              use std::sync::Arc;\n\n    \
-             use raftworks_sim::scenario::{{Judge, parse_run_action}};\n    \
+             use raftworks_sim::scenario::{{ExpectationChecker, parse_run_action}};\n    \
              use raftworks_sim::{{Run, RunAction, Scenario, Time}};\n\n    \
              let text = {text};\n    \
              let actions: [&str; {action_count}] = [{actions}];\n    \
@@ -134,7 +134,7 @@ pub fn as_test(run: &Run, name: &str) -> String {
              let read = |action: &&str| parse_run_action(action).expect(\"an action\");\n    \
              let actions: Vec<RunAction> = actions.iter().map(read).collect();\n    \
              let mut run = Run::replay(Arc::clone(&scenario), {seed}, actions);\n    \
-             let mut judge = Judge::new(scenario);\n    \
+             let mut judge = ExpectationChecker::new(scenario);\n    \
              judge.observe(run.world());\n    \
              while run.next_time().is_some_and(|time| time <= Time({until}))\n        \
                  && run.step_forward().is_some()\n    \
@@ -148,21 +148,21 @@ pub fn as_test(run: &Run, name: &str) -> String {
              assert_eq!(verdicts.collect::<Vec<_>>(), holds);\n    \
              assert_eq!(world.digest().to_string(), \"{digest}\");\n\
          }}\n",
-        name = proper(name),
+        name = identifier(name),
         action_count = actions.len(),
         actions = actions.join(", "),
         violated_count = violated.len(),
         violated = violated.join(", "),
         hold_count = holds.len(),
         holds = holds.join(", "),
-        seed = grouped(run.seed()),
-        until = grouped(until.0),
+        seed = int_literal(run.seed()),
+        until = int_literal(until.0),
         digest = world.digest(),
     )
 }
 
 /// Formats `number` as a Rust literal with `_` separators.
-fn grouped(number: u64) -> String {
+fn int_literal(number: u64) -> String {
     let digits = number.to_string();
     let groups: Vec<&str> = digits
         .as_bytes()
@@ -174,32 +174,32 @@ fn grouped(number: u64) -> String {
 }
 
 /// Returns the scenario's end time or the time of the last user action, whichever is later.
-fn end_of(run: &Run) -> Time {
+fn end_time(run: &Run) -> Time {
     let last = run.actions().last().map_or(Time(0), |action| action.time);
     run.scenario().until.max(last)
 }
 
 /// Returns whether each expectation passes.
-fn verdicts(run: &Run) -> Vec<bool> {
-    let until = end_of(run);
-    let mut run = played(run);
-    let mut judge = Judge::new(Arc::clone(run.scenario()));
-    judge.observe(run.world());
+fn results(run: &Run) -> Vec<bool> {
+    let until = end_time(run);
+    let mut run = restarted(run);
+    let mut checker = ExpectationChecker::new(Arc::clone(run.scenario()));
+    checker.observe(run.world());
     while run.next_event_by(until).is_some() {
-        judge.observe(run.world());
+        checker.observe(run.world());
     }
-    let verdicts = judge.finish(run.world()).into_iter();
-    verdicts.map(|verdict| verdict.holds).collect()
+    let results = checker.finish(run.world()).into_iter();
+    results.map(|verdict| verdict.holds).collect()
 }
 
 /// Returns the index of the first event at which `scenario` diverges from `run`.
 fn first_difference(run: &Run, scenario: &Scenario) -> Option<u64> {
-    let until = end_of(run);
-    let mut one = played(run);
+    let until = end_time(run);
+    let mut one = restarted(run);
     let mut other = Run::new(Arc::new(scenario.clone()), scenario.seed);
     loop {
-        let goes_on = |run: &Run| run.next_time().is_some_and(|time| time <= until);
-        let (first, second) = (goes_on(&one), goes_on(&other));
+        let has_next = |run: &Run| run.next_time().is_some_and(|time| time <= until);
+        let (first, second) = (has_next(&one), has_next(&other));
         let event = one.moment();
         if !first && !second {
             return None;
@@ -213,18 +213,18 @@ fn first_difference(run: &Run, scenario: &Scenario) -> Option<u64> {
 }
 
 /// Converts `name` to a valid `snake_case` identifier.
-fn proper(name: &str) -> String {
-    let mut proper = String::new();
+fn identifier(name: &str) -> String {
+    let mut identifier = String::new();
     for c in name.chars().take(80) {
         if c.is_ascii_alphanumeric() {
-            proper.push(c.to_ascii_lowercase());
-        } else if !proper.is_empty() && !proper.ends_with('_') {
-            proper.push('_');
+            identifier.push(c.to_ascii_lowercase());
+        } else if !identifier.is_empty() && !identifier.ends_with('_') {
+            identifier.push('_');
         }
     }
-    let proper = proper.trim_end_matches('_');
+    let identifier = identifier.trim_end_matches('_');
     // The prefix avoids keywords and a leading digit.
-    match proper {
+    match identifier {
         "" => "run_saved".to_owned(),
         name => format!("run_{name}"),
     }

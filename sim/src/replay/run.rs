@@ -27,8 +27,8 @@ use std::sync::Arc;
 
 use raftworks_core::{Note, ServerId, Term, Time};
 
-use crate::replay::chunked_vec::Chunked;
-use crate::replay::event_index::Outline;
+use crate::replay::chunked_vec::ChunkedVec;
+use crate::replay::event_index::EventIndex;
 use crate::scenario::Scenario;
 use crate::world::World;
 use crate::world::action::Action;
@@ -72,7 +72,7 @@ pub enum MarkKind {
     /// A client request completed.
     ClientDone,
     /// The scenario showed a caption.
-    Said,
+    Caption,
     /// A property was violated.
     Violation,
     /// Any other action by the user or the scenario.
@@ -81,7 +81,7 @@ pub enum MarkKind {
 
 /// A notable event, recorded for display on the timeline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Mark {
+pub struct RunMark {
     /// Index of the event.
     pub number: u64,
     /// Time of the event.
@@ -107,9 +107,9 @@ pub struct Run {
     latest: Option<Arc<World>>,
     frontier: u64,
     frontier_time: Time,
-    marks: Chunked<Mark>,
+    marks: ChunkedVec<RunMark>,
     /// Present only if requested with `with_event_index`.
-    outline: Option<Outline>,
+    event_index: Option<EventIndex>,
 }
 
 impl Run {
@@ -139,8 +139,8 @@ impl Run {
             latest: None,
             frontier: 0,
             frontier_time: Time(0),
-            marks: Chunked::default(),
-            outline: None,
+            marks: ChunkedVec::default(),
+            event_index: None,
         }
     }
 
@@ -155,15 +155,15 @@ impl Run {
 
     /// Enables the [`EventIndex`]. Call this before simulating any event.
     #[must_use]
-    pub fn with_outline(mut self) -> Run {
+    pub fn with_event_index(mut self) -> Run {
         debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
-        self.outline = Some(Outline::new(&self.world));
+        self.event_index = Some(EventIndex::new(&self.world));
         self
     }
 
     /// Returns the index of all events simulated so far, if it is enabled.
-    pub fn outline(&self) -> Option<&Outline> {
-        self.outline.as_ref()
+    pub fn event_index(&self) -> Option<&EventIndex> {
+        self.event_index.as_ref()
     }
 
     /// Returns the scenario.
@@ -207,13 +207,13 @@ impl Run {
     }
 
     /// Returns the marks recorded so far, in order.
-    pub fn marks(&self) -> impl DoubleEndedIterator<Item = &Mark> {
+    pub fn marks(&self) -> impl DoubleEndedIterator<Item = &RunMark> {
         self.marks.iter()
     }
 
     /// Returns the marks from `index` onwards.
-    pub fn marks_from(&self, place: usize) -> impl Iterator<Item = &Mark> {
-        self.marks.iter_from(place)
+    pub fn marks_from(&self, index: usize) -> impl Iterator<Item = &RunMark> {
+        self.marks.iter_from(index)
     }
 
     /// Returns the time of the next event, which may be a user action, or `None` if there is none.
@@ -238,8 +238,8 @@ impl Run {
             self.latest = None;
             self.frontier = self.world.events();
             self.frontier_time = self.world.now();
-            self.mark(violations, caption);
-            if let Some(outline) = &mut self.outline {
+            self.record_marks(violations, caption);
+            if let Some(outline) = &mut self.event_index {
                 outline.observe(&self.world, violations, caption);
             }
             if self.frontier.is_multiple_of(CHECKPOINT_EVENTS) {
@@ -272,11 +272,11 @@ impl Run {
     /// Moves the playhead to just after the first `moment` events, simulating them if necessary.
     /// Stops early if the run ends.
     pub fn seek(&mut self, moment: u64) {
-        let place = (moment / CHECKPOINT_EVENTS) as usize;
-        let place = place.min(self.checkpoints.len() - 1);
-        let base = place as u64 * CHECKPOINT_EVENTS;
+        let index = (moment / CHECKPOINT_EVENTS) as usize;
+        let index = index.min(self.checkpoints.len() - 1);
+        let base = index as u64 * CHECKPOINT_EVENTS;
         if moment < self.moment() || base > self.moment() {
-            self.stand_at(place);
+            self.restore_checkpoint(index);
         }
         while self.moment() < moment && self.step_forward().is_some() {}
     }
@@ -287,21 +287,21 @@ impl Run {
             let after = self
                 .checkpoints
                 .partition_point(|world| world.now() <= time);
-            let place = after.max(1) - 1;
-            let base = place as u64 * CHECKPOINT_EVENTS;
+            let index = after.max(1) - 1;
+            let base = index as u64 * CHECKPOINT_EVENTS;
             if time < self.world.now() || base > self.moment() {
-                self.stand_at(place);
+                self.restore_checkpoint(index);
             }
         }
         while self.next_event_by(time).is_some() {}
     }
 
     /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
-    fn stand_at(&mut self, place: usize) {
-        let checkpoint = World::clone(&self.checkpoints[place]);
-        let left = std::mem::replace(&mut self.world, checkpoint);
-        if left.events() == self.frontier {
-            self.latest = Some(Arc::new(left));
+    fn restore_checkpoint(&mut self, index: usize) {
+        let checkpoint = World::clone(&self.checkpoints[index]);
+        let previous = std::mem::replace(&mut self.world, checkpoint);
+        if previous.events() == self.frontier {
+            self.latest = Some(Arc::new(previous));
         }
     }
 
@@ -309,7 +309,7 @@ impl Run {
     ///
     /// `at` is clamped between the current time and the time of the next event.
     pub fn act(&mut self, at: Time, action: Action) -> Option<&Event> {
-        self.forget_future();
+        self.truncate_at_playhead();
         let latest = self.world.next_time().unwrap_or(at);
         let time = at.max(self.world.now()).min(latest.max(self.world.now()));
         self.actions.push(RunAction {
@@ -322,17 +322,17 @@ impl Run {
 
     /// Removes and returns the last user action before the playhead. Rewinds to just before that
     /// action and discards all later events.
-    pub fn take_back(&mut self) -> Option<RunAction> {
+    pub fn undo_action(&mut self) -> Option<RunAction> {
         let moment = self.moment();
         let mut before = self.actions.iter().rev();
         let last = before.find(|action| action.number < moment)?.clone();
         self.seek(last.number);
-        self.forget_future();
+        self.truncate_at_playhead();
         Some(last)
     }
 
     /// Discards everything after the playhead, including user actions.
-    pub(crate) fn forget_future(&mut self) {
+    pub(crate) fn truncate_at_playhead(&mut self) {
         let moment = self.moment();
         self.actions.retain(|action| action.number < moment);
         self.checkpoints
@@ -340,7 +340,7 @@ impl Run {
         while self.marks.last().is_some_and(|mark| mark.number >= moment) {
             self.marks.truncate(self.marks.len() - 1);
         }
-        if let Some(outline) = &mut self.outline {
+        if let Some(outline) = &mut self.event_index {
             outline.truncate(moment);
         }
         self.latest = None;
@@ -351,7 +351,7 @@ impl Run {
     /// Returns the cluster state after `moment` events, clamped to the frontier. Does not move the
     /// playhead.
     pub fn world_at(&self, moment: u64) -> World {
-        self.walk(moment).world().clone()
+        self.cursor_at(moment).world().clone()
     }
 
     /// Replays and returns the event with index `number`, or `None` if it has not been simulated
@@ -368,12 +368,12 @@ impl Run {
     }
 
     fn action_at(&self, moment: u64) -> Option<&RunAction> {
-        let place = self.actions.partition_point(|a| a.number < moment);
-        self.actions.get(place).filter(|a| a.number == moment)
+        let index = self.actions.partition_point(|a| a.number < moment);
+        self.actions.get(index).filter(|a| a.number == moment)
     }
 
     /// Records marks for the latest event.
-    fn mark(&mut self, violations_before: usize, caption_before: Option<u32>) {
+    fn record_marks(&mut self, violations_before: usize, caption_before: Option<u32>) {
         let Some(event) = self.world.last_event() else {
             return;
         };
@@ -411,13 +411,13 @@ impl Run {
             kinds.push((MarkKind::Violation, None));
         }
         if self.world.caption().map(|caption| caption.number) > caption_before {
-            kinds.push((MarkKind::Said, None));
+            kinds.push((MarkKind::Caption, None));
         }
         let (number, time) = (event.number, event.time);
         for (kind, server) in kinds {
             let host = server.and_then(|id| self.world.host(id));
             let term = host.map_or(Term(0), |host| host.node().term());
-            self.marks.push(Mark {
+            self.marks.push(RunMark {
                 number,
                 time,
                 kind,
@@ -445,23 +445,23 @@ fn kind_of(action: &Action) -> MarkKind {
 /// A search through a long run can keep its cursor and advance it a few events at a time. A cursor
 /// becomes invalid when the run's history changes, for example through a new user action.
 #[derive(Clone, Debug)]
-pub struct Walk {
+pub struct RunCursor {
     world: World,
 }
 
 impl Run {
     /// Returns a cursor positioned after `moment` events, clamped to the frontier.
-    pub fn walk(&self, moment: u64) -> Walk {
+    pub fn cursor_at(&self, moment: u64) -> RunCursor {
         let moment = moment.min(self.frontier);
-        let mut walk = Walk {
+        let mut cursor = RunCursor {
             world: World::clone(self.checkpoint(moment)),
         };
         // Start from the playhead if it is closer than the checkpoint.
-        if self.moment() <= moment && self.moment() > walk.moment() {
-            walk.world = self.world.clone();
+        if self.moment() <= moment && self.moment() > cursor.moment() {
+            cursor.world = self.world.clone();
         }
-        while walk.moment() < moment && walk.step(self).is_some() {}
-        walk
+        while cursor.moment() < moment && cursor.step(self).is_some() {}
+        cursor
     }
 
     /// Finds the event at which each of `count` conditions last became true.
@@ -469,14 +469,18 @@ impl Run {
     /// `holds(world, i)` evaluates condition `i`, which must be true at the playhead. The result is
     /// `None` for a condition that has held since the start. The search samples checkpoints, so it
     /// misses an interruption that begins and ends between two of them.
-    pub fn since(&self, count: usize, so: impl Fn(&World, usize) -> bool) -> Vec<Option<u64>> {
+    pub fn holds_since(
+        &self,
+        count: usize,
+        holds: impl Fn(&World, usize) -> bool,
+    ) -> Vec<Option<u64>> {
         let moment = self.moment();
         let before = |world: &World| world.events() <= moment;
         let reached = self.checkpoints.partition_point(|world| before(world));
         // For each condition, find the last checkpoint at which it was false.
-        let bases = (0..count).map(|thing| {
+        let bases = (0..count).map(|condition| {
             let checkpoints = self.checkpoints[..reached].iter();
-            checkpoints.rev().find(|world| !so(world, thing))
+            checkpoints.rev().find(|world| !holds(world, condition))
         });
         let bases: Vec<Option<u64>> = bases.map(|base| base.map(|world| world.events())).collect();
         let mut since = vec![None; count];
@@ -486,17 +490,17 @@ impl Run {
                 continue;
             }
             walked.push(base);
-            let mut walk = self.walk(base);
+            let mut cursor = self.cursor_at(base);
             let mut was = vec![false; count];
-            while walk.moment() < moment.min(base + CHECKPOINT_EVENTS)
-                && let Some(world) = walk.step(self)
+            while cursor.moment() < moment.min(base + CHECKPOINT_EVENTS)
+                && let Some(world) = cursor.step(self)
             {
-                for thing in (0..count).filter(|thing| bases[*thing] == Some(base)) {
-                    let is = so(world, thing);
-                    if is && !was[thing] {
-                        since[thing] = Some(world.events() - 1);
+                for condition in (0..count).filter(|condition| bases[*condition] == Some(base)) {
+                    let is = holds(world, condition);
+                    if is && !was[condition] {
+                        since[condition] = Some(world.events() - 1);
                     }
-                    was[thing] = is;
+                    was[condition] = is;
                 }
             }
         }
@@ -505,12 +509,12 @@ impl Run {
 
     /// Returns the last checkpoint at or before `moment`.
     pub(super) fn checkpoint(&self, moment: u64) -> &World {
-        let place = (moment / CHECKPOINT_EVENTS) as usize;
-        &self.checkpoints[place.min(self.checkpoints.len() - 1)]
+        let index = (moment / CHECKPOINT_EVENTS) as usize;
+        &self.checkpoints[index.min(self.checkpoints.len() - 1)]
     }
 }
 
-impl Walk {
+impl RunCursor {
     /// Returns the number of events before the cursor.
     pub fn moment(&self) -> u64 {
         self.world.events()
@@ -539,7 +543,7 @@ impl Walk {
     }
 
     /// Skips ahead to the last checkpoint at or before `moment`, if that is after the cursor.
-    pub fn leap(&mut self, run: &Run, moment: u64) {
+    pub fn skip_to_checkpoint(&mut self, run: &Run, moment: u64) {
         let checkpoint = run.checkpoint(moment.min(run.frontier));
         if checkpoint.events() > self.moment() {
             self.world = World::clone(checkpoint);

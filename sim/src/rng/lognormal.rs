@@ -8,7 +8,7 @@
 //! only shifts and multiplications. Avoiding floating point keeps the samples identical on every
 //! platform.
 
-use crate::world::settings::Span;
+use crate::world::settings::DelayDistribution;
 
 /// Standard normal quantiles for probabilities from 1/2 to 1 in steps of 1/128, scaled by 2^16. The
 /// last one would be infinite and is capped at four standard deviations.
@@ -41,35 +41,35 @@ const ROOTS: [u64; 16] = [
 ];
 
 /// Number of fractional bits in fixed-point logarithms and quantiles.
-const FRACTION: u32 = 16;
+const FRACTION_BITS: u32 = 16;
 /// Number of fractional bits in a mantissa.
-const MANTISSA: u32 = 30;
+const MANTISSA_BITS: u32 = 30;
 
 /// A log-normal distribution, given by the mean and standard deviation of its base-2 logarithm.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Curve {
-    middle: u64,
-    half: u64,
+pub(crate) struct LogNormal {
+    mu: u64,
+    sigma: u64,
 }
 
-impl Curve {
+impl LogNormal {
     /// Returns the distribution with about two thirds of its samples between `low` and `high`.
-    pub(crate) fn between(low: u64, high: u64) -> Curve {
+    pub(crate) fn between(low: u64, high: u64) -> LogNormal {
         let (low, high) = (log2(low.max(1)), log2(high.max(1)));
-        Curve {
-            middle: u64::midpoint(low, high),
-            half: high.saturating_sub(low) / 2,
+        LogNormal {
+            mu: u64::midpoint(low, high),
+            sigma: high.saturating_sub(low) / 2,
         }
     }
 
     /// Maps 64 random bits to a sample.
-    pub(crate) fn draw(self, bits: u64) -> u64 {
+    pub(crate) fn sample(self, bits: u64) -> u64 {
         let (distance, above) = normal(bits);
-        let away = (distance * self.half) >> FRACTION;
+        let deviation = (distance * self.sigma) >> FRACTION_BITS;
         exp2(if above {
-            self.middle + away
+            self.mu + deviation
         } else {
-            self.middle.saturating_sub(away)
+            self.mu.saturating_sub(deviation)
         })
     }
 }
@@ -77,14 +77,14 @@ impl Curve {
 /// Single-entry cache of distribution parameters. Consecutive samples usually come from the same
 /// distribution.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct KnownCurve(Option<(Span, Curve)>);
+pub(crate) struct LogNormalCache(Option<(DelayDistribution, LogNormal)>);
 
-impl KnownCurve {
-    pub(crate) fn of(&mut self, span: Span) -> Curve {
+impl LogNormalCache {
+    pub(crate) fn get(&mut self, span: DelayDistribution) -> LogNormal {
         match self.0 {
             Some((of, curve)) if of == span => curve,
             _ => {
-                let curve = Curve::between(span.min_us, span.max_us);
+                let curve = LogNormal::between(span.min_us, span.max_us);
                 self.0 = Some((span, curve));
                 curve
             }
@@ -96,48 +96,48 @@ impl KnownCurve {
 /// sample is positive.
 fn normal(bits: u64) -> (u64, bool) {
     let above = bits & 1 == 1;
-    let place = (bits >> 58) as usize;
+    let index = (bits >> 58) as usize;
     let within = (bits >> 42) & 0xFFFF;
-    let (from, to) = (QUANTILES[place], QUANTILES[place + 1]);
-    (from + (((to - from) * within) >> FRACTION), above)
+    let (from, to) = (QUANTILES[index], QUANTILES[index + 1]);
+    (from + (((to - from) * within) >> FRACTION_BITS), above)
 }
 
 /// Returns the fixed-point base-2 logarithm of `number`, which must be between 1 and 2^40.
 fn log2(number: u64) -> u64 {
     let whole = number.ilog2();
-    let mut mantissa = (number << (40 - whole)) >> (40 - MANTISSA);
+    let mut mantissa = (number << (40 - whole)) >> (40 - MANTISSA_BITS);
     let mut fraction = 0;
-    for bit in (0..FRACTION).rev() {
-        mantissa = (mantissa * mantissa) >> MANTISSA;
-        if mantissa >> (MANTISSA + 1) > 0 {
+    for bit in (0..FRACTION_BITS).rev() {
+        mantissa = (mantissa * mantissa) >> MANTISSA_BITS;
+        if mantissa >> (MANTISSA_BITS + 1) > 0 {
             mantissa >>= 1;
             fraction |= 1 << bit;
         }
     }
-    (u64::from(whole) << FRACTION) | fraction
+    (u64::from(whole) << FRACTION_BITS) | fraction
 }
 
 /// Returns 2 raised to the fixed-point `power`, capped at one hour in microseconds.
 fn exp2(power: u64) -> u64 {
     const HOUR: u64 = 3_600_000_000;
-    let whole = (power >> FRACTION).min(32);
-    let mut mantissa = 1_u64 << MANTISSA;
-    for (place, root) in (0..FRACTION).rev().zip(ROOTS) {
+    let whole = (power >> FRACTION_BITS).min(32);
+    let mut mantissa = 1_u64 << MANTISSA_BITS;
+    for (bit, root) in (0..FRACTION_BITS).rev().zip(ROOTS) {
         // Branchless, because the bits are random and would defeat branch prediction.
-        let larger = (mantissa * root) >> MANTISSA;
-        let counts = (power >> place) & 1;
-        mantissa += (larger - mantissa) * counts;
+        let larger = (mantissa * root) >> MANTISSA_BITS;
+        let bit_value = (power >> bit) & 1;
+        mantissa += (larger - mantissa) * bit_value;
     }
-    ((mantissa << whole) >> MANTISSA).min(HOUR)
+    ((mantissa << whole) >> MANTISSA_BITS).min(HOUR)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rng::{Draw, Purpose};
+    use crate::rng::{KeyedRng, Purpose};
 
     #[test]
-    fn powers_undo_logarithms() {
+    fn exp2_inverts_log2() {
         for number in [1, 2, 3, 10, 999, 1_000, 65_537, 12_345_678, 3_600_000_000] {
             let back = exp2(log2(number));
             assert!(
@@ -145,19 +145,19 @@ mod tests {
                 "{number}: {back}"
             );
         }
-        assert_eq!(log2(1 << 20), 20 << FRACTION);
+        assert_eq!(log2(1 << 20), 20 << FRACTION_BITS);
     }
 
     #[test]
-    fn two_draws_in_three_lie_between_and_the_rest_is_even() {
-        let draws = (0..60_000).map(|n| {
-            let bits = Draw(5).bits(Purpose::Latency, [n, 0, 0, 0]);
-            Curve::between(4_000, 16_000).draw(bits)
+    fn two_thirds_of_samples_lie_within_bounds() {
+        let samples = (0..60_000).map(|n| {
+            let bits = KeyedRng(5).bits(Purpose::Latency, [n, 0, 0, 0]);
+            LogNormal::between(4_000, 16_000).sample(bits)
         });
-        let draws: Vec<u64> = draws.collect();
-        let below = draws.iter().filter(|&&us| us < 4_000).count();
-        let above = draws.iter().filter(|&&us| us > 16_000).count();
-        let under = draws.iter().filter(|&&us| us < 8_000).count();
+        let samples: Vec<u64> = samples.collect();
+        let below = samples.iter().filter(|&&us| us < 4_000).count();
+        let above = samples.iter().filter(|&&us| us > 16_000).count();
+        let under = samples.iter().filter(|&&us| us < 8_000).count();
         // 15.87% of the samples are expected in each tail.
         assert!((9_000..10_050).contains(&below), "{below}");
         assert!((9_000..10_050).contains(&above), "{above}");
@@ -165,16 +165,19 @@ mod tests {
             (29_300..30_700).contains(&under),
             "the median is 8 ms: {under}"
         );
-        assert!(draws.iter().max() > Some(&60_000), "there is a tail");
-        assert!(draws.iter().max() <= Some(&128_100), "and it ends at four");
+        assert!(samples.iter().max() > Some(&60_000), "there is a tail");
+        assert!(
+            samples.iter().max() <= Some(&128_100),
+            "and it ends at four"
+        );
     }
 
     #[test]
-    fn draws_are_the_same_for_ever() {
+    fn samples_match_golden_values() {
         let some = [0, 1, u64::MAX, 1 << 60 | 1, 0x1234_5678_9ABC_DEF0];
-        let drawn = some.map(|bits| Curve::between(5_000, 20_000).draw(bits));
-        assert_eq!(drawn, GOLDEN);
-        let always = Curve::between(7, 7).draw(u64::MAX);
+        let samples = some.map(|bits| LogNormal::between(5_000, 20_000).sample(bits));
+        assert_eq!(samples, GOLDEN);
+        let always = LogNormal::between(7, 7).sample(u64::MAX);
         assert!((6..=7).contains(&always), "rounded down");
     }
 

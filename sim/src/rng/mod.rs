@@ -10,9 +10,9 @@
 
 pub(crate) mod lognormal;
 
-use crate::replay::digest::{finish, mix};
-use crate::rng::lognormal::KnownCurve;
-use crate::world::settings::{Distribution, Span};
+use crate::replay::digest::{avalanche, mix};
+use crate::rng::lognormal::LogNormalCache;
+use crate::world::settings::{DelayDistribution, DistributionShape};
 
 /// Domain separator for random values. The discriminants are inputs to the hash, so never change or
 /// reuse one.
@@ -32,29 +32,29 @@ pub(crate) enum Purpose {
     StragglerLatency = 32,
     Corruption = 33,
     /// Choice of the message to drop when a link exceeds its capacity.
-    Victim = 34,
+    OverflowDrop = 34,
     /// Portion of a torn write that survives a crash.
-    Torn = 35,
+    TornWrite = 35,
     /// Choice of the quorum to heal in the recovery phase, and of the other servers' faults.
-    Core = 40,
+    Recovery = 40,
     /// Scenario generation by the fuzzer.
     Swarm = 41,
     /// Random choices of processes that are colocated with the servers.
-    Beside = 42,
+    Colocated = 42,
 }
 
 /// A stateless RNG that derives every value from the run's seed and a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Draw(pub(crate) u64);
+pub(crate) struct KeyedRng(pub(crate) u64);
 
 /// Denominator for probabilities, which are given in parts per million.
 pub(crate) const MILLION: u32 = 1_000_000;
 
-impl Draw {
+impl KeyedRng {
     /// Returns 64 random bits for `purpose` and `key`.
     pub(crate) fn bits(self, purpose: Purpose, key: [u64; 4]) -> u64 {
         let start = mix(self.0 ^ 0x243F_6A88_85A3_08D3, purpose as u64);
-        finish(key.iter().fold(start, |bits, &part| mix(bits, part)))
+        avalanche(key.iter().fold(start, |bits, &part| mix(bits, part)))
     }
 
     /// Returns a uniformly distributed number in `low..=high`. The range may span at most 2^32
@@ -72,16 +72,16 @@ impl Draw {
 
     /// Samples a delay in microseconds. `cache` holds the most recent log-normal parameters.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn span(
+    pub(crate) fn sample_delay_us(
         self,
         purpose: Purpose,
         key: [u64; 4],
-        span: Span,
-        curve: &mut KnownCurve,
+        span: DelayDistribution,
+        cache: &mut LogNormalCache,
     ) -> u64 {
         match span.shape {
-            Distribution::Uniform => self.between(purpose, key, span.min_us, span.max_us),
-            Distribution::LogNormal => curve.of(span).draw(self.bits(purpose, key)),
+            DistributionShape::Uniform => self.between(purpose, key, span.min_us, span.max_us),
+            DistributionShape::LogNormal => cache.get(span).sample(self.bits(purpose, key)),
         }
     }
 
@@ -100,13 +100,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn draws_are_the_same_for_ever() {
+    fn output_matches_golden_values() {
         // Shared links must keep replaying the same run, so these values must never change.
-        let draw = Draw(42);
+        let rng = KeyedRng(42);
         let bits = [
-            draw.bits(Purpose::Latency, [1, 2, 3, 4]),
-            draw.bits(Purpose::Latency, [1, 2, 3, 5]),
-            draw.bits(Purpose::Loss, [1, 2, 3, 4]),
+            rng.bits(Purpose::Latency, [1, 2, 3, 4]),
+            rng.bits(Purpose::Latency, [1, 2, 3, 5]),
+            rng.bits(Purpose::Loss, [1, 2, 3, 4]),
         ];
         assert_eq!(bits, GOLDEN, "{bits:#x?}");
     }
@@ -118,21 +118,21 @@ mod tests {
     ];
 
     #[test]
-    fn chances_are_about_right() {
-        let draw = Draw(7);
+    fn chance_approximates_requested_probability() {
+        let rng = KeyedRng(7);
         let hits = (0..100_000)
-            .filter(|&n| draw.chance(Purpose::Loss, [n, 0, 0, 0], 20_000))
+            .filter(|&n| rng.chance(Purpose::Loss, [n, 0, 0, 0], 20_000))
             .count();
         assert!((1_800..2_200).contains(&hits), "{hits}");
-        assert!(!draw.chance(Purpose::Loss, [1, 0, 0, 0], 0));
-        assert!((0..1000).all(|n| draw.chance(Purpose::Loss, [n, 0, 0, 0], MILLION)));
+        assert!(!rng.chance(Purpose::Loss, [1, 0, 0, 0], 0));
+        assert!((0..1000).all(|n| rng.chance(Purpose::Loss, [n, 0, 0, 0], MILLION)));
     }
 
     #[test]
-    fn ranges_are_inclusive_and_even() {
+    fn between_is_inclusive_and_uniform() {
         let mut seen = [0_u32; 6];
         for n in 0..6_000 {
-            let value = Draw(3).between(Purpose::Latency, [n, 0, 0, 0], 10, 15);
+            let value = KeyedRng(3).between(Purpose::Latency, [n, 0, 0, 0], 10, 15);
             seen[value as usize - 10] += 1;
         }
         assert!(seen.iter().all(|&n| (850..1_150).contains(&n)), "{seen:?}");

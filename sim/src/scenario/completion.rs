@@ -5,14 +5,14 @@
 
 use super::error::ParseError;
 use super::keywords::SELECTORS;
-use super::lexer::{Line, Token};
-use super::syntax::{lines, wanted_after};
+use super::lexer::{Token, TokenCursor};
+use super::syntax::{completions_after, lines};
 
 /// Completion candidates for the word at the cursor.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Completion {
     /// The part of the word typed so far. Empty after a space.
-    pub begun: String,
+    pub prefix: String,
     /// Words that extend `prefix`, without duplicates. Names come first, then keywords in grammar
     /// order.
     pub words: Vec<String>,
@@ -23,29 +23,29 @@ pub fn complete(text: &str) -> Completion {
     let line = text.rsplit('\n').next().unwrap_or_default();
     let in_word = |c: char| c.is_ascii_alphanumeric() || c == '-';
     let head = line.trim_end_matches(in_word);
-    let begun = &line[head.len()..];
+    let prefix = &line[head.len()..];
     let mut words: Vec<String> = Vec::new();
-    let mut offer = |word: &str| {
-        let fits = word.starts_with(begun) && word != begun;
-        if fits && words.iter().all(|known| known != word) {
+    let mut suggest = |word: &str| {
+        let is_match = word.starts_with(prefix) && word != prefix;
+        if is_match && words.iter().all(|known| known != word) {
             words.push(word.to_owned());
         }
     };
-    let wanted = wanted_after(head);
+    let keywords = completions_after(head);
     // A name is valid wherever all selector keywords are.
-    if wanted
+    if keywords
         .iter()
         .any(|word| word == SELECTORS[SELECTORS.len() - 1].0)
     {
         for name in names_in(text) {
-            offer(&name);
+            suggest(&name);
         }
     }
-    for word in &wanted {
-        offer(word);
+    for word in &keywords {
+        suggest(word);
     }
     Completion {
-        begun: begun.to_owned(),
+        prefix: prefix.to_owned(),
         words,
     }
 }
@@ -53,7 +53,7 @@ pub fn complete(text: &str) -> Completion {
 /// Returns the names that `text` defines with `as`.
 fn names_in(text: &str) -> Vec<String> {
     let name = |text: &str| -> Result<Option<String>, ParseError> {
-        let line = Line::new(1, text)?;
+        let line = TokenCursor::new(1, text)?;
         let mut after = line.tokens().skip_while(|t| **t != Token::Word("as"));
         Ok(match after.nth(1) {
             Some(Token::Word(name)) => Some((*name).to_owned()),

@@ -16,18 +16,18 @@ pub struct ParseError {
     /// The input that the parser expected.
     pub expected: Expected,
     /// A known word that is similar to `found`, if any.
-    pub nearest: Option<String>,
+    pub suggestion: Option<String>,
 }
 
 impl ParseError {
     /// Returns the error message without the position, for short inputs such as a single action.
-    pub fn problem(&self) -> String {
+    pub fn message(&self) -> String {
         let expected = &self.expected;
         let found = match &self.found {
             Some(found) => format!("\u{201c}{found}\u{201d}"),
             None => "the end of the line".to_owned(),
         };
-        match &self.nearest {
+        match &self.suggestion {
             Some(word) => {
                 format!("expected {expected}, found {found}; did you mean \u{201c}{word}\u{201d}?")
             }
@@ -38,8 +38,8 @@ impl ParseError {
 
 impl fmt::Display for ParseError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (line, column, problem) = (self.line, self.column, self.problem());
-        write!(f, "line {line}, column {column}: {problem}")
+        let (line, column, message) = (self.line, self.column, self.message());
+        write!(f, "line {line}, column {column}: {message}")
     }
 }
 
@@ -73,14 +73,14 @@ const SYNONYMS: [(&str, &str); 12] = [
 /// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if at most
 /// a third of it differs.
 pub(crate) fn nearest(found: &str, words: &[&str]) -> Option<String> {
-    let other_words = SYNONYMS.iter().filter(|(said, _)| *said == found);
+    let other_words = SYNONYMS.iter().filter(|(synonym, _)| *synonym == found);
     let mut meant = other_words.map(|(_, word)| *word);
     if let Some(word) = meant.find(|word| words.contains(word)) {
         return Some(word.to_owned());
     }
     // Break ties in favor of the word with the most similar length.
-    let far = |word: &str| (distance(found, word), word.len().abs_diff(found.len()));
-    let candidates = words.iter().map(|word| (far(word), *word));
+    let rank = |word: &str| (distance(found, word), word.len().abs_diff(found.len()));
+    let candidates = words.iter().map(|word| (rank(word), *word));
     let ((distance, _), word) = candidates.min()?;
     let close = distance > 0 && distance * 3 <= word.len().max(3);
     (close && !found.is_empty()).then(|| word.to_owned())

@@ -7,12 +7,12 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use raftworks_sim::scenario::Judge;
+//! use raftworks_sim::scenario::ExpectationChecker;
 //! use raftworks_sim::{Scenario, World};
 //!
 //! let scenario = Arc::new(Scenario::parse("until 2s\nexpect leader by 2s").unwrap());
 //! let mut world = World::new(Arc::clone(&scenario), 1);
-//! let mut checker = Judge::new(Arc::clone(&scenario));
+//! let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
 //! checker.observe(&world);
 //! while world.next_time().is_some_and(|time| time <= scenario.until) {
 //!     world.step();
@@ -26,18 +26,20 @@ use std::sync::Arc;
 
 use raftworks_core::{Index, ServerId, Term, Time};
 
-use super::expectation_failure::{Instead, Seen, Stage, State};
+use super::expectation_failure::{
+    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
+};
 use super::keywords::NOTHING;
-use super::scheduler::happenings;
-use super::{Condition, Expectation, HowOften, Scenario, Timing, Where};
+use super::scheduler::trigger_matches;
+use super::{Condition, CountBound, Expectation, Scenario, ServerScope, TimeConstraint};
 use crate::check::safety::Violation;
-use crate::client::{Answer, Client};
+use crate::client::{Client, ResponseBody};
 use crate::node::host::Host;
 use crate::world::World;
 
 /// The result of one expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Verdict {
+pub struct ExpectationResult {
     /// Line number of the expectation in the scenario.
     pub line: u32,
     /// The expectation in scenario syntax.
@@ -47,25 +49,27 @@ pub struct Verdict {
     /// Time at which the result became certain, or `None` if it was undecided until the run ended.
     pub decided_at: Option<Time>,
     /// Details of the failure, or `None` if the expectation passed.
-    pub seen: Option<Seen>,
+    pub failure: Option<ExpectationFailure>,
 }
 
-impl Verdict {
+impl ExpectationResult {
     /// Returns an English description of the failure, or an empty string if the expectation passed.
     pub fn detail(&self) -> String {
-        self.seen.as_ref().map_or(String::new(), Seen::to_string)
+        self.failure
+            .as_ref()
+            .map_or(String::new(), ExpectationFailure::to_string)
     }
 }
 
 /// Evaluates a scenario's expectations incrementally as a run progresses.
 #[derive(Clone, Debug)]
-pub struct Judge {
+pub struct ExpectationChecker {
     scenario: Arc<Scenario>,
     /// The result of each expectation, or `None` while it is undecided.
     decisions: Vec<Option<Decision>>,
     /// Occurrences so far of the event that each expectation counts.
     counts: Vec<u32>,
-    open: usize,
+    undecided: usize,
 }
 
 /// The final result of an expectation.
@@ -74,18 +78,18 @@ struct Decision {
     at: Time,
     holds: bool,
     /// Details of the failure, if it failed.
-    seen: Option<Seen>,
+    failure: Option<ExpectationFailure>,
 }
 
-impl Judge {
+impl ExpectationChecker {
     /// Creates a checker for `scenario`. Call [`observe`](Self::observe) once before the first
     /// event and again after every event.
-    pub fn new(scenario: Arc<Scenario>) -> Judge {
-        let open = scenario.expectations.len();
-        Judge {
-            decisions: vec![None; open],
-            counts: vec![0; open],
-            open,
+    pub fn new(scenario: Arc<Scenario>) -> ExpectationChecker {
+        let undecided = scenario.expectations.len();
+        ExpectationChecker {
+            decisions: vec![None; undecided],
+            counts: vec![0; undecided],
+            undecided,
             scenario,
         }
     }
@@ -93,7 +97,7 @@ impl Judge {
     /// Evaluates the undecided expectations against the state of `world`, which lasts until the
     /// next event.
     pub fn observe(&mut self, world: &World) {
-        if self.open == 0 {
+        if self.undecided == 0 {
             return;
         }
         let from = world.now();
@@ -102,26 +106,26 @@ impl Judge {
         let states = self.decisions.iter_mut().zip(&mut self.counts);
         for (expectation, (decision, count)) in scenario.expectations.iter().zip(states) {
             if decision.is_none() {
-                *count += times(expectation, world);
+                *count += count_in_latest_event(expectation, world);
                 *decision = decide(expectation, world, *count, from, until);
-                self.open -= usize::from(decision.is_some());
+                self.undecided -= usize::from(decision.is_some());
             }
         }
     }
 
     /// Returns the result of each expectation, given the final state of the run.
-    pub fn finish(self, world: &World) -> Vec<Verdict> {
+    pub fn finish(self, world: &World) -> Vec<ExpectationResult> {
         let expectations = self.scenario.expectations.iter();
         let all = expectations.zip(self.decisions.into_iter().zip(self.counts));
         all.map(|(expectation, (decision, count))| {
             let decided_at = decision.as_ref().map(|decision| decision.at);
-            let decision = decision.unwrap_or_else(|| at_the_end(expectation, world, count));
-            Verdict {
+            let decision = decision.unwrap_or_else(|| decide_at_end(expectation, world, count));
+            ExpectationResult {
                 line: expectation.line,
                 text: expectation.to_string(),
                 holds: decision.holds,
                 decided_at,
-                seen: decision.seen,
+                failure: decision.failure,
             }
         })
         .collect()
@@ -137,30 +141,31 @@ fn decide(
     until: Option<Time>,
 ) -> Option<Decision> {
     let condition = &expectation.condition;
-    let so = || is_so(condition, world);
+    let is_true = || evaluate(condition, world);
     let decided = |at: Time, holds: bool| Decision {
         at,
         holds,
-        seen: (!holds).then(|| Seen::At(at, instead(condition, world, count))),
+        failure: (!holds)
+            .then(|| ExpectationFailure::At(at, actual_state(condition, world, count))),
     };
     // The cluster stays as it is until the next event.
     let lasts_beyond = |time: Time| until.is_none_or(|until| until > time);
     match expectation.timing {
-        Timing::By(time) if from > time => Some(decided(time, false)),
-        Timing::By(_) => so().then(|| decided(from, true)),
-        Timing::At(time) if from >= time || lasts_beyond(time) => {
-            Some(decided(time.max(from), so()))
+        TimeConstraint::By(time) if from > time => Some(decided(time, false)),
+        TimeConstraint::By(_) => is_true().then(|| decided(from, true)),
+        TimeConstraint::At(time) if from >= time || lasts_beyond(time) => {
+            Some(decided(time.max(from), is_true()))
         }
-        Timing::At(_) => None,
-        Timing::Always { from: start, to } | Timing::Never { from: start, to } => {
-            let wanted = matches!(expectation.timing, Timing::Always { .. });
+        TimeConstraint::At(_) => None,
+        TimeConstraint::Always { from: start, to } | TimeConstraint::Never { from: start, to } => {
+            let wanted = matches!(expectation.timing, TimeConstraint::Always { .. });
             if from > to {
                 return Some(decided(to, true));
             }
-            let looks = from >= start || lasts_beyond(start);
-            (looks && so() != wanted).then(|| decided(from.max(start), false))
+            let in_window = from >= start || lasts_beyond(start);
+            (in_window && is_true() != wanted).then(|| decided(from.max(start), false))
         }
-        Timing::During { to, .. } => match fits(condition, count) {
+        TimeConstraint::During { to, .. } => match compare_count(condition, count) {
             Ordering::Greater => Some(decided(from, false)),
             order if from > to => Some(decided(to, order.is_eq())),
             _ => None,
@@ -169,10 +174,10 @@ fn decide(
 }
 
 /// Returns how many times the trigger counted by `expectation` fired in the latest event.
-fn times(expectation: &Expectation, world: &World) -> u32 {
+fn count_in_latest_event(expectation: &Expectation, world: &World) -> u32 {
     let Expectation {
-        condition: Condition::Happens { what, .. },
-        timing: Timing::During { from, to },
+        condition: Condition::EventCount { what, .. },
+        timing: TimeConstraint::During { from, to },
         ..
     } = expectation
     else {
@@ -183,25 +188,27 @@ fn times(expectation: &Expectation, world: &World) -> u32 {
         if !(*from..=*to).contains(&event.time) {
             return 0;
         }
-        let here = |server: ServerId| {
+        let matches_server = |server: ServerId| {
             let at = what.at.as_ref();
-            at.is_none_or(|who| world.resolve(who).contains(&server))
+            at.is_none_or(|selector| world.resolve(selector).contains(&server))
         };
-        happenings(what, event, &here).count() as u32
+        trigger_matches(what, event, &matches_server).count() as u32
     })
 }
 
 /// Returns whether `count` is below, within or above the range that `condition` allows.
-fn fits(condition: &Condition, count: u32) -> Ordering {
-    let Condition::Happens {
-        how_often, times, ..
+fn compare_count(condition: &Condition, count: u32) -> Ordering {
+    let Condition::EventCount {
+        bound: how_often,
+        times: expected_count,
+        ..
     } = condition
     else {
         return Ordering::Equal;
     };
-    let order = count.cmp(times);
+    let order = count.cmp(expected_count);
     match (how_often, order) {
-        (HowOften::AtLeast, Ordering::Greater) | (HowOften::AtMost, Ordering::Less) => {
+        (CountBound::AtLeast, Ordering::Greater) | (CountBound::AtMost, Ordering::Less) => {
             Ordering::Equal
         }
         _ => order,
@@ -209,33 +216,33 @@ fn fits(condition: &Condition, count: u32) -> Ordering {
 }
 
 /// Decides an expectation that was still undecided when the run ended.
-fn at_the_end(expectation: &Expectation, world: &World, count: u32) -> Decision {
+fn decide_at_end(expectation: &Expectation, world: &World, count: u32) -> Decision {
     let at = world.now();
-    let decided = |seen: Option<Seen>| Decision {
+    let decided = |failure: Option<ExpectationFailure>| Decision {
         at,
-        holds: seen.is_none(),
-        seen,
+        holds: failure.is_none(),
+        failure,
     };
     let end = expectation.timing.end();
     // The run stopped before the deadline, so the expectation cannot be confirmed.
-    if world.next_time().is_some_and(|next| next <= end) || world.finding().is_some() {
-        return decided(Some(Seen::TooShort(at)));
+    if world.next_time().is_some_and(|next| next <= end) || world.abort_reason().is_some() {
+        return decided(Some(ExpectationFailure::RunTooShort(at)));
     }
     let condition = &expectation.condition;
     let holds = match expectation.timing {
-        Timing::By(_) | Timing::At(_) => false,
-        Timing::Always { .. } | Timing::Never { .. } => true,
-        Timing::During { .. } => fits(condition, count).is_eq(),
+        TimeConstraint::By(_) | TimeConstraint::At(_) => false,
+        TimeConstraint::Always { .. } | TimeConstraint::Never { .. } => true,
+        TimeConstraint::During { .. } => compare_count(condition, count).is_eq(),
     };
-    decided((!holds).then(|| Seen::ToTheEnd(instead(condition, world, count))))
+    decided((!holds).then(|| ExpectationFailure::AtEnd(actual_state(condition, world, count))))
 }
 
 /// Returns whether `condition` holds in the current state. Always false for event counts.
-fn is_so(condition: &Condition, world: &World) -> bool {
+fn evaluate(condition: &Condition, world: &World) -> bool {
     match condition {
-        Condition::Leader(who) => {
-            let leads = |id: &ServerId| world.host(*id).is_some_and(Host::leads);
-            world.resolve(who).iter().any(leads)
+        Condition::Leader(selector) => {
+            let leads = |id: &ServerId| world.host(*id).is_some_and(Host::is_leader);
+            world.resolve(selector).iter().any(leads)
         }
         Condition::Committed { index, at } => {
             holds_at(at, world, |host| host.node().commit_index() >= *index)
@@ -248,7 +255,7 @@ fn is_so(condition: &Condition, world: &World) -> bool {
             .is_some_and(|host| log_terms(host).eq(terms.iter().copied())),
         Condition::Converged => converged(world),
         Condition::Term(term) => world.hosts().iter().any(|h| h.node().term() >= *term),
-        Condition::Voters(voters) => leading(world).is_some_and(|host| {
+        Condition::Voters(voters) => leader_host(world).is_some_and(|host| {
             let server = host.node();
             let configuration = server.configuration();
             let mut voters = voters.clone();
@@ -257,13 +264,13 @@ fn is_so(condition: &Condition, world: &World) -> bool {
                 && !configuration.is_joint()
                 && configuration.voters() == voters
         }),
-        Condition::Joint => leading(world).is_some_and(|h| h.node().configuration().is_joint()),
+        Condition::Joint => leader_host(world).is_some_and(|h| h.node().configuration().is_joint()),
         Condition::Answer { key, value } => {
             let last = world.clients().first().and_then(Client::last_completed);
-            last.is_some_and(|(ask, answer)| match answer {
-                Answer::Value { value: told, .. } => {
-                    ask.key() == key && told.as_deref() == Some(value)
-                }
+            last.is_some_and(|(invocation, answer)| match answer {
+                ResponseBody::Value {
+                    value: returned, ..
+                } => invocation.key() == key && returned.as_deref() == Some(value),
                 _ => false,
             })
         }
@@ -272,44 +279,48 @@ fn is_so(condition: &Condition, world: &World) -> bool {
             found.any(|violation| violation.property == *property)
         }
         Condition::ViolatedAny => !world.violations().is_empty(),
-        Condition::Happens { .. } => false,
+        Condition::EventCount { .. } => false,
     }
 }
 
-fn holds_at(at: &Where, world: &World, so: impl Fn(&Host) -> bool) -> bool {
-    let so = |host: &Host| host.is_up() && so(host);
-    let at_server = |id: &ServerId| world.host(*id).is_some_and(&so);
+fn holds_at(at: &ServerScope, world: &World, predicate: impl Fn(&Host) -> bool) -> bool {
+    let predicate = |host: &Host| host.is_up() && predicate(host);
+    let at_server = |id: &ServerId| world.host(*id).is_some_and(&predicate);
     match at {
-        Where::Any(who) => world.resolve(who).iter().any(at_server),
-        Where::Every(who) => {
-            let servers = world.resolve(who);
+        ServerScope::Any(selector) => world.resolve(selector).iter().any(at_server),
+        ServerScope::Every(selector) => {
+            let servers = world.resolve(selector);
             !servers.is_empty() && servers.iter().all(at_server)
         }
-        Where::Exactly(count, who) => {
-            let so = world.resolve(who).into_iter().filter(at_server).count();
-            so == *count as usize
+        ServerScope::Exactly(count, selector) => {
+            let predicate = world
+                .resolve(selector)
+                .into_iter()
+                .filter(at_server)
+                .count();
+            predicate == *count as usize
         }
-        Where::Majority => {
-            let count = world.hosts().iter().filter(|host| so(host)).count();
+        ServerScope::Majority => {
+            let count = world.hosts().iter().filter(|host| predicate(host)).count();
             count * 2 > world.hosts().len()
         }
     }
 }
 
-fn leading(world: &World) -> Option<&Host> {
+fn leader_host(world: &World) -> Option<&Host> {
     world.leader().and_then(|id| world.host(id))
 }
 
 fn converged(world: &World) -> bool {
     // Servers outside the leader's configuration do not receive the log.
-    let takes_part = |host: &&Host| {
-        leading(world).is_none_or(|leader| leader.node().configuration().contains(host.id()))
+    let is_member = |host: &&Host| {
+        leader_host(world).is_none_or(|leader| leader.node().configuration().contains(host.id()))
     };
     let mut up = world
         .hosts()
         .iter()
         .filter(|host| host.is_up())
-        .filter(takes_part);
+        .filter(is_member);
     let Some(first) = up.next() else {
         return false;
     };
@@ -329,63 +340,66 @@ fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
 }
 
 /// Captures the part of the cluster state that is relevant to a failed `condition`.
-fn instead(condition: &Condition, world: &World, count: u32) -> Instead {
-    let states = |of: &dyn Fn(&Host) -> State| -> Vec<(ServerId, Option<State>)> {
-        let hosts = world.hosts().iter();
-        let states = hosts.map(|host| (host.id(), host.is_up().then(|| of(host))));
-        states.collect()
-    };
-    let each = |of: &dyn Fn(&Host) -> State| Instead::Servers(states(of));
+fn actual_state(condition: &Condition, world: &World, count: u32) -> ActualState {
+    let states =
+        |of: &dyn Fn(&Host) -> ActualServerState| -> Vec<(ServerId, Option<ActualServerState>)> {
+            let hosts = world.hosts().iter();
+            let states = hosts.map(|host| (host.id(), host.is_up().then(|| of(host))));
+            states.collect()
+        };
+    let each = |of: &dyn Fn(&Host) -> ActualServerState| ActualState::Servers(states(of));
     match condition {
-        Condition::Leader(_) => Instead::Leader(world.leader()),
-        Condition::Committed { .. } => each(&|host| State::Committed(host.node().commit_index())),
+        Condition::Leader(_) => ActualState::Leader(world.leader()),
+        Condition::Committed { .. } => {
+            each(&|host| ActualServerState::Committed(host.node().commit_index()))
+        }
         Condition::Value { key, .. } => each(&|host| {
             let value = host.store().get(key).unwrap_or(NOTHING);
-            State::Value(format!("{key}={value}"))
+            ActualServerState::Value(format!("{key}={value}"))
         }),
         Condition::Log { server, .. } => {
-            let terms = |host: &Host| State::Terms(log_terms(host).collect());
+            let terms = |host: &Host| ActualServerState::Terms(log_terms(host).collect());
             let host = world.host(*server).filter(|host| host.is_up());
-            Instead::Servers(vec![(*server, host.map(terms))])
+            ActualState::Servers(vec![(*server, host.map(terms))])
         }
         Condition::Converged => each(&|host| {
             let server = host.node();
-            State::Log(server.log().last(), server.last_applied())
+            ActualServerState::Log(server.log().last(), server.last_applied())
         }),
-        Condition::Term(_) => each(&|host| State::Term(host.node().term())),
-        Condition::Voters(_) | Condition::Joint if leading(world).is_none() => {
-            Instead::Leaderless(states(&voters_of))
+        Condition::Term(_) => each(&|host| ActualServerState::Term(host.node().term())),
+        Condition::Voters(_) | Condition::Joint if leader_host(world).is_none() => {
+            ActualState::Leaderless(states(&voters_of))
         }
         Condition::Voters(_) | Condition::Joint => each(&voters_of),
         Condition::Answer { .. } => {
             let last = world.clients().first().and_then(Client::last_completed);
             match last {
-                None => Instead::Answer(None),
-                Some((ask, Answer::Value { value, .. })) => {
+                None => ActualState::Answer(None),
+                Some((invocation, ResponseBody::Value { value, .. })) => {
                     let value = value.as_deref().unwrap_or(NOTHING);
-                    Instead::Answer(Some(format!("{ask} {value}")))
+                    ActualState::Answer(Some(format!("{invocation} {value}")))
                 }
-                Some((ask, _)) => Instead::Wrote(ask.to_string()),
+                Some((invocation, _)) => ActualState::Wrote(invocation.to_string()),
             }
         }
         Condition::Violated { .. } | Condition::ViolatedAny => {
-            Instead::Violations(first_of_each(world.violations()))
+            ActualState::Violations(first_of_each(world.violations()))
         }
-        Condition::Happens { .. } => Instead::Happened(count),
+        Condition::EventCount { .. } => ActualState::EventCount(count),
     }
 }
 
-fn voters_of(host: &Host) -> State {
+fn voters_of(host: &Host) -> ActualServerState {
     let server = host.node();
     let configuration = server.configuration();
     let stage = if configuration.is_joint() {
-        Stage::Joint
+        ConfigurationStatus::Joint
     } else if server.configuration_index() <= server.commit_index() {
-        Stage::Committed
+        ConfigurationStatus::Committed
     } else {
-        Stage::Uncommitted
+        ConfigurationStatus::Uncommitted
     };
-    State::Voters(configuration.voters().to_vec(), stage)
+    ActualServerState::Voters(configuration.voters().to_vec(), stage)
 }
 
 /// Returns the first violation of each property, in order of occurrence.

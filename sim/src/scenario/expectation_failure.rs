@@ -7,29 +7,29 @@ use std::fmt;
 
 use raftworks_core::{Index, Position, ServerId, Term, Time};
 
-use super::syntax::Us;
+use super::syntax::DisplayMicros;
 use crate::check::safety::Violation;
 
 /// The point at which an expectation failed, and the cluster's state at that point.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Seen {
+pub enum ExpectationFailure {
     /// The failure became certain at this time.
-    At(Time, Instead),
+    At(Time, ActualState),
     /// The expectation was still unmet at the end of the run.
-    ToTheEnd(Instead),
+    AtEnd(ActualState),
     /// The run stopped at this time, before the result was known.
-    TooShort(Time),
+    RunTooShort(Time),
 }
 
 /// The part of the cluster's actual state that is relevant to a failed expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Instead {
+pub enum ActualState {
     /// The current leader, if any.
     Leader(Option<ServerId>),
     /// The state of each server, or `None` for a server that is down.
-    Servers(Vec<(ServerId, Option<State>)>),
+    Servers(Vec<(ServerId, Option<ActualServerState>)>),
     /// The state of each server while there was no leader.
-    Leaderless(Vec<(ServerId, Option<State>)>),
+    Leaderless(Vec<(ServerId, Option<ActualServerState>)>),
     /// The user's last read and its result, or `None` if no request has completed.
     Answer(Option<String>),
     /// The user's last completed request was this write, not a read.
@@ -37,12 +37,12 @@ pub enum Instead {
     /// The first violation of each violated property.
     Violations(Vec<Violation>),
     /// The number of times the counted event occurred.
-    Happened(u32),
+    EventCount(u32),
 }
 
 /// The part of a server's actual state that is relevant to a failed expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum State {
+pub enum ActualServerState {
     /// The commit index.
     Committed(Index),
     /// A key and its value, such as `x=5`.
@@ -54,12 +54,12 @@ pub enum State {
     /// The current term.
     Term(Term),
     /// The voters and status of the latest configuration.
-    Voters(Vec<ServerId>, Stage),
+    Voters(Vec<ServerId>, ConfigurationStatus),
 }
 
 /// The status of a server's latest configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stage {
+pub enum ConfigurationStatus {
     /// The configuration is committed and not joint.
     Committed,
     /// The configuration is neither committed nor joint.
@@ -68,46 +68,53 @@ pub enum Stage {
     Joint,
 }
 
-impl fmt::Display for Seen {
+impl fmt::Display for ExpectationFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Seen::At(time, instead) => write!(f, "at {}: {instead}", Us(time.0)),
-            Seen::ToTheEnd(instead) => write!(f, "at the end: {instead}"),
-            Seen::TooShort(end) => {
-                let end = Us(end.0);
+            ExpectationFailure::At(time, actual) => {
+                write!(f, "at {}: {actual}", DisplayMicros(time.0))
+            }
+            ExpectationFailure::AtEnd(actual) => write!(f, "at the end: {actual}"),
+            ExpectationFailure::RunTooShort(end) => {
+                let end = DisplayMicros(end.0);
                 write!(f, "the run ended at {end}, before the result was known")
             }
         }
     }
 }
 
-impl fmt::Display for Instead {
+impl fmt::Display for ActualState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Instead::Leader(Some(leader)) => write!(f, "server {leader} is the leader"),
-            Instead::Leader(None) => f.write_str("there is no leader"),
-            Instead::Servers(servers) => list(f, servers, one_server),
-            Instead::Leaderless(servers) => {
+            ActualState::Leader(Some(leader)) => write!(f, "server {leader} is the leader"),
+            ActualState::Leader(None) => f.write_str("there is no leader"),
+            ActualState::Servers(servers) => write_list(f, servers, write_server),
+            ActualState::Leaderless(servers) => {
                 f.write_str("there is no leader; ")?;
-                list(f, servers, one_server)
+                write_list(f, servers, write_server)
             }
-            Instead::Answer(Some(answer)) => f.write_str(answer),
-            Instead::Answer(None) => f.write_str("no answer"),
-            Instead::Wrote(write) => {
+            ActualState::Answer(Some(answer)) => f.write_str(answer),
+            ActualState::Answer(None) => f.write_str("no answer"),
+            ActualState::Wrote(write) => {
                 write!(
                     f,
                     "the last response was to a write, {write}, not to a read"
                 )
             }
-            Instead::Violations(violations) if violations.is_empty() => f.write_str("no violation"),
-            Instead::Violations(violations) => list(f, violations, |f, one| one.fmt(f)),
-            Instead::Happened(1) => f.write_str("it happened once"),
-            Instead::Happened(count) => write!(f, "it happened {count} times"),
+            ActualState::Violations(violations) if violations.is_empty() => {
+                f.write_str("no violation")
+            }
+            ActualState::Violations(violations) => write_list(f, violations, |f, one| one.fmt(f)),
+            ActualState::EventCount(1) => f.write_str("it happened once"),
+            ActualState::EventCount(count) => write!(f, "it happened {count} times"),
         }
     }
 }
 
-fn one_server(f: &mut fmt::Formatter<'_>, (id, state): &(ServerId, Option<State>)) -> fmt::Result {
+fn write_server(
+    f: &mut fmt::Formatter<'_>,
+    (id, state): &(ServerId, Option<ActualServerState>),
+) -> fmt::Result {
     match state {
         Some(state) => write!(f, "server {id}: {state}"),
         None => write!(f, "server {id}: down"),
@@ -115,40 +122,40 @@ fn one_server(f: &mut fmt::Formatter<'_>, (id, state): &(ServerId, Option<State>
 }
 
 /// Writes `items` separated by semicolons.
-fn list<T>(
+fn write_list<T>(
     f: &mut fmt::Formatter<'_>,
     items: &[T],
     write_one: impl Fn(&mut fmt::Formatter<'_>, &T) -> fmt::Result,
 ) -> fmt::Result {
-    items.iter().enumerate().try_for_each(|(place, item)| {
-        f.write_str(if place == 0 { "" } else { "; " })?;
+    items.iter().enumerate().try_for_each(|(index, item)| {
+        f.write_str(if index == 0 { "" } else { "; " })?;
         write_one(f, item)
     })
 }
 
-impl fmt::Display for State {
+impl fmt::Display for ActualServerState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            State::Committed(index) => write!(f, "committed {index}"),
-            State::Value(value) => f.write_str(value),
-            State::Log(last, applied) => write!(
+            ActualServerState::Committed(index) => write!(f, "committed {index}"),
+            ActualServerState::Value(value) => f.write_str(value),
+            ActualServerState::Log(last, applied) => write!(
                 f,
                 "log to {} of term {}, applied {applied}",
                 last.index, last.term
             ),
-            State::Terms(terms) if terms.is_empty() => f.write_str("an empty log"),
-            State::Terms(terms) => {
+            ActualServerState::Terms(terms) if terms.is_empty() => f.write_str("an empty log"),
+            ActualServerState::Terms(terms) => {
                 f.write_str("log")?;
                 terms.iter().try_for_each(|term| write!(f, " {term}"))
             }
-            State::Term(term) => write!(f, "term {term}"),
-            State::Voters(voters, stage) => {
+            ActualServerState::Term(term) => write!(f, "term {term}"),
+            ActualServerState::Voters(voters, stage) => {
                 f.write_str("voters")?;
                 voters.iter().try_for_each(|id| write!(f, " {id}"))?;
                 f.write_str(match stage {
-                    Stage::Committed => "",
-                    Stage::Uncommitted => ", not committed",
-                    Stage::Joint => ", joint",
+                    ConfigurationStatus::Committed => "",
+                    ConfigurationStatus::Uncommitted => ", not committed",
+                    ConfigurationStatus::Joint => ", joint",
                 })
             }
         }

@@ -7,7 +7,7 @@ use std::fmt;
 
 use raftworks_core::{ConfigurationError, Time};
 
-use super::syntax::Us;
+use super::syntax::DisplayMicros;
 
 /// The input that the parser expected at the position of an error.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -21,7 +21,7 @@ pub enum Expected {
     /// A value within the given bound.
     Within(Limit, u64),
     /// A time no later than the given end of the scenario.
-    BeforeTheEnd(Time),
+    NotAfter(Time),
     /// A valid configuration. The error explains why the given one is invalid.
     Members(ConfigurationError),
 }
@@ -188,8 +188,8 @@ impl fmt::Display for Expected {
                 let (before, after) = limit.words();
                 write!(f, "{before}{number}{after}")
             }
-            Expected::BeforeTheEnd(end) => {
-                let end = Us(end.0);
+            Expected::NotAfter(end) => {
+                let end = DisplayMicros(end.0);
                 write!(f, "a time before the scenario ends, {end} at the latest")
             }
             Expected::Members(error) => write!(f, "a valid configuration: {error}"),

@@ -6,8 +6,8 @@
 use super::error::ParseError;
 use super::keywords::{CLIENT_WORDS, LINK_WORDS};
 use super::lexer::Token;
-use super::syntax::{Words, line_of, lines};
-use super::{Scenario, Step};
+use super::syntax::{Quoted, lines, parse_line};
+use super::{Scenario, ScenarioStep};
 use crate::world::action::Action;
 
 /// Formats scenario text. Formatting is idempotent and does not change the scenario's meaning.
@@ -18,18 +18,18 @@ use crate::world::action::Action;
 pub fn format(text: &str) -> Result<String, ParseError> {
     Scenario::parse(text)?;
     let mut out = String::with_capacity(text.len());
-    let mut gap = false;
+    let mut pending_blank_line = false;
     for text in lines(text) {
-        let (alone, line) = line_of(text)?;
+        let (parsed, line) = parse_line(text)?;
         let mut tokens: Vec<&Token<'_>> = line.tokens().collect();
         if tokens.is_empty() && line.comment().is_none() {
-            gap = !out.is_empty();
+            pending_blank_line = !out.is_empty();
             continue;
         }
-        if std::mem::take(&mut gap) {
+        if std::mem::take(&mut pending_blank_line) {
             out.push('\n');
         }
-        put_in_order(&mut tokens, &alone);
+        sort_clauses(&mut tokens, &parsed);
         write_tokens(&mut out, &tokens);
         if let Some(comment) = line.comment() {
             out.push_str(if tokens.is_empty() { "" } else { "  " });
@@ -42,15 +42,16 @@ pub fn format(text: &str) -> Result<String, ParseError> {
 
 /// Sorts the clauses of a link or client line into canonical order. `parsed` is the result of
 /// parsing that line in isolation.
-fn put_in_order(tokens: &mut [&Token<'_>], alone: &Scenario) {
-    let sets_link = |step: &Step| matches!(step.order.action(), Some(Action::SetLink { .. }));
-    let (keys, first) = if !alone.cluster.clients.is_empty() {
+fn sort_clauses(tokens: &mut [&Token<'_>], parsed: &Scenario) {
+    let sets_link =
+        |step: &ScenarioStep| matches!(step.directive.action(), Some(Action::SetLink { .. }));
+    let (keys, first) = if !parsed.cluster.clients.is_empty() {
         (CLIENT_WORDS.to_vec(), 1)
-    } else if !alone.links.is_empty() || alone.steps.iter().any(sets_link) {
+    } else if !parsed.links.is_empty() || parsed.steps.iter().any(sets_link) {
         // Skip the selector after the arrow, which may have the same name as a clause keyword.
         let arrow = tokens
             .iter()
-            .position(|t| matches!(t, Token::Sign("->" | "<->")));
+            .position(|t| matches!(t, Token::Symbol("->" | "<->")));
         let keys = LINK_WORDS.map(|(word, _)| word);
         (keys.to_vec(), arrow.map_or(tokens.len(), |at| at + 2))
     } else {
@@ -65,10 +66,10 @@ fn put_in_order(tokens: &mut [&Token<'_>], alone: &Scenario) {
     for token in tail.iter().copied() {
         match (rank(token), clauses.last_mut()) {
             (None, Some((_, clause))) => clause.push(token),
-            (place, _) => clauses.push((place.unwrap_or_default(), vec![token])),
+            (position, _) => clauses.push((position.unwrap_or_default(), vec![token])),
         }
     }
-    clauses.sort_by_key(|(place, _)| *place);
+    clauses.sort_by_key(|(position, _)| *position);
     let ordered = clauses.into_iter().flat_map(|(_, clause)| clause);
     for (slot, token) in tail.iter_mut().zip(ordered) {
         *slot = token;
@@ -80,8 +81,8 @@ fn write_tokens(out: &mut String, tokens: &[&Token<'_>]) {
     let mut space = false;
     for token in tokens {
         let (before, after) = match token {
-            Token::Sign("=") => (false, false),
-            Token::Sign(":") => (false, true),
+            Token::Symbol("=") => (false, false),
+            Token::Symbol(":") => (false, true),
             _ => (true, true),
         };
         if space && before {
@@ -89,8 +90,8 @@ fn write_tokens(out: &mut String, tokens: &[&Token<'_>]) {
         }
         match token {
             Token::Word(word) => out.push_str(word),
-            Token::Sign(sign) => out.push_str(sign),
-            Token::Text(text) => out.push_str(&Words(text).to_string()),
+            Token::Symbol(sign) => out.push_str(sign),
+            Token::Text(text) => out.push_str(&Quoted(text).to_string()),
         }
         space = after;
     }

@@ -1,53 +1,53 @@
 //! Keyword tables of the scenario language, shared by the parser and the printer.
 
-use super::{Happening, HowOften, Topic};
+use super::{CaptionTopic, CountBound, TriggerKind};
 use crate::client::ReadMode;
-use crate::client::workload::Spread;
+use crate::client::workload::KeyDistribution;
 use crate::net::message::MessageKind;
 use crate::world::action::{Action, Selector};
-use crate::world::event::Reply;
+use crate::world::event::ReplyKind;
 use crate::world::settings::Limit;
 use raftworks_core::Index;
 
 /// Trigger keywords. `commit` and `apply` may be followed by a log index.
-pub(super) const HAPPENINGS: [(&str, Happening); 26] = [
-    ("election", Happening::Election),
-    ("split-vote", Happening::SplitVote),
-    ("vote", Happening::Vote),
-    ("vote-refused", Happening::VoteRefused),
-    ("leader", Happening::Leader),
-    ("step-down", Happening::StepDown),
-    ("append-refused", Happening::AppendRefused),
-    ("truncate", Happening::Truncate),
-    ("commit", Happening::Commit(Index(0))),
-    ("commit-withheld", Happening::CommitWithheld),
-    ("apply", Happening::Apply(Index(0))),
-    ("redirect", Happening::Redirect),
-    ("reply", Happening::Reply(None)),
-    ("give-up", Happening::GiveUp),
-    ("retry", Happening::Retry),
-    ("pre-vote", Happening::PreVote),
-    ("pre-vote-refused", Happening::PreVoteRefused),
-    ("configuration", Happening::Configuration),
-    ("fall-back", Happening::FallBack),
-    ("caught-up", Happening::CaughtUp),
-    ("transfer", Happening::Transfer),
-    ("snapshot", Happening::Snapshot),
-    ("install", Happening::Install),
-    ("read-refused", Happening::ReadRefused),
-    ("write-refused", Happening::WriteRefused),
-    ("regressed", Happening::Regressed),
+pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
+    ("election", TriggerKind::Election),
+    ("split-vote", TriggerKind::SplitVote),
+    ("vote", TriggerKind::Vote),
+    ("vote-refused", TriggerKind::VoteRefused),
+    ("leader", TriggerKind::Leader),
+    ("step-down", TriggerKind::StepDown),
+    ("append-refused", TriggerKind::AppendRefused),
+    ("truncate", TriggerKind::Truncate),
+    ("commit", TriggerKind::Commit(Index(0))),
+    ("commit-withheld", TriggerKind::CommitWithheld),
+    ("apply", TriggerKind::Apply(Index(0))),
+    ("redirect", TriggerKind::Redirect),
+    ("reply", TriggerKind::Reply(None)),
+    ("give-up", TriggerKind::GiveUp),
+    ("retry", TriggerKind::Retry),
+    ("pre-vote", TriggerKind::PreVote),
+    ("pre-vote-refused", TriggerKind::PreVoteRefused),
+    ("configuration", TriggerKind::Configuration),
+    ("fall-back", TriggerKind::FallBack),
+    ("caught-up", TriggerKind::CaughtUp),
+    ("transfer", TriggerKind::Transfer),
+    ("snapshot", TriggerKind::Snapshot),
+    ("install", TriggerKind::Install),
+    ("read-refused", TriggerKind::ReadRefused),
+    ("write-refused", TriggerKind::WriteRefused),
+    ("regressed", TriggerKind::Regressed),
 ];
 
 /// Kinds of reply that may follow the `reply` trigger.
-pub(super) const REPLIES: [(&str, Reply); 3] = [
-    ("done", Reply::Done),
-    ("unequal", Reply::Unequal),
-    ("value", Reply::Value),
+pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
+    ("done", ReplyKind::Done),
+    ("unequal", ReplyKind::Unequal),
+    ("value", ReplyKind::Value),
 ];
 
 /// Message kinds.
-pub(super) const KINDS: [(&str, MessageKind); 15] = [
+pub(super) const MESSAGE_KEYWORDS: [(&str, MessageKind); 15] = [
     ("vote-request", MessageKind::RequestVote),
     ("vote-reply", MessageKind::RequestVoteReply),
     ("append", MessageKind::AppendEntries),
@@ -123,11 +123,11 @@ pub(crate) const VERBS: [&str; 53] = [
 ];
 
 /// Returns the index of the action's keyword in [`VERBS`].
-pub(crate) fn verb_place(action: &Action) -> usize {
+pub(crate) fn verb_index(action: &Action) -> usize {
     let verb = action.verb();
-    let place = VERBS.iter().position(|known| *known == verb);
-    debug_assert!(place.is_some(), "every action begins with one of them");
-    place.unwrap_or_default()
+    let index = VERBS.iter().position(|known| *known == verb);
+    debug_assert!(index.is_some(), "every action begins with one of them");
+    index.unwrap_or_default()
 }
 
 /// Keywords that start a [`Fault`](crate::fault::Fault). `crash` also does if it specifies which
@@ -176,7 +176,7 @@ pub(super) const OPTIONS: [&str; 18] = [
 ];
 
 /// Settings that can be overridden per server.
-pub(super) const OWN: [&str; 9] = [
+pub(super) const OVERRIDES: [&str; 9] = [
     "election-timeout",
     "heartbeat",
     "pre-vote",
@@ -192,7 +192,7 @@ pub(super) const OWN: [&str; 9] = [
 pub(super) const LIMITS: [(&str, Limit); 11] = [
     ("command-bytes", Limit::CommandBytes),
     ("message-bytes", Limit::MessageBytes),
-    ("flight-bytes", Limit::FlightBytes),
+    ("flight-bytes", Limit::InFlightBytes),
     ("uncommitted-entries", Limit::UncommittedEntries),
     ("uncommitted-bytes", Limit::UncommittedBytes),
     ("log-entries", Limit::LogEntries),
@@ -224,10 +224,10 @@ pub(super) const LINK_WORDS: [(&str, u8); 8] = [
 ];
 
 /// Key distributions of a client workload.
-pub(super) const SPREADS: [(&str, Spread); 3] = [
-    ("uniform", Spread::Uniform),
-    ("zipf", Spread::Zipf),
-    ("hot", Spread::Hot),
+pub(super) const KEY_DISTRIBUTIONS: [(&str, KeyDistribution); 3] = [
+    ("uniform", KeyDistribution::Uniform),
+    ("zipf", KeyDistribution::Zipf),
+    ("hot", KeyDistribution::Hot),
 ];
 
 /// Clauses of a `client` line, in canonical order.
@@ -249,19 +249,19 @@ pub(super) const CLIENT_WORDS: [&str; 11] = [
 pub(super) const NOTHING: &str = "nothing";
 
 /// Keywords that start a directive other than an action.
-pub(super) const ORDERS: [&str; 5] = ["say", "ask", "remember", "invite", "name"];
+pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "remember", "invite", "name"];
 
 /// Caption topics.
-pub(super) const TOPICS: [(&str, Topic); 9] = [
-    ("writes", Topic::Writes),
-    ("messages", Topic::Messages),
-    ("patience", Topic::Patience),
-    ("votes", Topic::Votes),
-    ("terms", Topic::Terms),
-    ("logs", Topic::Logs),
-    ("values", Topic::Values),
-    ("links", Topic::Links),
-    ("members", Topic::Members),
+pub(super) const TOPICS: [(&str, CaptionTopic); 9] = [
+    ("writes", CaptionTopic::Writes),
+    ("messages", CaptionTopic::Messages),
+    ("patience", CaptionTopic::ElectionTimer),
+    ("votes", CaptionTopic::Votes),
+    ("terms", CaptionTopic::Terms),
+    ("logs", CaptionTopic::Logs),
+    ("values", CaptionTopic::Values),
+    ("links", CaptionTopic::Links),
+    ("members", CaptionTopic::Members),
 ];
 
 /// Keywords that start a line.
@@ -293,7 +293,7 @@ pub(super) const STATEMENTS: [&str; 24] = [
 ];
 
 /// Statements that may appear at most once.
-pub(super) const SINGLE: [&str; 13] = [
+pub(super) const UNIQUE_STATEMENTS: [&str; 13] = [
     "title",
     "about",
     "servers",
@@ -348,19 +348,19 @@ pub(super) const RESERVED: [&str; 17] = [
 ];
 
 /// Comparisons for event counts.
-pub(super) const COUNTS: [(&str, HowOften); 3] = [
-    ("exactly", HowOften::Exactly),
-    ("at-least", HowOften::AtLeast),
-    ("at-most", HowOften::AtMost),
+pub(super) const COUNTS: [(&str, CountBound); 3] = [
+    ("exactly", CountBound::Exactly),
+    ("at-least", CountBound::AtLeast),
+    ("at-most", CountBound::AtMost),
 ];
 
 /// Returns the keyword for a message kind.
-pub(crate) fn kind_word(kind: MessageKind) -> &'static str {
-    word_for(&KINDS, &kind)
+pub(crate) fn kind_keyword(kind: MessageKind) -> &'static str {
+    keyword_for(&MESSAGE_KEYWORDS, &kind)
 }
 
 /// Returns the keyword for `value` in the table `words`, or `?` if it has none.
-pub(super) fn word_for<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> &'static str {
+pub(super) fn keyword_for<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> &'static str {
     let known = words.iter().find(|(_, other)| other == value);
     known.map_or("?", |(word, _)| word)
 }

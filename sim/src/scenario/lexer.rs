@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use super::error::{ParseError, nearest, shorten};
 use super::expected_input::{Expected, Thing};
-use super::validate::{Mention, Mentioned};
+use super::validate::{Reference, ReferenceKind};
 
 /// A lexical token.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -18,37 +18,37 @@ pub(super) enum Token<'a> {
     /// The contents of a quoted string, with escapes resolved.
     Text(Cow<'a, str>),
     /// One of `= | : -> <->`.
-    Sign(&'static str),
+    Symbol(&'static str),
 }
 
 /// All symbols, longest first.
-const SIGNS: [&str; 5] = ["<->", "->", "=", "|", ":"];
+const SYMBOLS: [&str; 5] = ["<->", "->", "=", "|", ":"];
 
 /// The tokens of one line, with their columns and the parser's position.
 #[derive(Clone, Debug)]
-pub(super) struct Line<'a> {
+pub(super) struct TokenCursor<'a> {
     number: u32,
     tokens: Vec<(u32, Token<'a>)>,
     next: usize,
     /// The column after the last token.
     end: u32,
-    mentions: Vec<Mention>,
+    references: Vec<Reference>,
     /// The trailing comment, including its `#`.
     comment: Option<&'a str>,
     /// Keywords that could follow the last token, collected for autocompletion.
-    wanted: Vec<Cow<'static, str>>,
+    completions: Vec<Cow<'static, str>>,
 }
 
-impl<'a> Line<'a> {
-    pub(super) fn new(number: u32, text: &'a str) -> Result<Line<'a>, ParseError> {
-        let mut line = Line {
+impl<'a> TokenCursor<'a> {
+    pub(super) fn new(number: u32, text: &'a str) -> Result<TokenCursor<'a>, ParseError> {
+        let mut line = TokenCursor {
             number,
             tokens: Vec::new(),
             next: 0,
             end: 1,
-            mentions: Vec::new(),
+            references: Vec::new(),
             comment: None,
-            wanted: Vec::new(),
+            completions: Vec::new(),
         };
         let mut rest = text;
         let mut column = 1;
@@ -64,10 +64,13 @@ impl<'a> Line<'a> {
                     (Some(token), taken)
                 }
                 _ => {
-                    let sign = SIGNS.iter().find(|sign| rest.starts_with(**sign));
-                    let word = word_of(rest);
-                    let token = sign.map_or(Token::Word(word), |sign| Token::Sign(sign));
-                    (Some(token), sign.map_or(word.len(), |sign| sign.len()))
+                    let symbol = SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol));
+                    let word = leading_word(rest);
+                    let token = symbol.map_or(Token::Word(word), |symbol| Token::Symbol(symbol));
+                    (
+                        Some(token),
+                        symbol.map_or(word.len(), |symbol| symbol.len()),
+                    )
                 }
             };
             let start = column;
@@ -93,7 +96,7 @@ impl<'a> Line<'a> {
             column: column + characters as u32,
             found,
             expected: expected.into(),
-            nearest: None,
+            suggestion: None,
         };
         let mut text: Cow<'a, str> = Cow::Borrowed("");
         let opening = rest.chars().next().unwrap_or('"');
@@ -112,18 +115,18 @@ impl<'a> Line<'a> {
             if ends(c) {
                 return Ok((Token::Text(text), at + c.len_utf8()));
             }
-            let Some((place, (after, escaped))) = characters.next() else {
+            let Some((offset, (after, escaped))) = characters.next() else {
                 break;
             };
-            let meant = match escaped {
+            let unescaped = match escaped {
                 '"' | '\\' => escaped,
                 'n' => '\n',
                 'r' => '\r',
                 other => {
-                    return Err(error(place, Some(other.to_string()), Thing::Escape));
+                    return Err(error(offset, Some(other.to_string()), Thing::Escape));
                 }
             };
-            text.to_mut().push(meant);
+            text.to_mut().push(unescaped);
             start = after + escaped.len_utf8();
         }
         Err(error(rest.chars().count(), None, Thing::ClosingMark))
@@ -141,7 +144,7 @@ impl<'a> Line<'a> {
         }
     }
 
-    pub(super) fn is_done(&self) -> bool {
+    pub(super) fn is_at_end(&self) -> bool {
         self.next >= self.tokens.len()
     }
 
@@ -155,14 +158,14 @@ impl<'a> Line<'a> {
     }
 
     /// Records the most recently consumed word as a reference, for later validation.
-    pub(super) fn mention(&mut self, what: Mentioned) {
+    pub(super) fn record_reference(&mut self, kind: ReferenceKind) {
         let before = self.next.checked_sub(1);
         if let Some((column, Token::Word(word))) = before.and_then(|at| self.tokens.get(at)) {
-            self.mentions.push(Mention {
+            self.references.push(Reference {
                 line: self.number,
                 column: *column,
                 found: (*word).to_owned(),
-                what,
+                kind,
             });
         }
     }
@@ -178,20 +181,23 @@ impl<'a> Line<'a> {
     }
 
     /// Records `words` as completion candidates if the cursor is at the end of the line.
-    pub(super) fn want<W: Into<Cow<'static, str>>>(&mut self, words: impl IntoIterator<Item = W>) {
-        if self.is_done() {
-            self.wanted.extend(words.into_iter().map(Into::into));
+    pub(super) fn suggest<W: Into<Cow<'static, str>>>(
+        &mut self,
+        words: impl IntoIterator<Item = W>,
+    ) {
+        if self.is_at_end() {
+            self.completions.extend(words.into_iter().map(Into::into));
         }
     }
 
     /// Returns the keywords that could follow the last token.
-    pub(super) fn into_wanted(self) -> Vec<Cow<'static, str>> {
-        self.wanted
+    pub(super) fn into_completions(self) -> Vec<Cow<'static, str>> {
+        self.completions
     }
 
     /// Returns the recorded references.
-    pub(super) fn into_mentions(self) -> Vec<Mention> {
-        self.mentions
+    pub(super) fn into_references(self) -> Vec<Reference> {
+        self.references
     }
 
     /// Returns the next token if it is a word, without consuming it.
@@ -208,51 +214,51 @@ impl<'a> Line<'a> {
 
     /// Consumes the next token if it is `word`, and returns whether it was.
     pub(super) fn take_word(&mut self, word: &'static str) -> bool {
-        self.want([word]);
-        let is = self.peek_word() == Some(word);
-        if is {
+        self.suggest([word]);
+        let matched = self.peek_word() == Some(word);
+        if matched {
             self.skip();
         }
-        is
+        matched
     }
 
-    pub(super) fn take_sign(&mut self, sign: &str) -> bool {
-        let is = matches!(self.peek(), Some(Token::Sign(s)) if *s == sign);
-        if is {
+    pub(super) fn take_symbol(&mut self, symbol: &str) -> bool {
+        let matched = matches!(self.peek(), Some(Token::Symbol(s)) if *s == symbol);
+        if matched {
             self.skip();
         }
-        is
+        matched
     }
 
     /// Consumes `word`, or fails if the next token is anything else.
-    pub(super) fn need_word(&mut self, word: &'static str) -> Result<(), ParseError> {
+    pub(super) fn require_word(&mut self, word: &'static str) -> Result<(), ParseError> {
         if self.take_word(word) {
             return Ok(());
         }
         Err(self.expected(Expected::Word(word)))
     }
 
-    pub(super) fn need_sign(&mut self, sign: &'static str) -> Result<(), ParseError> {
-        if self.take_sign(sign) {
+    pub(super) fn require_symbol(&mut self, symbol: &'static str) -> Result<(), ParseError> {
+        if self.take_symbol(symbol) {
             return Ok(());
         }
-        Err(self.expected(Expected::Word(sign)))
+        Err(self.expected(Expected::Word(symbol)))
     }
 
     /// Consumes a word and converts it with `parse`. Fails with `expected` if that returns `None`.
-    pub(super) fn need<T>(
+    pub(super) fn require<T>(
         &mut self,
         expected: impl Into<Expected>,
-        read: impl FnOnce(&str) -> Option<T>,
+        parse: impl FnOnce(&str) -> Option<T>,
     ) -> Result<T, ParseError> {
-        let value = self.peek_word().and_then(read);
+        let value = self.peek_word().and_then(parse);
         let value = value.ok_or_else(|| self.expected(expected))?;
         self.skip();
         Ok(value)
     }
 
     /// Consumes a quoted string, or fails with `expected`.
-    pub(super) fn need_text(
+    pub(super) fn require_text(
         &mut self,
         expected: impl Into<Expected>,
     ) -> Result<String, ParseError> {
@@ -267,7 +273,7 @@ impl<'a> Line<'a> {
     }
 
     /// Consumes one of the keywords in `words` and returns its value, or fails with `expected`.
-    pub(super) fn need_one_of<T: Copy>(
+    pub(super) fn require_one_of<T: Copy>(
         &mut self,
         expected: Thing,
         words: &[(&'static str, T)],
@@ -282,8 +288,8 @@ impl<'a> Line<'a> {
     }
 
     /// Fails if any tokens remain.
-    pub(super) fn need_end(&self) -> Result<(), ParseError> {
-        if self.is_done() {
+    pub(super) fn require_end(&self) -> Result<(), ParseError> {
+        if self.is_at_end() {
             return Ok(());
         }
         Err(self.expected(Thing::EndOfLine))
@@ -302,10 +308,10 @@ impl<'a> Line<'a> {
             found: found.map(|(_, token)| match token {
                 Token::Word(word) => shorten(word),
                 Token::Text(text) => shorten(text),
-                Token::Sign(sign) => (*sign).to_owned(),
+                Token::Symbol(symbol) => (*symbol).to_owned(),
             }),
             expected,
-            nearest: None,
+            suggestion: None,
         }
     }
 
@@ -315,10 +321,10 @@ impl<'a> Line<'a> {
         expected: Thing,
         words: &[&'static str],
     ) -> ParseError {
-        self.want(words.iter().copied());
+        self.suggest(words.iter().copied());
         let found = self.peek_word().unwrap_or_default();
         ParseError {
-            nearest: nearest(found, words),
+            suggestion: nearest(found, words),
             ..self.expected(expected)
         }
     }
@@ -329,11 +335,11 @@ fn is_quotation_mark(c: char) -> bool {
     matches!(c, '"' | '\u{201c}' | '\u{201d}' | '\u{201e}')
 }
 
-fn word_of(rest: &str) -> &str {
+fn leading_word(rest: &str) -> &str {
     let ends = |&(at, c): &(usize, char)| {
         c.is_whitespace()
             || is_quotation_mark(c)
-            || SIGNS.iter().any(|sign| rest[at..].starts_with(sign))
+            || SYMBOLS.iter().any(|symbol| rest[at..].starts_with(symbol))
             || (c == '#' && at > 0)
     };
     let end = rest
@@ -341,6 +347,6 @@ fn word_of(rest: &str) -> &str {
         .find(ends)
         .map_or(rest.len(), |(at, _)| at);
     // Always consume at least one character, so that the lexer makes progress.
-    let least = rest.chars().next().map_or(0, char::len_utf8);
-    &rest[..end.max(least)]
+    let min_len = rest.chars().next().map_or(0, char::len_utf8);
+    &rest[..end.max(min_len)]
 }

@@ -48,21 +48,25 @@ use crate::check::safety::{Property, Violation};
 use crate::client::ClientId;
 use crate::net::link::LinkChange;
 use crate::world::action::{Action, Selector};
-use crate::world::event::Reply;
+use crate::world::event::ReplyKind;
 use crate::world::settings::ClusterSettings;
 
 pub use completion::{Completion, complete};
 pub use error::ParseError;
 #[cfg(feature = "json")]
 pub(crate) use error::nearest;
-pub use expectation_checker::{Judge, Verdict};
-pub use expectation_failure::{Instead, Seen, Stage, State};
+pub use expectation_checker::{ExpectationChecker, ExpectationResult};
+pub use expectation_failure::{
+    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
+};
 pub use expected_input::{Expected, Limit, Thing};
 pub use format::format;
-pub(crate) use keywords::{VERBS as ACTION_VERBS, kind_word, verb_place};
+pub(crate) use keywords::{VERBS as ACTION_VERBS, kind_keyword, verb_index};
 pub use runner::{Caption, Invitation};
-pub(crate) use scheduler::Script;
-pub use syntax::{MAX_TEXT_BYTES, OrOff, Percent, Us, parse_action, parse_run_action, parse_time};
+pub(crate) use scheduler::StepScheduler;
+pub use syntax::{
+    DisplayMicros, MAX_TEXT_BYTES, OrOff, Percent, parse_action, parse_run_action, parse_time,
+};
 pub use translation::Translation;
 
 /// A parsed scenario: cluster settings, steps and expectations.
@@ -71,7 +75,7 @@ pub struct Scenario {
     /// A short title.
     pub title: String,
     /// A summary of what the scenario demonstrates, in a sentence or two.
-    pub about: String,
+    pub description: String,
     /// The default seed.
     pub seed: u64,
     /// End time of a non-interactive run.
@@ -81,7 +85,7 @@ pub struct Scenario {
     /// Links whose initial settings differ from `cluster.link`.
     pub links: Vec<InitialLink>,
     /// The steps, in source order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ScenarioStep>,
     /// The assertions to check during the run.
     pub expectations: Vec<Expectation>,
     /// Translations of the user-facing text, in source order.
@@ -101,22 +105,22 @@ pub struct InitialLink {
 
 /// A scheduled line of a scenario, such as `at 1s crash leader`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Step {
+pub struct ScenarioStep {
     /// Source line number, starting at 1, or 0 for a generated step.
     pub line: u32,
     /// Whether the step is armed only after the preceding step has run.
     pub then: bool,
     /// The time or trigger that fires the step.
-    pub when: When,
+    pub when: Schedule,
     /// Additional delay after `when`, in microseconds.
     pub delay_us: u64,
     /// The directive to execute.
-    pub order: Order,
+    pub directive: Directive,
 }
 
 /// The time or trigger that fires a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum When {
+pub enum Schedule {
     /// At the given time, or immediately if that time has passed.
     At(Time),
     /// Periodically until the scenario ends.
@@ -134,7 +138,7 @@ pub enum When {
 
 /// The operation that a step performs.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Order {
+pub enum Directive {
     /// Performs an action on the cluster.
     Act(Action),
     /// Prompts the user to perform an action, and performs it automatically if they do not.
@@ -144,13 +148,13 @@ pub enum Order {
         /// The caption text.
         text: Arc<str>,
         /// The aspect of the cluster view to highlight while the caption is shown.
-        about: Option<Topic>,
+        about: Option<CaptionTopic>,
         /// An optional prediction. The user picks a server and is right if it matches this selector
         /// when the next caption appears.
         bet: Option<Selector>,
     },
     /// Asks the user a multiple-choice question.
-    Ask(Arc<Question>),
+    Ask(Arc<QuizQuestion>),
     /// Shows the lesson's one-sentence takeaway.
     Remember(Arc<str>),
     /// Binds a name to a set of servers, for use in later steps.
@@ -164,28 +168,28 @@ pub enum Order {
 
 /// A multiple-choice question that asks the user to predict what happens next.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Question {
+pub struct QuizQuestion {
     /// The question text.
     pub text: Arc<str>,
     /// The aspect of the cluster view to highlight while the question is shown.
-    pub about: Option<Topic>,
+    pub topic: Option<CaptionTopic>,
     /// Two to five possible answers, in source order.
     pub choices: Vec<String>,
     /// Index of the correct answer in `choices`.
-    pub right: usize,
+    pub correct_index: usize,
     /// Explanation of the correct answer.
-    pub because: String,
+    pub explanation: String,
 }
 
 /// The subject of a caption, which the cluster view highlights while the caption is shown.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Topic {
+pub enum CaptionTopic {
     /// Client requests and their responses.
     Writes,
     /// Messages between servers.
     Messages,
     /// Election timers.
-    Patience,
+    ElectionTimer,
     /// Vote requests and votes.
     Votes,
     /// The servers' current terms.
@@ -204,7 +208,7 @@ pub enum Topic {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Trigger {
     /// The kind of event to match.
-    pub what: Happening,
+    pub kind: TriggerKind,
     /// The servers at which the event must occur, or `None` for any server.
     pub at: Option<Selector>,
     /// The client that the event must involve, or `None` for any client.
@@ -213,7 +217,7 @@ pub struct Trigger {
 
 /// A kind of event that a step can wait for or an expectation can count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Happening {
+pub enum TriggerKind {
     /// A server starts an election.
     Election,
     /// A candidate's election ends without a winner and it starts another.
@@ -240,7 +244,7 @@ pub enum Happening {
     /// A server redirects a client to the leader.
     Redirect,
     /// A client request completes with the given kind of reply, or with any reply if `None`.
-    Reply(Option<Reply>),
+    Reply(Option<ReplyKind>),
     /// A client abandons a request without learning its outcome.
     GiveUp,
     /// A client's request times out and the client retries it.
@@ -277,12 +281,12 @@ pub struct Expectation {
     /// The condition to check.
     pub condition: Condition,
     /// The time or interval at which the condition is checked.
-    pub timing: Timing,
+    pub timing: TimeConstraint,
 }
 
 /// The time constraint of an expectation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Timing {
+pub enum TimeConstraint {
     /// The condition must hold at some point up to this time.
     By(Time),
     /// The condition must hold at this time.
@@ -310,21 +314,21 @@ pub enum Timing {
     },
 }
 
-impl Timing {
+impl TimeConstraint {
     /// Returns the deadline, or the end of the interval.
     pub fn end(self) -> Time {
-        let (Timing::By(end)
-        | Timing::At(end)
-        | Timing::Always { to: end, .. }
-        | Timing::Never { to: end, .. }
-        | Timing::During { to: end, .. }) = self;
+        let (TimeConstraint::By(end)
+        | TimeConstraint::At(end)
+        | TimeConstraint::Always { to: end, .. }
+        | TimeConstraint::Never { to: end, .. }
+        | TimeConstraint::During { to: end, .. }) = self;
         end
     }
 }
 
 /// The comparison between an actual and an expected event count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum HowOften {
+pub enum CountBound {
     /// The counts must be equal.
     Exactly,
     /// The expected count is a minimum.
@@ -343,7 +347,7 @@ pub enum Condition {
         /// The minimum commit index.
         index: Index,
         /// The servers to check.
-        at: Where,
+        at: ServerScope,
     },
     /// `key` has `value` in the state machines of the given servers.
     Value {
@@ -352,7 +356,7 @@ pub enum Condition {
         /// The expected value.
         value: String,
         /// The servers to check.
-        at: Where,
+        at: ServerScope,
     },
     /// A server's log consists of entries with exactly these terms.
     Log {
@@ -388,9 +392,9 @@ pub enum Condition {
     /// Any property has been violated.
     ViolatedAny,
     /// An event occurs a given number of times. Always paired with [`TimeConstraint::During`].
-    Happens {
+    EventCount {
         /// The comparison with `times`.
-        how_often: HowOften,
+        bound: CountBound,
         /// The expected number of occurrences.
         times: u32,
         /// The events to count.
@@ -400,7 +404,7 @@ pub enum Condition {
 
 /// The servers on which a condition must hold. A server that is down satisfies no condition.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Where {
+pub enum ServerScope {
     /// At least one of the selected servers.
     Any(Selector),
     /// All of the selected servers, of which there must be at least one.
@@ -411,11 +415,11 @@ pub enum Where {
     Majority,
 }
 
-impl Order {
+impl Directive {
     /// Returns the action that this directive performs or prompts the user to perform.
     pub fn action(&self) -> Option<&Action> {
         match self {
-            Order::Act(action) | Order::Invite(action) => Some(action),
+            Directive::Act(action) | Directive::Invite(action) => Some(action),
             _ => None,
         }
     }
@@ -437,7 +441,7 @@ impl Scenario {
     }
 
     /// Returns the violations that the scenario does not expect. These fail the run.
-    pub fn unexpected<'a>(
+    pub fn unexpected_violations<'a>(
         &self,
         violations: &'a [Violation],
     ) -> impl Iterator<Item = &'a Violation> {
@@ -451,7 +455,7 @@ impl Default for Scenario {
     fn default() -> Self {
         Scenario {
             title: String::new(),
-            about: String::new(),
+            description: String::new(),
             seed: 1,
             until: Time(10_000_000),
             cluster: ClusterSettings::default(),

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use raftworks_core::{ServerId, Time};
 
 use crate::node::host::Host;
-use crate::scenario::{Order, Question, Topic};
+use crate::scenario::{CaptionTopic, Directive, QuizQuestion};
 use crate::world::World;
 use crate::world::action::{Action, Author, Selector};
 use crate::world::event::EventKind;
@@ -19,9 +19,9 @@ pub struct Caption {
     /// The text to display.
     pub text: Arc<str>,
     /// The topic to highlight in the cluster view, if any.
-    pub about: Option<Topic>,
+    pub about: Option<CaptionTopic>,
     /// The quiz question that this caption asks, if any.
-    pub question: Option<Arc<Question>>,
+    pub question: Option<Arc<QuizQuestion>>,
     /// Asks the user to predict a server. The correct answers are the servers that this selector
     /// matches when the next caption appears.
     pub bet: Option<Selector>,
@@ -66,10 +66,10 @@ impl World {
         if self.next_time() != Some(due) {
             return None;
         }
-        let servers = self.choices(action);
+        let servers = self.eligible_targets(action);
         let possible = match action.target() {
             Some(_) => !servers.is_empty(),
-            None => self.can_do(action),
+            None => self.has_effect(action),
         };
         possible.then(|| Invitation {
             action: action.clone(),
@@ -81,20 +81,23 @@ impl World {
     ///
     /// It must be of the same kind, target one of the invited servers and have an effect. Details
     /// such as the value written may differ.
-    pub fn invites(&self, action: &Action) -> bool {
+    pub fn fulfills_invitation(&self, action: &Action) -> bool {
         let Some(wanted) = self.script.invited() else {
             return false;
         };
-        wanted.verb() == action.verb() && self.is_as_good(wanted, action) && self.can_do(action)
+        wanted.verb() == action.verb()
+            && self.is_equivalent(wanted, action)
+            && self.has_effect(action)
     }
 
     /// Returns the index and due time of the scenario step that `action` would replace.
-    pub(crate) fn line_left_out_for(&self, action: &Action) -> Option<(usize, Time)> {
-        let (due, place) = self.script.next()?;
-        self.invites(action).then_some((place, due))
+    pub(crate) fn step_replaced_by(&self, action: &Action) -> Option<(usize, Time)> {
+        let (due, step_index) = self.script.next()?;
+        self.fulfills_invitation(action)
+            .then_some((step_index, due))
     }
 
-    fn is_as_good(&self, wanted: &Action, action: &Action) -> bool {
+    fn is_equivalent(&self, wanted: &Action, action: &Action) -> bool {
         if let Some(who) = wanted.target() {
             let chosen = action.target().map_or_else(
                 || vec![self.clients[0].leader_hint],
@@ -124,66 +127,70 @@ impl World {
 
     /// Returns the action that the scenario performs if the user does not. If there is a choice of
     /// servers, it targets the first.
-    pub(super) fn own_choice(&self, action: Action) -> Action {
-        match self.choices(&action)[..] {
-            [first, _, ..] => action.aimed_at(first),
+    pub(super) fn default_action(&self, action: Action) -> Action {
+        match self.eligible_targets(&action)[..] {
+            [first, _, ..] => action.with_target(first),
             _ => action,
         }
     }
 
     /// Returns the selected servers on which the action would have an effect.
-    fn choices(&self, action: &Action) -> Vec<ServerId> {
+    fn eligible_targets(&self, action: &Action) -> Vec<ServerId> {
         let mut servers = action.target().map_or(Vec::new(), |who| self.resolve(&who));
-        servers.retain(|&server| self.can_do(&action.clone().aimed_at(server)));
+        servers.retain(|&server| self.has_effect(&action.clone().with_target(server)));
         servers
     }
 
     /// Returns whether the action would have an effect. Tries it on a clone of the world, to avoid
     /// duplicating each action's preconditions.
-    fn can_do(&self, action: &Action) -> bool {
-        let mut tried = self.clone();
-        tried.perform_action(action.clone(), Author::Reader);
-        matches!(tried.event.kind, EventKind::Acted { skipped: None, .. })
+    fn has_effect(&self, action: &Action) -> bool {
+        let mut trial = self.clone();
+        trial.perform_action(action.clone(), Author::User);
+        matches!(trial.event.kind, EventKind::Acted { skipped: None, .. })
     }
 
     /// Runs the scenario's next due step, which is one action or one caption.
-    pub(crate) fn go_on_with_script(&mut self) {
-        self.give_names();
+    pub(crate) fn run_script_step(&mut self) {
+        self.bind_names();
         self.event.kind = EventKind::Narrated;
         match self.script.take_due(self.now) {
-            Some(Order::Act(action)) => self.perform_action(action, Author::Scenario),
-            Some(Order::Invite(action)) => {
-                let action = self.own_choice(action);
+            Some(Directive::Act(action)) => self.perform_action(action, Author::Scenario),
+            Some(Directive::Invite(action)) => {
+                let action = self.default_action(action);
                 self.perform_action(action, Author::Scenario);
             }
-            Some(Order::Say { text, about, bet }) => {
-                self.tell(text, |caption| (caption.about, caption.bet) = (about, bet));
+            Some(Directive::Say { text, about, bet }) => {
+                self.show_caption(text, |caption| (caption.about, caption.bet) = (about, bet));
             }
-            Some(Order::Ask(question)) => self.tell(Arc::clone(&question.text), |caption| {
-                caption.about = question.about;
-                caption.question = Some(question);
-            }),
-            Some(Order::Remember(text)) => self.tell(text, |caption| caption.remember = true),
-            Some(Order::Name { .. }) | None => {}
+            Some(Directive::Ask(question)) => {
+                self.show_caption(Arc::clone(&question.text), |caption| {
+                    caption.about = question.topic;
+                    caption.question = Some(question);
+                })
+            }
+            Some(Directive::Remember(text)) => {
+                self.show_caption(text, |caption| caption.remember = true)
+            }
+            Some(Directive::Name { .. }) | None => {}
         }
     }
 
     /// Binds the server names that are due. They are resolved against the state after the previous
     /// event, so binding needs no event of its own.
-    pub(crate) fn give_names(&mut self) {
+    pub(crate) fn bind_names(&mut self) {
         while let Some((who, name)) = self.script.take_name(self.now) {
             let servers = self.resolve(&who);
             self.script.set_name(name, servers);
         }
     }
 
-    fn tell(&mut self, text: Arc<str>, with: impl FnOnce(&mut Caption)) {
+    fn show_caption(&mut self, text: Arc<str>, customize: impl FnOnce(&mut Caption)) {
         let bet = self.caption.take().and_then(|caption| caption.bet);
         // The user cannot pick a server that is down.
         let is_up = |id: &ServerId| self.host(*id).is_some_and(Host::is_up);
         let mut winners = bet.map_or(Vec::new(), |who| self.resolve(&who));
         winners.retain(is_up);
-        self.captions += 1;
+        self.caption_count += 1;
         let mut caption = Caption {
             text,
             about: None,
@@ -191,10 +198,10 @@ impl World {
             bet: None,
             winners,
             remember: false,
-            number: self.captions,
+            number: self.caption_count,
             time: self.now,
         };
-        with(&mut caption);
+        customize(&mut caption);
         self.caption = Some(caption);
     }
 }

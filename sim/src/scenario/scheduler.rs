@@ -9,13 +9,13 @@ use std::sync::Arc;
 
 use raftworks_core::{CommitReason, ElectionReason, Note, ServerId, Time};
 
-use super::{Happening, Order, Scenario, Step, Trigger, When};
+use super::{Directive, Scenario, ScenarioStep, Schedule, Trigger, TriggerKind};
 use crate::world::action::{Action, Selector};
-use crate::world::event::{Denial, Effect, Event};
+use crate::world::event::{Effect, Event, RequestRefusal};
 
 /// The pending steps of a scenario and the server names bound so far.
 #[derive(Clone, Debug)]
-pub(crate) struct Script {
+pub(crate) struct StepScheduler {
     scenario: Arc<Scenario>,
     /// Time and index of each scheduled step, sorted in descending order so that the next one is
     /// last.
@@ -25,22 +25,22 @@ pub(crate) struct Script {
     names: BTreeMap<String, Vec<ServerId>>,
 }
 
-impl Script {
-    pub(crate) fn new(scenario: Arc<Scenario>) -> Script {
-        let mut script = Script {
+impl StepScheduler {
+    pub(crate) fn new(scenario: Arc<Scenario>) -> StepScheduler {
+        let mut scheduler = StepScheduler {
             due: Vec::new(),
             armed: Vec::new(),
             names: BTreeMap::new(),
             scenario,
         };
-        let steps = script.scenario.steps.iter().enumerate();
+        let steps = scheduler.scenario.steps.iter().enumerate();
         // A `then` on the first step has no predecessor to wait for.
-        let free = steps.filter(|(place, step)| *place == 0 || !step.then);
-        let free: Vec<usize> = free.map(|(place, _)| place).collect();
-        for place in free {
-            script.arm(place, Time(0));
+        let initial = steps.filter(|(index, step)| *index == 0 || !step.then);
+        let initial: Vec<usize> = initial.map(|(index, _)| index).collect();
+        for index in initial {
+            scheduler.arm(index, Time(0));
         }
-        script
+        scheduler
     }
 
     /// Returns the time of the next scheduled step.
@@ -57,47 +57,47 @@ impl Script {
 
     /// Returns the scheduled steps with their times and indexes, and the steps that are waiting for
     /// a trigger.
-    pub(crate) fn upcoming(&self) -> (Vec<(Time, usize, Step)>, Vec<Step>) {
-        let step = |place: usize| self.scenario.steps.get(place).cloned();
+    pub(crate) fn upcoming(&self) -> (Vec<(Time, usize, ScenarioStep)>, Vec<ScenarioStep>) {
+        let step = |index: usize| self.scenario.steps.get(index).cloned();
         let due = self.due.iter().rev();
-        let due = due.filter_map(|&(time, place)| Some((time, place, step(place)?)));
-        let armed = self.armed.iter().filter_map(|&place| step(place));
+        let due = due.filter_map(|&(time, index)| Some((time, index, step(index)?)));
+        let armed = self.armed.iter().filter_map(|&index| step(index));
         (due.collect(), armed.collect())
     }
 
     /// Takes the next step's directive if it is due by `now`. Simultaneous steps run in source
     /// order.
-    pub(crate) fn take_due(&mut self, now: Time) -> Option<Order> {
+    pub(crate) fn take_due(&mut self, now: Time) -> Option<Directive> {
         let time = self.next_time()?;
         (time <= now).then(|| self.take_next(now))?
     }
 
     /// Takes the next scheduled step's directive, even if it is not due yet. Reschedules a
     /// repeating step and arms a following `then` step at `now`.
-    pub(crate) fn take_next(&mut self, now: Time) -> Option<Order> {
-        let (time, place) = self.due.pop()?;
+    pub(crate) fn take_next(&mut self, now: Time) -> Option<Directive> {
+        let (time, index) = self.due.pop()?;
         let scenario = Arc::clone(&self.scenario);
-        if let When::Every { every_us, .. } = scenario.steps.get(place)?.when {
+        if let Schedule::Every { every_us, .. } = scenario.steps.get(index)?.when {
             let next = time.after_us(every_us);
             if next <= scenario.until {
-                self.insert(next, place);
+                self.insert(next, index);
             }
         }
-        let order = &scenario.steps.get(place)?.order;
-        if *order == Order::Act(Action::TakeOver) {
-            self.forget_before(place);
+        let order = &scenario.steps.get(index)?.directive;
+        if *order == Directive::Act(Action::TakeOver) {
+            self.cancel_before(index);
         }
-        if scenario.steps.get(place + 1).is_some_and(|next| next.then) {
-            self.arm(place + 1, now);
+        if scenario.steps.get(index + 1).is_some_and(|next| next.then) {
+            self.arm(index + 1, now);
         }
         Some(order.clone())
     }
 
     /// Returns the action that the next scheduled step prompts the user to perform, if any.
     pub(crate) fn invited(&self) -> Option<&Action> {
-        let (_, place) = self.next()?;
-        match &self.scenario.steps.get(place)?.order {
-            Order::Invite(action) => Some(action),
+        let (_, index) = self.next()?;
+        match &self.scenario.steps.get(index)?.directive {
+            Directive::Invite(action) => Some(action),
             _ => None,
         }
     }
@@ -107,49 +107,52 @@ impl Script {
     }
 
     /// Cancels all remaining steps.
-    pub(crate) fn end(&mut self) {
-        self.forget_before(usize::MAX);
+    pub(crate) fn cancel_all(&mut self) {
+        self.cancel_before(usize::MAX);
     }
 
-    fn forget_before(&mut self, place: usize) {
-        self.due.retain(|&(_, other)| other >= place);
-        self.armed.retain(|&other| other >= place);
+    fn cancel_before(&mut self, index: usize) {
+        self.due.retain(|&(_, other)| other >= index);
+        self.armed.retain(|&other| other >= index);
     }
 
     /// Takes the next step if it is due and binds a name.
     pub(crate) fn take_name(&mut self, now: Time) -> Option<(Selector, String)> {
-        let (_, place) = self.next()?;
-        if !matches!(self.scenario.steps.get(place)?.order, Order::Name { .. }) {
+        let (_, index) = self.next()?;
+        if !matches!(
+            self.scenario.steps.get(index)?.directive,
+            Directive::Name { .. }
+        ) {
             return None;
         }
         match self.take_due(now)? {
-            Order::Name { who, name } => Some((who, name)),
+            Directive::Name { who, name } => Some((who, name)),
             _ => None,
         }
     }
 
-    fn arm(&mut self, place: usize, now: Time) {
+    fn arm(&mut self, index: usize, now: Time) {
         let scenario = Arc::clone(&self.scenario);
-        let Some(step) = scenario.steps.get(place) else {
+        let Some(step) = scenario.steps.get(index) else {
             return;
         };
         match step.when {
-            When::At(time) => self.set_due(place, time.max(now)),
-            When::Every { from, .. } => self.set_due(place, from.max(now)),
-            When::Now => self.set_due(place, now),
+            Schedule::At(time) => self.set_due(index, time.max(now)),
+            Schedule::Every { from, .. } => self.set_due(index, from.max(now)),
+            Schedule::Now => self.set_due(index, now),
             // The successor of a repeating step may still be armed from the previous repetition.
-            When::On(_) if self.armed.contains(&place) => {}
-            When::On(_) => self.armed.push(place),
+            Schedule::On(_) if self.armed.contains(&index) => {}
+            Schedule::On(_) => self.armed.push(index),
         }
     }
 
-    fn set_due(&mut self, place: usize, time: Time) {
-        let delay_us = self.scenario.steps[place].delay_us;
-        self.insert(time.after_us(delay_us), place);
+    fn set_due(&mut self, index: usize, time: Time) {
+        let delay_us = self.scenario.steps[index].delay_us;
+        self.insert(time.after_us(delay_us), index);
     }
 
-    fn insert(&mut self, time: Time, place: usize) {
-        let step = (time, place);
+    fn insert(&mut self, time: Time, index: usize) {
+        let step = (time, index);
         let before = self.due.partition_point(|other| *other > step);
         self.due.insert(before, step);
     }
@@ -160,21 +163,21 @@ impl Script {
         &mut self,
         event: &Event,
         now: Time,
-        meant_by: &dyn Fn(&Selector) -> Vec<ServerId>,
+        resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
     ) {
         if self.armed.is_empty() {
             return;
         }
         let scenario = Arc::clone(&self.scenario);
-        for place in std::mem::take(&mut self.armed) {
-            let fires = match &scenario.steps[place].when {
-                When::On(trigger) => self.matches(trigger, event, meant_by),
-                When::At(_) | When::Every { .. } | When::Now => true,
+        for index in std::mem::take(&mut self.armed) {
+            let fires = match &scenario.steps[index].when {
+                Schedule::On(trigger) => self.matches(trigger, event, resolve),
+                Schedule::At(_) | Schedule::Every { .. } | Schedule::Now => true,
             };
             if fires {
-                self.set_due(place, now);
+                self.set_due(index, now);
             } else {
-                self.armed.push(place);
+                self.armed.push(index);
             }
         }
     }
@@ -183,23 +186,25 @@ impl Script {
         &self,
         trigger: &Trigger,
         event: &Event,
-        meant_by: &dyn Fn(&Selector) -> Vec<ServerId>,
+        resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
     ) -> bool {
         let at = trigger.at.as_ref();
-        let here = |server| at.is_none_or(|who| self.means(who, server, meant_by));
-        happenings(trigger, event, here).next().is_some()
+        let matches_server = |server| at.is_none_or(|who| self.selects(who, server, resolve));
+        trigger_matches(trigger, event, matches_server)
+            .next()
+            .is_some()
     }
 
-    fn means(
+    fn selects(
         &self,
         who: &Selector,
         server: ServerId,
-        meant_by: &dyn Fn(&Selector) -> Vec<ServerId>,
+        resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
     ) -> bool {
         match who {
             Selector::Named(name) => self.named(name).is_some_and(|s| s.contains(&server)),
-            Selector::Several(all) => all.iter().any(|who| self.means(who, server, meant_by)),
-            who => meant_by(who).contains(&server),
+            Selector::Several(all) => all.iter().any(|who| self.selects(who, server, resolve)),
+            who => resolve(who).contains(&server),
         }
     }
 
@@ -213,94 +218,101 @@ impl Script {
     }
 }
 
-impl Happening {
+impl TriggerKind {
     /// Returns whether this kind of event involves a client or its request.
     pub(super) fn concerns_clients(self) -> bool {
         matches!(
             self,
-            Happening::Redirect
-                | Happening::Reply(_)
-                | Happening::GiveUp
-                | Happening::Retry
-                | Happening::ReadRefused
-                | Happening::WriteRefused
+            TriggerKind::Redirect
+                | TriggerKind::Reply(_)
+                | TriggerKind::GiveUp
+                | TriggerKind::Retry
+                | TriggerKind::ReadRefused
+                | TriggerKind::WriteRefused
         )
     }
 }
 
 /// Yields one item for each match of the trigger in `event`, at servers accepted by
 /// `matches_server`.
-pub(super) fn happenings<'a>(
-    Trigger { what, client, .. }: &Trigger,
+pub(super) fn trigger_matches<'a>(
+    Trigger { kind, client, .. }: &Trigger,
     event: &'a Event,
-    here: impl Fn(ServerId) -> bool + Copy + 'a,
+    matches_server: impl Fn(ServerId) -> bool + Copy + 'a,
 ) -> impl Iterator<Item = ()> + 'a {
-    let (what, client) = (*what, *client);
+    let (kind, client) = (*kind, *client);
     let notes = event.notes.iter();
-    let notes = notes.filter(move |(server, note)| happens(what, note) && here(*server));
+    let notes =
+        notes.filter(move |(server, note)| note_matches(kind, note) && matches_server(*server));
     let effects = event.effects.iter();
     let effects = effects.filter(move |effect| client.is_none() || effect.client() == client);
-    let effects = effects.filter(move |effect| match takes_effect(what, effect) {
-        Some(At::Server(server)) => here(server),
-        Some(At::Client) => true,
+    let effects = effects.filter(move |effect| match match_effect(kind, effect) {
+        Some(EffectLocation::Server(server)) => matches_server(server),
+        Some(EffectLocation::Client) => true,
         None => false,
     });
     notes.map(|_| ()).chain(effects.map(|_| ()))
 }
 
-fn happens(what: Happening, note: &Note) -> bool {
-    match (what, note) {
-        (Happening::SplitVote, Note::ElectionStarted { reason, .. }) => {
+fn note_matches(kind: TriggerKind, note: &Note) -> bool {
+    match (kind, note) {
+        (TriggerKind::SplitVote, Note::ElectionStarted { reason, .. }) => {
             *reason == ElectionReason::NoWinner
         }
-        (Happening::Commit(least), Note::CommitAdvanced { index, reason }) => {
-            *index >= least && *reason == CommitReason::Majority
+        (TriggerKind::Commit(min_index), Note::CommitAdvanced { index, reason }) => {
+            *index >= min_index && *reason == CommitReason::Majority
         }
-        (Happening::Election, Note::ElectionStarted { .. })
-        | (Happening::Vote, Note::VoteGranted { .. })
-        | (Happening::VoteRefused, Note::VoteRefused { .. })
-        | (Happening::Leader, Note::LeaderElected { .. })
-        | (Happening::StepDown, Note::SteppedDown { .. })
-        | (Happening::AppendRefused, Note::AppendRefused { .. })
-        | (Happening::Truncate, Note::EntriesRemoved { .. })
-        | (Happening::CommitWithheld, Note::CommitWithheld { .. })
-        | (Happening::PreVote, Note::PreElectionStarted { .. })
-        | (Happening::PreVoteRefused, Note::PreVoteRefused { .. })
-        | (Happening::Configuration, Note::ConfigurationCommitted { .. })
-        | (Happening::FallBack, Note::ConfigurationFellBack { .. })
-        | (Happening::CaughtUp, Note::CaughtUp { .. })
-        | (Happening::Transfer, Note::TransferStarted { .. })
-        | (Happening::Snapshot, Note::SnapshotTaken { .. })
-        | (Happening::Install, Note::SnapshotInstalled { .. })
-        | (Happening::Regressed, Note::FollowerRegressed { .. }) => true,
+        (TriggerKind::Election, Note::ElectionStarted { .. })
+        | (TriggerKind::Vote, Note::VoteGranted { .. })
+        | (TriggerKind::VoteRefused, Note::VoteRefused { .. })
+        | (TriggerKind::Leader, Note::LeaderElected { .. })
+        | (TriggerKind::StepDown, Note::SteppedDown { .. })
+        | (TriggerKind::AppendRefused, Note::AppendRefused { .. })
+        | (TriggerKind::Truncate, Note::EntriesRemoved { .. })
+        | (TriggerKind::CommitWithheld, Note::CommitWithheld { .. })
+        | (TriggerKind::PreVote, Note::PreElectionStarted { .. })
+        | (TriggerKind::PreVoteRefused, Note::PreVoteRefused { .. })
+        | (TriggerKind::Configuration, Note::ConfigurationCommitted { .. })
+        | (TriggerKind::FallBack, Note::ConfigurationFellBack { .. })
+        | (TriggerKind::CaughtUp, Note::CaughtUp { .. })
+        | (TriggerKind::Transfer, Note::TransferStarted { .. })
+        | (TriggerKind::Snapshot, Note::SnapshotTaken { .. })
+        | (TriggerKind::Install, Note::SnapshotInstalled { .. })
+        | (TriggerKind::Regressed, Note::FollowerRegressed { .. }) => true,
         _ => false,
     }
 }
 
 /// The participant at which an effect occurred.
-enum At {
+enum EffectLocation {
     Server(ServerId),
     Client,
 }
 
 /// Returns the location of `effect` if it matches `kind`.
-fn takes_effect(what: Happening, effect: &Effect) -> Option<At> {
-    match (what, effect) {
-        (Happening::Apply(least), Effect::Applied { server, last, .. }) => {
-            (*last >= least).then_some(At::Server(*server))
+fn match_effect(kind: TriggerKind, effect: &Effect) -> Option<EffectLocation> {
+    match (kind, effect) {
+        (TriggerKind::Apply(min_index), Effect::Applied { server, last, .. }) => {
+            (*last >= min_index).then_some(EffectLocation::Server(*server))
         }
-        (Happening::Redirect, Effect::Redirected { by, .. }) => Some(At::Server(*by)),
-        (Happening::ReadRefused, Effect::Refused { by, why, .. }) => {
-            matches!(why, Denial::Read(_)).then_some(At::Server(*by))
-        }
-        (Happening::WriteRefused, Effect::Refused { by, why, .. }) => {
-            (!matches!(why, Denial::Read(_))).then_some(At::Server(*by))
-        }
-        (Happening::Reply(wanted), Effect::Completed { reply, .. }) => wanted
+        (TriggerKind::Redirect, Effect::Redirected { by, .. }) => Some(EffectLocation::Server(*by)),
+        (
+            TriggerKind::ReadRefused,
+            Effect::Refused {
+                by, reason: why, ..
+            },
+        ) => matches!(why, RequestRefusal::Read(_)).then_some(EffectLocation::Server(*by)),
+        (
+            TriggerKind::WriteRefused,
+            Effect::Refused {
+                by, reason: why, ..
+            },
+        ) => (!matches!(why, RequestRefusal::Read(_))).then_some(EffectLocation::Server(*by)),
+        (TriggerKind::Reply(wanted), Effect::Completed { reply, .. }) => wanted
             .is_none_or(|wanted| wanted == *reply)
-            .then_some(At::Client),
-        (Happening::GiveUp, Effect::Abandoned { .. }) => Some(At::Client),
-        (Happening::Retry, Effect::Retried { to, .. }) => Some(At::Server(*to)),
+            .then_some(EffectLocation::Client),
+        (TriggerKind::GiveUp, Effect::Abandoned { .. }) => Some(EffectLocation::Client),
+        (TriggerKind::Retry, Effect::Retried { to, .. }) => Some(EffectLocation::Server(*to)),
         _ => None,
     }
 }

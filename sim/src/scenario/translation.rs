@@ -5,8 +5,8 @@
 
 use std::fmt::{self, Formatter};
 
-use super::syntax::Words;
-use super::{Order, Scenario};
+use super::syntax::Quoted;
+use super::{Directive, Scenario};
 
 /// A translation of one string in a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,24 +14,24 @@ pub struct Translation {
     /// Language code, such as `de`.
     pub language: String,
     /// The original string.
-    pub of: String,
+    pub source: String,
     /// The translated string.
     pub text: String,
 }
 
-impl Order {
+impl Directive {
     /// Returns the directive's user-facing strings, in source order.
     pub fn texts(&self) -> Vec<&str> {
         match self {
-            Order::Say { text, .. } | Order::Remember(text) => vec![text],
-            Order::Ask(question) => {
+            Directive::Say { text, .. } | Directive::Remember(text) => vec![text],
+            Directive::Ask(question) => {
                 let choices = question.choices.iter().map(String::as_str);
                 let mut texts = vec![&*question.text];
                 texts.extend(choices);
-                texts.push(&question.because);
+                texts.push(&question.explanation);
                 texts
             }
-            Order::Act(_) | Order::Invite(_) | Order::Name { .. } => Vec::new(),
+            Directive::Act(_) | Directive::Invite(_) | Directive::Name { .. } => Vec::new(),
         }
     }
 }
@@ -39,21 +39,21 @@ impl Order {
 impl Scenario {
     /// Returns all user-facing strings: the title, the description and the text of each step.
     pub fn texts(&self) -> impl Iterator<Item = &str> {
-        let steps = self.steps.iter().flat_map(|step| step.order.texts());
-        [self.title.as_str(), self.about.as_str()]
+        let steps = self.steps.iter().flat_map(|step| step.directive.texts());
+        [self.title.as_str(), self.description.as_str()]
             .into_iter()
             .chain(steps)
     }
 
     /// Returns `text` translated into `language`, or `text` itself if there is no translation.
-    pub fn in_language<'a>(&'a self, language: &str, text: &'a str) -> &'a str {
+    pub fn localize<'a>(&'a self, language: &str, text: &'a str) -> &'a str {
         self.translation(language, text).unwrap_or(text)
     }
 
     /// Returns the translation of `text` into `language`, if there is one.
     pub fn translation(&self, language: &str, text: &str) -> Option<&str> {
         let mut all = self.translations.iter();
-        let found = all.find(|known| known.language == language && known.of == text);
+        let found = all.find(|known| known.language == language && known.source == text);
         found.map(|known| known.text.as_str())
     }
 
@@ -62,7 +62,11 @@ impl Scenario {
         let Some(first) = texts.first() else {
             return Ok(());
         };
-        for known in self.translations.iter().filter(|known| known.of == *first) {
+        for known in self
+            .translations
+            .iter()
+            .filter(|known| known.source == *first)
+        {
             let language = &known.language;
             if texts
                 .iter()
@@ -72,7 +76,7 @@ impl Scenario {
             }
             write!(f, "in {}", known.language)?;
             for text in texts {
-                write!(f, " {}", Words(self.in_language(&known.language, text)))?;
+                write!(f, " {}", Quoted(self.localize(&known.language, text)))?;
             }
             writeln!(f)?;
         }

@@ -9,27 +9,27 @@ use raftworks_core::{ServerId, Time};
 use super::error::{ParseError, nearest, shorten};
 use super::expected_input::{Expected, Limit, Thing};
 use super::keywords::SELECTORS;
-use super::{Order, Scenario};
+use super::{Directive, Scenario};
 use crate::client::ClientId;
 use crate::security::attack::Attack;
 use crate::world::action::{Action, Selector};
 
 /// Maximum number of messages per millisecond that a repeating attack may send.
-const MOST_PER_MS: u64 = 100;
+const MAX_MESSAGES_PER_MS: u64 = 100;
 
 /// A token whose validity depends on other lines.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Mention {
+pub(super) struct Reference {
     pub(super) line: u32,
     pub(super) column: u32,
     /// Source text of the token.
     pub(super) found: String,
-    pub(super) what: Mentioned,
+    pub(super) kind: ReferenceKind,
 }
 
 /// The meaning of a [`Reference`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Mentioned {
+pub(super) enum ReferenceKind {
     /// A use of a name for a group of servers.
     Name,
     /// The definition of such a name.
@@ -52,77 +52,79 @@ pub(super) enum Mentioned {
 ///
 /// `unparsed` lists the first words of the lines that failed to parse. Checks that depend on those
 /// lines are skipped.
-pub(super) fn check(
+pub(super) fn validate(
     scenario: &Scenario,
-    mentions: &[Mention],
-    unread: &[&str],
+    references: &[Reference],
+    unparsed: &[&str],
 ) -> impl Iterator<Item = ParseError> {
-    let names = mentions.iter().filter(|m| m.what == Mentioned::NewName);
-    let names: Vec<&str> = names.map(|mention| mention.found.as_str()).collect();
-    let last_timer = |whose: Option<ServerId>| {
-        let whose = [
-            Mentioned::Heartbeat(whose),
-            Mentioned::ElectionTimeout(whose),
+    let names = references
+        .iter()
+        .filter(|m| m.kind == ReferenceKind::NewName);
+    let names: Vec<&str> = names.map(|reference| reference.found.as_str()).collect();
+    let last_timer = |server: Option<ServerId>| {
+        let server = [
+            ReferenceKind::Heartbeat(server),
+            ReferenceKind::ElectionTimeout(server),
         ];
-        mentions.iter().rfind(|m| whose.contains(&m.what))
+        references.iter().rfind(|m| server.contains(&m.kind))
     };
-    let known = |words: &[&str]| !words.iter().any(|word| unread.contains(word));
-    mentions.iter().filter_map(move |mention| {
-        let misfit = match mention.what {
-            Mentioned::Name => unknown_name(mention, &names),
-            Mentioned::Server(id) if known(&["servers"]) => unknown_server(id, scenario),
-            Mentioned::Client(id) if known(&["client"]) => unknown_client(id, scenario),
-            Mentioned::Every(every_us) if known(&["servers"]) => {
-                too_often(mention.line, every_us, scenario)
+    let known = |words: &[&str]| !words.iter().any(|word| unparsed.contains(word));
+    references.iter().filter_map(move |reference| {
+        let mismatch = match reference.kind {
+            ReferenceKind::Name => check_name(reference, &names),
+            ReferenceKind::Server(id) if known(&["servers"]) => check_server(id, scenario),
+            ReferenceKind::Client(id) if known(&["client"]) => check_client(id, scenario),
+            ReferenceKind::Every(every_us) if known(&["servers"]) => {
+                check_attack_rate(reference.line, every_us, scenario)
             }
-            Mentioned::Deadline(time) if known(&["until"]) => too_late(time, scenario),
-            Mentioned::Heartbeat(whose) | Mentioned::ElectionTimeout(whose)
+            ReferenceKind::Deadline(time) if known(&["until"]) => check_deadline(time, scenario),
+            ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server)
                 if known(&["heartbeat", "election-timeout"]) =>
             {
-                let is_last = last_timer(whose) == Some(mention);
-                let misfit = || misfit_of(mention, whose, scenario);
-                is_last.then(misfit).flatten()
+                let is_last = last_timer(server) == Some(reference);
+                let mismatch = || check_timers(reference, server, scenario);
+                is_last.then(mismatch).flatten()
             }
             _ => None,
         };
-        let (expected, nearest) = misfit?;
+        let (expected, nearest) = mismatch?;
         Some(ParseError {
-            line: mention.line,
-            column: mention.column,
-            found: Some(shorten(&mention.found)),
+            line: reference.line,
+            column: reference.column,
+            found: Some(shorten(&reference.found)),
             expected,
-            nearest,
+            suggestion: nearest,
         })
     })
 }
 
 /// The expected input and a suggested correction, or `None` if the reference is valid.
-type Misfit = Option<(Expected, Option<String>)>;
+type Mismatch = Option<(Expected, Option<String>)>;
 
-fn unknown_name(mention: &Mention, names: &[&str]) -> Misfit {
-    if names.contains(&mention.found.as_str()) {
+fn check_name(reference: &Reference, names: &[&str]) -> Mismatch {
+    if names.contains(&reference.found.as_str()) {
         return None;
     }
     let selectors = SELECTORS.iter().map(|&(word, _)| word);
     let known: Vec<&str> = names.iter().copied().chain(selectors).collect();
-    let nearest = nearest(&mention.found, &known);
+    let nearest = nearest(&reference.found, &known);
     Some((Thing::NamedServers.into(), nearest))
 }
 
-fn unknown_server(id: ServerId, scenario: &Scenario) -> Misfit {
+fn check_server(id: ServerId, scenario: &Scenario) -> Mismatch {
     let servers = scenario.cluster.servers;
     (id.0 > servers).then(|| ((Limit::Server, servers).into(), None))
 }
 
-fn unknown_client(id: ClientId, scenario: &Scenario) -> Misfit {
+fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
     let clients = scenario.cluster.clients.len() as u64;
     (u64::from(id.0) > clients).then(|| ((Limit::Client, clients).into(), None))
 }
 
 /// Rejects a repeating attack that would send enough messages to exhaust memory.
-fn too_often(line: u32, every_us: u64, scenario: &Scenario) -> Misfit {
+fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Mismatch {
     let step = scenario.steps.iter().find(|step| step.line == line)?;
-    let Some(Action::Attack(attack)) = step.order.action() else {
+    let Some(Action::Attack(attack)) = step.directive.action() else {
         return None;
     };
     let (Attack::Replay(message)
@@ -131,56 +133,66 @@ fn too_often(line: u32, every_us: u64, scenario: &Scenario) -> Misfit {
     else {
         return None;
     };
-    let messages = most_meant(&message.from, scenario) * most_meant(&message.to, scenario);
-    let least_ms = messages.div_ceil(MOST_PER_MS);
-    (every_us < least_ms * 1_000 && messages > 1).then(|| ((Limit::Pause, least_ms).into(), None))
+    let messages = max_matches(&message.from, scenario) * max_matches(&message.to, scenario);
+    let min_interval_ms = messages.div_ceil(MAX_MESSAGES_PER_MS);
+    (every_us < min_interval_ms * 1_000 && messages > 1)
+        .then(|| ((Limit::Pause, min_interval_ms).into(), None))
 }
 
 /// Returns an upper bound on the number of servers that `selector` matches.
-fn most_meant(who: &Selector, scenario: &Scenario) -> u64 {
+fn max_matches(selector: &Selector, scenario: &Scenario) -> u64 {
     let servers = scenario.cluster.servers;
-    let most = match who {
+    let max = match selector {
         Selector::Server(_)
         | Selector::Leader
         | Selector::Follower
         | Selector::Newest
         | Selector::Oldest => 1,
-        Selector::Several(all) => all.iter().map(|who| most_meant(who, scenario)).sum(),
+        Selector::Several(all) => all
+            .iter()
+            .map(|selector| max_matches(selector, scenario))
+            .sum(),
         Selector::Named(name) => {
-            let given = scenario.steps.iter().filter_map(|step| match &step.order {
-                Order::Name { who, name: known } if known == name => Some(who),
-                _ => None,
-            });
-            let plain = given.map(|who| match who {
+            let given = scenario
+                .steps
+                .iter()
+                .filter_map(|step| match &step.directive {
+                    Directive::Name {
+                        who: selector,
+                        name: known,
+                    } if known == name => Some(selector),
+                    _ => None,
+                });
+            let plain = given.map(|selector| match selector {
                 Selector::Named(_) | Selector::Several(_) => servers,
-                who => most_meant(who, scenario),
+                selector => max_matches(selector, scenario),
             });
             plain.max().unwrap_or(servers)
         }
         _ => servers,
     };
-    most.min(servers)
+    max.min(servers)
 }
 
-fn too_late(time: Time, scenario: &Scenario) -> Misfit {
+fn check_deadline(time: Time, scenario: &Scenario) -> Mismatch {
     let until = scenario.until;
-    (time > until).then_some((Expected::BeforeTheEnd(until), None))
+    (time > until).then_some((Expected::NotAfter(until), None))
 }
 
 /// Checks that the heartbeat interval is shorter than the minimum election timeout.
 ///
 /// The error is reported on the later of the two lines. A per-server override is checked against
 /// the settings that the server inherits.
-fn misfit_of(mention: &Mention, whose: Option<ServerId>, scenario: &Scenario) -> Misfit {
+fn check_timers(reference: &Reference, server: Option<ServerId>, scenario: &Scenario) -> Mismatch {
     let cluster = &scenario.cluster;
-    let fits = match whose.map(|id| cluster.config_of(id)) {
+    let is_valid = match server.map(|id| cluster.server_config(id)) {
         Some(own) => own.heartbeat_interval_us < own.election_timeout_min_us,
         None => cluster.heartbeat_us < cluster.election_timeout.min_us,
     };
-    if fits {
+    if is_valid {
         return None;
     }
-    let expected = if matches!(mention.what, Mentioned::Heartbeat(_)) {
+    let expected = if matches!(reference.kind, ReferenceKind::Heartbeat(_)) {
         Thing::ShortHeartbeat
     } else {
         Thing::LongTimeout

@@ -24,35 +24,35 @@ pub enum Attack {
         to: Selector,
     },
     /// Resends the most recently captured matching message.
-    Replay(Passing),
+    Replay(MessageFilter),
     /// Sends the most recently captured matching message to a different server. A message reflected
     /// to its sender appears to come from its original receiver.
     Redirect {
         /// The filter that selects the captured message.
-        message: Passing,
+        message: MessageFilter,
         /// The new receiver.
         to: Selector,
     },
     /// Tampers with all future matching messages in transit.
     Alter {
         /// The messages to tamper with.
-        message: Passing,
+        message: MessageFilter,
         /// The content to substitute.
-        lie: Lie,
+        forgery: Forgery,
     },
     /// Injects a message that no server sent.
     Forge {
         /// The message's kind, claimed sender and receiver.
-        message: Passing,
+        message: MessageFilter,
         /// The message's content.
-        lie: Lie,
+        forgery: Forgery,
     },
     /// Impersonates an administrator and asks the leader for a membership change.
     ForgeChange(MemberChange),
     /// Holds the most recently sent matching message.
-    Hold(Passing),
+    Hold(MessageFilter),
     /// Releases the oldest matching message that is being held.
-    Release(Passing),
+    Release(MessageFilter),
     /// Steals the servers' current keys, which work until the next key rotation.
     StealKeys(Selector),
     /// Rotates the keys of all members.
@@ -61,7 +61,7 @@ pub enum Attack {
 
 impl Attack {
     /// Returns whether the attack replays, redirects, alters or forges a message.
-    pub fn is_lie(&self) -> bool {
+    pub fn is_tampering(&self) -> bool {
         matches!(
             self,
             Attack::Replay(_)
@@ -75,7 +75,7 @@ impl Attack {
 
 /// A filter that matches messages by kind, sender and receiver.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Passing {
+pub struct MessageFilter {
     /// The message kind.
     pub kind: MessageKind,
     /// The sending servers.
@@ -87,7 +87,7 @@ pub struct Passing {
 /// The false content of a forged or altered message. Unspecified fields take the values that the
 /// receiver is most likely to accept.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Lie {
+pub struct Forgery {
     /// The term that the sender appears to be in.
     pub term: Option<Term>,
     /// The key and value of a write to plant in the log.
@@ -98,7 +98,7 @@ pub struct Lie {
 
 /// The way in which an attacker produced a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Trick {
+pub enum Tampering {
     /// A captured message was resent.
     Replayed,
     /// A captured message was sent to a different receiver.
@@ -110,7 +110,7 @@ pub enum Trick {
 }
 
 /// The message kinds that an attacker can forge.
-pub const FORGED_KINDS: [MessageKind; 7] = [
+pub const FORGEABLE_KINDS: [MessageKind; 7] = [
     MessageKind::RequestVote,
     MessageKind::RequestVoteReply,
     MessageKind::AppendEntries,
@@ -120,7 +120,7 @@ pub const FORGED_KINDS: [MessageKind; 7] = [
     MessageKind::TimeoutNow,
 ];
 
-impl Lie {
+impl Forgery {
     fn payload(&self) -> Option<Payload<Command>> {
         let (key, value) = self.entry.as_ref()?;
         // No client submitted this command.
@@ -132,7 +132,7 @@ impl Lie {
     ///
     /// The state of `receiver` stands in for everything that the attacker could have learned by
     /// eavesdropping.
-    pub(crate) fn tell(
+    pub(crate) fn forge(
         &self,
         kind: MessageKind,
         (from, to): (ServerId, ServerId),
@@ -229,7 +229,7 @@ impl Lie {
 
 /// The most recently captured message of one kind on one directed link.
 #[derive(Clone, Debug)]
-pub(crate) struct Overheard {
+pub(crate) struct CapturedMessage {
     pub(crate) message: Message<Command>,
     pub(crate) seal: Option<Seal>,
 }

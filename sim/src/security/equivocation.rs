@@ -11,21 +11,21 @@ use std::fmt;
 use raftworks_core::{Body, Entry, Index, Message, Payload, ServerId, Term, Time};
 
 use crate::node::command::Command;
-use crate::replay::event_hash::hash_of;
+use crate::replay::event_hash::payload_hash;
 
 /// Maximum number of votes, and of entries, to retain. Those from the oldest terms are evicted
 /// first.
-const REMEMBERED: usize = 1_000;
+const MAX_RETAINED_STATEMENTS: usize = 1_000;
 
 /// Evidence that a server signed two contradictory messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Proof {
+pub struct EquivocationProof {
     /// Server that signed both messages.
     pub culprit: ServerId,
     /// Term of both messages.
     pub term: Term,
     /// Contradiction between the messages.
-    pub said: Said,
+    pub equivocation: Equivocation,
     /// Index of the event that delivered the second message.
     pub event: u64,
     /// Virtual time of that event.
@@ -34,85 +34,93 @@ pub struct Proof {
 
 /// A contradiction between two signed messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Said {
+pub enum Equivocation {
     /// The server voted for both of these candidates.
     Votes(ServerId, ServerId),
     /// The server sent two different entries for this index.
     Entries(Index),
 }
 
-impl fmt::Display for Proof {
+impl fmt::Display for EquivocationProof {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Proof { culprit, term, .. } = self;
+        let EquivocationProof { culprit, term, .. } = self;
         write!(f, "server {culprit} signed that in term {term} ")?;
-        match self.said {
-            Said::Votes(one, other) => {
+        match self.equivocation {
+            Equivocation::Votes(one, other) => {
                 write!(f, "it votes for server {one} and for server {other}")
             }
-            Said::Entries(index) => write!(f, "entry {index} has two different values"),
+            Equivocation::Entries(index) => write!(f, "entry {index} has two different values"),
         }
     }
 }
 
 /// Tracks signed votes and entries, and collects proofs of equivocation.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Statements {
+pub(crate) struct EquivocationDetector {
     votes: BTreeMap<(Term, ServerId), ServerId>,
     entries: BTreeMap<(Term, ServerId, Index), u64>,
-    proofs: Vec<Proof>,
+    proofs: Vec<EquivocationProof>,
 }
 
-impl Statements {
-    pub(crate) fn proofs(&self) -> &[Proof] {
+impl EquivocationDetector {
+    pub(crate) fn proofs(&self) -> &[EquivocationProof] {
         &self.proofs
     }
 
     /// Records a delivered message whose signature is valid.
-    pub(crate) fn hear(&mut self, message: &Message<Command>, event: u64, time: Time) {
+    pub(crate) fn on_signed_message(&mut self, message: &Message<Command>, event: u64, time: Time) {
         let (culprit, term) = (message.from, message.term);
-        let said = match &message.body {
-            Body::RequestVoteReply { granted: true } => self.voted(term, culprit, message.to),
+        let equivocation = match &message.body {
+            Body::RequestVoteReply { granted: true } => self.record_vote(term, culprit, message.to),
             // A `RequestVote` request implies that the candidate voted for itself.
-            Body::RequestVote { .. } => self.voted(term, culprit, culprit),
+            Body::RequestVote { .. } => self.record_vote(term, culprit, culprit),
             Body::AppendEntries { entries, .. } => {
                 let own = entries.iter().filter(|entry| entry.term == term);
-                own.fold(None, |said, entry| said.or(self.sent(culprit, entry)))
+                own.fold(None, |equivocation, entry| {
+                    equivocation.or(self.record_entry(culprit, entry))
+                })
             }
             _ => None,
         };
-        let known = |proof: &Proof| proof.culprit == culprit && proof.term == term;
-        if let Some(said) = said
-            && !self.proofs.iter().any(known)
+        let is_duplicate =
+            |proof: &EquivocationProof| proof.culprit == culprit && proof.term == term;
+        if let Some(equivocation) = equivocation
+            && !self.proofs.iter().any(is_duplicate)
         {
-            self.proofs.push(Proof {
+            self.proofs.push(EquivocationProof {
                 culprit,
                 term,
-                said,
+                equivocation,
                 event,
                 time,
             });
         }
     }
 
-    fn voted(&mut self, term: Term, voter: ServerId, candidate: ServerId) -> Option<Said> {
+    fn record_vote(
+        &mut self,
+        term: Term,
+        voter: ServerId,
+        candidate: ServerId,
+    ) -> Option<Equivocation> {
         let first = *self.votes.entry((term, voter)).or_insert(candidate);
-        if self.votes.len() > REMEMBERED {
+        if self.votes.len() > MAX_RETAINED_STATEMENTS {
             self.votes.pop_first();
         }
-        (first != candidate).then_some(Said::Votes(first, candidate))
+        (first != candidate).then_some(Equivocation::Votes(first, candidate))
     }
 
-    fn sent(&mut self, leader: ServerId, entry: &Entry<Command>) -> Option<Said> {
+    fn record_entry(&mut self, leader: ServerId, entry: &Entry<Command>) -> Option<Equivocation> {
         if entry.payload == Payload::Omitted {
             // Omitting the payload for a witness does not contradict the full entry.
             return None;
         }
-        let hash = hash_of(&entry.payload);
-        let place = (entry.term, leader, entry.index);
-        let first = *self.entries.entry(place).or_insert(hash);
-        if self.entries.len() > REMEMBERED {
+        let hash = payload_hash(&entry.payload);
+        let key = (entry.term, leader, entry.index);
+        let first = *self.entries.entry(key).or_insert(hash);
+        if self.entries.len() > MAX_RETAINED_STATEMENTS {
             self.entries.pop_first();
         }
-        (first != hash).then_some(Said::Entries(entry.index))
+        (first != hash).then_some(Equivocation::Entries(entry.index))
     }
 }

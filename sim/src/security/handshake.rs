@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 
 use raftworks_core::{ServerId, Time};
 
-use crate::net::message::{Address, Fate, MessageId, Packet};
+use crate::net::message::{Address, DeliveryOutcome, MessageId, Packet};
 use crate::security::protection::Protection;
 use crate::world::World;
 
 /// The time after which an unanswered handshake is retried. The retry is triggered by the next
 /// outgoing message.
-const PATIENCE_US: u64 = 100_000;
+const HANDSHAKE_TIMEOUT_US: u64 = 100_000;
 
 /// The handshake state of each pair of servers, keyed with the lower ID first.
 #[derive(Clone, Debug, Default)]
@@ -23,8 +23,8 @@ pub(super) struct Handshakes(BTreeMap<(ServerId, ServerId), Handshake>);
 #[derive(Clone, Debug)]
 struct Handshake {
     /// The key generation and the two servers' incarnations for which the handshake is valid.
-    of: (u32, [u32; 2]),
-    asked_at: Time,
+    epoch: (u32, [u32; 2]),
+    started_at: Time,
     is_done: bool,
     waiting: Vec<MessageId>,
 }
@@ -46,31 +46,39 @@ impl World {
             return;
         };
         let pair = pair(ends);
-        let starts = [pair.0, pair.1].map(|id| self.host(id).map_or(0, |host| host.incarnation));
+        let incarnations =
+            [pair.0, pair.1].map(|id| self.host(id).map_or(0, |host| host.incarnation));
         let now = self.now;
-        let Some(wire) = &mut self.wire else { return };
-        let of = (wire.keys.renewed, starts);
-        let known = wire.handshakes.0.get(&pair).filter(|it| it.of == of);
-        if known.is_some_and(|it| it.is_done) {
+        let Some(security) = &mut self.security else {
+            return;
+        };
+        let epoch = (security.keys.generation, incarnations);
+        let existing = security
+            .handshakes
+            .0
+            .get(&pair)
+            .filter(|it| it.epoch == epoch);
+        if existing.is_some_and(|it| it.is_done) {
             return;
         }
-        let is_asked = known.is_some_and(|it| now.0 < it.asked_at.0 + PATIENCE_US);
-        if !is_asked {
+        let in_progress = existing.is_some_and(|it| now.0 < it.started_at.0 + HANDSHAKE_TIMEOUT_US);
+        if !in_progress {
             let fresh = Handshake {
-                of,
-                asked_at: now,
+                epoch,
+                started_at: now,
                 is_done: false,
                 waiting: Vec::new(),
             };
-            let before = wire.handshakes.0.insert(pair, fresh);
+            let before = security.handshakes.0.insert(pair, fresh);
             for id in before.into_iter().flat_map(|it| it.waiting) {
-                self.give_up_waiting(id);
+                self.drop_held_message(id);
             }
             let (from, to) = (Address::Server(ends.0), Address::Server(ends.1));
-            self.launch(from, to, Packet::Key { is_reply: false });
+            self.send_packet(from, to, Packet::Key { is_reply: false });
         }
-        let wire = self.wire.as_mut();
-        if let Some(handshake) = wire.and_then(|wire| wire.handshakes.0.get_mut(&pair)) {
+        let security = self.security.as_mut();
+        if let Some(handshake) = security.and_then(|security| security.handshakes.0.get_mut(&pair))
+        {
             handshake.waiting.push(id);
         }
         self.hold_message(slot);
@@ -78,14 +86,14 @@ impl World {
 
     /// Handles a handshake message: answers a request, or completes the handshake and releases the
     /// held messages.
-    pub(crate) fn exchange_key(&mut self, message: MessageId, is_reply: bool) {
+    pub(crate) fn on_handshake_message(&mut self, message: MessageId, is_reply: bool) {
         if !is_reply {
-            return self.launch(message.to, message.from, Packet::Key { is_reply: true });
+            return self.send_packet(message.to, message.from, Packet::Key { is_reply: true });
         }
-        let (Some(ends), Some(wire)) = (message.servers(), &mut self.wire) else {
+        let (Some(ends), Some(security)) = (message.servers(), &mut self.security) else {
             return;
         };
-        let Some(handshake) = wire.handshakes.0.get_mut(&pair(ends)) else {
+        let Some(handshake) = security.handshakes.0.get_mut(&pair(ends)) else {
             return;
         };
         handshake.is_done = true;
@@ -97,14 +105,14 @@ impl World {
     }
 
     /// Drops a message that was held for a handshake that has timed out or become obsolete.
-    fn give_up_waiting(&mut self, id: MessageId) {
+    fn drop_held_message(&mut self, id: MessageId) {
         let now = self.now;
         let slot = self.queue.find(id);
         let flight = slot.and_then(|slot| self.queue.get_mut(slot));
         if let (Some(slot), Some(flight)) = (slot, flight)
             && flight.held_at.take().is_some()
         {
-            (flight.fate, flight.ends_at) = (Fate::Lost, now);
+            (flight.outcome, flight.ends_at) = (DeliveryOutcome::Lost, now);
             self.queue.reschedule(slot);
         }
     }
@@ -144,7 +152,7 @@ mod tests {
     const KEYS: [MessageKind; 2] = [MessageKind::KeyRequest, MessageKind::KeyReply];
 
     #[test]
-    fn nothing_arrives_before_there_is_a_key() {
+    fn handshake_precedes_all_other_messages() {
         let text = "servers 5\nuntil 3s\noption protection encryption\nduplicate 50%\n\n\
                     at 1s crash 1\nat 1.1s restart 1\nat 2s renew-keys\n";
         let at_first = arrivals(text, 0);
@@ -167,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_no_answer_asks_again() {
+    fn unanswered_handshake_is_retried() {
         let text = "servers 3\nuntil 3s\noption protection signatures\n\nat 0s cut all -> all\nat 1s heal\n";
         let arrivals = arrivals(text, 0);
         assert!(

@@ -16,11 +16,11 @@ use crate::world::event::LossReason;
 pub enum Protection {
     /// No protection, as in the paper.
     #[default]
-    Nothing,
+    Off,
     /// Each message is authenticated with a key shared by its sender and receiver (HMAC-SHA-256).
-    Keys,
+    Mac,
     /// Each message has a sequence number, which is accepted only once (RFC 4303, section 3.4.3).
-    Numbers,
+    AntiReplay,
     /// Messages are encrypted (ChaCha20-Poly1305), and expired ones are rejected.
     Encryption,
     /// Messages are signed (Ed25519), which makes equivocation provable.
@@ -29,24 +29,24 @@ pub enum Protection {
 
 /// All protection levels, from weakest to strongest.
 pub const PROTECTIONS: [Protection; 5] = [
-    Protection::Nothing,
-    Protection::Keys,
-    Protection::Numbers,
+    Protection::Off,
+    Protection::Mac,
+    Protection::AntiReplay,
     Protection::Encryption,
     Protection::Signatures,
 ];
 
 /// Grace period after a key rotation, in which the previous keys remain valid for messages in
 /// flight.
-const OVERLAP_US: u64 = 100_000;
+const KEY_GRACE_PERIOD_US: u64 = 100_000;
 
 impl Protection {
     /// Returns the keyword for this level in scenario files.
     pub const fn name(self) -> &'static str {
         match self {
-            Protection::Nothing => "off",
-            Protection::Keys => "keys",
-            Protection::Numbers => "numbers",
+            Protection::Off => "off",
+            Protection::Mac => "keys",
+            Protection::AntiReplay => "numbers",
             Protection::Encryption => "encryption",
             Protection::Signatures => "signatures",
         }
@@ -58,8 +58,8 @@ impl Protection {
     /// `cargo run --release -p raftworks-labs --example sealing`.
     pub const fn cost_us(self) -> u64 {
         match self {
-            Protection::Nothing => 0,
-            Protection::Keys | Protection::Numbers => 2,
+            Protection::Off => 0,
+            Protection::Mac | Protection::AntiReplay => 2,
             Protection::Encryption => 5,
             Protection::Signatures => 180,
         }
@@ -72,62 +72,62 @@ pub struct Seal {
     /// Protection level at the time of sending.
     pub protection: Protection,
     /// Sender and receiver that the seal is bound to.
-    pub ends: (ServerId, ServerId),
+    pub endpoints: (ServerId, ServerId),
     /// Generation of the keys used, starting at 0.
-    pub keys: u32,
+    pub key_generation: u32,
     /// Sequence number on this direction of the link.
-    pub number: u64,
+    pub sequence: u64,
     /// Time at which the message was sealed.
     pub time: Time,
     /// Whether the message is unaltered and was sealed by a holder of the keys.
-    pub fits: bool,
+    pub intact: bool,
 }
 
 /// Key generation, sequence numbers and rate limits for all links.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Keys {
+pub(crate) struct SecureChannels {
     /// Current key generation, which equals the number of rotations so far.
-    pub(crate) renewed: u32,
-    renewed_at: Time,
-    links: BTreeMap<(ServerId, ServerId), Numbers>,
+    pub(crate) generation: u32,
+    rotated_at: Time,
+    links: BTreeMap<(ServerId, ServerId), ChannelState>,
 }
 
 /// Sequence numbers, replay window and rate limit for one direction of a link.
 #[derive(Clone, Copy, Debug, Default)]
-struct Numbers {
-    given: u64,
+struct ChannelState {
+    last_sent: u64,
     highest: u64,
     /// Replay window: bit `i` is set if sequence number `highest - i` has been received.
-    seen: u64,
+    replay_window: u64,
     /// Time until which the sender has used up its rate limit.
     used_until: Time,
 }
 
 /// A server's requirements for incoming messages.
-pub(crate) struct Door {
+pub(crate) struct ReceiverPolicy {
     pub(crate) protection: Protection,
     /// Maximum age of a message, in microseconds.
-    pub(crate) fresh_us: u64,
+    pub(crate) max_age_us: u64,
     /// Maximum number of messages per second from each peer, if limited.
-    pub(crate) most: Option<u64>,
+    pub(crate) rate_limit: Option<u64>,
 }
 
 /// Burst size of the rate limiter, expressed as a duration at the permitted rate.
 const BURST_US: u64 = 100_000;
 
-impl Numbers {
+impl ChannelState {
     /// Records a sequence number and returns whether it is new. Numbers older than the window are
     /// rejected, since they may be replays.
-    fn take(&mut self, number: u64) -> bool {
-        if number > self.highest {
-            let further = number - self.highest;
-            self.seen = self.seen.checked_shl(further as u32).unwrap_or(0) | 1;
-            self.highest = number;
+    fn accept_sequence(&mut self, sequence: u64) -> bool {
+        if sequence > self.highest {
+            let shift = sequence - self.highest;
+            self.replay_window = self.replay_window.checked_shl(shift as u32).unwrap_or(0) | 1;
+            self.highest = sequence;
             return true;
         }
-        let bit = 1_u64.checked_shl((self.highest - number) as u32);
-        let first = bit.is_some_and(|bit| self.seen & bit == 0);
-        self.seen |= bit.unwrap_or(0);
+        let bit = 1_u64.checked_shl((self.highest - sequence) as u32);
+        let first = bit.is_some_and(|bit| self.replay_window & bit == 0);
+        self.replay_window |= bit.unwrap_or(0);
         first
     }
 
@@ -135,89 +135,92 @@ impl Numbers {
     /// one was available.
     ///
     /// Heartbeats need no separate allowance, because every message from a leader acts as one.
-    fn has_room(&mut self, most: u64, now: Time) -> bool {
-        let takes_us = 1_000_000 / most.max(1);
-        let used_until = self.used_until.max(now).after_us(takes_us);
-        let has_room = used_until.0 <= now.0 + BURST_US.max(takes_us);
-        if has_room {
+    fn within_rate_limit(&mut self, rate_limit: u64, now: Time) -> bool {
+        let interval_us = 1_000_000 / rate_limit.max(1);
+        let used_until = self.used_until.max(now).after_us(interval_us);
+        let within_rate_limit = used_until.0 <= now.0 + BURST_US.max(interval_us);
+        if within_rate_limit {
             self.used_until = used_until;
         }
-        has_room
+        within_rate_limit
     }
 }
 
-impl Keys {
+impl SecureChannels {
     /// Rotates the keys of all participating servers.
-    pub(crate) fn renew(&mut self, now: Time) {
-        self.renewed += 1;
-        self.renewed_at = now;
+    pub(crate) fn rotate_keys(&mut self, now: Time) {
+        self.generation += 1;
+        self.rotated_at = now;
     }
 
     /// Seals an outgoing message with the current keys and the next sequence number.
     pub(crate) fn seal(
         &mut self,
         protection: Protection,
-        ends: (ServerId, ServerId),
+        endpoints: (ServerId, ServerId),
         time: Time,
     ) -> Seal {
-        let numbers = self.links.entry(ends).or_default();
-        numbers.given += 1;
+        let numbers = self.links.entry(endpoints).or_default();
+        numbers.last_sent += 1;
         Seal {
             protection,
-            ends,
-            keys: self.renewed,
-            number: numbers.given,
+            endpoints,
+            key_generation: self.generation,
+            sequence: numbers.last_sent,
             time,
-            fits: true,
+            intact: true,
         }
     }
 
     /// Verifies an incoming message. Returns the reason for rejecting it, or `None` if it is
     /// accepted.
-    pub(crate) fn judge(
+    pub(crate) fn verify(
         &mut self,
-        door: &Door,
+        policy: &ReceiverPolicy,
         seal: Option<&Seal>,
-        ends: (ServerId, ServerId),
+        endpoints: (ServerId, ServerId),
         now: Time,
     ) -> Option<LossReason> {
-        let protection = door.protection;
-        let seal = seal.filter(|seal| self.is_genuine(protection, seal, ends, now));
-        if protection != Protection::Nothing && seal.is_none() {
+        let protection = policy.protection;
+        let seal = seal.filter(|seal| self.is_authentic(protection, seal, endpoints, now));
+        if protection != Protection::Off && seal.is_none() {
             return Some(LossReason::Forged);
         }
-        let left_at = seal.map_or(now, |seal| seal.time);
-        if protection >= Protection::Encryption && now.0 > left_at.0 + door.fresh_us {
+        let sent_at = seal.map_or(now, |seal| seal.time);
+        if protection >= Protection::Encryption && now.0 > sent_at.0 + policy.max_age_us {
             return Some(LossReason::TooOld);
         }
-        if protection < Protection::Numbers && door.most.is_none() {
+        if protection < Protection::AntiReplay && policy.rate_limit.is_none() {
             return None;
         }
-        let link = self.links.entry(ends).or_default();
+        let link = self.links.entry(endpoints).or_default();
         // Work on a copy so that a rejected message changes no state, and verifying it again gives
         // the same result.
-        let mut after = *link;
-        if protection >= Protection::Numbers && !seal.is_some_and(|it| after.take(it.number)) {
-            return Some(LossReason::Repeated);
+        let mut updated = *link;
+        if protection >= Protection::AntiReplay
+            && !seal.is_some_and(|it| updated.accept_sequence(it.sequence))
+        {
+            return Some(LossReason::Replayed);
         }
-        let mut most = door.most.into_iter();
-        if !most.all(|most| after.has_room(most, now)) {
-            return Some(LossReason::TooMany);
+        let mut rate_limit = policy.rate_limit.into_iter();
+        if !rate_limit.all(|rate_limit| updated.within_rate_limit(rate_limit, now)) {
+            return Some(LossReason::RateLimited);
         }
-        *link = after;
+        *link = updated;
         None
     }
 
-    fn is_genuine(
+    fn is_authentic(
         &self,
         protection: Protection,
         seal: &Seal,
-        ends: (ServerId, ServerId),
+        endpoints: (ServerId, ServerId),
         now: Time,
     ) -> bool {
-        let overlap = now.0 < self.renewed_at.0 + OVERLAP_US;
-        let current = seal.keys == self.renewed || (overlap && seal.keys + 1 == self.renewed);
-        seal.fits && current && seal.ends == ends && seal.protection >= protection
+        let in_grace_period = now.0 < self.rotated_at.0 + KEY_GRACE_PERIOD_US;
+        let current = seal.key_generation == self.generation
+            || (in_grace_period && seal.key_generation + 1 == self.generation);
+        seal.intact && current && seal.endpoints == endpoints && seal.protection >= protection
     }
 }
 
@@ -226,36 +229,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_is_taken_once() {
-        let mut numbers = Numbers::default();
+    fn sequence_number_is_accepted_once() {
+        let mut numbers = ChannelState::default();
         let taken: Vec<bool> = [1, 2, 5, 3, 5, 3, 70, 6, 5, 7, 7]
-            .map(|number| numbers.take(number))
+            .map(|number| numbers.accept_sequence(number))
             .to_vec();
         let expected = [
             true, true, true, true, false, false, true, false, false, true, false,
         ];
         assert_eq!(taken, expected, "6 and 5 are more than 64 behind");
-        assert!(numbers.take(1_000) && !numbers.take(1_000));
+        assert!(numbers.accept_sequence(1_000) && !numbers.accept_sequence(1_000));
     }
 
     /// Returns how many of the messages that arrive at `times` pass the rate limiter.
-    fn let_in(link: &mut Numbers, times: impl Iterator<Item = u64>) -> usize {
-        let taken = times.filter(|&us| link.has_room(100, Time(us)));
+    fn count_admitted(link: &mut ChannelState, times: impl Iterator<Item = u64>) -> usize {
+        let taken = times.filter(|&us| link.within_rate_limit(100, Time(us)));
         taken.count()
     }
 
     #[test]
-    fn so_many_messages_get_in() {
-        let mut link = Numbers::default();
+    fn rate_limiter_admits_the_rate_plus_a_burst() {
+        let mut link = ChannelState::default();
         let each_ms = (0..1_000).map(|ms| ms * 1_000);
         assert_eq!(
-            let_in(&mut link, each_ms),
+            count_admitted(&mut link, each_ms),
             109,
             "100, and at first 10 at once"
         );
         // Unused allowance accumulates only up to the burst size.
-        assert_eq!(let_in(&mut link, [60_000_000; 99].into_iter()), 10);
+        assert_eq!(count_admitted(&mut link, [60_000_000; 99].into_iter()), 10);
         // Even the lowest rate admits one message.
-        assert!(Numbers::default().has_room(1, Time(0)));
+        assert!(ChannelState::default().within_rate_limit(1, Time(0)));
     }
 }

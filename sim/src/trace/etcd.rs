@@ -10,8 +10,10 @@ use raftworks_core::{
     StepDownReason, Term,
 };
 
-use super::etcd_event::{ConfChange, EtcdEvent, EtcdMessage, EtcdState, changes_between, names_of};
-use super::observer::members_of;
+use super::etcd_event::{
+    ConfChange, EtcdEvent, EtcdMessage, EtcdState, changes_between, voter_ids,
+};
+use super::observer::voter_sets;
 use crate::net::message::{Address, Packet};
 use crate::node::command::Command;
 use crate::node::host::Host;
@@ -21,12 +23,12 @@ use crate::world::event::{Effect, Event, EventKind};
 /// Converts a run, event by event, into etcd/raft trace events.
 #[derive(Clone, Debug)]
 pub struct EtcdTrace {
-    servers: Vec<Model>,
+    servers: Vec<ShadowServer>,
 }
 
 /// A server's state as of the last emitted trace event.
 #[derive(Clone, Debug)]
-struct Model {
+struct ShadowServer {
     id: ServerId,
     up: bool,
     incarnation: u32,
@@ -45,8 +47,8 @@ struct Model {
 impl EtcdTrace {
     /// Starts a trace. Also returns the events that describe each server's initial state.
     pub fn new(world: &World) -> (EtcdTrace, Vec<EtcdEvent>) {
-        let servers: Vec<Model> = world.hosts().iter().map(Model::of).collect();
-        let first = servers.iter().flat_map(Model::started).collect();
+        let servers: Vec<ShadowServer> = world.hosts().iter().map(ShadowServer::of).collect();
+        let first = servers.iter().flat_map(ShadowServer::started).collect();
         (EtcdTrace { servers }, first)
     }
 
@@ -57,24 +59,24 @@ impl EtcdTrace {
         let Some(event) = world.last_event() else {
             return out;
         };
-        for (host, model) in world.hosts().iter().zip(&mut self.servers) {
+        for (host, shadow) in world.hosts().iter().zip(&mut self.servers) {
             if !host.is_up() {
-                model.up = false;
-            } else if !model.up || model.incarnation != host.incarnation() {
-                *model = Model::of(host);
-                out.extend(model.started());
+                shadow.up = false;
+            } else if !shadow.up || shadow.incarnation != host.incarnation() {
+                *shadow = ShadowServer::of(host);
+                out.extend(shadow.started());
             } else {
-                model.tell(host, event, world, &mut out);
+                shadow.emit(host, event, world, &mut out);
             }
         }
         out
     }
 }
 
-impl Model {
-    fn of(host: &Host) -> Model {
+impl ShadowServer {
+    fn of(host: &Host) -> ShadowServer {
         let server = host.node();
-        Model {
+        ShadowServer {
             id: host.id(),
             up: host.is_up(),
             incarnation: host.incarnation(),
@@ -109,14 +111,14 @@ impl Model {
                 Role::Leader => "StateLeader",
             },
             log: self.last.0,
-            conf: names_of(&self.applied),
-            members: members_of(&self.appended),
+            conf: voter_ids(&self.applied),
+            members: voter_sets(&self.appended),
             msg: None,
             prop: None,
         }
     }
 
-    fn about(&self, name: &'static str, message: EtcdMessage) -> EtcdEvent {
+    fn message_event(&self, name: &'static str, message: EtcdMessage) -> EtcdEvent {
         EtcdEvent {
             msg: Some(message),
             ..self.event(name)
@@ -124,20 +126,20 @@ impl Model {
     }
 
     /// Emits this server's trace events for `event` and updates the shadow state to match.
-    fn tell(&mut self, host: &Host, event: &Event, world: &World, out: &mut Vec<EtcdEvent>) {
-        let told = out.len();
+    fn emit(&mut self, host: &Host, event: &Event, world: &World, out: &mut Vec<EtcdEvent>) {
+        let emitted_before = out.len();
         let mut sends = self.sends(event, world);
-        self.tell_cause(host, event, out);
+        self.emit_cause(host, event, out);
         for (server, note) in &event.notes {
             if *server == self.id {
                 if ends_leadership(note) && self.role == Role::Leader {
                     // Messages that it sent as leader must appear before it steps down.
-                    self.tell_sends(&mut sends, out);
+                    self.emit_sends(&mut sends, out);
                 }
-                self.tell_note(note, host, out);
+                self.emit_note(note, host, out);
             }
         }
-        self.tell_applied(host, event, out);
+        self.emit_applied(host, event, out);
         let server = host.node();
         // Pick up any state changes that no note reported.
         self.role = server.role();
@@ -147,8 +149,8 @@ impl Model {
         self.last = server.log().last().index;
         self.stable = server.stable_index();
         self.appended = server.configuration().clone();
-        self.tell_sends(&mut sends, out);
-        if out.len() > told {
+        self.emit_sends(&mut sends, out);
+        if out.len() > emitted_before {
             out.push(self.event("Ready"));
         }
     }
@@ -157,7 +159,7 @@ impl Model {
     fn sends(&self, event: &Event, world: &World) -> Vec<(&'static str, EtcdMessage)> {
         let own = event.sent.iter();
         let own = own.filter(|id| id.from == Address::Server(self.id));
-        let sends = own.filter_map(|id| match &world.flight(*id)?.packet {
+        let sends = own.filter_map(|id| match &world.in_flight_message(*id)?.packet {
             Packet::Raft(message) => sent(message),
             _ => None,
         });
@@ -165,10 +167,10 @@ impl Model {
     }
 
     /// Emits the messages of the current term and leaves the others in `sends`.
-    fn tell_sends(&self, sends: &mut Vec<(&'static str, EtcdMessage)>, out: &mut Vec<EtcdEvent>) {
+    fn emit_sends(&self, sends: &mut Vec<(&'static str, EtcdMessage)>, out: &mut Vec<EtcdEvent>) {
         for (name, message) in std::mem::take(sends) {
             if message.term == self.term.0 {
-                out.push(self.about(name, message));
+                out.push(self.message_event(name, message));
             } else {
                 sends.push((name, message));
             }
@@ -176,14 +178,14 @@ impl Model {
     }
 
     /// Emits the input that caused `event`: a received message or a completed write.
-    fn tell_cause(&mut self, host: &Host, event: &Event, out: &mut Vec<EtcdEvent>) {
+    fn emit_cause(&mut self, host: &Host, event: &Event, out: &mut Vec<EtcdEvent>) {
         match &event.kind {
             EventKind::Delivered {
                 packet: Some(Packet::Raft(message)),
                 ..
             } if message.to == self.id => {
                 if let Some((name, message)) = received(message) {
-                    out.push(self.about(name, message));
+                    out.push(self.message_event(name, message));
                 }
             }
             EventKind::Written { server, .. } if *server == self.id => {
@@ -194,14 +196,14 @@ impl Model {
                         index: stable.0,
                         ..EtcdMessage::new("MsgAppResp", self.term, self.id, self.id)
                     };
-                    out.push(self.about("ReceiveAppendEntriesResponse", message));
+                    out.push(self.message_event("ReceiveAppendEntriesResponse", message));
                 }
             }
             _ => {}
         }
     }
 
-    fn tell_note(&mut self, note: &Note, host: &Host, out: &mut Vec<EtcdEvent>) {
+    fn emit_note(&mut self, note: &Note, host: &Host, out: &mut Vec<EtcdEvent>) {
         match *note {
             Note::TermAdopted { new, .. } => {
                 self.term = new;
@@ -224,11 +226,11 @@ impl Model {
                 self.role = Role::Candidate;
                 out.push(self.event("BecomeCandidate"));
                 let vote = EtcdMessage::new("MsgVoteResp", term, self.id, self.id);
-                out.push(self.about("SendRequestVoteResponse", vote));
+                out.push(self.message_event("SendRequestVoteResponse", vote));
             }
             Note::VoteCounted { voter, .. } if voter == self.id => {
                 let vote = EtcdMessage::new("MsgVoteResp", self.term, self.id, self.id);
-                out.push(self.about("ReceiveRequestVoteResponse", vote));
+                out.push(self.message_event("ReceiveRequestVoteResponse", vote));
             }
             Note::LeaderElected { .. } => {
                 self.role = Role::Leader;
@@ -236,7 +238,7 @@ impl Model {
             }
             Note::VoteGranted { candidate, .. } => self.vote = Some(candidate),
             Note::EntriesRemoved { first, .. } => self.last = first.previous(),
-            Note::EntriesAppended { first, last } => self.tell_appended(first, last, host, out),
+            Note::EntriesAppended { first, last } => self.emit_appended(first, last, host, out),
             Note::CommitAdvanced { index, reason } => {
                 self.commit = index;
                 if reason == CommitReason::Majority {
@@ -251,7 +253,7 @@ impl Model {
         }
     }
 
-    fn tell_appended(&mut self, first: Index, last: Index, host: &Host, out: &mut Vec<EtcdEvent>) {
+    fn emit_appended(&mut self, first: Index, last: Index, host: &Host, out: &mut Vec<EtcdEvent>) {
         for entry in host.node().log().range(first, last) {
             if self.role == Role::Leader {
                 out.push(self.proposed(entry));
@@ -266,7 +268,7 @@ impl Model {
                 index: last.0,
                 ..EtcdMessage::new("MsgAppResp", self.term, self.id, self.id)
             };
-            out.push(self.about("SendAppendEntriesResponse", message));
+            out.push(self.message_event("SendAppendEntriesResponse", message));
         }
     }
 
@@ -276,7 +278,7 @@ impl Model {
             let changes = changes_between(&self.appended, configuration);
             if !changes.is_empty() {
                 return EtcdEvent {
-                    prop: Some(ConfChange::of(changes, Vec::new())),
+                    prop: Some(ConfChange::new(changes, Vec::new())),
                     ..self.event("ChangeConf")
                 };
             }
@@ -286,7 +288,7 @@ impl Model {
 
     /// Emits the applied configuration changes. In etcd/raft, a configuration takes effect when it
     /// is applied.
-    fn tell_applied(&mut self, host: &Host, event: &Event, out: &mut Vec<EtcdEvent>) {
+    fn emit_applied(&mut self, host: &Host, event: &Event, out: &mut Vec<EtcdEvent>) {
         for effect in &event.effects {
             match effect {
                 Effect::Applied {
@@ -296,9 +298,9 @@ impl Model {
                 } if *server == self.id => {
                     for entry in host.node().log().range(*first, *last) {
                         if let Payload::Configuration(configuration) = &entry.payload {
-                            let [new, _] = names_of(configuration);
+                            let [new, _] = voter_ids(configuration);
                             out.push(EtcdEvent {
-                                prop: Some(ConfChange::of(Vec::new(), new)),
+                                prop: Some(ConfChange::new(Vec::new(), new)),
                                 ..self.event("ApplyConfChange")
                             });
                             self.applied = Configuration::clone(configuration);
@@ -320,7 +322,7 @@ fn ends_leadership(note: &Note) -> bool {
 
 /// Returns the event name and payload for sending `message`.
 fn sent(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
-    let shown = shown(message)?;
+    let converted = to_etcd_message(message)?;
     let name = match &message.body {
         Body::RequestVote { .. } => "SendRequestVoteRequest",
         Body::RequestVoteReply { .. } => "SendRequestVoteResponse",
@@ -328,12 +330,12 @@ fn sent(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
         Body::InstallSnapshot { .. } => "SendSnapshot",
         _ => "SendAppendEntriesResponse",
     };
-    Some((name, shown))
+    Some((name, converted))
 }
 
 /// Returns the event name and payload for receiving `message`.
 fn received(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
-    let shown = shown(message)?;
+    let converted = to_etcd_message(message)?;
     let name = match &message.body {
         Body::RequestVote { .. } => "ReceiveRequestVoteRequest",
         Body::RequestVoteReply { .. } => "ReceiveRequestVoteResponse",
@@ -341,11 +343,11 @@ fn received(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
         Body::InstallSnapshot { .. } => "ReceiveSnapshot",
         _ => "ReceiveAppendEntriesResponse",
     };
-    Some((name, shown))
+    Some((name, converted))
 }
 
 /// Converts `message` to its etcd/raft form. Returns `None` if the specification has no equivalent.
-fn shown(message: &Message<Command>) -> Option<EtcdMessage> {
+fn to_etcd_message(message: &Message<Command>) -> Option<EtcdMessage> {
     let of = |kind| EtcdMessage::new(kind, message.term, message.from, message.to);
     Some(match &message.body {
         Body::RequestVote { last, .. } => EtcdMessage {

@@ -6,7 +6,7 @@ use raftworks_core::{Configuration, Members, ServerId, Term};
 #[cfg(feature = "report")]
 use serde::Serialize;
 
-use super::observation::Voters;
+use super::observation::ObservedVoters;
 
 /// One event in an etcd/raft trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -27,7 +27,7 @@ pub struct EtcdEvent {
     /// The voters of the latest appended configuration, which Raftworks uses even before it is
     /// applied. Not serialized.
     #[cfg_attr(feature = "report", serde(skip))]
-    pub members: Arc<[Voters]>,
+    pub members: Arc<[ObservedVoters]>,
     /// The message that was sent or received, if any.
     #[cfg_attr(feature = "report", serde(skip_serializing_if = "Option::is_none"))]
     pub msg: Option<EtcdMessage>,
@@ -102,13 +102,13 @@ impl EtcdMessage {
 #[cfg_attr(feature = "report", derive(Serialize))]
 pub struct ConfChange {
     /// The configuration change.
-    pub cc: Change,
+    pub cc: ConfChangeBody,
 }
 
 /// The contents of a configuration change.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(Serialize))]
-pub struct Change {
+pub struct ConfChangeBody {
     /// The servers whose membership changes.
     #[cfg_attr(feature = "report", serde(skip_serializing_if = "Vec::is_empty"))]
     pub changes: Vec<SingleChange>,
@@ -128,15 +128,15 @@ pub struct SingleChange {
 }
 
 impl ConfChange {
-    pub(super) fn of(changes: Vec<SingleChange>, newconf: Vec<String>) -> ConfChange {
+    pub(super) fn new(changes: Vec<SingleChange>, newconf: Vec<String>) -> ConfChange {
         ConfChange {
-            cc: Change { changes, newconf },
+            cc: ConfChangeBody { changes, newconf },
         }
     }
 }
 
 /// Returns the IDs of the voters and of the outgoing voters in `configuration`.
-pub(super) fn names_of(configuration: &Configuration) -> [Vec<String>; 2] {
+pub(super) fn voter_ids(configuration: &Configuration) -> [Vec<String>; 2] {
     let names = |members: Option<&Members>| {
         let voters = members.map_or(&[][..], Members::voters);
         voters.iter().map(ToString::to_string).collect()
@@ -149,18 +149,18 @@ pub(super) fn names_of(configuration: &Configuration) -> [Vec<String>; 2] {
 
 /// Returns the membership changes from `old` to `new`, ordered by server ID.
 pub(super) fn changes_between(old: &Configuration, new: &Configuration) -> Vec<SingleChange> {
-    let part_of = |configuration: &Configuration, id: ServerId| {
+    let membership_of = |configuration: &Configuration, id: ServerId| {
         let members = configuration.members();
-        let votes = members.is_some_and(|members| members.voters().contains(&id));
-        let learns = members.is_some_and(|members| members.learners().contains(&id));
-        (votes, learns)
+        let is_voter = members.is_some_and(|members| members.voters().contains(&id));
+        let is_learner = members.is_some_and(|members| members.learners().contains(&id));
+        (is_voter, is_learner)
     };
     let mut all = old.all();
     all.extend(new.all());
     all.sort_unstable();
     all.dedup();
     let changed = all.into_iter().filter_map(|id| {
-        let (before, after) = (part_of(old, id), part_of(new, id));
+        let (before, after) = (membership_of(old, id), membership_of(new, id));
         let action = match after {
             _ if before == after => return None,
             (true, _) => "AddNewServer",

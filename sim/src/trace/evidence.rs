@@ -2,66 +2,66 @@
 
 use std::fmt;
 
-use super::observation::Name;
+use super::observation::ServerName;
 
 /// The observed facts that show an invariant violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Evidence {
+pub enum ViolationEvidence {
     /// Two servers were leaders in the same term.
     TwoLeaders {
         /// The term with two leaders.
         term: u64,
         /// The leader that was observed first.
-        first: Name,
+        first: ServerName,
         /// The leader that was observed second.
-        second: Name,
+        second: ServerName,
     },
     /// A server became leader without votes from a majority.
     NotElected {
         /// The leader.
-        server: Name,
+        server: ServerName,
         /// The leader's term.
         term: u64,
         /// Voters known not to have voted for it.
-        without: Vec<Name>,
+        without: Vec<ServerName>,
         /// Total number of voters.
         voters: usize,
     },
     /// A leader committed an entry that is not stored on a majority.
     NotOnMajority {
         /// The leader.
-        server: Name,
+        server: ServerName,
         /// Index of the entry.
         index: u64,
         /// Voters known to lack the entry.
-        without: Vec<Name>,
+        without: Vec<ServerName>,
         /// Total number of voters.
         voters: usize,
     },
     /// A server voted for two candidates in one term.
     TwoVotes {
         /// The voter.
-        server: Name,
+        server: ServerName,
         /// The term of both votes.
         term: u64,
         /// The candidate that it voted for first.
-        first: Name,
+        first: ServerName,
         /// The candidate that it voted for second.
-        second: Name,
+        second: ServerName,
     },
     /// A server's term decreased.
-    OlderTerm {
+    TermDecreased {
         /// The affected server.
-        server: Name,
+        server: ServerName,
         /// The previous term.
         before: u64,
         /// The new, lower term.
         term: u64,
     },
     /// A leader removed an entry from its own log.
-    LeaderRemoved {
+    LeaderRemovedEntry {
         /// The leader.
-        server: Name,
+        server: ServerName,
         /// The leader's term.
         term: u64,
         /// Index of the first removed entry.
@@ -70,7 +70,7 @@ pub enum Evidence {
     /// Two logs contain an entry with the same index and term, but disagree on the preceding entry.
     LogsDiffer {
         /// The server at which the mismatch was observed.
-        server: Name,
+        server: ServerName,
         /// Index of the shared entry.
         index: u64,
         /// Term of the shared entry.
@@ -81,9 +81,9 @@ pub enum Evidence {
         elsewhere: u64,
     },
     /// A leader lacks a committed entry.
-    LeaderLacks {
+    LeaderMissingEntry {
         /// The leader.
-        server: Name,
+        server: ServerName,
         /// The leader's term.
         term: u64,
         /// Index of the missing entry.
@@ -94,29 +94,29 @@ pub enum Evidence {
     /// Two servers committed different entries at the same index.
     CommitsDiffer {
         /// The server at which the conflict was observed.
-        server: Name,
+        server: ServerName,
         /// The conflicting index.
         index: u64,
         /// Term of the entry on `server`.
         term: u64,
         /// The server that committed this index first.
-        other: Name,
+        other: ServerName,
         /// Term of the entry on `other`.
         other_term: u64,
     },
     /// A server's commit index decreased.
-    CommitFell {
+    CommitDecreased {
         /// The affected server.
-        server: Name,
+        server: ServerName,
         /// The previous commit index.
         before: u64,
         /// The new, lower commit index.
         commit: u64,
     },
     /// A server's commit index is beyond the end of its log.
-    CommittedNotThere {
+    CommitBeyondLog {
         /// The affected server.
-        server: Name,
+        server: ServerName,
         /// Its commit index.
         commit: u64,
         /// Its last log index.
@@ -125,16 +125,16 @@ pub enum Evidence {
     /// A server applied an entry beyond its commit index.
     AppliedNotCommitted {
         /// The affected server.
-        server: Name,
+        server: ServerName,
         /// Its last applied index.
         applied: u64,
         /// Its commit index.
         commit: u64,
     },
     /// A server's last applied index decreased.
-    AppliedFell {
+    AppliedDecreased {
         /// The affected server.
-        server: Name,
+        server: ServerName,
         /// The previous last applied index.
         before: u64,
         /// The new, lower last applied index.
@@ -143,32 +143,32 @@ pub enum Evidence {
     /// Two servers applied different entries at the same index.
     AppliedDiffer {
         /// The server at which the conflict was observed.
-        server: Name,
+        server: ServerName,
         /// The conflicting index.
         index: u64,
         /// The server that applied this index first.
-        other: Name,
+        other: ServerName,
     },
 }
 
 /// Information that a trace would need to decide an inconclusive check.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Missing {
+pub enum MissingData {
     /// The votes of some servers are unknown.
     Votes {
         /// The leader.
-        server: Name,
+        server: ServerName,
         /// The leader's term.
         term: u64,
         /// The voters whose votes are unknown.
-        of: Vec<Name>,
+        of: Vec<ServerName>,
     },
     /// It is unknown whether some servers store an entry.
     Entry {
         /// Index of the entry.
         index: u64,
         /// The voters whose logs are unknown.
-        of: Vec<Name>,
+        of: Vec<ServerName>,
     },
     /// The order of events is unknown. The majority appears only in later lines, which have no
     /// timestamps and may have been logged late.
@@ -177,40 +177,40 @@ pub enum Missing {
     Members,
 }
 
-impl fmt::Display for Missing {
+impl fmt::Display for MissingData {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Missing::Votes { server, term, of } => {
+            MissingData::Votes { server, term, of } => {
                 let of = of.join(", ");
                 write!(
                     f,
                     "the trace does not show whether {of} voted for {server} in term {term}"
                 )
             }
-            Missing::Entry { index, of } => {
+            MissingData::Entry { index, of } => {
                 let of = of.join(", ");
                 write!(f, "the trace does not show whether {of} had entry {index}")
             }
-            Missing::Order => f.write_str(
+            MissingData::Order => f.write_str(
                 "the majority only appears in later lines, and without timestamps the order is \
                  unknown",
             ),
-            Missing::Members => f.write_str("the trace does not list the voters"),
+            MissingData::Members => f.write_str("the trace does not list the voters"),
         }
     }
 }
 
-impl fmt::Display for Evidence {
+impl fmt::Display for ViolationEvidence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Evidence::TwoLeaders {
+            ViolationEvidence::TwoLeaders {
                 term,
                 first,
                 second,
             } => {
                 write!(f, "servers {first} and {second} both lead term {term}")
             }
-            Evidence::NotElected {
+            ViolationEvidence::NotElected {
                 server,
                 term,
                 without,
@@ -221,7 +221,7 @@ impl fmt::Display for Evidence {
                 without.join(", "),
                 without.len()
             ),
-            Evidence::NotOnMajority {
+            ViolationEvidence::NotOnMajority {
                 server,
                 index,
                 without,
@@ -233,7 +233,7 @@ impl fmt::Display for Evidence {
                 without.join(", "),
                 without.len()
             ),
-            Evidence::TwoVotes {
+            ViolationEvidence::TwoVotes {
                 server,
                 term,
                 first,
@@ -242,12 +242,12 @@ impl fmt::Display for Evidence {
                 f,
                 "server {server} votes for {second} in term {term} after voting for {first}"
             ),
-            Evidence::OlderTerm {
+            ViolationEvidence::TermDecreased {
                 server,
                 before,
                 term,
             } => write!(f, "server {server} goes from term {before} to term {term}"),
-            Evidence::LeaderRemoved {
+            ViolationEvidence::LeaderRemovedEntry {
                 server,
                 term,
                 index,
@@ -255,7 +255,7 @@ impl fmt::Display for Evidence {
                 f,
                 "server {server}, leader of term {term}, removed its entry {index}"
             ),
-            Evidence::LogsDiffer {
+            ViolationEvidence::LogsDiffer {
                 server,
                 index,
                 term,
@@ -267,7 +267,7 @@ impl fmt::Display for Evidence {
                  {before}, and another server after one of term {elsewhere}",
                 index.saturating_sub(1)
             ),
-            Evidence::LeaderLacks {
+            ViolationEvidence::LeaderMissingEntry {
                 server,
                 term,
                 index,
@@ -277,7 +277,7 @@ impl fmt::Display for Evidence {
                 "server {server}, leader of term {term}, lacks entry {index}, which was reported \
                  as committed in term {in_term}"
             ),
-            Evidence::CommitsDiffer {
+            ViolationEvidence::CommitsDiffer {
                 server,
                 index,
                 term,
@@ -288,7 +288,7 @@ impl fmt::Display for Evidence {
                 "server {server} commits entry {index} of term {term}, but server {other} \
                  committed one of term {other_term}"
             ),
-            Evidence::CommitFell {
+            ViolationEvidence::CommitDecreased {
                 server,
                 before,
                 commit,
@@ -296,7 +296,7 @@ impl fmt::Display for Evidence {
                 f,
                 "server {server} goes back from commit index {before} to {commit}"
             ),
-            Evidence::CommittedNotThere {
+            ViolationEvidence::CommitBeyondLog {
                 server,
                 commit,
                 last,
@@ -304,7 +304,7 @@ impl fmt::Display for Evidence {
                 f,
                 "server {server} has commit index {commit}, but its log ends at {last}"
             ),
-            Evidence::AppliedNotCommitted {
+            ViolationEvidence::AppliedNotCommitted {
                 server,
                 applied,
                 commit,
@@ -312,7 +312,7 @@ impl fmt::Display for Evidence {
                 f,
                 "server {server} applied entry {applied}, but its commit index is {commit}"
             ),
-            Evidence::AppliedFell {
+            ViolationEvidence::AppliedDecreased {
                 server,
                 before,
                 applied,
@@ -320,7 +320,7 @@ impl fmt::Display for Evidence {
                 f,
                 "server {server} applied entry {before} and then entry {applied}"
             ),
-            Evidence::AppliedDiffer {
+            ViolationEvidence::AppliedDiffer {
                 server,
                 index,
                 other,

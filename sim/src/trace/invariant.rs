@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use super::evidence::{Evidence, Missing};
+use super::evidence::{MissingData, ViolationEvidence};
 
 /// A Raft safety invariant that can be checked from observations alone.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Claim {
+pub enum Invariant {
     /// Each term has at most one leader (§5.2).
     ElectionSafety,
     /// Every leader received votes from a majority of the voters (§5.2).
@@ -14,7 +14,7 @@ pub enum Claim {
     /// A server votes for at most one candidate per term, even across restarts (§5.2).
     OneVote,
     /// A running server's term never decreases (§5.1).
-    TermsGrow,
+    TermMonotonic,
     /// A leader never removes entries from its own log (§5.3).
     LeaderAppendOnly,
     /// If two logs contain an entry with the same index and term, they agree on all preceding
@@ -27,7 +27,7 @@ pub enum Claim {
     /// No two servers commit different entries at the same index (§5.4.3).
     CommitsAgree,
     /// A running server's commit index never decreases.
-    CommitGrows,
+    CommitIndexMonotonic,
     /// On every server, last applied index ≤ commit index ≤ last log index, and the last applied
     /// index never decreases.
     IndicesInOrder,
@@ -36,136 +36,138 @@ pub enum Claim {
 }
 
 /// All invariants, in reporting order.
-pub const CLAIMS: [Claim; 12] = [
-    Claim::ElectionSafety,
-    Claim::ElectedByMajority,
-    Claim::OneVote,
-    Claim::TermsGrow,
-    Claim::LeaderAppendOnly,
-    Claim::LogMatching,
-    Claim::LeaderCompleteness,
-    Claim::CommittedByMajority,
-    Claim::CommitsAgree,
-    Claim::CommitGrows,
-    Claim::IndicesInOrder,
-    Claim::StateMachineSafety,
+pub const INVARIANTS: [Invariant; 12] = [
+    Invariant::ElectionSafety,
+    Invariant::ElectedByMajority,
+    Invariant::OneVote,
+    Invariant::TermMonotonic,
+    Invariant::LeaderAppendOnly,
+    Invariant::LogMatching,
+    Invariant::LeaderCompleteness,
+    Invariant::CommittedByMajority,
+    Invariant::CommitsAgree,
+    Invariant::CommitIndexMonotonic,
+    Invariant::IndicesInOrder,
+    Invariant::StateMachineSafety,
 ];
 
-impl Claim {
+impl Invariant {
     /// Returns the display name, taken from the Raft paper where it has one.
     pub fn name(self) -> &'static str {
         match self {
-            Claim::ElectionSafety => "Election Safety",
-            Claim::ElectedByMajority => "Elected by a Majority",
-            Claim::OneVote => "One Vote per Term",
-            Claim::TermsGrow => "Terms Never Decrease",
-            Claim::LeaderAppendOnly => "Leader Append-Only",
-            Claim::LogMatching => "Log Matching",
-            Claim::LeaderCompleteness => "Leader Completeness",
-            Claim::CommittedByMajority => "Committed by a Majority",
-            Claim::CommitsAgree => "Commits Agree",
-            Claim::CommitGrows => "Commit Index Never Decreases",
-            Claim::IndicesInOrder => "Indices in Order",
-            Claim::StateMachineSafety => "State Machine Safety",
+            Invariant::ElectionSafety => "Election Safety",
+            Invariant::ElectedByMajority => "Elected by a Majority",
+            Invariant::OneVote => "One Vote per Term",
+            Invariant::TermMonotonic => "Terms Never Decrease",
+            Invariant::LeaderAppendOnly => "Leader Append-Only",
+            Invariant::LogMatching => "Log Matching",
+            Invariant::LeaderCompleteness => "Leader Completeness",
+            Invariant::CommittedByMajority => "Committed by a Majority",
+            Invariant::CommitsAgree => "Commits Agree",
+            Invariant::CommitIndexMonotonic => "Commit Index Never Decreases",
+            Invariant::IndicesInOrder => "Indices in Order",
+            Invariant::StateMachineSafety => "State Machine Safety",
         }
     }
 
     /// Describes the data that a trace must contain for this invariant to be checked.
-    pub fn needs(self) -> &'static str {
+    pub fn required_data(self) -> &'static str {
         match self {
-            Claim::ElectionSafety => "roles and terms",
-            Claim::ElectedByMajority => "every voter's votes since it started",
-            Claim::OneVote => "votes and terms",
-            Claim::TermsGrow => "two observations of a server's term",
-            Claim::LeaderAppendOnly => "two observations of a leader's log or last index",
-            Claim::LogMatching => "the terms of consecutive entries",
-            Claim::LeaderCompleteness => {
+            Invariant::ElectionSafety => "roles and terms",
+            Invariant::ElectedByMajority => "every voter's votes since it started",
+            Invariant::OneVote => "votes and terms",
+            Invariant::TermMonotonic => "two observations of a server's term",
+            Invariant::LeaderAppendOnly => "two observations of a leader's log or last index",
+            Invariant::LogMatching => "the terms of consecutive entries",
+            Invariant::LeaderCompleteness => {
                 "the terms of committed entries and the logs of later leaders"
             }
-            Claim::CommittedByMajority => {
+            Invariant::CommittedByMajority => {
                 "a leader's commit index and every voter's log since it started"
             }
-            Claim::CommitsAgree => "the term of an entry committed on two servers",
-            Claim::CommitGrows => "two observations of a server's commit index",
-            Claim::IndicesInOrder => "a commit index with a last index or last applied index",
-            Claim::StateMachineSafety => "the entries applied by two servers",
+            Invariant::CommitsAgree => "the term of an entry committed on two servers",
+            Invariant::CommitIndexMonotonic => "two observations of a server's commit index",
+            Invariant::IndicesInOrder => "a commit index with a last index or last applied index",
+            Invariant::StateMachineSafety => "the entries applied by two servers",
         }
     }
 }
 
 /// The verdict on one invariant.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum InvariantStatus {
     /// The invariant held at every check.
     Held {
         /// Number of checks.
-        looks: u64,
+        checks: u64,
     },
     /// The invariant was violated.
     Violated {
         /// The first few violations.
-        breaches: Vec<Breach>,
+        violations: Vec<TraceViolation>,
     },
     /// The trace has too little information to check the invariant.
-    NotJudged,
+    NotChecked,
 }
 
 /// A violation of an invariant in a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Breach {
+pub struct TraceViolation {
     /// The line number that was passed with the observation.
     pub line: u64,
     /// The observed facts that show the violation.
-    pub detail: Evidence,
+    pub detail: ViolationEvidence,
 }
 
 /// The result of checking one invariant against a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Judgement {
+pub struct InvariantResult {
     /// The invariant that was checked.
-    pub claim: Claim,
+    pub invariant: Invariant,
     /// Whether it held, was violated or could not be checked.
-    pub verdict: Verdict,
+    pub verdict: InvariantStatus,
     /// Checks that were inconclusive, if any.
-    pub untold: Option<Untold>,
+    pub inconclusive: Option<Inconclusive>,
 }
 
 /// Summary of the checks for which the trace had too little information.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Untold {
+pub struct Inconclusive {
     /// Number of inconclusive checks.
-    pub times: u64,
+    pub count: u64,
     /// Line number of the first one.
     pub line: u64,
     /// The information that was missing there.
-    pub missing: Missing,
+    pub missing: MissingData,
 }
 
-impl fmt::Display for Judgement {
+impl fmt::Display for InvariantResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.claim.name();
+        let name = self.invariant.name();
         match &self.verdict {
-            Verdict::Held { looks: 1 } => write!(f, "{name}: passed (1 check)"),
-            Verdict::Held { looks } => write!(f, "{name}: passed ({looks} checks)"),
-            Verdict::Violated { breaches } => {
+            InvariantStatus::Held { checks: 1 } => write!(f, "{name}: passed (1 check)"),
+            InvariantStatus::Held { checks } => write!(f, "{name}: passed ({checks} checks)"),
+            InvariantStatus::Violated { violations } => {
                 write!(f, "{name}: violated")?;
-                let mut breaches = breaches.iter();
-                breaches.try_for_each(|b| write!(f, "\n    line {}: {}", b.line, b.detail))
+                let mut violations = violations.iter();
+                violations.try_for_each(|b| write!(f, "\n    line {}: {}", b.line, b.detail))
             }
-            Verdict::NotJudged if self.untold.is_some() => write!(f, "{name}: not checked"),
-            Verdict::NotJudged => {
-                let needs = self.claim.needs();
+            InvariantStatus::NotChecked if self.inconclusive.is_some() => {
+                write!(f, "{name}: not checked")
+            }
+            InvariantStatus::NotChecked => {
+                let needs = self.invariant.required_data();
                 write!(f, "{name}: not checked (needs {needs})")
             }
         }?;
-        let Some(untold) = &self.untold else {
+        let Some(inconclusive) = &self.inconclusive else {
             return Ok(());
         };
-        let Untold {
-            times,
+        let Inconclusive {
+            count: times,
             line,
             missing,
-        } = untold;
+        } = inconclusive;
         write!(f, "\n    line {line}: inconclusive: {missing}")?;
         match times {
             1 => Ok(()),

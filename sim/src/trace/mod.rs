@@ -27,14 +27,18 @@ mod shiviz;
 
 use std::sync::Arc;
 
-pub use checker::Review;
+pub use checker::TraceChecker;
 pub use etcd::EtcdTrace;
-pub use etcd_event::{Change, ConfChange, EtcdEvent, EtcdMessage, EtcdState, SingleChange};
-pub use evidence::{Evidence, Missing};
-pub use invariant::{Breach, CLAIMS, Claim, Judgement, Untold, Verdict};
-pub use observation::{Applied, LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
-pub use observed_server::Known;
-pub use observer::Watch;
+pub use etcd_event::{ConfChange, ConfChangeBody, EtcdEvent, EtcdMessage, EtcdState, SingleChange};
+pub use evidence::{MissingData, ViolationEvidence};
+pub use invariant::{
+    INVARIANTS, Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation,
+};
+pub use observation::{
+    AppliedCommand, LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName, SnapshotEnd,
+};
+pub use observed_server::ObservedServer;
+pub use observer::ClusterObserver;
 pub use shiviz::{SHIVIZ_HEADER, ShiViz};
 
 use crate::replay::digest::Digest;
@@ -43,7 +47,7 @@ use crate::scenario::Scenario;
 
 /// A scenario that exercises many features. Its digest distinguishes simulator versions that would
 /// replay a trace differently.
-const PROBE: &str = "servers 3\nseed 5\nloss 3%\nduplicate 3%\nclient pause 1ms..9ms\n\
+const FINGERPRINT_SCENARIO: &str = "servers 3\nseed 5\nloss 3%\nduplicate 3%\nclient pause 1ms..9ms\n\
                      option pre-vote on\noption snapshots 20\nat 500ms crash leader\n\
                      at 800ms restart down\nat 900ms read x\nat 1s isolate leader\n\
                      at 1.4s heal\nat 1.5s transfer follower\nuntil 2s\n";
@@ -54,8 +58,8 @@ const PROBE: &str = "servers 3\nseed 5\nloss 3%\nduplicate 3%\nclient pause 1ms.
 /// # Panics
 ///
 /// Only if the built-in scenario fails to parse, which the tests rule out.
-pub fn engine() -> Digest {
-    let scenario = Scenario::parse(PROBE).expect("a constant that the tests read");
+pub fn engine_digest() -> Digest {
+    let scenario = Scenario::parse(FINGERPRINT_SCENARIO).expect("a constant that the tests read");
     let until = scenario.until;
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed);

@@ -4,14 +4,14 @@
 use std::sync::Arc;
 
 /// A server's name. It is a string because other implementations may not use numeric IDs.
-pub type Name = Arc<str>;
+pub type ServerName = Arc<str>;
 
 /// A partial record of one server's state at one point in time. `None` means that a value was not
 /// reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Observation {
     /// The observed server.
-    pub server: Name,
+    pub server: ServerName,
     /// Timestamp in microseconds, relative to any epoch.
     pub time_us: Option<u64>,
     /// Whether the server has just started, and so has lost its volatile state.
@@ -21,17 +21,17 @@ pub struct Observation {
     /// Whether the server is only sampled from now on, so that changes may go unreported.
     pub sampled: bool,
     /// The voters in the server's configuration: one set, or two during joint consensus.
-    pub members: Option<Arc<[Voters]>>,
+    pub members: Option<Arc<[ObservedVoters]>>,
     /// Current role.
     pub role: Option<ObservedRole>,
     /// Current term.
     pub term: Option<u64>,
     /// Persisted vote in the current term. `Some(None)` means that the server has not voted.
-    pub voted_for: Option<Option<Name>>,
+    pub voted_for: Option<Option<ServerName>>,
     /// Last entry of the snapshot that replaces the start of the log.
     pub snapshot: Option<SnapshotEnd>,
     /// The log from some index to its end.
-    pub log: Option<LogPart>,
+    pub log: Option<LogSuffix>,
     /// Index of the last log entry.
     pub last_index: Option<u64>,
     /// `(index, term)` pairs of individual entries known to be in the log.
@@ -41,25 +41,25 @@ pub struct Observation {
     /// Highest index applied to the state machine.
     pub last_applied: Option<u64>,
     /// Entries applied since the previous observation.
-    pub applied: Vec<Applied>,
+    pub applied: Vec<AppliedCommand>,
 }
 
 /// A set of voters and its quorum sizes.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Voters {
+pub struct ObservedVoters {
     /// Names of the voters.
-    pub names: Vec<Name>,
+    pub names: Vec<ServerName>,
     /// Number of votes needed to elect a leader.
     pub election: usize,
     /// Number of voters that must store an entry to commit it.
     pub commit: usize,
 }
 
-impl Voters {
+impl ObservedVoters {
     /// Creates a voter set with simple majority quorums.
-    pub fn majority(names: Vec<Name>) -> Voters {
+    pub fn majority(names: Vec<ServerName>) -> ObservedVoters {
         let majority = names.len() / 2 + 1;
-        Voters {
+        ObservedVoters {
             names,
             election: majority,
             commit: majority,
@@ -91,7 +91,7 @@ impl ObservedRole {
 
 /// The terms of all entries from some index to the end of a log.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct LogPart {
+pub struct LogSuffix {
     /// Index of the first entry.
     pub from: u64,
     /// Term of each entry, up to the end of the log.
@@ -109,7 +109,7 @@ pub struct SnapshotEnd {
 
 /// An entry that a state machine applied.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Applied {
+pub struct AppliedCommand {
     /// Log index of the entry.
     pub index: u64,
     /// A fingerprint of the command, such as a hash. It must be equal exactly when the commands are

@@ -3,34 +3,36 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::observation::{LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
+use super::observation::{
+    LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName, SnapshotEnd,
+};
 
 /// The accumulated knowledge of one server's state. A field is `None` if its value is unknown.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Known {
+pub struct ObservedServer {
     /// Current role.
     pub role: Option<ObservedRole>,
     /// Current term.
     pub term: Option<u64>,
     /// Vote in the current term. `Some(None)` means that the server is known not to have voted.
-    pub voted_for: Option<Option<Name>>,
+    pub voted_for: Option<Option<ServerName>>,
     /// The current term, if the server is its leader.
-    pub(super) leads: Option<u64>,
+    pub(super) leader_term: Option<u64>,
     /// Commit index.
     pub commit_index: Option<u64>,
     /// Highest index applied to the state machine.
     pub last_applied: Option<u64>,
-    log: KnownLog,
+    log: PartialLog,
     /// Terms of individual entries known to be in the log, by index.
-    has: BTreeMap<u64, u64>,
+    known_entries: BTreeMap<u64, u64>,
     /// The voters in the server's configuration.
-    pub(super) members: Option<Arc<[Voters]>>,
-    pub(super) watched: Watched,
+    pub(super) members: Option<Arc<[ObservedVoters]>>,
+    pub(super) completeness: TraceCompleteness,
 }
 
 /// The completeness of the trace for one server. Unlike the server's state, this survives restarts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Watched {
+pub(super) struct TraceCompleteness {
     /// Whether the trace includes a start of the server, and thus everything that it did
     /// afterwards.
     since_start: bool,
@@ -39,75 +41,77 @@ pub(super) struct Watched {
     /// The first term for which all of the server's votes are known.
     votes_from: u64,
     /// The highest last index that the server's log has ever had.
-    pub(super) most: u64,
+    pub(super) max_last_index: u64,
 }
 
-impl Watched {
+impl TraceCompleteness {
     /// Updates the completeness from `observation`.
-    pub(super) fn learn(&mut self, seen: &Observation) {
-        self.sampled |= seen.sampled;
-        if seen.started && !self.since_start {
+    pub(super) fn update(&mut self, observation: &Observation) {
+        self.sampled |= observation.sampled;
+        if observation.started && !self.since_start {
             self.since_start = true;
             // An earlier vote in this term is known only if the start observation reports the
             // persisted vote.
-            let unsaid = u64::from(seen.voted_for.is_none());
-            self.votes_from = seen.term.map_or(0, |term| term.saturating_add(unsaid));
+            let vote_unknown = u64::from(observation.voted_for.is_none());
+            self.votes_from = observation
+                .term
+                .map_or(0, |term| term.saturating_add(vote_unknown));
         }
     }
 
     /// Returns whether the trace records everything that the server does.
-    pub(super) fn is_whole(self) -> bool {
+    pub(super) fn is_complete(self) -> bool {
         self.since_start && !self.sampled
     }
 
     /// Returns whether a vote in `term` would appear in the trace.
-    pub(super) fn tells_votes_of(self, term: u64) -> bool {
-        self.is_whole() && self.votes_from <= term
+    pub(super) fn covers_votes_in(self, term: u64) -> bool {
+        self.is_complete() && self.votes_from <= term
     }
 }
 
 /// A partially known log. Entries up to `base` are unknown. For the rest, we know their terms, only
 /// the last index, or nothing.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-struct KnownLog {
+struct PartialLog {
     base: u64,
     base_term: Option<u64>,
     terms: Option<Vec<u64>>,
     last_index: Option<u64>,
 }
 
-impl Known {
+impl ObservedServer {
     /// Merges a whole observation into the state, for display. The checker instead applies and
     /// checks one field at a time.
-    pub fn learn(&mut self, seen: &Observation) {
-        self.begin(seen);
-        if seen.term.is_some() && seen.term != self.term {
-            self.term = seen.term;
+    pub fn update(&mut self, observation: &Observation) {
+        self.invalidate(observation);
+        if observation.term.is_some() && observation.term != self.term {
+            self.term = observation.term;
             self.voted_for = None;
         }
-        self.role = seen.role.or(self.role);
-        if let Some(vote) = &seen.voted_for {
+        self.role = observation.role.or(self.role);
+        if let Some(vote) = &observation.voted_for {
             self.voted_for = Some(vote.clone());
         }
-        if let Some(end) = seen.snapshot {
+        if let Some(end) = observation.snapshot {
             self.restore(end);
         }
-        if let Some(part) = &seen.log {
-            self.replace(part);
-            self.has.retain(|&index, _| index < part.from);
+        if let Some(suffix) = &observation.log {
+            self.replace_suffix(suffix);
+            self.known_entries.retain(|&index, _| index < suffix.from);
         }
-        if let Some(last) = seen.last_index {
-            self.end_at(last);
-            self.has.retain(|&index, _| index <= last);
+        if let Some(last) = observation.last_index {
+            self.set_last_index(last);
+            self.known_entries.retain(|&index, _| index <= last);
         }
-        self.has.extend(seen.has.iter().copied());
-        self.commit_index = seen.commit_index.or(self.commit_index);
-        self.last_applied = seen.last_applied.or(self.last_applied);
+        self.known_entries.extend(observation.has.iter().copied());
+        self.commit_index = observation.commit_index.or(self.commit_index);
+        self.last_applied = observation.last_applied.or(self.last_applied);
     }
 
     /// Returns the term of the log entry at `index`, if it is known.
-    pub fn entry(&self, index: u64) -> Option<u64> {
-        let single = || self.has.get(&index).copied();
+    pub fn entry_term(&self, index: u64) -> Option<u64> {
+        let single = || self.known_entries.get(&index).copied();
         self.term_at(index)
             .filter(|_| index > self.base())
             .or_else(single)
@@ -122,48 +126,50 @@ impl Known {
     ///
     /// A restart loses all volatile state. That includes the term, which may not have been
     /// persisted or sent to any peer yet. A wipe also loses the log.
-    pub(super) fn begin(&mut self, seen: &Observation) {
-        let keeps_disk = seen.started && !seen.wiped;
-        if seen.wiped || seen.started {
+    pub(super) fn invalidate(&mut self, observation: &Observation) {
+        let keeps_disk = observation.started && !observation.wiped;
+        if observation.wiped || observation.started {
             let before = std::mem::take(self);
-            self.watched = before.watched;
+            self.completeness = before.completeness;
             if keeps_disk {
                 self.log = before.log;
-                self.has = before.has;
+                self.known_entries = before.known_entries;
                 self.members = before.members;
             }
         }
-        if self.watched.sampled {
-            self.doubt(seen);
+        if self.completeness.sampled {
+            self.invalidate_sampled(observation);
         }
-        self.watched.learn(seen);
-        self.members = seen.members.clone().or(self.members.take());
+        self.completeness.update(observation);
+        self.members = observation.members.clone().or(self.members.take());
     }
 
     /// Discards the state that may have changed between two samples. The server may have replaced
     /// entries or restarted, unless it is still the leader of the same term.
-    fn doubt(&mut self, seen: &Observation) {
-        let same_term = seen.term.is_none_or(|term| self.term == Some(term));
-        let is_leader = seen.role.is_none_or(|role| role == ObservedRole::Leader);
-        let still_leads = self.leads.is_some() && same_term && is_leader;
+    fn invalidate_sampled(&mut self, observation: &Observation) {
+        let same_term = observation.term.is_none_or(|term| self.term == Some(term));
+        let is_leader = observation
+            .role
+            .is_none_or(|role| role == ObservedRole::Leader);
+        let still_leads = self.leader_term.is_some() && same_term && is_leader;
         if !still_leads {
             (self.commit_index, self.last_applied) = (None, None);
         }
-        if seen.log.is_none() {
+        if observation.log.is_none() {
             let last_index = self
-                .last()
-                .filter(|_| still_leads && seen.last_index.is_some());
-            self.log = KnownLog {
+                .last_index()
+                .filter(|_| still_leads && observation.last_index.is_some());
+            self.log = PartialLog {
                 last_index,
-                ..KnownLog::default()
+                ..PartialLog::default()
             };
-            self.has.clear();
+            self.known_entries.clear();
         }
     }
 
     /// Returns whether the server is only sampled periodically.
     pub(super) fn is_sampled(&self) -> bool {
-        self.watched.sampled
+        self.completeness.sampled
     }
 
     /// Returns a leader's commit index if it has advanced beyond `before`.
@@ -171,14 +177,17 @@ impl Known {
     /// If `before` is unknown and the trace is incomplete, returns `None`, because the commit may
     /// predate this leader.
     pub(super) fn commits_since(&self, before: Option<u64>) -> Option<u64> {
-        self.leads?;
-        let before = before.or_else(|| self.watched.is_whole().then_some(0))?;
+        self.leader_term?;
+        let before = before.or_else(|| self.completeness.is_complete().then_some(0))?;
         self.commit_index.filter(|&commit| commit > before)
     }
 
     /// Updates the high-water mark of the last log index.
-    pub(super) fn remember_end(&mut self) {
-        self.watched.most = self.watched.most.max(self.last().unwrap_or(0));
+    pub(super) fn update_max_last_index(&mut self) {
+        self.completeness.max_last_index = self
+            .completeness
+            .max_last_index
+            .max(self.last_index().unwrap_or(0));
     }
 
     /// Returns the index up to which the entries are unknown.
@@ -187,7 +196,7 @@ impl Known {
     }
 
     /// Returns the last log index, if it is known.
-    pub fn last(&self) -> Option<u64> {
+    pub fn last_index(&self) -> Option<u64> {
         let log = &self.log;
         let terms = log.terms.as_ref();
         terms
@@ -204,15 +213,15 @@ impl Known {
         if index == log.base {
             return log.base_term;
         }
-        let place = usize::try_from(index.checked_sub(log.base)?.checked_sub(1)?).ok()?;
-        log.terms.as_ref()?.get(place).copied()
+        let offset = usize::try_from(index.checked_sub(log.base)?.checked_sub(1)?).ok()?;
+        log.terms.as_ref()?.get(offset).copied()
     }
 
     /// Replaces the end of the log with `suffix`. Returns the index of the first known entry that
     /// this removes or overwrites.
-    pub(super) fn replace(&mut self, part: &LogPart) -> Option<u64> {
-        let from = part.from.max(1);
-        let known_to = self.last();
+    pub(super) fn replace_suffix(&mut self, suffix: &LogSuffix) -> Option<u64> {
+        let from = suffix.from.max(1);
+        let known_to = self.last_index();
         let log = &mut self.log;
         log.last_index = None;
         let starts_here = log.terms.is_none() || from <= log.base;
@@ -224,22 +233,22 @@ impl Known {
                 None
             };
             log.base = from - 1;
-            log.terms = Some(part.terms.clone());
+            log.terms = Some(suffix.terms.clone());
             return None;
         }
         let terms = log.terms.get_or_insert_default();
         let keep = usize::try_from(from - 1 - log.base).unwrap_or(usize::MAX);
         let old = terms.split_off(keep.min(terms.len()));
-        terms.extend(&part.terms);
-        let differs = old.iter().zip(&part.terms).position(|(a, b)| a != b);
-        let same = differs.unwrap_or(old.len().min(part.terms.len()));
+        terms.extend(&suffix.terms);
+        let differs = old.iter().zip(&suffix.terms).position(|(a, b)| a != b);
+        let same = differs.unwrap_or(old.len().min(suffix.terms.len()));
         (same < old.len()).then_some(from + same as u64)
     }
 
     /// Sets the last log index when no terms are given. Returns the index of the first entry that
     /// this removes.
-    pub(super) fn end_at(&mut self, last: u64) -> Option<u64> {
-        let before = self.last();
+    pub(super) fn set_last_index(&mut self, last: u64) -> Option<u64> {
+        let before = self.last_index();
         let log = &mut self.log;
         if let Some(terms) = &mut log.terms {
             let count = last.saturating_sub(log.base);
@@ -264,7 +273,7 @@ impl Known {
         if self.log.terms.is_some() && self.term_at(end.index) == Some(end.term) {
             return;
         }
-        self.log = KnownLog {
+        self.log = PartialLog {
             base: end.index,
             base_term: Some(end.term),
             terms: Some(Vec::new()),

@@ -4,23 +4,25 @@ use std::sync::Arc;
 
 use raftworks_core::{Configuration, Index, Members, Note, Payload, Role, ServerId, Term};
 
-use super::observation::{Applied, LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
+use super::observation::{
+    AppliedCommand, LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName, SnapshotEnd,
+};
 use crate::node::host::Host;
-use crate::replay::event_hash::hash_of;
+use crate::replay::event_hash::payload_hash;
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::{Effect, Event, EventKind};
 
 /// Converts a run, event by event, into observations of the state that changed.
 #[derive(Clone, Debug)]
-pub struct Watch {
-    seen: Vec<Seen>,
+pub struct ClusterObserver {
+    servers: Vec<ServerState>,
 }
 
 /// The last observed state of a server.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Seen {
-    name: Name,
+struct ServerState {
+    name: ServerName,
     /// Whether the server's disk was wiped while it was down.
     wiped: bool,
     up: bool,
@@ -31,21 +33,21 @@ struct Seen {
     last_index: Index,
     commit_index: Index,
     last_applied: Index,
-    members: Arc<[Voters]>,
+    members: Arc<[ObservedVoters]>,
 }
 
-impl Watch {
+impl ClusterObserver {
     /// Creates an observer. Also returns an observation of each server's initial state.
-    pub fn new(world: &World) -> (Watch, Vec<Observation>) {
+    pub fn new(world: &World) -> (ClusterObserver, Vec<Observation>) {
         let mut first = Vec::new();
-        let seen = world.hosts().iter().map(|host| {
-            let members = members_of(host.node().configuration());
-            let seen = Seen::of(host, Arc::from(host.id().to_string()), members);
-            first.push(started(host, &seen, world));
-            seen
+        let state = world.hosts().iter().map(|host| {
+            let members = voter_sets(host.node().configuration());
+            let state = ServerState::of(host, Arc::from(host.id().to_string()), members);
+            first.push(started(host, &state, world));
+            state
         });
-        let seen = seen.collect();
-        (Watch { seen }, first)
+        let state = state.collect();
+        (ClusterObserver { servers: state }, first)
     }
 
     /// Returns an observation for each server that the latest event changed, ordered by server ID.
@@ -55,14 +57,14 @@ impl Watch {
             return Vec::new();
         };
         let hosts = world.hosts().iter();
-        let changes = hosts.zip(&mut self.seen).filter_map(|(host, before)| {
+        let changes = hosts.zip(&mut self.servers).filter_map(|(host, before)| {
             let (name, members) = (Arc::clone(&before.name), Arc::clone(&before.members));
-            let mut now = Seen::of(host, name, members);
+            let mut now = ServerState::of(host, name, members);
             let observed = if !now.up {
                 now.wiped = before.wiped || wiped(event, host.id());
                 None
             } else if !before.up || before.incarnation != now.incarnation {
-                now.members = members_of(host.node().configuration());
+                now.members = voter_sets(host.node().configuration());
                 Some(Observation {
                     wiped: before.wiped,
                     ..started(host, &now, world)
@@ -77,13 +79,13 @@ impl Watch {
     }
 }
 
-impl Seen {
-    fn of(host: &Host, name: Name, members: Arc<[Voters]>) -> Seen {
+impl ServerState {
+    fn of(host: &Host, name: ServerName, members: Arc<[ObservedVoters]>) -> ServerState {
         let server = host.node();
         // A vote counts, and is sent to the candidate, only once it is durable.
         let durable = host.disk().hard_state();
         let voted_for = durable.voted_for.filter(|_| durable.term == server.term());
-        Seen {
+        ServerState {
             name,
             wiped: false,
             up: host.is_up(),
@@ -109,7 +111,7 @@ fn wiped(event: &Event, server: ServerId) -> bool {
 }
 
 /// Returns the full state of a server that has just started.
-fn started(host: &Host, now: &Seen, world: &World) -> Observation {
+fn started(host: &Host, now: &ServerState, world: &World) -> Observation {
     Observation {
         started: true,
         members: Some(Arc::clone(&now.members)),
@@ -120,15 +122,15 @@ fn started(host: &Host, now: &Seen, world: &World) -> Observation {
         log: Some(log_from(host, Index(1))),
         commit_index: Some(now.commit_index.0),
         last_applied: Some(now.last_applied.0),
-        ..plain(now, world)
+        ..base_observation(now, world)
     }
 }
 
 /// Returns the fields that differ between `before` and `now`, or `None` if nothing changed.
 fn changed(
     host: &Host,
-    before: &Seen,
-    now: &mut Seen,
+    before: &ServerState,
+    now: &mut ServerState,
     event: &Event,
     world: &World,
 ) -> Option<Observation> {
@@ -149,7 +151,7 @@ fn changed(
     }
     if first.is_some() || installed {
         // The configuration can change only if the log did.
-        now.members = members_of(host.node().configuration());
+        now.members = voter_sets(host.node().configuration());
     }
     let mut applied = Vec::new();
     for effect in &event.effects {
@@ -163,9 +165,9 @@ fn changed(
             let entries = host.node().log().range(*first, *last);
             // A witness has no commands to apply.
             let entries = entries.filter(|entry| entry.payload != Payload::Omitted);
-            applied.extend(entries.map(|entry| Applied {
+            applied.extend(entries.map(|entry| AppliedCommand {
                 index: entry.index.0,
-                value: Arc::from(format!("{:016x}", hash_of(&entry.payload))),
+                value: Arc::from(format!("{:016x}", payload_hash(&entry.payload))),
             }));
         }
     }
@@ -173,24 +175,24 @@ fn changed(
     if before == now && first.is_none() && !installed {
         return None;
     }
-    let news = |differs: bool, value: u64| differs.then_some(value);
+    let if_changed = |differs: bool, value: u64| differs.then_some(value);
     let first = if installed { Some(Index(1)) } else { first };
     Some(Observation {
         members: (before.members != now.members).then(|| Arc::clone(&now.members)),
         role: (before.role != now.role).then(|| role_of(now.role)),
-        term: news(before.term != now.term, now.term.0),
+        term: if_changed(before.term != now.term, now.term.0),
         voted_for: (before.voted_for != now.voted_for || before.term != now.term)
             .then(|| now.voted_for.map(name_of)),
         snapshot: if installed { snapshot_of(host) } else { None },
         log: first.map(|first| log_from(host, first)),
-        commit_index: news(before.commit_index != now.commit_index, now.commit_index.0),
-        last_applied: news(before.last_applied != now.last_applied, now.last_applied.0),
+        commit_index: if_changed(before.commit_index != now.commit_index, now.commit_index.0),
+        last_applied: if_changed(before.last_applied != now.last_applied, now.last_applied.0),
         applied,
-        ..plain(now, world)
+        ..base_observation(now, world)
     })
 }
 
-fn plain(now: &Seen, world: &World) -> Observation {
+fn base_observation(now: &ServerState, world: &World) -> Observation {
     Observation {
         server: Arc::clone(&now.name),
         time_us: Some(world.now().0),
@@ -199,11 +201,11 @@ fn plain(now: &Seen, world: &World) -> Observation {
 }
 
 /// Returns the log from index `first`, or from the first uncompacted entry if that is later.
-fn log_from(host: &Host, first: Index) -> LogPart {
+fn log_from(host: &Host, first: Index) -> LogSuffix {
     let log = host.node().log();
     let from = first.max(log.base().index.next());
     let entries = log.range(from, log.last().index);
-    LogPart {
+    LogSuffix {
         from: from.0,
         terms: entries.map(|entry| entry.term.0).collect(),
     }
@@ -219,8 +221,8 @@ fn snapshot_of(host: &Host) -> Option<SnapshotEnd> {
 }
 
 /// Returns the voters of `configuration`: one set, or two during joint consensus.
-pub(super) fn members_of(configuration: &Configuration) -> Arc<[Voters]> {
-    let voters = |members: &Members| Voters {
+pub(super) fn voter_sets(configuration: &Configuration) -> Arc<[ObservedVoters]> {
+    let voters = |members: &Members| ObservedVoters {
         names: members.voters().iter().copied().map(name_of).collect(),
         election: members.quorums().election,
         commit: members.quorums().commit,
@@ -232,7 +234,7 @@ pub(super) fn members_of(configuration: &Configuration) -> Arc<[Voters]> {
     groups.map(voters).collect()
 }
 
-fn name_of(server: ServerId) -> Name {
+fn name_of(server: ServerId) -> ServerName {
     Arc::from(server.to_string())
 }
 

@@ -13,14 +13,14 @@ use crate::world::event::{Event, EventKind};
 pub const SHIVIZ_HEADER: &str = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
 
 /// A vector clock: the number of events known from each host.
-type Clock = BTreeMap<Address, u64>;
+type VectorClock = BTreeMap<Address, u64>;
 
 /// Converts a run, event by event, into `ShiViz` records.
 #[derive(Clone, Debug, Default)]
 pub struct ShiViz {
-    clocks: BTreeMap<Address, Clock>,
+    clocks: BTreeMap<Address, VectorClock>,
     /// The sender's vector clock for each in-flight message.
-    sent: BTreeMap<MessageId, Clock>,
+    sent: BTreeMap<MessageId, VectorClock>,
 }
 
 impl ShiViz {
@@ -53,8 +53,8 @@ impl ShiViz {
         for host in hosts_of(event) {
             let clock = self.clocks.entry(host).or_default();
             *clock.entry(host).or_default() += 1;
-            let _ = writeln!(out, "{}", words(event, host));
-            let _ = writeln!(out, "{} {}", Host(host), Json(clock));
+            let _ = writeln!(out, "{}", description(event, host));
+            let _ = writeln!(out, "{} {}", Host(host), ClockJson(clock));
         }
         for &message in &event.sent {
             let clock = self.clocks.get(&message.from).cloned().unwrap_or_default();
@@ -95,8 +95,8 @@ fn hosts_of(event: &Event) -> Vec<Address> {
 }
 
 /// Describes `event` on a single line, from the point of view of `host`.
-fn words(event: &Event, host: Address) -> String {
-    let mut words = match &event.kind {
+fn description(event: &Event, host: Address) -> String {
+    let mut description = match &event.kind {
         EventKind::Delivered { message, .. } => format!("receives {message}"),
         EventKind::Lost { message, .. } => format!("loses {message}"),
         EventKind::DeadlinePassed { .. } => "its timer runs out".to_owned(),
@@ -108,10 +108,10 @@ fn words(event: &Event, host: Address) -> String {
     let sent = event.sent.iter().filter(|message| message.from == host);
     let sent: Vec<String> = sent.map(ToString::to_string).collect();
     if !sent.is_empty() {
-        let _ = write!(words, "; sends {}", sent.join(", "));
+        let _ = write!(description, "; sends {}", sent.join(", "));
     }
     // The record pattern is a JavaScript regular expression, where U+2028 and U+2029 also end a line.
-    words.replace(
+    description.replace(
         |c: char| c.is_control() || "\u{2028}\u{2029}".contains(c),
         " ",
     )
@@ -129,9 +129,9 @@ impl fmt::Display for Host {
     }
 }
 
-struct Json<'a>(&'a Clock);
+struct ClockJson<'a>(&'a VectorClock);
 
-impl fmt::Display for Json<'_> {
+impl fmt::Display for ClockJson<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let parts = self
             .0

@@ -11,9 +11,9 @@ pub(crate) const MAX_EVENTS_AT_ONE_INSTANT: u32 = 10_000;
 
 /// The reason why the simulator aborted a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Finding {
+pub enum AbortReason {
     /// Events keep occurring without virtual time advancing.
-    StandsStill {
+    TimeStalled {
         /// The virtual time at which the run is stuck.
         time: Time,
         /// The number of events at that time.
@@ -39,15 +39,15 @@ impl fmt::Display for Address {
     }
 }
 
-impl fmt::Display for Finding {
+impl fmt::Display for AbortReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Finding::StandsStill { time, events } => write!(
+            AbortReason::TimeStalled { time, events } => write!(
                 f,
                 "{events} events happened at {} µs and time does not pass",
                 time.0
             ),
-            Finding::LinkFlooded { from, to, messages } => {
+            AbortReason::LinkFlooded { from, to, messages } => {
                 write!(
                     f,
                     "{messages} messages are on their way from {from} to {to}"

@@ -227,7 +227,7 @@ impl Action {
     /// Returns this action with `server` as its target. Actions without a replaceable target are
     /// returned unchanged.
     #[must_use]
-    pub fn aimed_at(mut self, server: ServerId) -> Action {
+    pub fn with_target(mut self, server: ServerId) -> Action {
         if let Some(target) = self.target_mut() {
             *target = Selector::Server(server);
         }
@@ -299,7 +299,7 @@ pub enum MemberChange {
 
 impl MemberChange {
     /// Returns the server being added or removed, if this is a single-server change.
-    pub fn whom(&self) -> Option<&Selector> {
+    pub fn target(&self) -> Option<&Selector> {
         match self {
             MemberChange::AddVoter(who)
             | MemberChange::AddLearner(who)
@@ -373,32 +373,32 @@ pub enum Author {
     /// A line of the scenario.
     Scenario,
     /// The user.
-    Reader,
+    User,
 }
 
 /// An unmet precondition that prevents an action from being performed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Hindrance {
+pub enum FailedPrecondition {
     /// The server is down.
     Down(ServerId),
     /// The server is paused.
     Paused(ServerId),
     /// The server is the leader, so it has no election timeout.
-    Leads(ServerId),
+    IsLeader(ServerId),
     /// The server is not eligible to become leader, so it does not start elections.
     MayNotLead(ServerId),
     /// The server promised not to campaign during the leader's lease.
-    Promised(ServerId),
+    LeaseActive(ServerId),
     /// The server has applied no entries since its last snapshot.
     NothingApplied(ServerId),
     /// The action names a link from this server to itself.
-    NoLink(ServerId),
+    SelfLink(ServerId),
     /// No set of servers could be healed so that progress is guaranteed.
-    TooFewMayLead,
+    NoViableQuorum,
     /// The server's disk has no backup.
-    NoCopy(ServerId),
+    NoBackup(ServerId),
     /// The user's client has no request to resend or abandon.
-    NothingAsked,
+    NoRequest,
     /// No matching message has been captured, is in flight or is being held.
     NoSuchMessage,
     /// The membership change lacks an administrator's signature.
@@ -408,11 +408,11 @@ pub enum Hindrance {
 /// The reason why an action was skipped. A skipped action is recorded as an event but has no
 /// effect.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Skipped {
+pub enum SkipReason {
     /// The selector currently matches no server.
-    Nobody(Selector),
+    NoMatch(Selector),
     /// The selector matches several servers, but the action needs exactly one.
-    Several(Selector),
+    Ambiguous(Selector),
     /// No server has this ID.
     NoSuchServer(ServerId),
     /// No message with this ID is in flight.
@@ -420,18 +420,18 @@ pub enum Skipped {
     /// The action would change nothing, such as crashing a server that is already down.
     NothingToDo,
     /// A precondition of the action does not hold.
-    NotPossible(Hindrance),
+    NotPossible(FailedPrecondition),
     /// The server's disk is corrupt.
-    Unreadable(ServerId),
+    CorruptDisk(ServerId),
     /// The user's client has too many queued requests.
     ClientBusy,
     /// The server refused the request.
-    Refused(Refusal),
+    Refused(AdminRefusal),
 }
 
 /// The reason why an administrative request was refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Refusal {
+pub enum AdminRefusal {
     /// The server refused to transfer leadership.
     Transfer(TransferRefusal),
     /// The server refused the membership change.
@@ -442,13 +442,13 @@ pub enum Refusal {
     Settings(ConfigError),
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for AdminRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Refusal::Transfer(refusal) => refusal.fmt(f),
-            Refusal::Change(refusal) => refusal.fmt(f),
-            Refusal::Members(error) => error.fmt(f),
-            Refusal::Settings(error) => error.fmt(f),
+            AdminRefusal::Transfer(refusal) => refusal.fmt(f),
+            AdminRefusal::Change(refusal) => refusal.fmt(f),
+            AdminRefusal::Members(error) => error.fmt(f),
+            AdminRefusal::Settings(error) => error.fmt(f),
         }
     }
 }

@@ -7,23 +7,23 @@ use raftworks_core::{Change, Leave, ServerId, Term};
 
 use super::World;
 use crate::node::disk::{Disk, PendingWrite};
-use crate::node::host::{Host, members_of};
+use crate::node::host::{Host, initial_members};
 use crate::node::raft::{NodeInput, NodeReply};
-use crate::world::action::{MemberChange, Refusal, Selector, Skipped};
+use crate::world::action::{AdminRefusal, MemberChange, Selector, SkipReason};
 use crate::world::settings::{MemberSettings, Setting};
 
 impl World {
-    pub(crate) fn transfer(&mut self, groups: &[Vec<ServerId>]) -> Result<(), Skipped> {
-        let [targets, asked] = groups else {
-            return Err(Skipped::NothingToDo);
+    pub(crate) fn transfer(&mut self, groups: &[Vec<ServerId>]) -> Result<(), SkipReason> {
+        let [targets, recipients] = groups else {
+            return Err(SkipReason::NothingToDo);
         };
         // Transfer to the first target other than the server that receives the request.
-        let by = self.running(asked)?;
+        let by = self.first_running(recipients)?;
         let id = self.hosts[by].id;
         let target = targets.iter().copied().find(|&target| target != id);
         let target = match target {
             Some(target) => target,
-            None if self.hosts[by].leads() => return Err(Skipped::NothingToDo),
+            None if self.hosts[by].is_leader() => return Err(SkipReason::NothingToDo),
             // Let the server itself report that it is not the leader.
             None => id,
         };
@@ -34,12 +34,12 @@ impl World {
         &mut self,
         change: &MemberChange,
         groups: &[Vec<ServerId>],
-    ) -> Result<(), Skipped> {
-        let [who, asked] = groups else {
-            return Err(Skipped::NothingToDo);
+    ) -> Result<(), SkipReason> {
+        let [who, recipients] = groups else {
+            return Err(SkipReason::NothingToDo);
         };
-        let by = self.running(asked)?;
-        let change = change_of(change, who)?;
+        let by = self.first_running(recipients)?;
+        let change = to_core_change(change, who)?;
         self.run_operator_request(by, NodeInput::ChangeMembership(change))
     }
 
@@ -49,32 +49,32 @@ impl World {
         members: &MemberSettings,
         on: &Selector,
         servers: &[ServerId],
-    ) -> Result<(), Skipped> {
+    ) -> Result<(), SkipReason> {
         let &[id] = servers else {
-            return Err(Skipped::Several(on.clone()));
+            return Err(SkipReason::Ambiguous(on.clone()));
         };
-        let refused = |error| Skipped::Refused(Refusal::Members(error));
+        let refused = |error| SkipReason::Refused(AdminRefusal::Members(error));
         let members = members.build().map_err(refused)?;
-        let founders = members_of(&self.settings).into();
-        let place = World::place_of(id);
-        if self.hosts[place].disk.is_rotten() {
-            return Err(Skipped::Unreadable(id));
+        let initial = initial_members(&self.settings).into();
+        let host_index = World::host_index(id);
+        if self.hosts[host_index].disk.is_corrupt() {
+            return Err(SkipReason::CorruptDisk(id));
         }
         // This server will have the most up-to-date log, so no other could be elected. It must
         // therefore be eligible itself.
-        let server = &self.hosts[place].node;
-        let leads = members.voters().contains(&id) && !members.witnesses().contains(&id);
-        if !leads || !server.has_commands() || !server.config().campaigns {
-            return Err(Skipped::NotPossible(
-                crate::world::action::Hindrance::MayNotLead(id),
+        let server = &self.hosts[host_index].node;
+        let eligible = members.voters().contains(&id) && !members.witnesses().contains(&id);
+        if !eligible || !server.has_commands() || !server.config().campaigns {
+            return Err(SkipReason::NotPossible(
+                crate::world::action::FailedPrecondition::MayNotLead(id),
             ));
         }
-        let force = |disk: &Disk| disk.saved().force_members(&founders, members.clone());
+        let force = |disk: &Disk| disk.saved().force_members(&initial, members.clone());
         // Validate first, so that a refused request does not crash the server. The crash can only
         // remove data from the disk, which cannot cause a new refusal.
-        force(&self.hosts[place].disk).map_err(refused)?;
-        self.crash(place);
-        let disk = &mut self.hosts[place].disk;
+        force(&self.hosts[host_index].disk).map_err(refused)?;
+        self.crash(host_index);
+        let disk = &mut self.hosts[host_index].disk;
         let (write, entry) = force(disk).map_err(refused)?;
         disk.begin(PendingWrite {
             id: write.id,
@@ -86,76 +86,81 @@ impl World {
             entries: vec![entry],
             // No leader created this entry, so the write counts toward no quorum.
             term: Term(0),
-            asked_in: self.event.number,
+            issued_in: self.event.number,
         });
-        disk.finish(|write| self.checks.written(id, write));
-        self.checks.members_forced(id);
-        self.restart(place);
+        disk.finish(|write| self.checks.on_write_completed(id, write));
+        self.checks.on_forced_reconfiguration(id);
+        self.restart(host_index);
         Ok(())
     }
 
-    pub(super) fn snapshot_now(&mut self, place: usize) -> bool {
+    pub(super) fn snapshot_now(&mut self, host_index: usize) -> bool {
         let running = |host: &Host| host.up && !host.paused;
-        if !running(&self.hosts[place]) || !self.take_snapshot(place) {
+        if !running(&self.hosts[host_index]) || !self.take_snapshot(host_index) {
             return false;
         }
         // Poll the server for the disk write that records the snapshot.
-        self.drain_outputs(place);
+        self.drain_outputs(host_index);
         true
     }
 
     /// Tells the leader to count `servers` toward quorums again.
-    pub(super) fn readmit(&mut self, servers: &[ServerId]) -> Result<(), Skipped> {
+    pub(super) fn readmit(&mut self, servers: &[ServerId]) -> Result<(), SkipReason> {
         let leader = self.leader();
-        let leader = leader.ok_or(Skipped::Nobody(Selector::Leader))?;
+        let leader = leader.ok_or(SkipReason::NoMatch(Selector::Leader))?;
         self.run_operator_request(
-            World::place_of(leader),
+            World::host_index(leader),
             NodeInput::Readmit(servers.to_vec()),
         )
     }
 
     /// Applies a setting to all servers, including crashed ones. Changes nothing if any server's
     /// resulting settings would be invalid.
-    pub(super) fn switch(&mut self, setting: Setting) -> Result<(), Skipped> {
+    pub(super) fn change_setting(&mut self, setting: Setting) -> Result<(), SkipReason> {
         let mut settings = (*self.settings).clone();
         settings.set(setting);
         if settings == *self.settings {
-            return Err(Skipped::NothingToDo);
+            return Err(SkipReason::NothingToDo);
         }
         for host in &self.hosts {
-            let checked = settings.config_of(host.id).check();
-            checked.map_err(|error| Skipped::Refused(Refusal::Settings(error)))?;
+            let checked = settings.server_config(host.id).check();
+            checked.map_err(|error| SkipReason::Refused(AdminRefusal::Settings(error)))?;
         }
         self.settings = Arc::new(settings);
-        self.look_after_wire();
+        self.init_transport_security();
         for host in &mut self.hosts {
-            let config = self.settings.config_of(host.id);
+            let config = self.settings.server_config(host.id);
             let reply = host.step(self.now, NodeInput::SetConfig(config));
             debug_assert_eq!(reply, NodeReply::Accepted, "it was checked");
-            host.set_pace(self.now, self.settings.pace_of(host.id));
+            host.set_apply_latency(self.now, self.settings.server_apply_latency(host.id));
         }
         Ok(())
     }
 
     /// Passes an operator's request to a node, and converts a refusal into a reason for skipping.
-    fn run_operator_request(&mut self, place: usize, input: NodeInput) -> Result<(), Skipped> {
-        match self.drive(place, input) {
-            NodeReply::Refused(refusal) => Err(Skipped::Refused(refusal)),
-            NodeReply::Ignored => Err(Skipped::NothingToDo),
+    fn run_operator_request(
+        &mut self,
+        host_index: usize,
+        input: NodeInput,
+    ) -> Result<(), SkipReason> {
+        match self.drive(host_index, input) {
+            NodeReply::Refused(refusal) => Err(SkipReason::Refused(refusal)),
+            NodeReply::Ignored => Err(SkipReason::NothingToDo),
             _ => Ok(()),
         }
     }
 
     /// Returns the host index of the first of `servers` that is up and not paused.
-    fn running(&self, servers: &[ServerId]) -> Result<usize, Skipped> {
-        let mut places = servers.iter().map(|&id| World::place_of(id));
-        let runs = |place: &usize| self.hosts[*place].up && !self.hosts[*place].paused;
-        places.find(runs).ok_or(Skipped::NothingToDo)
+    fn first_running(&self, servers: &[ServerId]) -> Result<usize, SkipReason> {
+        let mut host_indexes = servers.iter().map(|&id| World::host_index(id));
+        let is_running =
+            |host_index: &usize| self.hosts[*host_index].up && !self.hosts[*host_index].paused;
+        host_indexes.find(is_running).ok_or(SkipReason::NothingToDo)
     }
 }
 
-fn change_of(change: &MemberChange, who: &[ServerId]) -> Result<Change, Skipped> {
-    let who = || who.first().copied().ok_or(Skipped::NothingToDo);
+fn to_core_change(change: &MemberChange, who: &[ServerId]) -> Result<Change, SkipReason> {
+    let who = || who.first().copied().ok_or(SkipReason::NothingToDo);
     Ok(match change {
         MemberChange::AddVoter(_) => Change::AddVoter(who()?),
         MemberChange::AddLearner(_) => Change::AddLearner(who()?),
@@ -166,7 +171,7 @@ fn change_of(change: &MemberChange, who: &[ServerId]) -> Result<Change, Skipped>
         MemberChange::Replace { members, stay } => Change::Replace {
             members: members
                 .build()
-                .map_err(|error| Skipped::Refused(Refusal::Members(error)))?,
+                .map_err(|error| SkipReason::Refused(AdminRefusal::Members(error)))?,
             leave: if *stay {
                 Leave::OnRequest
             } else {

@@ -8,10 +8,10 @@ use std::fmt;
 
 use raftworks_core::{Note, ProposeRefusal, ReadRefusal, ServerId, Time, WriteId};
 
-use crate::client::{Answer, ClientId};
-use crate::net::message::{Fate, MessageId, Packet};
-use crate::node::command::Outcome;
-use crate::world::action::{Action, Author, Skipped};
+use crate::client::{ClientId, ResponseBody};
+use crate::net::message::{DeliveryOutcome, MessageId, Packet};
+use crate::node::command::CommandResult;
+use crate::world::action::{Action, Author, SkipReason};
 
 /// One atomic step of a run.
 #[derive(Clone, Debug)]
@@ -35,7 +35,7 @@ pub struct Event {
 
 impl Event {
     /// Returns the placeholder that is used before the first event.
-    pub(crate) fn none() -> Event {
+    pub(crate) fn placeholder() -> Event {
         Event {
             number: 0,
             time: Time(0),
@@ -109,7 +109,7 @@ pub enum EventKind {
         /// The origin of the action.
         author: Author,
         /// The reason why the action was skipped, or `None` if it took effect.
-        skipped: Option<Skipped>,
+        skipped: Option<SkipReason>,
     },
 }
 
@@ -131,16 +131,16 @@ pub enum LossReason {
     /// The message failed authentication or was meant for another receiver.
     Forged,
     /// Replay protection rejected the message's sequence number.
-    Repeated,
+    Replayed,
     /// The message was in flight for too long to count as fresh.
     TooOld,
     /// The sender exceeded the receiver's rate limit.
-    TooMany,
+    RateLimited,
 }
 
 impl LossReason {
     /// Returns a short kebab-case name for the reason.
-    pub fn word(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             LossReason::Lost => "lost",
             LossReason::Cut => "cut-off",
@@ -149,27 +149,27 @@ impl LossReason {
             LossReason::LinkFull => "link-full",
             LossReason::Corrupt => "corrupt",
             LossReason::Forged => "forged",
-            LossReason::Repeated => "repeated",
+            LossReason::Replayed => "repeated",
             LossReason::TooOld => "too-old",
-            LossReason::TooMany => "too-many",
+            LossReason::RateLimited => "too-many",
         }
     }
 }
 
-impl From<Fate> for LossReason {
-    fn from(fate: Fate) -> LossReason {
+impl From<DeliveryOutcome> for LossReason {
+    fn from(fate: DeliveryOutcome) -> LossReason {
         match fate {
-            Fate::Cut => LossReason::Cut,
-            Fate::Corrupt => LossReason::Corrupt,
-            Fate::Crowded => LossReason::LinkFull,
-            Fate::Arrives | Fate::Lost => LossReason::Lost,
+            DeliveryOutcome::Cut => LossReason::Cut,
+            DeliveryOutcome::Corrupt => LossReason::Corrupt,
+            DeliveryOutcome::Evicted => LossReason::LinkFull,
+            DeliveryOutcome::Arrives | DeliveryOutcome::Lost => LossReason::Lost,
         }
     }
 }
 
 /// The reason why a server refused a client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Denial {
+pub enum RequestRefusal {
     /// The server cannot serve the read.
     Read(ReadRefusal),
     /// The server rejected the proposed command.
@@ -178,19 +178,19 @@ pub enum Denial {
     DiskFull,
 }
 
-impl fmt::Display for Denial {
+impl fmt::Display for RequestRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Denial::Read(refusal) => refusal.fmt(f),
-            Denial::Write(refusal) => refusal.fmt(f),
-            Denial::DiskFull => f.write_str("the disk is full"),
+            RequestRefusal::Read(refusal) => refusal.fmt(f),
+            RequestRefusal::Write(refusal) => refusal.fmt(f),
+            RequestRefusal::DiskFull => f.write_str("the disk is full"),
         }
     }
 }
 
 /// The kind of result that a client received.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Reply {
+pub enum ReplyKind {
     /// The write succeeded.
     Done,
     /// A compare-and-set found an unexpected value and changed nothing.
@@ -199,16 +199,16 @@ pub enum Reply {
     Value,
 }
 
-impl From<&Answer> for Reply {
-    fn from(answer: &Answer) -> Reply {
+impl From<&ResponseBody> for ReplyKind {
+    fn from(answer: &ResponseBody) -> ReplyKind {
         match answer {
-            Answer::Done { outcome, .. } => match outcome {
-                // `Forgotten` is the response to a duplicate of a command that completed long ago.
-                Outcome::Done | Outcome::Forgotten => Reply::Done,
-                Outcome::Unequal { .. } => Reply::Unequal,
-                Outcome::Value { .. } => Reply::Value,
+            ResponseBody::Done { outcome, .. } => match outcome {
+                // `Expired` is the response to a duplicate of a command that completed long ago.
+                CommandResult::Done | CommandResult::Expired => ReplyKind::Done,
+                CommandResult::Mismatch { .. } => ReplyKind::Unequal,
+                CommandResult::Value { .. } => ReplyKind::Value,
             },
-            _ => Reply::Value,
+            _ => ReplyKind::Value,
         }
     }
 }
@@ -257,7 +257,7 @@ pub enum Effect {
         /// The server that refused it.
         by: ServerId,
         /// The reason for the refusal.
-        why: Denial,
+        reason: RequestRefusal,
     },
     /// A client received the result of its operation.
     Completed {
@@ -266,7 +266,7 @@ pub enum Effect {
         /// The operation's sequence number.
         sequence: u64,
         /// The kind of result.
-        reply: Reply,
+        reply: ReplyKind,
     },
     /// A client timed out and retried on another server.
     Retried {
@@ -285,7 +285,7 @@ pub enum Effect {
         sequence: u64,
     },
     /// A client sent a duplicate of an earlier request.
-    SentAgain {
+    Resent {
         /// The client.
         client: ClientId,
         /// The operation's sequence number.
@@ -294,7 +294,7 @@ pub enum Effect {
         to: ServerId,
     },
     /// A client sent the first request of a new operation.
-    Asked {
+    Invoked {
         /// The client.
         client: ClientId,
         /// The operation's sequence number.
@@ -315,8 +315,8 @@ impl Effect {
             | Effect::Completed { client, .. }
             | Effect::Retried { client, .. }
             | Effect::Abandoned { client, .. }
-            | Effect::SentAgain { client, .. }
-            | Effect::Asked { client, .. } => Some(*client),
+            | Effect::Resent { client, .. }
+            | Effect::Invoked { client, .. } => Some(*client),
         }
     }
 }

@@ -13,7 +13,9 @@ use crate::node::host::Host;
 use crate::node::raft::{NodeInput, NodeReply};
 use crate::security::attack::Attack;
 use crate::world::World;
-use crate::world::action::{Action, Author, Hindrance, MemberChange, Selector, Skipped};
+use crate::world::action::{
+    Action, Author, FailedPrecondition, MemberChange, Selector, SkipReason,
+};
 use crate::world::event::EventKind;
 use crate::world::settings::MemberSettings;
 
@@ -26,9 +28,9 @@ impl World {
     pub(crate) fn perform_action(&mut self, action: Action, author: Author) {
         let (groups, skipped) = match self.resolve_action(&action) {
             Ok(groups) => {
-                let outcome = self.carry_out(&action, &groups);
+                let outcome = self.execute_action(&action, &groups);
                 let skipped = outcome.err().map(|skipped| match skipped {
-                    Skipped::NothingToDo => self.why_nothing(&action, &groups),
+                    SkipReason::NothingToDo => self.diagnose_skip(&action, &groups),
                     other => other,
                 });
                 (groups, skipped)
@@ -43,131 +45,142 @@ impl World {
         };
     }
 
-    pub(crate) fn resolve_action(&self, action: &Action) -> Result<Groups, Skipped> {
+    pub(crate) fn resolve_action(&self, action: &Action) -> Result<Groups, SkipReason> {
         match action {
             Action::ForceMembers { members, on } => {
-                self.known(members)?;
-                Ok(vec![self.somebody(on)?])
+                self.check_hosts_exist(members)?;
+                Ok(vec![self.resolve_nonempty(on)?])
             }
             Action::Transfer { to, by } => {
-                let asked = self.somebody(by.as_ref().unwrap_or(&Selector::Leader))?;
-                Ok(vec![self.somebody(to)?, asked])
+                let recipient = self.resolve_nonempty(by.as_ref().unwrap_or(&Selector::Leader))?;
+                Ok(vec![self.resolve_nonempty(to)?, recipient])
             }
             Action::Change { change, by } => {
-                let asked = self.somebody(by.as_ref().unwrap_or(&Selector::Leader))?;
-                let who = change.whom().map(|who| self.member(who)).transpose()?;
+                let recipient = self.resolve_nonempty(by.as_ref().unwrap_or(&Selector::Leader))?;
+                let who = change
+                    .target()
+                    .map(|who| self.resolve_single(who))
+                    .transpose()?;
                 if let MemberChange::Replace { members, .. } = change {
-                    self.known(members)?;
+                    self.check_hosts_exist(members)?;
                 }
-                Ok(vec![who.unwrap_or_default(), asked])
+                Ok(vec![who.unwrap_or_default(), recipient])
             }
             Action::Partition(groups) => self.resolve_groups(groups),
-            Action::Settle => Ok(vec![self.choose_core()?]),
+            Action::Settle => Ok(vec![self.choose_healed_quorum()?]),
             Action::Fault(fault) => self.resolve_fault(fault),
             Action::Attack(attack) => self.resolve_attack(attack),
             _ => {
                 let selectors = action.selectors().into_iter().flatten();
-                selectors.map(|who| self.somebody(who)).collect()
+                selectors.map(|who| self.resolve_nonempty(who)).collect()
             }
         }
     }
 
-    pub(crate) fn somebody(&self, selector: &Selector) -> Result<Vec<ServerId>, Skipped> {
+    pub(crate) fn resolve_nonempty(
+        &self,
+        selector: &Selector,
+    ) -> Result<Vec<ServerId>, SkipReason> {
         let servers = self.resolve(selector);
         match selector {
             _ if !servers.is_empty() => Ok(servers),
-            Selector::Server(id) => Err(Skipped::NoSuchServer(*id)),
-            other => Err(Skipped::Nobody(other.clone())),
+            Selector::Server(id) => Err(SkipReason::NoSuchServer(*id)),
+            other => Err(SkipReason::NoMatch(other.clone())),
         }
     }
 
     /// Checks that every voter and learner in `members` has a host.
-    fn known(&self, members: &MemberSettings) -> Result<(), Skipped> {
+    fn check_hosts_exist(&self, members: &MemberSettings) -> Result<(), SkipReason> {
         let mut all = members.voters.iter().chain(&members.learners);
         let unknown = all.find(|id| self.host(**id).is_none());
-        unknown.map_or(Ok(()), |id| Err(Skipped::NoSuchServer(*id)))
+        unknown.map_or(Ok(()), |id| Err(SkipReason::NoSuchServer(*id)))
     }
 
     /// Resolves the target of a single-server membership change, which must match exactly one
     /// server.
-    fn member(&self, who: &Selector) -> Result<Vec<ServerId>, Skipped> {
-        let servers = self.somebody(who)?;
+    fn resolve_single(&self, who: &Selector) -> Result<Vec<ServerId>, SkipReason> {
+        let servers = self.resolve_nonempty(who)?;
         if servers.len() > 1 {
-            return Err(Skipped::Several(who.clone()));
+            return Err(SkipReason::Ambiguous(who.clone()));
         }
         Ok(servers)
     }
 
-    fn resolve_groups(&self, groups: &[Vec<Selector>]) -> Result<Groups, Skipped> {
+    fn resolve_groups(&self, groups: &[Vec<Selector>]) -> Result<Groups, SkipReason> {
         let mut named: Groups = Vec::new();
         for group in groups {
             let mut servers = Vec::new();
             for selector in group.iter().filter(|&s| *s != Selector::Rest) {
-                servers.extend(self.somebody(selector)?);
+                servers.extend(self.resolve_nonempty(selector)?);
             }
             named.push(servers);
         }
         let all: Vec<ServerId> = named.iter().flatten().copied().collect();
-        let everybody = || self.hosts.iter().map(|host| host.id);
+        let all_servers = || self.hosts.iter().map(|host| host.id);
         let resolved = groups.iter().zip(&named).map(|(group, servers)| {
             let rest = group.contains(&Selector::Rest);
             let belongs = |id: &ServerId| servers.contains(id) || (rest && !all.contains(id));
-            everybody().filter(belongs).collect()
+            all_servers().filter(belongs).collect()
         });
         Ok(resolved.collect())
     }
 
-    fn carry_out(&mut self, action: &Action, groups: &Groups) -> Result<(), Skipped> {
+    fn execute_action(&mut self, action: &Action, groups: &Groups) -> Result<(), SkipReason> {
         let first = groups.first().map_or(&[][..], Vec::as_slice);
         match action {
-            Action::Crash(_) => self.each(first, World::crash),
-            Action::Restart(_) => self.each(first, World::restart).map_err(|skipped| {
-                let rotten = |id: &&ServerId| self.host(**id).is_some_and(|h| h.disk.is_rotten());
-                first
-                    .iter()
-                    .find(rotten)
-                    .map_or(skipped, |id| Skipped::Unreadable(*id))
+            Action::Crash(_) => self.for_each_host(first, World::crash),
+            Action::Restart(_) => self
+                .for_each_host(first, World::restart)
+                .map_err(|skipped| {
+                    let corrupt =
+                        |id: &&ServerId| self.host(**id).is_some_and(|h| h.disk.is_corrupt());
+                    first
+                        .iter()
+                        .find(corrupt)
+                        .map_or(skipped, |id| SkipReason::CorruptDisk(*id))
+                }),
+            Action::Pause(_) => self.for_each_host(first, World::pause),
+            Action::Resume(_) => self.for_each_host(first, World::resume),
+            Action::TimeOut(_) => self.for_each_host(first, |world, host_index| {
+                world.start_election(host_index, NodeInput::TimeOut)
             }),
-            Action::Pause(_) => self.each(first, World::pause),
-            Action::Resume(_) => self.each(first, World::resume),
-            Action::TimeOut(_) => self.each(first, |world, place| {
-                world.start_election(place, NodeInput::TimeOut)
-            }),
-            Action::Campaign(_) => self.each(first, |world, place| {
-                world.start_election(place, NodeInput::Campaign)
+            Action::Campaign(_) => self.for_each_host(first, |world, host_index| {
+                world.start_election(host_index, NodeInput::Campaign)
             }),
             Action::Cut { .. } => {
-                self.each_link(groups, |link| !std::mem::replace(&mut link.cut, true))
+                self.for_each_link(groups, |link| !std::mem::replace(&mut link.cut, true))
             }
-            Action::Restore { .. } => self.each_link(groups, Link::restore),
-            Action::SetLink { change, .. } => self.each_link(groups, |link| {
+            Action::Restore { .. } => self.for_each_link(groups, Link::restore),
+            Action::SetLink { change, .. } => self.for_each_link(groups, |link| {
                 let before = link.settings;
                 link.settings.change(*change);
                 link.settings != before
             }),
             Action::Partition(_) => self.partition(groups),
-            Action::Heal => something(self.heal_links() | self.throw_out()),
+            Action::Heal => require_change(self.heal_links() | self.remove_taps()),
             Action::Settle => {
-                self.settle(first);
+                self.start_recovery_phase(first);
                 Ok(())
             }
             Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. } => {
-                let taken = self.reader_wants(action, first.first().copied());
-                taken.then_some(()).ok_or(Skipped::ClientBusy)
+                let taken = self.submit_user_request(action, first.first().copied());
+                taken.then_some(()).ok_or(SkipReason::ClientBusy)
             }
-            Action::SendAgain { .. } => something(self.reader_sends_again(first.first().copied())),
-            Action::Abandon => something(self.reader_gives_up()),
+            Action::SendAgain { .. } => {
+                require_change(self.resend_user_request(first.first().copied()))
+            }
+            Action::Abandon => require_change(self.abandon_user_request()),
             Action::Transfer { .. } => self.transfer(groups),
             Action::Change { change, .. } => self.change_members(change, groups),
             Action::ForceMembers { members, on } => self.force_members(members, on, first),
-            Action::Snapshot(_) => self.each(first, World::snapshot_now),
-            Action::Wipe(_) => self.each(first, World::wipe),
+            Action::Snapshot(_) => self.for_each_host(first, World::snapshot_now),
+            Action::Wipe(_) => self.for_each_host(first, World::wipe),
             Action::Readmit(_) => self.readmit(first),
-            Action::Switch(setting) => self.switch(*setting),
-            Action::Drop(id) => self.on_message(*id, World::drop_message),
-            Action::Duplicate(id) => self.on_message(*id, World::duplicate_message),
-            Action::Hold(id) => self.on_message(*id, World::hold_message),
-            Action::Release(id) => self.on_message(*id, World::release_message),
+            Action::Switch(setting) => self.change_setting(*setting),
+            Action::Drop(id) => self.with_message(*id, World::drop_message),
+            Action::Duplicate(id) => self.with_message(*id, World::duplicate_message),
+            Action::Hold(id) => self.with_message(*id, World::hold_message),
+            Action::Release(id) => self.with_message(*id, World::release_message),
             Action::Fault(fault) => self.inject(fault, groups),
             Action::Attack(attack) => self.attack(attack, groups),
             Action::TakeOver => {
@@ -177,87 +190,91 @@ impl World {
         }
     }
 
-    pub(crate) fn each(
+    pub(crate) fn for_each_host(
         &mut self,
         servers: &[ServerId],
         mut act: impl FnMut(&mut World, usize) -> bool,
-    ) -> Result<(), Skipped> {
-        let mut did = false;
+    ) -> Result<(), SkipReason> {
+        let mut changed = false;
         for &server in servers {
-            did |= act(self, World::place_of(server));
+            changed |= act(self, World::host_index(server));
         }
-        something(did)
+        require_change(changed)
     }
 
-    pub(super) fn each_link(
+    pub(super) fn for_each_link(
         &mut self,
         groups: &Groups,
         mut act: impl FnMut(&mut Link) -> bool,
-    ) -> Result<(), Skipped> {
-        let mut did = false;
+    ) -> Result<(), SkipReason> {
+        let mut changed = false;
         if let [from, to] = groups.as_slice() {
             for &from in from {
                 for &to in to.iter().filter(|&&to| to != from) {
                     let link = self.link_mut(Address::Server(from), Address::Server(to));
-                    did |= act(link);
-                    link.look_again();
+                    changed |= act(link);
+                    link.refresh_fast_path();
                 }
             }
         }
-        something(did)
+        require_change(changed)
     }
 
-    fn start_election(&mut self, place: usize, input: NodeInput) -> bool {
-        let host = &self.hosts[place];
+    fn start_election(&mut self, host_index: usize, input: NodeInput) -> bool {
+        let host = &self.hosts[host_index];
         if !host.up || host.paused || host.node.is_leader() || !host.node.may_campaign() {
             return false;
         }
-        self.drive(place, input) == NodeReply::Accepted
+        self.drive(host_index, input) == NodeReply::Accepted
     }
 
     /// Explains why an action had no effect. Returns [`SkipReason::NothingToDo`] if no precondition
     /// failed.
-    fn why_nothing(&self, action: &Action, groups: &[Vec<ServerId>]) -> Skipped {
+    fn diagnose_skip(&self, action: &Action, groups: &[Vec<ServerId>]) -> SkipReason {
         let servers = groups.first().into_iter().flatten();
         let mut hosts = servers.filter_map(|&id| self.host(id));
-        let obstacle = match action {
-            Action::Abandon | Action::SendAgain { .. } => Some(Hindrance::NothingAsked),
-            Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(keeps_from_election),
-            Action::Pause(_) | Action::Resume(_) => hosts.find_map(is_down),
+        let precondition = match action {
+            Action::Abandon | Action::SendAgain { .. } => Some(FailedPrecondition::NoRequest),
+            Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(election_blocker),
+            Action::Pause(_) | Action::Resume(_) => hosts.find_map(check_up),
             Action::Snapshot(_) => hosts
                 .next()
-                .map(|it| rests(it).unwrap_or(Hindrance::NothingApplied(it.id()))),
+                .map(|it| check_running(it).unwrap_or(FailedPrecondition::NothingApplied(it.id()))),
             Action::Cut { .. } | Action::Fault(Fault::Clog { .. }) => match groups.concat()[..] {
-                [from, to] if from == to => Some(Hindrance::NoLink(from)),
+                [from, to] if from == to => Some(FailedPrecondition::SelfLink(from)),
                 _ => None,
             },
             Action::Attack(Attack::StealKeys(_) | Attack::Tap { .. }) => None,
-            Action::Attack(_) => Some(Hindrance::NoSuchMessage),
-            Action::Fault(Fault::RollBack(_)) => hosts.next().map(|h| Hindrance::NoCopy(h.id())),
+            Action::Attack(_) => Some(FailedPrecondition::NoSuchMessage),
+            Action::Fault(Fault::RollBack(_)) => {
+                hosts.next().map(|h| FailedPrecondition::NoBackup(h.id()))
+            }
             _ => None,
         };
-        obstacle.map_or(Skipped::NothingToDo, Skipped::NotPossible)
+        precondition.map_or(SkipReason::NothingToDo, SkipReason::NotPossible)
     }
 }
 
-pub(crate) fn something(did: bool) -> Result<(), Skipped> {
-    did.then_some(()).ok_or(Skipped::NothingToDo)
+pub(crate) fn require_change(changed: bool) -> Result<(), SkipReason> {
+    changed.then_some(()).ok_or(SkipReason::NothingToDo)
 }
 
-fn is_down(host: &Host) -> Option<Hindrance> {
-    (!host.is_up()).then_some(Hindrance::Down(host.id()))
+fn check_up(host: &Host) -> Option<FailedPrecondition> {
+    (!host.is_up()).then_some(FailedPrecondition::Down(host.id()))
 }
 
-fn rests(host: &Host) -> Option<Hindrance> {
-    let is_paused = host.is_paused().then_some(Hindrance::Paused(host.id()));
-    is_down(host).or(is_paused)
+fn check_running(host: &Host) -> Option<FailedPrecondition> {
+    let is_paused = host
+        .is_paused()
+        .then_some(FailedPrecondition::Paused(host.id()));
+    check_up(host).or(is_paused)
 }
 
-fn keeps_from_election(host: &Host) -> Option<Hindrance> {
+fn election_blocker(host: &Host) -> Option<FailedPrecondition> {
     let id = host.id();
-    rests(host).or(match host.node() {
-        server if server.is_leader() => Some(Hindrance::Leads(id)),
-        server if !server.may_campaign() => Some(Hindrance::MayNotLead(id)),
-        _ => Some(Hindrance::Promised(id)),
+    check_running(host).or(match host.node() {
+        server if server.is_leader() => Some(FailedPrecondition::IsLeader(id)),
+        server if !server.may_campaign() => Some(FailedPrecondition::MayNotLead(id)),
+        _ => Some(FailedPrecondition::LeaseActive(id)),
     })
 }

@@ -52,27 +52,27 @@ use raftworks_core::{Entry, ServerId, Time};
 
 use crate::check::coverage::Coverage;
 use crate::check::history::History;
-use crate::check::refinement::{Departure, Spec};
-use crate::check::safety::{Checks, Linearizability, PROPERTIES, Property, Suspicion, Violation};
+use crate::check::refinement::{RefinementChecker, RefinementViolation};
+use crate::check::safety::{Checker, Linearizability, PROPERTIES, Property, Suspicion, Violation};
 use crate::client::Client;
-use crate::fault::Calm;
+use crate::fault::HealedQuorum;
 use crate::net::link::Link;
-use crate::net::message::{Address, Flight, MessageId};
-use crate::net::queue::Queue;
+use crate::net::message::{Address, InFlightMessage, MessageId};
+use crate::net::queue::MessageQueue;
 use crate::node::command::Command;
 use crate::node::disk::Disk;
-use crate::node::host::{Due, Host, configuration_of, members_of, start_node};
+use crate::node::host::{Host, TimerKind, initial_configuration, initial_members, start_node};
 use crate::replay::digest::Digest;
-use crate::rng::Draw;
-use crate::scenario::{Caption, Scenario, Script};
-use crate::security::attacker::Wire;
-use abort::{Finding, MAX_EVENTS_AT_ONE_INSTANT};
+use crate::rng::KeyedRng;
+use crate::scenario::{Caption, Scenario, StepScheduler};
+use crate::security::attacker::TransportSecurity;
+use abort::{AbortReason, MAX_EVENTS_AT_ONE_INSTANT};
 use action::{Action, Author};
 use event::{Event, EventKind};
 use settings::ClusterSettings;
-use timers::Agenda;
+use timers::Timers;
 
-pub use upcoming::{Coming, Upcoming};
+pub use upcoming::{UpcomingEvent, UpcomingKind};
 
 /// The complete state of a simulated cluster: servers, network, clients and pending events.
 #[derive(Clone, Debug)]
@@ -80,7 +80,7 @@ pub struct World {
     scenario: Arc<Scenario>,
     /// The scenario's settings, including changes made during the run.
     pub(crate) settings: Arc<ClusterSettings>,
-    pub(crate) draw: Draw,
+    pub(crate) rng: KeyedRng,
     pub(crate) now: Time,
     pub(crate) events: u64,
     events_at_this_instant: u32,
@@ -88,34 +88,34 @@ pub struct World {
     pub(crate) hosts: Vec<Host>,
     pub(crate) clients: Vec<Client>,
     pub(crate) links: Vec<Link>,
-    pub(crate) queue: Queue,
-    agenda: Agenda,
-    pub(crate) script: Script,
+    pub(crate) queue: MessageQueue,
+    timers: Timers,
+    pub(crate) script: StepScheduler,
     pub(crate) caption: Option<Caption>,
-    pub(crate) captions: u32,
-    pub(crate) checks: Checks,
+    pub(crate) caption_count: u32,
+    pub(crate) checks: Checker,
     pub(crate) coverage: Coverage,
     /// The specification that every step must refine, if refinement checking is enabled.
-    spec: Option<Box<Spec>>,
-    pub(crate) finding: Option<Finding>,
-    pub(crate) calm: Option<Arc<Calm>>,
+    spec: Option<Box<RefinementChecker>>,
+    pub(crate) abort_reason: Option<AbortReason>,
+    pub(crate) healed_quorum: Option<Arc<HealedQuorum>>,
     pub(crate) event: Event,
     /// Pool of entry buffers, reused to avoid an allocation per write.
-    pub(crate) spare_entries: Vec<Vec<Entry<Command>>>,
+    pub(crate) entry_buffers: Vec<Vec<Entry<Command>>>,
     /// Key material and attacker state. `None` until protection, a rate limit or an attack needs
     /// it.
-    pub(crate) wire: Option<Box<Wire>>,
+    pub(crate) security: Option<Box<TransportSecurity>>,
     /// Whether delivery events include a copy of the message's payload.
-    pub(crate) tells_packets: bool,
+    pub(crate) records_packets: bool,
 }
 
 /// The source of the next event. Simultaneous events run in the order of these variants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Next {
+enum NextEvent {
     /// The scenario's next step.
     Script,
-    Host(Due, usize),
-    Flight(u32),
+    Host(TimerKind, usize),
+    Message(u32),
     Client(usize),
 }
 
@@ -123,37 +123,39 @@ impl World {
     /// Creates the scenario's cluster at time zero. All randomness derives from `seed`.
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> World {
         let settings = &scenario.cluster;
-        let draw = Draw(seed);
+        let rng = KeyedRng(seed);
         let servers = settings.servers as usize;
         let ids = || (1..=settings.servers).map(ServerId);
-        let known: Vec<_> = ids().map(|id| configuration_of(settings, id)).collect();
-        let mut checks = Checks::new(&members_of(settings).into(), known.iter());
+        let configurations: Vec<_> = ids()
+            .map(|id| initial_configuration(settings, id))
+            .collect();
+        let mut checks = Checker::new(&initial_members(settings).into(), configurations.iter());
         let hosts = ids().map(|id| {
             let log = settings.logs.iter().find(|log| log.server == id);
             let disk = log.map_or_else(Disk::default, Disk::with_log);
-            checks.disk_found(id, disk.hard_state(), disk.entries());
-            let node = start_node(settings, id, 0, &disk, draw, Time(0));
+            checks.on_first_start(id, disk.hard_state(), disk.entries());
+            let node = start_node(settings, id, 0, &disk, rng, Time(0));
             let mut host = Host::new(id, node, disk);
-            host.set_pace(Time(0), settings.pace_of(id));
+            host.set_apply_latency(Time(0), settings.server_apply_latency(id));
             host
         });
         let hosts: Vec<Host> = hosts.collect();
         for host in &hosts {
-            checks.restarted(host.id, host.seen(), host.node.configuration());
+            checks.on_restart(host.id, host.observed_state(), host.node.configuration());
         }
-        let clients: Vec<Client> = crate::client::requests::clients_of(&settings.clients, draw);
-        let ends = hosts.len() + clients.len();
-        let mut links = vec![Link::new(settings.link); ends * ends];
-        for (place, link) in links.iter_mut().enumerate() {
-            if place / ends >= servers || place % ends >= servers {
-                *link = Link::new(settings.link.of_clients());
+        let clients: Vec<Client> = crate::client::requests::create_clients(&settings.clients, rng);
+        let endpoint_count = hosts.len() + clients.len();
+        let mut links = vec![Link::new(settings.link); endpoint_count * endpoint_count];
+        for (index, link) in links.iter_mut().enumerate() {
+            if index / endpoint_count >= servers || index % endpoint_count >= servers {
+                *link = Link::new(settings.link.for_clients());
             }
         }
         let mut world = World {
-            script: Script::new(Arc::clone(&scenario)),
+            script: StepScheduler::new(Arc::clone(&scenario)),
             settings: Arc::new(scenario.cluster.clone()),
             scenario,
-            draw,
+            rng,
             now: Time(0),
             events: 0,
             events_at_this_instant: 0,
@@ -161,64 +163,64 @@ impl World {
             hosts,
             clients,
             links,
-            queue: Queue::default(),
-            agenda: Agenda::default(),
+            queue: MessageQueue::default(),
+            timers: Timers::default(),
             caption: None,
-            captions: 0,
+            caption_count: 0,
             checks,
             coverage: Coverage::default(),
             spec: None,
-            finding: None,
-            calm: None,
-            event: Event::none(),
-            spare_entries: Vec::new(),
-            wire: None,
-            tells_packets: true,
+            abort_reason: None,
+            healed_quorum: None,
+            event: Event::placeholder(),
+            entry_buffers: Vec::new(),
+            security: None,
+            records_packets: true,
         };
-        world.prepare();
+        world.initialize();
         world
     }
 
     /// Applies the scenario's link settings, seeds the digest and initializes the timers.
-    fn prepare(&mut self) {
+    fn initialize(&mut self) {
         let scenario = Arc::clone(&self.scenario);
         for link in &scenario.links {
             for from in self.resolve(&link.from) {
                 for to in self.resolve(&link.to) {
                     if from != to {
-                        let one = self.link_mut(Address::Server(from), Address::Server(to));
-                        one.settings.change(link.change);
-                        one.look_again();
+                        let directed = self.link_mut(Address::Server(from), Address::Server(to));
+                        directed.settings.change(link.change);
+                        directed.refresh_fast_path();
                     }
                 }
             }
         }
-        self.digest.add(self.draw.0);
-        for rule in self.rules_off() {
+        self.digest.add(self.rng.0);
+        for rule in self.disabled_rules() {
             self.digest.add_text(rule.name());
         }
-        self.look_after_wire();
-        self.give_names();
-        self.agenda.renew(&self.hosts, &self.clients);
+        self.init_transport_security();
+        self.bind_names();
+        self.timers.refresh_all(&self.hosts, &self.clients);
     }
 
     /// Stops copying the payloads of delivered messages into events. Use this to speed up bulk
     /// runs.
-    pub fn leave_packets_out(&mut self) {
-        self.tells_packets = false;
+    pub fn omit_packets(&mut self) {
+        self.records_packets = false;
     }
 
     /// Processes the next event and returns it. Returns `None` if the run was aborted or no event
     /// is pending.
     pub fn step(&mut self) -> Option<&Event> {
-        if self.finding.is_some() {
+        if self.abort_reason.is_some() {
             return None;
         }
         loop {
-            let (time, next) = self.next()?;
+            let (time, next) = self.peek_next()?;
             self.set_now(time);
-            if self.perform(next) {
-                self.renew_agenda(next);
+            if self.dispatch(next) {
+                self.refresh_timers(next);
                 self.end_event();
                 return Some(&self.event);
             }
@@ -241,15 +243,15 @@ impl World {
     pub fn act(&mut self, at: Time, action: Action) -> &Event {
         let latest = self.next_time().unwrap_or(at);
         self.set_now(at.min(latest).max(self.now));
-        let invited = self.invites(&action);
+        let invited = self.fulfills_invitation(&action);
         self.begin_event();
         if invited {
             self.script.take_next(self.now);
         } else if action == Action::TakeOver {
-            self.script.end();
+            self.script.cancel_all();
         }
-        self.perform_action(action, Author::Reader);
-        self.renew_agenda(Next::Script);
+        self.perform_action(action, Author::User);
+        self.refresh_timers(NextEvent::Script);
         self.end_event();
         &self.event
     }
@@ -258,12 +260,12 @@ impl World {
     ///
     /// This is a lower bound if the next message is about to be queued at a slow server.
     pub fn next_time(&self) -> Option<Time> {
-        if self.finding.is_some() {
+        if self.abort_reason.is_some() {
             return None;
         }
-        match self.next()? {
-            (_, Next::Flight(slot)) if self.comes_to_a_paused_server(slot) => {
-                self.next_time_without_waiting()
+        match self.peek_next()? {
+            (_, NextEvent::Message(slot)) if self.arrives_at_paused_server(slot) => {
+                self.next_time_skipping_paused()
             }
             (time, _) => Some(time),
         }
@@ -271,13 +273,13 @@ impl World {
 
     /// Returns the time of the next event, ignoring messages to paused servers. Buffering those is
     /// not an event.
-    fn next_time_without_waiting(&self) -> Option<Time> {
+    fn next_time_skipping_paused(&self) -> Option<Time> {
         let flights = self.queue.scheduled();
-        let flights = flights.filter(|(slot, _)| !self.comes_to_a_paused_server(*slot));
+        let flights = flights.filter(|(slot, _)| !self.arrives_at_paused_server(*slot));
         let others = [
             self.script.next_time(),
-            self.agenda.first_host().map(|(time, ..)| time),
-            self.agenda.first_client().map(|(time, _)| time),
+            self.timers.first_host().map(|(time, ..)| time),
+            self.timers.first_client().map(|(time, _)| time),
             flights.map(|(_, time)| time).min(),
         ];
         let next = others.into_iter().flatten().min();
@@ -316,7 +318,7 @@ impl World {
 
     /// Returns the seed.
     pub fn seed(&self) -> u64 {
-        self.draw.0
+        self.rng.0
     }
 
     /// Returns all hosts, sorted by server ID.
@@ -333,8 +335,8 @@ impl World {
     /// unknown.
     pub fn link(&self, from: ServerId, to: ServerId) -> Option<&Link> {
         let known = self.host(from).is_some() && self.host(to).is_some();
-        let place = self.link_place(Address::Server(from), Address::Server(to));
-        self.links.get(place).filter(|_| known && from != to)
+        let index = self.link_index(Address::Server(from), Address::Server(to));
+        self.links.get(index).filter(|_| known && from != to)
     }
 
     /// Returns all directed links, including those to and from clients.
@@ -343,12 +345,12 @@ impl World {
     }
 
     /// Returns all in-flight messages, in no particular order.
-    pub fn flights(&self) -> impl Iterator<Item = &Flight> {
-        self.queue.flights()
+    pub fn in_flight_messages(&self) -> impl Iterator<Item = &InFlightMessage> {
+        self.queue.messages()
     }
 
     /// Returns the message with this ID, if it is in flight.
-    pub fn flight(&self, id: MessageId) -> Option<&Flight> {
+    pub fn in_flight_message(&self, id: MessageId) -> Option<&InFlightMessage> {
         self.queue.get(self.queue.find(id)?)
     }
 
@@ -358,74 +360,74 @@ impl World {
     }
 
     /// Returns the reason why the run was aborted, if it was.
-    pub fn finding(&self) -> Option<&Finding> {
-        self.finding.as_ref()
+    pub fn abort_reason(&self) -> Option<&AbortReason> {
+        self.abort_reason.as_ref()
     }
 
     /// Returns the time and source of the earliest pending event.
-    fn next(&self) -> Option<(Time, Next)> {
+    fn peek_next(&self) -> Option<(Time, NextEvent)> {
         let script = self.script.next_time();
         // A scenario step that is due runs before any work that a pause left overdue.
         if script.is_some_and(|time| time <= self.now) {
-            return Some((self.now, Next::Script));
+            return Some((self.now, NextEvent::Script));
         }
-        let mut next: Option<(Time, Next)> = None;
+        let mut next: Option<(Time, NextEvent)> = None;
         // The first candidate wins a tie, so they are considered in priority order.
-        let mut offer = |time: Time, what: Next| {
+        let mut consider = |time: Time, source: NextEvent| {
             if next.is_none_or(|(best, _)| time < best) {
-                next = Some((time, what));
+                next = Some((time, source));
             }
         };
         if let Some(time) = script {
-            offer(time, Next::Script);
+            consider(time, NextEvent::Script);
         }
-        if let Some((time, due, place)) = self.agenda.first_host() {
-            offer(time, Next::Host(due, place));
+        if let Some((time, due, index)) = self.timers.first_host() {
+            consider(time, NextEvent::Host(due, index));
         }
-        if let Some((time, slot)) = self.queue.next() {
-            offer(time, Next::Flight(slot));
+        if let Some((time, slot)) = self.queue.peek() {
+            consider(time, NextEvent::Message(slot));
         }
-        if let Some((time, place)) = self.agenda.first_client() {
-            offer(time, Next::Client(place));
+        if let Some((time, index)) = self.timers.first_client() {
+            consider(time, NextEvent::Client(index));
         }
         // Work that a pause left overdue runs now, not in the past.
-        next.map(|(time, what)| (time.max(self.now), what))
+        next.map(|(time, source)| (time.max(self.now), source))
     }
 
     /// Processes `next`. Returns `false` if it only buffered a message, which is not an event.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn perform(&mut self, next: Next) -> bool {
-        if let Next::Flight(slot) = next
-            && self.waits_at_a_door(slot)
+    fn dispatch(&mut self, next: NextEvent) -> bool {
+        if let NextEvent::Message(slot) = next
+            && self.buffer_if_paused_or_slow(slot)
         {
             return false;
         }
         self.begin_event();
         match next {
-            Next::Script => self.go_on_with_script(),
-            Next::Host(Due::Write, place) => self.finish_write(place),
-            Next::Host(Due::Deadline, place) => self.pass_deadline(place),
-            Next::Flight(slot) => self.end_flight(slot),
-            Next::Client(place) => self.wake_client(place),
+            NextEvent::Script => self.run_script_step(),
+            NextEvent::Host(TimerKind::Write, index) => self.finish_write(index),
+            NextEvent::Host(TimerKind::Deadline, index) => self.on_deadline(index),
+            NextEvent::Message(slot) => self.deliver_or_drop(slot),
+            NextEvent::Client(index) => self.wake_client(index),
         }
         true
     }
 
     /// Refreshes the cached timers that the last event may have changed.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn renew_agenda(&mut self, done: Next) {
-        let end = match done {
-            Next::Script => return self.agenda.renew(&self.hosts, &self.clients),
-            Next::Host(_, place) => place,
-            Next::Client(place) => self.hosts.len() + place,
-            Next::Flight(_) => match &self.event.kind {
-                EventKind::Delivered { message, .. } => self.end_place(message.to),
+    fn refresh_timers(&mut self, done: NextEvent) {
+        let endpoint = match done {
+            NextEvent::Script => return self.timers.refresh_all(&self.hosts, &self.clients),
+            NextEvent::Host(_, index) => index,
+            NextEvent::Client(index) => self.hosts.len() + index,
+            NextEvent::Message(_) => match &self.event.kind {
+                EventKind::Delivered { message, .. } => self.endpoint_index(message.to),
                 _ => return,
             },
         };
-        match end.checked_sub(self.hosts.len()) {
-            None => self.agenda.renew_host(end, &self.hosts[end]),
-            Some(place) => self.agenda.renew_client(place, &self.clients[place]),
+        match endpoint.checked_sub(self.hosts.len()) {
+            None => self.timers.refresh_host(endpoint, &self.hosts[endpoint]),
+            Some(index) => self.timers.refresh_client(index, &self.clients[index]),
         }
     }
 
@@ -452,46 +454,46 @@ impl World {
     fn end_event(&mut self) {
         self.events += 1;
         self.events_at_this_instant += 1;
-        self.add_to_digest();
+        self.hash_event();
         if self.events_at_this_instant > MAX_EVENTS_AT_ONE_INSTANT {
-            self.finding = Some(Finding::StandsStill {
+            self.abort_reason = Some(AbortReason::TimeStalled {
                 time: self.now,
                 events: self.events_at_this_instant,
             });
         }
-        self.checks.end_event(self.finding.as_ref());
-        self.coverage.count(&self.event);
-        self.refine();
-        if self.wire.is_some() {
-            self.renew_with_members();
+        self.checks.end_event(self.abort_reason.as_ref());
+        self.coverage.record_event(&self.event);
+        self.check_refinement();
+        if self.security.is_some() {
+            self.rotate_keys_on_membership_change();
         }
         let hosts = &self.hosts;
         self.script.observe(&self.event, self.now, &|who| {
-            selector::servers_of(hosts, who)
+            selector::matching_servers(hosts, who)
         });
         if self.script.next_time().is_some_and(|time| time <= self.now) {
-            self.give_names();
+            self.bind_names();
         }
     }
 
-    fn ends(&self) -> usize {
+    fn endpoint_count(&self) -> usize {
         self.hosts.len() + self.clients.len()
     }
 
-    pub(crate) fn end_place(&self, address: Address) -> usize {
+    pub(crate) fn endpoint_index(&self, address: Address) -> usize {
         match address {
             Address::Server(server) => server.0 as usize - 1,
             Address::Client(client) => self.hosts.len() + client.0 as usize,
         }
     }
 
-    pub(crate) fn link_place(&self, from: Address, to: Address) -> usize {
-        self.end_place(from) * self.ends() + self.end_place(to)
+    pub(crate) fn link_index(&self, from: Address, to: Address) -> usize {
+        self.endpoint_index(from) * self.endpoint_count() + self.endpoint_index(to)
     }
 
     pub(crate) fn link_mut(&mut self, from: Address, to: Address) -> &mut Link {
-        let place = self.link_place(from, to);
-        &mut self.links[place]
+        let index = self.link_index(from, to);
+        &mut self.links[index]
     }
 }
 
@@ -517,7 +519,7 @@ impl World {
     pub fn coverage(&self) -> Coverage {
         let mut coverage = self.coverage.clone();
         let evaluations = PROPERTIES.iter().map(|&p| self.checks.evaluations(p));
-        coverage.looked_at(evaluations);
+        coverage.set_evaluations(evaluations);
         coverage
     }
 
@@ -545,22 +547,22 @@ impl World {
     /// Enables or disables checking each subsequent step against the specification. The check is
     /// slow but does not affect the run.
     pub fn set_refinement(&mut self, on: bool) {
-        self.spec = on.then(|| Box::new(Spec::new(&self.hosts)));
+        self.spec = on.then(|| Box::new(RefinementChecker::new(&self.hosts)));
     }
 
     /// Returns whether refinement checking is enabled.
-    pub fn refines(&self) -> bool {
+    pub fn is_refinement_enabled(&self) -> bool {
         self.spec.is_some()
     }
 
     /// Returns the first steps that violated the specification. Empty while refinement checking is
     /// disabled.
-    pub fn departures(&self) -> &[Departure] {
-        self.spec.as_ref().map_or(&[], |spec| spec.departures())
+    pub fn refinement_violations(&self) -> &[RefinementViolation] {
+        self.spec.as_ref().map_or(&[], |spec| spec.violations())
     }
 
     /// Checks the event that just ended against the specification, if enabled.
-    fn refine(&mut self) {
+    fn check_refinement(&mut self) {
         if let Some(mut spec) = self.spec.take() {
             spec.observe(self);
             self.spec = Some(spec);

@@ -32,7 +32,7 @@ pub enum Rule {
 }
 
 /// Rules that the host application implements.
-const OF_MACHINES: [Rule; 5] = [
+const HOST_RULES: [Rule; 5] = [
     Rule::KeepUnwritten,
     Rule::DamageIsNoEnd,
     Rule::ApplyOnce,
@@ -44,7 +44,7 @@ impl Rule {
     /// Returns all rules, ordered by group.
     pub fn all() -> Vec<Rule> {
         let mut all: Vec<Rule> = CoreRule::ALL.iter().copied().map(Rule::Raft).collect();
-        all.extend(OF_MACHINES);
+        all.extend(HOST_RULES);
         all.sort_by_key(|rule| rule.group());
         all
     }
@@ -85,85 +85,85 @@ pub struct Rules {
     /// Disabled core rules.
     pub(crate) core: CoreRules,
     /// Disabled host rules, one bit each.
-    off: u8,
-    ever_off: u8,
+    disabled: u8,
+    ever_disabled: u8,
 }
 
 impl Rules {
     /// Enables or disables a rule.
     pub fn switch(&mut self, rule: Rule, on: bool) {
         match (rule, on) {
-            (Rule::Raft(rule), _) => self.core.switch(rule, on),
-            (_, true) => self.off &= !bit(rule),
+            (Rule::Raft(rule), _) => self.core.set_enabled(rule, on),
+            (_, true) => self.disabled &= !bit(rule),
             (_, false) => {
-                self.off |= bit(rule);
-                self.ever_off |= bit(rule);
+                self.disabled |= bit(rule);
+                self.ever_disabled |= bit(rule);
             }
         }
     }
 
     /// Marks the run as modified because `rule` is disabled on a single server.
-    pub(crate) fn one_lacks(&mut self, rule: CoreRule) {
+    pub(crate) fn mark_disabled_on_one_server(&mut self, rule: CoreRule) {
         let holds = !self.core.contains(rule);
-        self.core.switch(rule, false);
-        self.core.switch(rule, holds);
+        self.core.set_enabled(rule, false);
+        self.core.set_enabled(rule, holds);
     }
 
     /// Returns whether `rule` is currently enabled.
-    pub fn keep(self, rule: Rule) -> bool {
+    pub fn is_enabled(self, rule: Rule) -> bool {
         match rule {
             Rule::Raft(rule) => !self.core.contains(rule),
-            _ => self.off & bit(rule) == 0,
+            _ => self.disabled & bit(rule) == 0,
         }
     }
 
     /// Returns whether `rule` has always been enabled.
-    pub fn always_kept(self, rule: Rule) -> bool {
+    pub fn always_enabled(self, rule: Rule) -> bool {
         match rule {
             Rule::Raft(rule) => !self.core.ever_contained(rule),
-            _ => self.ever_off & bit(rule) == 0,
+            _ => self.ever_disabled & bit(rule) == 0,
         }
     }
 
     /// Returns `true` if no rule has ever been disabled.
-    pub fn never_any(self) -> bool {
-        self.core.never_any() && self.ever_off == 0
+    pub fn never_disabled(self) -> bool {
+        self.core.never_disabled() && self.ever_disabled == 0
     }
 
     /// Returns the rules that are currently disabled.
-    pub fn off(self) -> Vec<Rule> {
+    pub fn disabled(self) -> Vec<Rule> {
         let mut all = Rule::all();
-        all.retain(|&rule| !self.keep(rule));
+        all.retain(|&rule| !self.is_enabled(rule));
         all
     }
 
     /// Returns the rules that have ever been disabled.
-    pub fn ever_off(self) -> Vec<Rule> {
+    pub fn ever_disabled(self) -> Vec<Rule> {
         let mut all = Rule::all();
-        all.retain(|&rule| !self.always_kept(rule));
+        all.retain(|&rule| !self.always_enabled(rule));
         all
     }
 }
 
 impl World {
     /// Returns the rules that are currently disabled.
-    pub fn rules_off(&self) -> Vec<Rule> {
-        self.settings().options.rules.off()
+    pub fn disabled_rules(&self) -> Vec<Rule> {
+        self.settings().options.rules.disabled()
     }
 
     /// Returns the rules that were disabled at any point in this run. If there are any,
     /// Raft's guarantees do not apply.
-    pub fn modified(&self) -> Vec<Rule> {
-        self.settings().options.rules.ever_off()
+    pub fn ever_disabled_rules(&self) -> Vec<Rule> {
+        self.settings().options.rules.ever_disabled()
     }
 }
 
 /// Returns the bit that represents a host rule.
 fn bit(rule: Rule) -> u8 {
-    OF_MACHINES
+    HOST_RULES
         .iter()
         .position(|&other| other == rule)
-        .map_or(0, |place| 1 << place)
+        .map_or(0, |index| 1 << index)
 }
 
 #[cfg(test)]
@@ -171,17 +171,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_rule_has_a_name_and_a_switch_of_its_own() {
+    fn every_rule_has_a_unique_name_and_switch() {
         let all = Rule::all();
         for &rule in &all {
             assert_eq!(Rule::find(rule.name()), Some(rule));
             let mut rules = Rules::default();
             rules.switch(rule, false);
-            assert_eq!(rules.off(), [rule]);
+            assert_eq!(rules.disabled(), [rule]);
             rules.switch(rule, true);
-            assert_eq!(rules.off(), []);
-            assert_eq!(rules.ever_off(), [rule]);
-            assert!(!rules.never_any());
+            assert_eq!(rules.disabled(), []);
+            assert_eq!(rules.ever_disabled(), [rule]);
+            assert!(!rules.never_disabled());
         }
         assert!(all.len() >= 33, "{} rules", all.len());
         assert!(all.is_sorted_by_key(|rule| rule.group()));

@@ -15,8 +15,8 @@ impl World {
     pub fn resolve(&self, selector: &Selector) -> Vec<ServerId> {
         match selector {
             Selector::Named(name) => self.script.named(name).unwrap_or_default().to_vec(),
-            Selector::Several(all) => together(all, |who| self.resolve(who)),
-            other => servers_of(&self.hosts, other),
+            Selector::Several(all) => union_of(all, |who| self.resolve(who)),
+            other => matching_servers(&self.hosts, other),
         }
     }
 
@@ -28,63 +28,63 @@ impl World {
 }
 
 /// Returns the union of the servers that the selectors match, sorted by ID.
-fn together(all: &[Selector], meant_by: impl Fn(&Selector) -> Vec<ServerId>) -> Vec<ServerId> {
-    let mut servers: Vec<ServerId> = all.iter().flat_map(meant_by).collect();
+fn union_of(all: &[Selector], resolve: impl Fn(&Selector) -> Vec<ServerId>) -> Vec<ServerId> {
+    let mut servers: Vec<ServerId> = all.iter().flat_map(resolve).collect();
     servers.sort_unstable();
     servers.dedup();
     servers
 }
 
 fn leader_of(hosts: &[Host]) -> Option<ServerId> {
-    let leaders = hosts.iter().filter(|host| host.leads());
+    let leaders = hosts.iter().filter(|host| host.is_leader());
     let highest = leaders.max_by_key(|host| host.node.term());
     highest.map(|host| host.id)
 }
 
 /// Returns the servers that `selector` matches. Named selectors match nothing, because their
 /// bindings belong to the script.
-pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
-    let ids = |wanted: &dyn Fn(&Host) -> bool, most: usize| -> Vec<ServerId> {
+pub(super) fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
+    let ids = |wanted: &dyn Fn(&Host) -> bool, limit: usize| -> Vec<ServerId> {
         let hosts = hosts.iter().filter(|host| wanted(host));
-        hosts.map(|host| host.id).take(most).collect()
+        hosts.map(|host| host.id).take(limit).collect()
     };
-    let follows = |host: &Host| host.up && !host.leads();
-    let asks_for_votes = |host: &Host| {
+    let is_follower = |host: &Host| host.up && !host.is_leader();
+    let is_candidate = |host: &Host| {
         let role = host.node.role();
         host.up && matches!(role, Role::Candidate | Role::PreCandidate)
     };
     match selector {
         Selector::Server(id) => ids(&|host| host.id == *id, 1),
         Selector::Leader => leader_of(hosts).into_iter().collect(),
-        Selector::Follower => ids(&follows, 1),
-        Selector::Followers => ids(&follows, hosts.len()),
+        Selector::Follower => ids(&is_follower, 1),
+        Selector::Followers => ids(&is_follower, hosts.len()),
         Selector::Down => ids(&|host| !host.up, hosts.len()),
         Selector::All => ids(&|_| true, hosts.len()),
         Selector::Up => ids(&|host| host.up, hosts.len()),
         Selector::Paused => ids(&|host| host.paused, hosts.len()),
-        Selector::Candidates => ids(&asks_for_votes, hosts.len()),
+        Selector::Candidates => ids(&is_candidate, hosts.len()),
         Selector::Voters => members(hosts, &|members| members.voters()),
         Selector::Learners => members(hosts, &|members| members.learners()),
         Selector::Witnesses => members(hosts, &|members| members.witnesses()),
-        Selector::Majority => sides(hosts).0,
-        Selector::Minority => sides(hosts).1,
+        Selector::Majority => split_majority(hosts).0,
+        Selector::Minority => split_majority(hosts).1,
         // Both use a minimum, so the lowest ID wins a tie.
-        Selector::Newest => most(hosts, |host| Reverse(host.node.log().last())),
-        Selector::Oldest => most(hosts, |host| host.node.log().last()),
-        Selector::With(index) => ids(&|host| has(host, *index), hosts.len()),
-        Selector::Without(index) => ids(&|host| !has(host, *index), hosts.len()),
-        Selector::Several(all) => together(all, |who| servers_of(hosts, who)),
+        Selector::Newest => min_server_by_key(hosts, |host| Reverse(host.node.log().last())),
+        Selector::Oldest => min_server_by_key(hosts, |host| host.node.log().last()),
+        Selector::With(index) => ids(&|host| has_entry(host, *index), hosts.len()),
+        Selector::Without(index) => ids(&|host| !has_entry(host, *index), hosts.len()),
+        Selector::Several(all) => union_of(all, |who| matching_servers(hosts, who)),
         Selector::Rest | Selector::Named(_) => Vec::new(),
     }
 }
 
 /// Returns whether the server has an entry at `index`, in its log or compacted into a snapshot.
-fn has(host: &Host, index: Index) -> bool {
+fn has_entry(host: &Host, index: Index) -> bool {
     host.node.log().last().index >= index
 }
 
 /// Returns the server with the minimum `key` among those that are up, or nothing if all are down.
-fn most<K: Ord>(hosts: &[Host], key: impl Fn(&Host) -> K) -> Vec<ServerId> {
+fn min_server_by_key<K: Ord>(hosts: &[Host], key: impl Fn(&Host) -> K) -> Vec<ServerId> {
     let first = hosts.iter().filter(|host| host.up).min_by_key(|h| key(h));
     first.map(|host| host.id).into_iter().collect()
 }
@@ -116,7 +116,7 @@ fn members(hosts: &[Host], of: &dyn Fn(&Members) -> &[ServerId]) -> Vec<ServerId
 
 /// Splits the voters into a minimal majority and the rest. The majority prefers the leader, then
 /// servers that are up.
-fn sides(hosts: &[Host]) -> (Vec<ServerId>, Vec<ServerId>) {
+fn split_majority(hosts: &[Host]) -> (Vec<ServerId>, Vec<ServerId>) {
     let mut voters = members(hosts, &|members| members.voters());
     let majority = voters.len() / 2 + 1;
     let leader = leader_of(hosts);

@@ -25,49 +25,49 @@ pub const MAX_SERVERS: u64 = 100;
 
 /// A probability distribution of delays, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Span {
+pub struct DelayDistribution {
     /// The lower bound. For a log-normal distribution, about one sample in six is shorter.
     pub min_us: u64,
     /// The upper bound. For a log-normal distribution, about one sample in six is longer.
     pub max_us: u64,
     /// The shape of the distribution.
-    pub shape: Distribution,
+    pub shape: DistributionShape,
 }
 
 /// The shape of a [`DelayDistribution`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Distribution {
+pub enum DistributionShape {
     /// All delays between the bounds are equally likely.
     Uniform,
     /// Two thirds of the samples lie between the bounds, and one sixth in a long tail above them.
     LogNormal,
 }
 
-impl Span {
+impl DelayDistribution {
     /// Creates a constant delay.
-    pub const fn exactly(us: u64) -> Span {
-        Span {
+    pub const fn exactly(us: u64) -> DelayDistribution {
+        DelayDistribution {
             min_us: us,
             max_us: us,
-            shape: Distribution::Uniform,
+            shape: DistributionShape::Uniform,
         }
     }
 
     /// Creates a uniform distribution over `min_us..=max_us`.
-    pub const fn between(min_us: u64, max_us: u64) -> Span {
-        Span {
+    pub const fn between(min_us: u64, max_us: u64) -> DelayDistribution {
+        DelayDistribution {
             min_us,
             max_us,
-            shape: Distribution::Uniform,
+            shape: DistributionShape::Uniform,
         }
     }
 
     /// Creates a log-normal distribution with two thirds of its samples between the bounds.
-    pub const fn around(min_us: u64, max_us: u64) -> Span {
-        Span {
+    pub const fn log_normal(min_us: u64, max_us: u64) -> DelayDistribution {
+        DelayDistribution {
             min_us,
             max_us,
-            shape: Distribution::LogNormal,
+            shape: DistributionShape::LogNormal,
         }
     }
 }
@@ -151,9 +151,9 @@ pub struct Options {
     /// Overrides of the default resource limits.
     pub limits: Vec<(Limit, u64)>,
     /// The latency of the state machines.
-    pub pace: Pace,
+    pub apply_latency: ApplyLatency,
     /// Per-server overrides of cluster-wide settings.
-    pub own: Vec<(ServerId, Own)>,
+    pub overrides: Vec<(ServerId, ServerOverride)>,
     /// The enabled Raft rules. With any rule disabled, the algorithm is no longer Raft.
     pub rules: Rules,
     /// The transport protection for messages between servers.
@@ -168,7 +168,7 @@ pub enum Limit {
     /// [`Config::max_bytes_per_message`].
     MessageBytes,
     /// [`Config::max_bytes_in_flight`].
-    FlightBytes,
+    InFlightBytes,
     /// [`Config::max_uncommitted_entries`].
     UncommittedEntries,
     /// [`Config::max_uncommitted_bytes`].
@@ -192,7 +192,7 @@ pub enum Limit {
 pub const LIMITS: [Limit; 11] = [
     Limit::CommandBytes,
     Limit::MessageBytes,
-    Limit::FlightBytes,
+    Limit::InFlightBytes,
     Limit::UncommittedEntries,
     Limit::UncommittedBytes,
     Limit::LogEntries,
@@ -205,11 +205,11 @@ pub const LIMITS: [Limit; 11] = [
 
 impl Limit {
     /// Returns the value of this limit in `config`.
-    pub fn of(self, config: &Config) -> u64 {
+    pub fn value_in(self, config: &Config) -> u64 {
         match self {
             Limit::CommandBytes => config.max_command_bytes,
             Limit::MessageBytes => config.max_bytes_per_message,
-            Limit::FlightBytes => config.max_bytes_in_flight,
+            Limit::InFlightBytes => config.max_bytes_in_flight,
             Limit::UncommittedEntries => config.max_uncommitted_entries,
             Limit::UncommittedBytes => config.max_uncommitted_bytes,
             Limit::LogEntries => config.max_log_entries,
@@ -223,21 +223,21 @@ impl Limit {
         }
     }
 
-    fn apply(self, config: &mut Config, most: u64) {
+    fn apply(self, config: &mut Config, max: u64) {
         match self {
-            Limit::CommandBytes => config.max_command_bytes = most,
-            Limit::MessageBytes => config.max_bytes_per_message = most,
-            Limit::FlightBytes => config.max_bytes_in_flight = most,
-            Limit::UncommittedEntries => config.max_uncommitted_entries = most,
-            Limit::UncommittedBytes => config.max_uncommitted_bytes = most,
-            Limit::LogEntries => config.max_log_entries = most,
-            Limit::Reads => config.max_pending_reads = most,
+            Limit::CommandBytes => config.max_command_bytes = max,
+            Limit::MessageBytes => config.max_bytes_per_message = max,
+            Limit::InFlightBytes => config.max_bytes_in_flight = max,
+            Limit::UncommittedEntries => config.max_uncommitted_entries = max,
+            Limit::UncommittedBytes => config.max_uncommitted_bytes = max,
+            Limit::LogEntries => config.max_log_entries = max,
+            Limit::Reads => config.max_pending_reads = max,
             Limit::Snapshots => {
-                config.max_snapshots_in_flight = u32::try_from(most).unwrap_or(u32::MAX);
+                config.max_snapshots_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
             }
-            Limit::SnapshotBytes => config.max_snapshot_bytes = most,
+            Limit::SnapshotBytes => config.max_snapshot_bytes = max,
             Limit::SnapshotParts => {
-                config.max_snapshot_parts_in_flight = u32::try_from(most).unwrap_or(u32::MAX);
+                config.max_snapshot_parts_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
             }
             Limit::MessagesPerSecond => {}
         }
@@ -263,10 +263,10 @@ impl Default for Options {
             priorities: Vec::new(),
             read_timeout_us: None,
             limits: Vec::new(),
-            pace: Pace::default(),
-            own: Vec::new(),
+            apply_latency: ApplyLatency::default(),
+            overrides: Vec::new(),
             rules: Rules::default(),
-            protection: Protection::Nothing,
+            protection: Protection::Off,
         }
     }
 }
@@ -309,13 +309,13 @@ pub enum Setting {
     /// Sets [`ApplyLatency::load_us`] for all servers.
     Load(u64),
     /// Sets one of [`Options::overrides`].
-    Own(ServerId, Own),
+    Override(ServerId, ServerOverride),
     /// Enables (`true`) or disables one of [`Options::rules`].
     Rule(Rule, bool),
     /// Sets [`Options::protection`].
     Protection(Protection),
     /// Sets [`ClusterSettings::election_timeout`].
-    ElectionTimeout(Span),
+    ElectionTimeout(DelayDistribution),
     /// Sets [`ClusterSettings::heartbeat_us`].
     Heartbeat(u64),
 }
@@ -344,18 +344,19 @@ impl ClusterSettings {
                 }
             }
             Setting::ReadTimeout(us) => options.read_timeout_us = Some(us),
-            Setting::Limit(limit, most) => {
+            Setting::Limit(limit, max) => {
                 options.limits.retain(|(other, _)| *other != limit);
-                options.limits.push((limit, most));
+                options.limits.push((limit, max));
             }
-            Setting::Apply(us) => options.pace.apply_us = us,
-            Setting::Load(us) => options.pace.load_us = us,
-            Setting::Own(server, own) => {
-                let replaced = |other: &(ServerId, Own)| other.0 == server && own.replaces(other.1);
-                options.own.retain(|other| !replaced(other));
-                options.own.push((server, own));
-                if let Own::Rule(rule, false) = own {
-                    options.rules.one_lacks(rule);
+            Setting::Apply(us) => options.apply_latency.apply_us = us,
+            Setting::Load(us) => options.apply_latency.load_us = us,
+            Setting::Override(server, own) => {
+                let replaced =
+                    |other: &(ServerId, ServerOverride)| other.0 == server && own.replaces(other.1);
+                options.overrides.retain(|other| !replaced(other));
+                options.overrides.push((server, own));
+                if let ServerOverride::Rule(rule, false) = own {
+                    options.rules.mark_disabled_on_one_server(rule);
                 }
             }
             Setting::Rule(rule, on) => options.rules.switch(rule, on),
@@ -368,65 +369,65 @@ impl ClusterSettings {
     /// Returns the options that differ from their defaults, followed by the disabled rules.
     /// Excludes the cluster-wide election timeout and heartbeat interval.
     pub fn changed_options(&self) -> Vec<Setting> {
-        let plain = ClusterSettings::default().all_options();
+        let defaults = ClusterSettings::default().all_options();
         let mut changed = self.all_options();
-        changed.retain(|setting| !plain.contains(setting));
-        let off = self.options.rules.off().into_iter();
+        changed.retain(|setting| !defaults.contains(setting));
+        let off = self.options.rules.disabled().into_iter();
         changed.extend(off.map(|rule| Setting::Rule(rule, false)));
         changed
     }
 
     /// Returns the current value of every option. Limits are included only if overridden.
     pub fn all_options(&self) -> Vec<Setting> {
-        let now = &self.options;
+        let options = &self.options;
         let mut all = vec![
-            Setting::PreVote(now.pre_vote),
-            Setting::CheckQuorum(now.check_quorum),
-            Setting::CheckDisk(now.check_disk),
-            Setting::Stickiness(now.stickiness),
-            Setting::CatchUp(now.catch_up),
-            Setting::Lease(now.lease_drift_ppm),
-            Setting::Backoff(now.backoff),
-            Setting::Batch(now.batch),
-            Setting::Window(now.window),
-            Setting::Snapshots(now.snapshot_every),
-            Setting::Trailing(now.trailing),
-            Setting::Chunk(now.chunk_bytes),
-            Setting::Apply(now.pace.apply_us),
-            Setting::Load(now.pace.load_us),
-            Setting::Protection(now.protection),
+            Setting::PreVote(options.pre_vote),
+            Setting::CheckQuorum(options.check_quorum),
+            Setting::CheckDisk(options.check_disk),
+            Setting::Stickiness(options.stickiness),
+            Setting::CatchUp(options.catch_up),
+            Setting::Lease(options.lease_drift_ppm),
+            Setting::Backoff(options.backoff),
+            Setting::Batch(options.batch),
+            Setting::Window(options.window),
+            Setting::Snapshots(options.snapshot_every),
+            Setting::Trailing(options.trailing),
+            Setting::Chunk(options.chunk_bytes),
+            Setting::Apply(options.apply_latency.apply_us),
+            Setting::Load(options.apply_latency.load_us),
+            Setting::Protection(options.protection),
         ];
-        let priorities = now.priorities.iter();
+        let priorities = options.priorities.iter();
         all.extend(priorities.map(|&(server, n)| Setting::Priority(server, n)));
-        all.extend(now.read_timeout_us.map(Setting::ReadTimeout));
-        let limits = now.limits.iter();
-        all.extend(limits.map(|&(limit, most)| Setting::Limit(limit, most)));
-        let own = now.own.iter();
-        all.extend(own.map(|&(server, own)| Setting::Own(server, own)));
+        all.extend(options.read_timeout_us.map(Setting::ReadTimeout));
+        let limits = options.limits.iter();
+        all.extend(limits.map(|&(limit, max)| Setting::Limit(limit, max)));
+        let own = options.overrides.iter();
+        all.extend(own.map(|&(server, own)| Setting::Override(server, own)));
         all
     }
 
     /// Returns the value of `limit` if it has been overridden.
-    pub fn moved_limit(&self, limit: Limit) -> Option<u64> {
-        let mut moved = self.options.limits.iter();
-        let (_, most) = moved.find(|(other, _)| *other == limit)?;
-        Some(*most)
+    pub fn limit_override(&self, limit: Limit) -> Option<u64> {
+        let mut overrides = self.options.limits.iter();
+        let (_, max) = overrides.find(|(other, _)| *other == limit)?;
+        Some(*max)
     }
 
     /// Returns the Raft [`Config`] for a server, with its overrides applied.
-    pub fn config_of(&self, id: ServerId) -> Config {
-        self.of_server(id).0
+    pub fn server_config(&self, id: ServerId) -> Config {
+        self.effective_settings(id).0
     }
 
     /// Returns the state machine latency for a server, with its overrides applied.
-    pub fn pace_of(&self, id: ServerId) -> Pace {
-        self.of_server(id).1
+    pub fn server_apply_latency(&self, id: ServerId) -> ApplyLatency {
+        self.effective_settings(id).1
     }
 
-    fn of_server(&self, id: ServerId) -> (Config, Pace) {
+    fn effective_settings(&self, id: ServerId) -> (Config, ApplyLatency) {
         let options = &self.options;
         let priority = options.priorities.iter().find(|(server, _)| *server == id);
-        let plain = Config::new(id);
+        let defaults = Config::new(id);
         let mut config = Config {
             election_timeout_min_us: self.election_timeout.min_us,
             election_timeout_max_us: self.election_timeout.max_us,
@@ -451,16 +452,16 @@ impl ClusterSettings {
                 .read_timeout_us
                 .unwrap_or(self.election_timeout.max_us)
                 .max(1),
-            broken: options.rules.core,
-            ..plain
+            disabled_rules: options.rules.core,
+            ..defaults
         };
-        for &(limit, most) in &options.limits {
-            limit.apply(&mut config, most);
+        for &(limit, max) in &options.limits {
+            limit.apply(&mut config, max);
         }
-        let own = options.own.iter().filter(|(server, _)| *server == id);
-        let mut pace = options.pace;
-        own.for_each(|(_, own)| own.apply(&mut config, &mut pace));
-        (config, pace)
+        let own = options.overrides.iter().filter(|(server, _)| *server == id);
+        let mut apply_latency = options.apply_latency;
+        own.for_each(|(_, own)| own.apply(&mut config, &mut apply_latency));
+        (config, apply_latency)
     }
 }
 
@@ -474,13 +475,13 @@ pub struct ClusterSettings {
     /// The Raft options.
     pub options: Options,
     /// The range from which election timeouts are chosen.
-    pub election_timeout: Span,
+    pub election_timeout: DelayDistribution,
     /// The heartbeat interval, in microseconds.
     pub heartbeat_us: u64,
     /// The initial settings of every link.
     pub link: LinkSettings,
     /// The latency of disk writes.
-    pub disk: Span,
+    pub disk: DelayDistribution,
     /// The clients that generate a workload automatically.
     pub clients: Vec<ClientSettings>,
     /// The initial logs of servers that do not start with an empty disk.
@@ -498,10 +499,10 @@ impl Default for ClusterSettings {
             servers: 5,
             members: None,
             options: Options::default(),
-            election_timeout: Span::between(150_000, 300_000),
+            election_timeout: DelayDistribution::between(150_000, 300_000),
             heartbeat_us: 50_000,
             link: LinkSettings::default(),
-            disk: Span::between(500, 2_000),
+            disk: DelayDistribution::between(500, 2_000),
             clients: Vec::new(),
             logs: Vec::new(),
             application: None,
@@ -511,9 +512,9 @@ impl Default for ClusterSettings {
 
 /// A setting for one server that takes precedence over the cluster-wide value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Own {
+pub enum ServerOverride {
     /// The range from which election timeouts are chosen.
-    ElectionTimeout(Span),
+    ElectionTimeout(DelayDistribution),
     /// The heartbeat interval, in microseconds.
     Heartbeat(u64),
     /// Whether the server runs a pre-vote before each election.
@@ -534,38 +535,38 @@ pub enum Own {
 
 /// The simulated latency of a state machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Pace {
+pub struct ApplyLatency {
     /// The time to apply one entry, in microseconds.
     pub apply_us: u64,
     /// The time to load a snapshot, in microseconds.
     pub load_us: u64,
 }
 
-impl Own {
+impl ServerOverride {
     /// Returns whether both override the same setting, so that the later one supersedes the
     /// earlier.
-    pub(super) fn replaces(self, other: Own) -> bool {
+    pub(super) fn replaces(self, other: ServerOverride) -> bool {
         match (self, other) {
-            (Own::Rule(rule, _), Own::Rule(other, _)) => rule == other,
+            (ServerOverride::Rule(rule, _), ServerOverride::Rule(other, _)) => rule == other,
             _ => std::mem::discriminant(&self) == std::mem::discriminant(&other),
         }
     }
 
-    pub(super) fn apply(self, config: &mut Config, pace: &mut Pace) {
+    pub(super) fn apply(self, config: &mut Config, apply_latency: &mut ApplyLatency) {
         match self {
-            Own::ElectionTimeout(span) => {
+            ServerOverride::ElectionTimeout(span) => {
                 config.election_timeout_min_us = span.min_us;
                 config.election_timeout_max_us = span.max_us;
             }
-            Own::Heartbeat(us) => config.heartbeat_interval_us = us,
-            Own::PreVote(on) => config.pre_vote = on,
-            Own::CheckQuorum(on) => config.check_quorum = on,
+            ServerOverride::Heartbeat(us) => config.heartbeat_interval_us = us,
+            ServerOverride::PreVote(on) => config.pre_vote = on,
+            ServerOverride::CheckQuorum(on) => config.check_quorum = on,
             // Leases are safe only with leader stickiness.
-            Own::Stickiness(on) => config.leader_stickiness = on || config.lease_reads,
-            Own::Campaign(on) => config.campaigns = on,
-            Own::Apply(us) => pace.apply_us = us,
-            Own::Load(us) => pace.load_us = us,
-            Own::Rule(rule, on) => config.broken.switch(rule, on),
+            ServerOverride::Stickiness(on) => config.leader_stickiness = on || config.lease_reads,
+            ServerOverride::Campaign(on) => config.campaigns = on,
+            ServerOverride::Apply(us) => apply_latency.apply_us = us,
+            ServerOverride::Load(us) => apply_latency.load_us = us,
+            ServerOverride::Rule(rule, on) => config.disabled_rules.set_enabled(rule, on),
         }
     }
 }

@@ -7,14 +7,14 @@
 use raftworks_core::Time;
 
 use crate::client::Client;
-use crate::node::host::{Due, Host};
+use crate::node::host::{Host, TimerKind};
 
 /// The key of a host or client that has no timer.
 const NEVER: u64 = u64::MAX;
 
 /// The next timer of every host and client, with the earliest of each cached.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Agenda {
+pub(super) struct Timers {
     /// One key per host: twice the time, plus one for a deadline, so that writes win ties.
     hosts: Vec<u64>,
     /// The minimum key in `hosts` and its index.
@@ -23,55 +23,54 @@ pub(super) struct Agenda {
     first_client: Option<(u64, usize)>,
 }
 
-impl Agenda {
+impl Timers {
     /// Recomputes all timers.
-    pub(crate) fn renew(&mut self, hosts: &[Host], clients: &[Client]) {
+    pub(crate) fn refresh_all(&mut self, hosts: &[Host], clients: &[Client]) {
         self.hosts.clear();
-        self.hosts.extend(hosts.iter().map(of_host));
-        self.first_host = first(&self.hosts);
+        self.hosts.extend(hosts.iter().map(host_key));
+        self.first_host = find_min(&self.hosts);
         self.clients.clear();
-        self.clients.extend(clients.iter().map(of_client));
-        self.first_client = first(&self.clients);
+        self.clients.extend(clients.iter().map(client_key));
+        self.first_client = find_min(&self.clients);
     }
 
-    pub(super) fn renew_host(&mut self, place: usize, host: &Host) {
-        self.hosts[place] = of_host(host);
-        self.first_host = renewed(self.first_host, &self.hosts, place);
+    pub(super) fn refresh_host(&mut self, index: usize, host: &Host) {
+        self.hosts[index] = host_key(host);
+        self.first_host = update_min(self.first_host, &self.hosts, index);
     }
 
-    pub(super) fn renew_client(&mut self, place: usize, client: &Client) {
-        self.clients[place] = of_client(client);
-        self.first_client = renewed(self.first_client, &self.clients, place);
+    pub(super) fn refresh_client(&mut self, index: usize, client: &Client) {
+        self.clients[index] = client_key(client);
+        self.first_client = update_min(self.first_client, &self.clients, index);
     }
 
     /// Returns the time, kind and host index of the earliest host timer. The lowest index wins a
     /// tie.
     #[inline]
-    pub(super) fn first_host(&self) -> Option<(Time, Due, usize)> {
-        let (number, place) = self.first_host?;
-        let due = if number % 2 == 0 {
-            Due::Write
+    pub(super) fn first_host(&self) -> Option<(Time, TimerKind, usize)> {
+        let (key, index) = self.first_host?;
+        let due = if key % 2 == 0 {
+            TimerKind::Write
         } else {
-            Due::Deadline
+            TimerKind::Deadline
         };
-        Some((Time(number / 2), due, place))
+        Some((Time(key / 2), due, index))
     }
 
     /// Returns the time and client index of the earliest client timer.
     #[inline]
     pub(super) fn first_client(&self) -> Option<(Time, usize)> {
-        self.first_client
-            .map(|(number, place)| (Time(number), place))
+        self.first_client.map(|(key, index)| (Time(key), index))
     }
 }
 
 /// Returns the minimum key and its index, or `None` if no timer is set.
 #[inline]
-fn first(numbers: &[u64]) -> Option<(u64, usize)> {
+fn find_min(keys: &[u64]) -> Option<(u64, usize)> {
     let mut best = (NEVER, 0);
-    for (place, &number) in numbers.iter().enumerate() {
-        if number < best.0 {
-            best = (number, place);
+    for (index, &key) in keys.iter().enumerate() {
+        if key < best.0 {
+            best = (key, index);
         }
     }
     (best.0 != NEVER).then_some(best)
@@ -80,21 +79,21 @@ fn first(numbers: &[u64]) -> Option<(u64, usize)> {
 /// Updates the minimum after the key at `index` changed. Rescans only if that key was the minimum
 /// or there was none.
 #[inline]
-fn renewed(lowest: Option<(u64, usize)>, numbers: &[u64], place: usize) -> Option<(u64, usize)> {
-    let own = (numbers[place], place);
+fn update_min(lowest: Option<(u64, usize)>, keys: &[u64], index: usize) -> Option<(u64, usize)> {
+    let updated = (keys[index], index);
     match lowest {
-        Some(other) if other.1 != place => Some(other.min(own)),
-        _ => first(numbers),
+        Some(other) if other.1 != index => Some(other.min(updated)),
+        _ => find_min(keys),
     }
 }
 
-fn of_host(host: &Host) -> u64 {
-    match host.next_due() {
+fn host_key(host: &Host) -> u64 {
+    match host.next_timer() {
         Some((time, due)) => time.0.saturating_mul(2).saturating_add(due as u64),
         None => NEVER,
     }
 }
 
-fn of_client(client: &Client) -> u64 {
+fn client_key(client: &Client) -> u64 {
     client.wakes_at.map_or(NEVER, |time| time.0)
 }

@@ -4,16 +4,16 @@ use raftworks_core::{ServerId, Time, WriteId};
 
 use super::World;
 use crate::client::ClientId;
-use crate::net::message::{Address, Fate, Flight, MessageId};
-use crate::net::queue::key_of;
+use crate::net::message::{Address, DeliveryOutcome, InFlightMessage, MessageId};
+use crate::net::queue::ordering_key;
 use crate::node::host::Host;
-use crate::scenario::Step;
+use crate::scenario::ScenarioStep;
 
 /// The kind of a pending event.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Coming {
+pub enum UpcomingKind {
     /// A scenario step runs.
-    Step(Box<Step>),
+    Step(Box<ScenarioStep>),
     /// A disk write completes.
     Write(ServerId, WriteId),
     /// A state machine finishes applying an entry or loading a snapshot.
@@ -28,69 +28,81 @@ pub enum Coming {
 
 /// A pending event and its scheduled time.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Upcoming {
+pub struct UpcomingEvent {
     /// The scheduled time, or `None` if the event is blocked, for example by a pause or a held
     /// message.
     pub at: Option<Time>,
     /// The kind of event.
-    pub what: Coming,
+    pub kind: UpcomingKind,
 }
 
 /// The scheduling order: time, event category, and two tie-breakers within the category.
-type Order = (u64, u8, u64, u64);
+type SortKey = (u64, u8, u64, u64);
 
 /// The components of a `SortKey`, with an optional time, followed by the event.
-type Entry = (Option<Time>, u8, u64, u64, Coming);
+type PendingEvent = (Option<Time>, u8, u64, u64, UpcomingKind);
 
 impl World {
     /// Returns the pending events in scheduling order, with blocked events last.
     ///
     /// This is only a forecast: processing the first event can add, move or cancel later ones.
-    pub fn upcoming(&self) -> Vec<Upcoming> {
-        let mut all: Vec<Entry> = Vec::new();
+    pub fn upcoming(&self) -> Vec<UpcomingEvent> {
+        let mut all: Vec<PendingEvent> = Vec::new();
         let (due, armed) = self.script.upcoming();
-        for (time, place, step) in due {
+        for (time, index, step) in due {
             // A scenario step that is due runs before any work that a pause left overdue.
             let time = if time > self.now { time } else { Time(0) };
-            all.push((Some(time), 0, place as u64, 0, Coming::Step(Box::new(step))));
+            all.push((
+                Some(time),
+                0,
+                index as u64,
+                0,
+                UpcomingKind::Step(Box::new(step)),
+            ));
         }
         for step in armed {
-            all.push((None, 0, 0, 0, Coming::Step(Box::new(step))));
+            all.push((None, 0, 0, 0, UpcomingKind::Step(Box::new(step))));
         }
-        for (place, host) in self.hosts.iter().enumerate().filter(|(_, host)| host.up) {
-            at_host(place as u64, host, &mut all);
+        for (index, host) in self.hosts.iter().enumerate().filter(|(_, host)| host.up) {
+            push_host_events(index as u64, host, &mut all);
         }
-        for flight in self.queue.flights() {
-            let time = self.end_of(flight);
-            let what = Coming::Message(flight.id);
-            all.push((time, 2, key_of(flight.id), flight.ticket, what));
+        for flight in self.queue.messages() {
+            let time = self.expected_end_time(flight);
+            let kind = UpcomingKind::Message(flight.id);
+            all.push((time, 2, ordering_key(flight.id), flight.ticket, kind));
         }
-        for (place, client) in self.clients.iter().enumerate() {
+        for (index, client) in self.clients.iter().enumerate() {
             if let Some(time) = client.wakes_at {
-                let what = Coming::Client(client.id);
-                all.push((Some(time), 3, place as u64, 0, what));
+                let kind = UpcomingKind::Client(client.id);
+                all.push((Some(time), 3, index as u64, 0, kind));
             }
         }
-        let order = |time: Option<Time>, sort, first, second| -> Order {
-            (time.map_or(u64::MAX, |time| time.0), sort, first, second)
+        let order = |time: Option<Time>, category, first, second| -> SortKey {
+            (
+                time.map_or(u64::MAX, |time| time.0),
+                category,
+                first,
+                second,
+            )
         };
-        all.sort_by_key(|&(time, sort, first, second, _)| order(time, sort, first, second));
+        all.sort_by_key(|&(time, category, first, second, _)| order(time, category, first, second));
         let all = all.into_iter();
-        all.map(|(time, .., what)| Upcoming {
+        all.map(|(time, .., kind)| UpcomingEvent {
             at: time.map(|time| time.max(self.now)),
-            what,
+            kind,
         })
         .collect()
     }
 
     /// Returns the time at which a message is delivered or lost, including any wait at a slow
     /// receiver. Returns `None` while it is held or its receiver is paused.
-    fn end_of(&self, flight: &Flight) -> Option<Time> {
+    fn expected_end_time(&self, flight: &InFlightMessage) -> Option<Time> {
         let receiver = match flight.id.to {
             Address::Server(id) => self.host(id),
             Address::Client(_) => None,
         };
-        let receiver = receiver.filter(|host| host.up && flight.fate == Fate::Arrives);
+        let receiver =
+            receiver.filter(|host| host.up && flight.outcome == DeliveryOutcome::Arrives);
         if flight.held_at.is_some() || flight.clogged {
             return None;
         }
@@ -106,21 +118,21 @@ impl World {
 
 /// Appends a host's pending writes and deadlines to `all`. Writes complete in order and win ties
 /// with deadlines.
-fn at_host(place: u64, host: &Host, all: &mut Vec<Entry>) {
-    let runs = !host.paused;
-    let mut earliest = host.disk.next_done_at().filter(|_| runs);
+fn push_host_events(index: u64, host: &Host, all: &mut Vec<PendingEvent>) {
+    let running = !host.paused;
+    let mut earliest = host.disk.next_done_at().filter(|_| running);
     for write in host.disk.pending() {
         earliest = earliest.map(|time| time.max(write.done_at));
         let time = earliest.map(|time| time.after_us(host.slow_us));
-        all.push((time, 1, 0, place, Coming::Write(host.id, write.id)));
+        all.push((time, 1, 0, index, UpcomingKind::Write(host.id, write.id)));
     }
     if let Some((done_at, _)) = host.applying {
-        let time = Some(done_at).filter(|_| runs);
-        all.push((time, 1, 1, place, Coming::Applied(host.id)));
+        let time = Some(done_at).filter(|_| running);
+        all.push((time, 1, 1, index, UpcomingKind::Applied(host.id)));
     }
     let deadline = host.deadline();
-    if deadline.is_some() || !runs {
-        let time = deadline.filter(|_| runs);
-        all.push((time, 1, 1, place, Coming::Deadline(host.id)));
+    if deadline.is_some() || !running {
+        let time = deadline.filter(|_| running);
+        all.push((time, 1, 1, index, UpcomingKind::Deadline(host.id)));
     }
 }

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use raftworks_sim::{Address, Configuration, Event, EventKind, Members, ServerId};
 
-use crate::differential::view::Item;
+use crate::differential::view::PlainEntry;
 
 /// Returns whether `event` may have changed the state of `server`.
-pub(crate) fn concerns(event: &Event, server: ServerId) -> bool {
+pub(crate) fn affects(event: &Event, server: ServerId) -> bool {
     match &event.kind {
         EventKind::Delivered { message, .. } => message.to == Address::Server(server),
         EventKind::DeadlinePassed { server: other }
@@ -21,8 +21,8 @@ pub(crate) fn concerns(event: &Event, server: ServerId) -> bool {
 }
 
 /// Returns whether `log` starts with `prefix`.
-pub(crate) fn begins(log: &[Item], with: &[Item]) -> bool {
-    log.len() >= with.len() && log[..with.len()] == *with
+pub(crate) fn has_prefix(log: &[PlainEntry], prefix: &[PlainEntry]) -> bool {
+    log.len() >= prefix.len() && log[..prefix.len()] == *prefix
 }
 
 fn quorum(set: &Members, servers: &BTreeSet<ServerId>, election: bool) -> bool {
@@ -38,7 +38,7 @@ fn quorum(set: &Members, servers: &BTreeSet<ServerId>, election: bool) -> bool {
     has.count() >= needed
 }
 
-pub(crate) fn decides(
+pub(crate) fn has_quorum(
     configuration: &Configuration,
     servers: &BTreeSet<ServerId>,
     election: bool,
@@ -50,13 +50,13 @@ pub(crate) fn decides(
 
 /// Returns whether `after` may directly follow `before`: a single-server change, or entering or
 /// leaving a joint configuration.
-pub(crate) fn one_step(before: &Configuration, after: &Configuration) -> bool {
+pub(crate) fn is_valid_change(before: &Configuration, after: &Configuration) -> bool {
     match (before.outgoing(), after.outgoing()) {
         (None, None) => {
             let (old, new) = (before.voters(), after.voters());
-            let gone = old.iter().filter(|id| !new.contains(id)).count();
-            let come = new.iter().filter(|id| !old.contains(id)).count();
-            gone + come <= 1
+            let removed = old.iter().filter(|id| !new.contains(id)).count();
+            let added = new.iter().filter(|id| !old.contains(id)).count();
+            removed + added <= 1
         }
         (None, Some(outgoing)) => before
             .members()

@@ -7,14 +7,14 @@ use std::rc::Rc;
 use raftworks_sim::{Entry, Host, Mode, Payload, Position, Role, ServerId};
 
 /// A log entry as its term and the `Debug` text of its payload.
-pub(crate) type Item = (u64, String);
+pub(crate) type PlainEntry = (u64, String);
 
 /// Every observed log prefix, keyed by the index and term of its last entry.
-pub(crate) type Known = BTreeMap<(u64, u64), Rc<Vec<Item>>>;
+pub(crate) type LogPrefixes = BTreeMap<(u64, u64), Rc<Vec<PlainEntry>>>;
 
 /// A leader's replication progress for one follower.
 #[derive(Clone)]
-pub(crate) struct Followed {
+pub(crate) struct FollowerView {
     pub(crate) id: ServerId,
     pub(crate) matched: u64,
     pub(crate) next: u64,
@@ -23,7 +23,7 @@ pub(crate) struct Followed {
 
 /// The observable state of one server.
 #[derive(Clone)]
-pub(crate) struct View {
+pub(crate) struct ServerView {
     pub(crate) id: ServerId,
     pub(crate) up: bool,
     pub(crate) incarnation: u32,
@@ -33,55 +33,59 @@ pub(crate) struct View {
     pub(crate) commit: u64,
     pub(crate) applied: u64,
     pub(crate) last: u64,
-    pub(crate) log: Rc<Vec<Item>>,
-    pub(crate) disk: Rc<Vec<Item>>,
+    pub(crate) log: Rc<Vec<PlainEntry>>,
+    pub(crate) disk: Rc<Vec<PlainEntry>>,
     pub(crate) disk_term: u64,
     pub(crate) disk_vote: Option<ServerId>,
     pub(crate) configuration: String,
     pub(crate) snapshot: Option<(u64, u64, String)>,
-    pub(crate) followers: Vec<Followed>,
+    pub(crate) followers: Vec<FollowerView>,
     /// The first and last index of the entries in the oldest pending write.
     pub(crate) writing: Option<(u64, u64)>,
     pub(crate) values: BTreeMap<String, String>,
     /// Whether the server has ever held entries or a snapshot without their commands, as a witness
     /// does.
-    pub(crate) forgetful: bool,
+    pub(crate) lacks_commands: bool,
 }
 
-fn words(known: &Known, entry: &Entry<raftworks_sim::Command>) -> Item {
+fn plain_entry(prefixes: &LogPrefixes, entry: &Entry<raftworks_sim::Command>) -> PlainEntry {
     let (index, term) = (entry.index.0, entry.term.0);
-    let same = known.get(&(index, term)).and_then(|log| log.last());
+    let same = prefixes.get(&(index, term)).and_then(|log| log.last());
     match (&entry.payload, same) {
         (Payload::Omitted, Some(same)) => same.clone(),
         (payload, _) => (term, format!("{payload:?}")),
     }
 }
 
-fn up_to(known: &Known, position: Position) -> Option<Vec<Item>> {
+fn prefix_up_to(prefixes: &LogPrefixes, position: Position) -> Option<Vec<PlainEntry>> {
     if position.index.0 == 0 {
         return Some(Vec::new());
     }
-    let log = known.get(&(position.index.0, position.term.0));
+    let log = prefixes.get(&(position.index.0, position.term.0));
     log.map(|log| log.to_vec())
 }
 
-impl View {
-    pub(crate) fn of(host: &Host, known: &Known, before: Option<&View>) -> View {
+impl ServerView {
+    pub(crate) fn of(
+        host: &Host,
+        prefixes: &LogPrefixes,
+        before: Option<&ServerView>,
+    ) -> ServerView {
         let server = host.node();
         let log = server.log();
-        let mut full = up_to(known, log.base()).unwrap_or_default();
-        let mut forgetful = before.is_some_and(|view| view.forgetful);
+        let mut full = prefix_up_to(prefixes, log.base()).unwrap_or_default();
+        let mut lacks_commands = before.is_some_and(|view| view.lacks_commands);
         for entry in log.range(log.base().index.next(), log.last().index) {
-            forgetful |= entry.payload == Payload::Omitted;
-            full.push(words(known, entry));
+            lacks_commands |= entry.payload == Payload::Omitted;
+            full.push(plain_entry(prefixes, entry));
         }
         let disk = host.disk();
         let snapshot = server.snapshot().map(|snapshot| {
-            let words = format!("{:?}", snapshot.configuration);
-            (snapshot.last.index.0, snapshot.last.term.0, words)
+            let configuration = format!("{:?}", snapshot.configuration);
+            (snapshot.last.index.0, snapshot.last.term.0, configuration)
         });
-        forgetful |= server.snapshot().is_some_and(|s| s.omitted);
-        let followers = server.followers().map(|progress| Followed {
+        lacks_commands |= server.snapshot().is_some_and(|s| s.omitted);
+        let followers = server.followers().map(|progress| FollowerView {
             id: progress.id,
             matched: progress.match_index.0,
             next: progress.next_index.0,
@@ -89,7 +93,7 @@ impl View {
         });
         let writing = disk.pending().next().and_then(|write| write.log);
         let values = host.store().values();
-        View {
+        ServerView {
             id: host.id(),
             up: host.is_up(),
             incarnation: host.incarnation(),
@@ -100,7 +104,7 @@ impl View {
             applied: server.last_applied().0,
             last: log.last().index.0,
             log: Rc::new(full),
-            disk: Rc::new(disk_log(host, known, before)),
+            disk: Rc::new(disk_log(host, prefixes, before)),
             disk_term: disk.hard_state().term.0,
             disk_vote: disk.hard_state().voted_for,
             configuration: format!("{:?}", server.configuration()),
@@ -108,18 +112,18 @@ impl View {
             followers: followers.collect(),
             writing: writing.map(|log| (log.first.0, log.last.0)),
             values: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
-            forgetful,
+            lacks_commands,
         }
     }
 
     /// Returns whether the server was up in both views and did not restart between them.
-    pub(crate) fn goes_on_from(&self, before: &View) -> bool {
+    pub(crate) fn is_same_incarnation(&self, before: &ServerView) -> bool {
         before.up && self.up && before.incarnation == self.incarnation
     }
 }
 
 /// Returns the log on disk from index 1, including entries that have been compacted.
-fn disk_log(host: &Host, known: &Known, before: Option<&View>) -> Vec<Item> {
+fn disk_log(host: &Host, prefixes: &LogPrefixes, before: Option<&ServerView>) -> Vec<PlainEntry> {
     let disk = host.disk();
     let entries: Vec<_> = disk.entries().collect();
     let covered = disk.snapshot().map(|snapshot| snapshot.last);
@@ -127,13 +131,13 @@ fn disk_log(host: &Host, known: &Known, before: Option<&View>) -> Vec<Item> {
     let first = entries.first().map_or(covered.index.0 + 1, |e| e.index.0);
     let before = before.map_or(&[][..], |view| view.disk.as_slice());
     let start = (first - 1) as usize;
-    let mut full = match up_to(known, covered) {
+    let mut full = match prefix_up_to(prefixes, covered) {
         Some(log) if log.len() >= start => log,
         _ => before.to_vec(),
     };
     full.truncate(start);
     for entry in entries {
-        full.push(words(known, entry));
+        full.push(plain_entry(prefixes, entry));
     }
     full
 }

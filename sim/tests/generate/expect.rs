@@ -3,37 +3,40 @@
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term};
 use raftworks_sim::PROPERTIES;
-use raftworks_sim::scenario::{Condition, Expectation, HowOften, Timing, Where};
+use raftworks_sim::scenario::{Condition, CountBound, Expectation, ServerScope, TimeConstraint};
 
 use super::{selector, time, trigger};
 
 pub(super) fn expectation() -> impl Strategy<Value = Expectation> {
-    let how_often =
-        prop::sample::select(vec![HowOften::Exactly, HowOften::AtLeast, HowOften::AtMost]);
+    let how_often = prop::sample::select(vec![
+        CountBound::Exactly,
+        CountBound::AtLeast,
+        CountBound::AtMost,
+    ]);
     let counted = (how_often, 0..99_u32, trigger(), time(), time());
     let property = || prop::sample::select(&PROPERTIES[..]);
     let violated = (property(), prop::collection::vec(property(), 0..3), time());
     prop_oneof![
-        4 => at_a_moment(),
+        4 => state_expectation(),
         1 => counted.prop_map(|(how_often, times, what, a, b)| Expectation {
             line: 0,
-            condition: Condition::Happens { how_often, times, what },
-            timing: Timing::During { from: a.min(b), to: a.max(b) },
+            condition: Condition::EventCount { bound: how_often, times, what },
+            timing: TimeConstraint::During { from: a.min(b), to: a.max(b) },
         }),
         1 => violated.prop_map(|(property, also, by)| Expectation {
             line: 0,
             condition: Condition::Violated { property, also },
-            timing: Timing::By(by),
+            timing: TimeConstraint::By(by),
         }),
     ]
 }
 
-fn at_a_moment() -> impl Strategy<Value = Expectation> {
-    let place = prop_oneof![
-        selector().prop_map(Where::Any),
-        selector().prop_map(Where::Every),
-        (0..9_u32, selector()).prop_map(|(count, who)| Where::Exactly(count, who)),
-        Just(Where::Majority),
+fn state_expectation() -> impl Strategy<Value = Expectation> {
+    let scope = prop_oneof![
+        selector().prop_map(ServerScope::Any),
+        selector().prop_map(ServerScope::Every),
+        (0..9_u32, selector()).prop_map(|(count, servers)| ServerScope::Exactly(count, servers)),
+        Just(ServerScope::Majority),
     ];
     let terms = prop::collection::vec(1..3_u64, 0..6).prop_map(|steps| {
         let mut term = 0;
@@ -45,11 +48,11 @@ fn at_a_moment() -> impl Strategy<Value = Expectation> {
     });
     let condition = prop_oneof![
         selector().prop_map(Condition::Leader),
-        (0..99_u64, place.clone()).prop_map(|(index, at)| Condition::Committed {
+        (0..99_u64, scope.clone()).prop_map(|(index, at)| Condition::Committed {
             index: Index(index),
             at
         }),
-        ("[a-z ]{0,9}", "[a-z ]{0,9}", place).prop_map(|(key, value, at)| Condition::Value {
+        ("[a-z ]{0,9}", "[a-z ]{0,9}", scope).prop_map(|(key, value, at)| Condition::Value {
             key,
             value,
             at
@@ -65,13 +68,13 @@ fn at_a_moment() -> impl Strategy<Value = Expectation> {
         ("[a-z ]{0,9}", "[a-z ]{0,9}").prop_map(|(key, value)| Condition::Answer { key, value }),
     ];
     let timing = (0..4, time(), time()).prop_map(|(kind, a, b)| match kind {
-        0 => Timing::By(a),
-        1 => Timing::At(a),
-        2 => Timing::Always {
+        0 => TimeConstraint::By(a),
+        1 => TimeConstraint::At(a),
+        2 => TimeConstraint::Always {
             from: a.min(b),
             to: a.max(b),
         },
-        _ => Timing::Never {
+        _ => TimeConstraint::Never {
             from: a.min(b),
             to: a.max(b),
         },

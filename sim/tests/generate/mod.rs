@@ -10,12 +10,14 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term, Time};
 use raftworks_sim::scenario::{
-    Happening, InitialLink, Order, Question, Step, Topic, Translation, Trigger, When,
+    CaptionTopic, Directive, InitialLink, QuizQuestion, ScenarioStep, Schedule, Translation,
+    Trigger, TriggerKind,
 };
 use raftworks_sim::{
-    Action, Address, ClientId, ClientSettings, ClusterSettings, InitialLog, LinkChange,
-    LinkSettings, MESSAGE_KINDS, MemberChange, MemberSettings, MessageId, MessageKind, Options,
-    Quorums, ReadMode, Reply, Rule, Scenario, Selector, Setting, Span, Spread,
+    Action, Address, ClientId, ClientSettings, ClusterSettings, DelayDistribution, InitialLog,
+    KeyDistribution, LinkChange, LinkSettings, MESSAGE_KINDS, MemberChange, MemberSettings,
+    MessageId, MessageKind, Options, Quorums, ReadMode, ReplyKind, Rule, Scenario, Selector,
+    Setting,
 };
 
 use settings::setting;
@@ -23,12 +25,12 @@ use settings::setting;
 /// Server names that selectors may use. Every generated scenario defines them.
 const NAMES: [&str; 2] = ["old", "second-leader"];
 /// Minimum number of servers in a generated scenario.
-const SERVERS: u64 = 9;
+const MIN_SERVERS: u64 = 9;
 
 /// Generates a selector or a list of selectors. A name can appear only at the start of a list.
 fn servers() -> impl Strategy<Value = Selector> {
     let more = prop_oneof![
-        (1..=SERVERS).prop_map(|id| Selector::Server(ServerId(id))),
+        (1..=MIN_SERVERS).prop_map(|id| Selector::Server(ServerId(id))),
         Just(Selector::Leader),
         Just(Selector::Down),
         (0..9_u64).prop_map(|index| Selector::Without(Index(index))),
@@ -40,7 +42,7 @@ fn servers() -> impl Strategy<Value = Selector> {
 
 fn selector() -> impl Strategy<Value = Selector> {
     prop_oneof![
-        (1..=SERVERS).prop_map(|id| Selector::Server(ServerId(id))),
+        (1..=MIN_SERVERS).prop_map(|id| Selector::Server(ServerId(id))),
         Just(Selector::Leader),
         Just(Selector::Follower),
         Just(Selector::Followers),
@@ -64,13 +66,14 @@ fn selector() -> impl Strategy<Value = Selector> {
     ]
 }
 
-fn span() -> impl Strategy<Value = Span> {
-    (0..5_000_000_u64, 0..5_000_000_u64).prop_map(|(a, b)| Span::between(a.min(b), a.max(b)))
+fn span() -> impl Strategy<Value = DelayDistribution> {
+    (0..5_000_000_u64, 0..5_000_000_u64)
+        .prop_map(|(a, b)| DelayDistribution::between(a.min(b), a.max(b)))
 }
 
 /// Generates a uniform or log-normal delay distribution.
-fn spread() -> impl Strategy<Value = Span> {
-    let tailed = span().prop_map(|span| Span::around(span.min_us, span.max_us));
+fn spread() -> impl Strategy<Value = DelayDistribution> {
+    let tailed = span().prop_map(|span| DelayDistribution::log_normal(span.min_us, span.max_us));
     prop_oneof![span(), tailed]
 }
 
@@ -128,10 +131,10 @@ fn message() -> impl Strategy<Value = MessageId> {
 
 fn members() -> impl Strategy<Value = MemberSettings> {
     // Server 1 is a voter. Each other server is a non-member, voter, learner or witness.
-    let parts = prop::collection::vec(0..4_u8, SERVERS as usize - 1);
-    (parts, any::<bool>()).prop_map(|(parts, all_elect)| {
+    let roles = prop::collection::vec(0..4_u8, MIN_SERVERS as usize - 1);
+    (roles, any::<bool>()).prop_map(|(roles, all_elect)| {
         let of = |wanted: &[u8]| {
-            let ids = parts.iter().zip(2_u64..);
+            let ids = roles.iter().zip(2_u64..);
             let ids = ids.filter(|(part, _)| wanted.contains(part));
             ids.map(|(_, id)| ServerId(id)).collect::<Vec<_>>()
         };
@@ -163,7 +166,11 @@ fn read_mode() -> impl Strategy<Value = ReadMode> {
 
 /// Generates the settings of a workload client.
 fn client() -> impl Strategy<Value = ClientSettings> {
-    let spreads = &[Spread::Uniform, Spread::Zipf, Spread::Hot][..];
+    let spreads = &[
+        KeyDistribution::Uniform,
+        KeyDistribution::Zipf,
+        KeyDistribution::Hot,
+    ][..];
     let share = || 0..=500_000_u32;
     (
         (span(), 1..9_000_000_u64, prop::option::of(1..=64_u32)),
@@ -173,18 +180,21 @@ fn client() -> impl Strategy<Value = ClientSettings> {
         prop::option::of((1..=3_u64).prop_map(ServerId)),
     )
         .prop_map(
-            |((pause, timeout_us, open), (keys, spread), wishes, rest, near)| {
-                let (reads_ppm, read_mode, cas_ppm) = wishes;
+            |((pause, timeout_us, open), (keys, spread), operation_mix, rest, near)| {
+                let (reads_ppm, read_mode, cas_ppm) = operation_mix;
                 let (retry, duplicate_ppm, abandon_ppm) = rest;
                 // An open-loop client needs a nonzero interval between requests.
                 let least = u64::from(open.is_some());
                 ClientSettings {
-                    pause: Span::between(pause.min_us + least, pause.max_us + least),
+                    think_time: DelayDistribution::between(
+                        pause.min_us + least,
+                        pause.max_us + least,
+                    ),
                     timeout_us,
-                    near,
-                    open,
+                    colocated_with: near,
+                    open_loop_limit: open,
                     keys,
-                    spread,
+                    key_distribution: spread,
                     reads_ppm,
                     read_mode,
                     cas_ppm,
@@ -298,73 +308,84 @@ pub(crate) fn time() -> impl Strategy<Value = Time> {
     (0..3_600_000_000_u64).prop_map(Time)
 }
 
-fn happening() -> impl Strategy<Value = Happening> {
+fn trigger_kind() -> impl Strategy<Value = TriggerKind> {
     prop_oneof![
-        Just(Happening::Election),
-        Just(Happening::VoteRefused),
-        Just(Happening::Leader),
-        (0..9_u64).prop_map(|i| Happening::Commit(Index(i))),
-        (0..9_u64).prop_map(|i| Happening::Apply(Index(i))),
-        Just(Happening::GiveUp),
-        Just(Happening::Reply(None)),
-        Just(Happening::Reply(Some(Reply::Unequal))),
+        Just(TriggerKind::Election),
+        Just(TriggerKind::VoteRefused),
+        Just(TriggerKind::Leader),
+        (0..9_u64).prop_map(|i| TriggerKind::Commit(Index(i))),
+        (0..9_u64).prop_map(|i| TriggerKind::Apply(Index(i))),
+        Just(TriggerKind::GiveUp),
+        Just(TriggerKind::Reply(None)),
+        Just(TriggerKind::Reply(Some(ReplyKind::Unequal))),
     ]
 }
 
 /// Generates a trigger. Client events may be restricted to the user's client.
 fn trigger() -> impl Strategy<Value = Trigger> {
-    (happening(), prop::option::of(selector()), any::<bool>()).prop_map(|(what, at, reader)| {
-        let to_clients = matches!(what, Happening::GiveUp | Happening::Reply(_));
-        let client = (reader && to_clients).then_some(ClientId::READER);
-        Trigger { what, at, client }
+    (trigger_kind(), prop::option::of(selector()), any::<bool>()).prop_map(|(what, at, is_user)| {
+        let to_clients = matches!(what, TriggerKind::GiveUp | TriggerKind::Reply(_));
+        let client = (is_user && to_clients).then_some(ClientId::USER);
+        Trigger {
+            kind: what,
+            at,
+            client,
+        }
     })
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = ScenarioStep> {
     let when = prop_oneof![
-        time().prop_map(When::At),
-        (time(), 1..9_000_000_u64).prop_map(|(from, every_us)| When::Every { from, every_us }),
-        trigger().prop_map(When::On),
-        Just(When::Now),
+        time().prop_map(Schedule::At),
+        (time(), 1..9_000_000_u64).prop_map(|(from, every_us)| Schedule::Every { from, every_us }),
+        trigger().prop_map(Schedule::On),
+        Just(Schedule::Now),
     ];
     let order = prop_oneof![
-        action().prop_map(Order::Act),
-        action().prop_map(Order::Invite),
+        action().prop_map(Directive::Act),
+        action().prop_map(Directive::Invite),
         ("(?s).{0,40}", topic(), prop::option::of(selector())).prop_map(|(text, about, bet)| {
-            Order::Say {
+            Directive::Say {
                 text: text.into(),
                 about,
                 bet,
             }
         }),
-        "(?s).{0,40}".prop_map(|text| Order::Remember(text.into())),
-        question().prop_map(|question| Order::Ask(Arc::new(question))),
-        (selector(), "[a-z][a-z0-9-]{3,8}x").prop_map(|(who, name)| Order::Name { who, name }),
+        "(?s).{0,40}".prop_map(|text| Directive::Remember(text.into())),
+        question().prop_map(|question| Directive::Ask(Arc::new(question))),
+        (selector(), "[a-z][a-z0-9-]{3,8}x").prop_map(|(who, name)| Directive::Name { who, name }),
     ];
-    (any::<bool>(), when, 0..9_000_000_u64, order).prop_map(|(then, when, delay_us, order)| Step {
-        line: 0,
-        then: then || when == When::Now,
-        when,
-        delay_us,
-        order,
+    (any::<bool>(), when, 0..9_000_000_u64, order).prop_map(|(then, when, delay_us, order)| {
+        ScenarioStep {
+            line: 0,
+            then: then || when == Schedule::Now,
+            when,
+            delay_us,
+            directive: order,
+        }
     })
 }
 
-fn topic() -> impl Strategy<Value = Option<Topic>> {
-    let topics = [Topic::Writes, Topic::Patience, Topic::Logs, Topic::Members];
+fn topic() -> impl Strategy<Value = Option<CaptionTopic>> {
+    let topics = [
+        CaptionTopic::Writes,
+        CaptionTopic::ElectionTimer,
+        CaptionTopic::Logs,
+        CaptionTopic::Members,
+    ];
     prop::option::of(prop::sample::select(topics.to_vec()))
 }
 
-fn question() -> impl Strategy<Value = Question> {
+fn question() -> impl Strategy<Value = QuizQuestion> {
     let text = || "(?s).{0,12}";
     let choices = prop::collection::vec(text(), 2..=5);
     (text(), topic(), choices, 0..5_usize, text()).prop_map(
-        |(asked, about, choices, right, because)| Question {
+        |(asked, about, choices, right, because)| QuizQuestion {
             text: asked.into(),
-            about,
-            right: right % choices.len(),
+            topic: about,
+            correct_index: right % choices.len(),
             choices,
-            because,
+            explanation: because,
         },
     )
 }
@@ -386,7 +407,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
     });
     let clients = prop::collection::vec(client(), 0..4);
     (
-        (SERVERS..=100, 1..900_000_u64, span(), change(), span()),
+        (MIN_SERVERS..=100, 1..900_000_u64, span(), change(), span()),
         clients,
         logs,
         (
@@ -401,12 +422,12 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                     members,
                     options: Options::default(),
                     heartbeat_us,
-                    election_timeout: Span::between(
+                    election_timeout: DelayDistribution::between(
                         heartbeat_us + 1 + over.min_us,
                         heartbeat_us + 1 + over.max_us,
                     ),
                     link: LinkSettings {
-                        latency: link.latency.unwrap_or(Span::exactly(1)),
+                        latency: link.latency.unwrap_or(DelayDistribution::exactly(1)),
                         loss_ppm: link.loss_ppm.unwrap_or(0),
                         duplicate_ppm: link.duplicate_ppm.unwrap_or(0),
                         ..LinkSettings::default()
@@ -445,32 +466,32 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
         any::<bool>(),
     )
         .prop_map(
-            |((title, about, seed, end), cluster, links, steps, expectations, told)| {
+            |((title, about, seed, end), cluster, links, steps, expectations, translate)| {
                 let ends = expectations.iter().map(|e| e.timing.end());
                 let scenario = Scenario {
                     title,
-                    about,
+                    description: about,
                     seed,
                     until: ends.fold(end, Time::max),
                     cluster,
                     links,
-                    steps: names().chain(steps).collect(),
+                    steps: naming_steps().chain(steps).collect(),
                     expectations,
                     translations: Vec::new(),
                 };
-                in_german(scenario, told)
+                with_translations(scenario, translate)
             },
         )
 }
 
 /// If `translate` is set, adds a mock German translation of every text by reversing it.
-fn in_german(mut scenario: Scenario, told: bool) -> Scenario {
+fn with_translations(mut scenario: Scenario, translate: bool) -> Scenario {
     let mut translations: Vec<Translation> = Vec::new();
-    for of in scenario.texts().filter(|_| told) {
-        if translations.iter().all(|known| known.of != of) {
+    for of in scenario.texts().filter(|_| translate) {
+        if translations.iter().all(|known| known.source != of) {
             translations.push(Translation {
                 language: "de".to_owned(),
-                of: of.to_owned(),
+                source: of.to_owned(),
                 text: of.chars().rev().collect(),
             });
         }
@@ -480,13 +501,13 @@ fn in_german(mut scenario: Scenario, told: bool) -> Scenario {
 }
 
 /// Returns the steps that define each of `NAMES`.
-fn names() -> impl Iterator<Item = Step> {
-    NAMES.into_iter().map(|name| Step {
+fn naming_steps() -> impl Iterator<Item = ScenarioStep> {
+    NAMES.into_iter().map(|name| ScenarioStep {
         line: 0,
         then: false,
-        when: When::At(Time(0)),
+        when: Schedule::At(Time(0)),
         delay_us: 0,
-        order: Order::Name {
+        directive: Directive::Name {
             who: Selector::Follower,
             name: name.to_owned(),
         },

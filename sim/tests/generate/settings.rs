@@ -2,9 +2,11 @@
 
 use proptest::prelude::*;
 use raftworks_core::{Rule as CoreRule, ServerId};
-use raftworks_sim::{Backoff, LIMITS, Own, PROTECTIONS, Rule, Setting, Span};
+use raftworks_sim::{
+    Backoff, DelayDistribution, LIMITS, PROTECTIONS, Rule, ServerOverride, Setting,
+};
 
-use super::SERVERS;
+use super::MIN_SERVERS;
 
 pub(super) fn setting() -> impl Strategy<Value = Setting> {
     let backoff = prop_oneof![
@@ -31,30 +33,33 @@ pub(super) fn setting() -> impl Strategy<Value = Setting> {
         (0..9_000_u64).prop_map(Setting::Apply),
         (0..9_000_u64).prop_map(Setting::Load),
         (prop::sample::select(&LIMITS[..]), 1..=99_u64)
-            .prop_map(|(limit, most)| Setting::Limit(limit, most)),
+            .prop_map(|(limit, max)| Setting::Limit(limit, max)),
         prop::sample::select(&PROTECTIONS[..]).prop_map(Setting::Protection),
         prop::sample::select(Rule::all()).prop_map(|rule| Setting::Rule(rule, false)),
-        (1..=SERVERS, 0..99_u64)
+        (1..=MIN_SERVERS, 0..99_u64)
             .prop_map(|(id, priority)| Setting::Priority(ServerId(id), priority)),
-        (1..=SERVERS, own()).prop_map(|(id, own)| Setting::Own(ServerId(id), own)),
+        (1..=MIN_SERVERS, server_override())
+            .prop_map(|(id, value)| Setting::Override(ServerId(id), value)),
     ]
 }
 
 /// Generates a per-server override. Its election timeout exceeds every generated heartbeat
 /// interval.
-fn own() -> impl Strategy<Value = Own> {
-    let switches: [fn(bool) -> Own; 4] = [
-        Own::PreVote,
-        Own::CheckQuorum,
-        Own::Stickiness,
-        Own::Campaign,
+fn server_override() -> impl Strategy<Value = ServerOverride> {
+    let switches: [fn(bool) -> ServerOverride; 4] = [
+        ServerOverride::PreVote,
+        ServerOverride::CheckQuorum,
+        ServerOverride::Stickiness,
+        ServerOverride::Campaign,
     ];
     let switch = prop::sample::select(switches.to_vec());
     prop_oneof![
         (switch, any::<bool>()).prop_map(|(switch, on)| switch(on)),
-        (0..9_000_u64).prop_map(Own::Apply),
-        (0..9_000_u64).prop_map(Own::Load),
-        prop::sample::select(CoreRule::ALL.to_vec()).prop_map(|rule| Own::Rule(rule, false)),
-        (6_000_000..9_000_000_u64).prop_map(|us| Own::ElectionTimeout(Span::exactly(us))),
+        (0..9_000_u64).prop_map(ServerOverride::Apply),
+        (0..9_000_u64).prop_map(ServerOverride::Load),
+        prop::sample::select(CoreRule::ALL.to_vec())
+            .prop_map(|rule| ServerOverride::Rule(rule, false)),
+        (6_000_000..9_000_000_u64)
+            .prop_map(|us| ServerOverride::ElectionTimeout(DelayDistribution::exactly(us))),
     ]
 }

@@ -2,12 +2,15 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Hindrance, Run, Scenario, ServerId, Skipped, Time};
+use raftworks_sim::{FailedPrecondition, Run, Scenario, ServerId, SkipReason, Time};
 
-use super::{act, already, did, is_sound, pair, run_to, term, until};
+use super::{
+    act, assert_applied, assert_no_effect, assert_no_violations, leader_and_follower, max_term,
+    run_to, step_until,
+};
 
 /// Returns whether the scenario violates a property with any of 40 seeds.
-fn breaks(text: &str) -> bool {
+fn violates_with_some_seed(text: &str) -> bool {
     let scenario = Arc::new(Scenario::parse(text).expect(text));
     (1..=40).any(|seed| {
         let mut run = Run::new(Arc::clone(&scenario), seed);
@@ -16,28 +19,33 @@ fn breaks(text: &str) -> bool {
     })
 }
 
-const HARDWARE: &str = "servers 3\nlatency 1ms..5ms\ndisk 1ms\nclient pause 5ms..20ms\nuntil 4s\n";
+const BASE_SCENARIO: &str =
+    "servers 3\nlatency 1ms..5ms\ndisk 1ms\nclient pause 5ms..20ms\nuntil 4s\n";
 
 #[test]
-fn lies_and_rolled_back_disks_lose_what_was_acknowledged() {
+fn lying_truncated_and_rolled_back_disks_violate_safety() {
     // A majority loses entries that it acknowledged, then elects a leader that lacks them.
     let lie = "at 1s isolate follower\nat 1s disk all lying\nat 1600ms crash all\n\
                at 1700ms heal\nat 1800ms restart all\n";
-    assert!(breaks(&format!("{HARDWARE}{lie}")));
+    assert!(violates_with_some_seed(&format!("{BASE_SCENARIO}{lie}")));
     let back = "at 500ms backup all\nat 1s isolate follower\nat 1600ms rollback all\n\
                 at 1700ms heal\nat 1800ms restart all\n";
-    assert!(breaks(&format!("{HARDWARE}{back}")));
+    assert!(violates_with_some_seed(&format!("{BASE_SCENARIO}{back}")));
     let truncated = "at 1s isolate follower\nat 1600ms disk all loses 3\n\
                      at 1700ms heal\nat 1800ms restart all\n";
-    assert!(breaks(&format!("{HARDWARE}{truncated}")));
+    assert!(violates_with_some_seed(&format!(
+        "{BASE_SCENARIO}{truncated}"
+    )));
     // The same crashes are harmless with reliable disks.
     let honest = "at 1s isolate follower\nat 1600ms crash all\n\
                   at 1700ms heal\nat 1800ms restart all\n";
-    assert!(!breaks(&format!("{HARDWARE}{honest}")));
+    assert!(!violates_with_some_seed(&format!(
+        "{BASE_SCENARIO}{honest}"
+    )));
 }
 
 #[test]
-fn what_a_snapshot_covers_is_not_lost_with_the_log() {
+fn snapshot_survives_log_loss() {
     let run_with = |trailing: u64, first: u64| {
         let text = format!(
             "servers 3\noption snapshots 5\noption trailing {trailing}\n\
@@ -46,7 +54,7 @@ fn what_a_snapshot_covers_is_not_lost_with_the_log() {
              at 7s crash 3\nat 7100ms restart 3\n"
         );
         let run = run_to(&text, 10_000_000);
-        is_sound(&run);
+        assert_no_violations(&run);
         let applied = |id| {
             let host = run.world().host(ServerId(id)).expect("it");
             host.node().last_applied().0
@@ -65,63 +73,65 @@ fn what_a_snapshot_covers_is_not_lost_with_the_log() {
 }
 
 #[test]
-fn nothing_is_rolled_back_without_a_copy() {
+fn rollback_requires_a_backup() {
     let mut run = run_to("servers 3\n", 1_000_000);
     let skipped = act(&mut run, "rollback 2");
     assert_eq!(
         skipped,
-        Some(Skipped::NotPossible(Hindrance::NoCopy(ServerId(2))))
+        Some(SkipReason::NotPossible(FailedPrecondition::NoBackup(
+            ServerId(2)
+        )))
     );
-    did(&mut run, "backup 2");
+    assert_applied(&mut run, "backup 2");
     assert!(run.world().host(ServerId(2)).expect("it").has_backup());
-    did(&mut run, "rollback 2");
+    assert_applied(&mut run, "rollback 2");
     assert!(!run.world().host(ServerId(2)).expect("it").is_up());
 }
 
 #[test]
-fn each_server_sees_its_own_clock() {
+fn clock_faults_apply_per_server() {
     let mut run = run_to("servers 3\nlatency 1ms\n", 1_000_000);
-    let (leader, follower) = pair(&run);
-    let before = term(&run);
+    let (leader, follower) = leader_and_follower(&run);
+    let before = max_term(&run);
     // At twice the speed, the election timeout is still longer than the heartbeat interval.
-    did(&mut run, &format!("clock {follower} rate 200%"));
-    already(&mut run, &format!("clock {follower} rate 200%"));
+    assert_applied(&mut run, &format!("clock {follower} rate 200%"));
+    assert_no_effect(&mut run, &format!("clock {follower} rate 200%"));
     run.seek_time(Time(3_000_000));
-    let shows = |run: &Run| {
+    let offset_us = |run: &Run| {
         let clock = run.world().host(follower).expect("it").clock().clone();
-        clock.shows(run.world().now()).0 - run.world().now().0
+        clock.local_time(run.world().now()).0 - run.world().now().0
     };
-    assert!((1_900_000..2_100_000).contains(&shows(&run)));
-    assert_eq!(term(&run), before, "nobody times out");
+    assert!((1_900_000..2_100_000).contains(&offset_us(&run)));
+    assert_eq!(max_term(&run), before, "nobody times out");
     // At ten times the speed, the election timeout expires between heartbeats.
-    did(&mut run, &format!("clock {follower} rate 1000%"));
+    assert_applied(&mut run, &format!("clock {follower} rate 1000%"));
     run.seek_time(Time(3_500_000));
-    assert!(term(&run) > before);
-    did(&mut run, &format!("clock {follower} right"));
-    already(&mut run, &format!("clock {follower} right"));
-    did(&mut run, &format!("clock {leader} back 10s"));
-    did(&mut run, &format!("clock {follower} ahead 5s"));
+    assert!(max_term(&run) > before);
+    assert_applied(&mut run, &format!("clock {follower} right"));
+    assert_no_effect(&mut run, &format!("clock {follower} right"));
+    assert_applied(&mut run, &format!("clock {leader} back 10s"));
+    assert_applied(&mut run, &format!("clock {follower} ahead 5s"));
     run.seek_time(Time(6_000_000));
-    is_sound(&run);
+    assert_no_violations(&run);
 }
 
 #[test]
-fn a_leader_whose_clock_stands_sends_no_heartbeats() {
+fn leader_with_a_stopped_clock_is_replaced() {
     let mut run = run_to("servers 3\n", 1_000_000);
-    let (leader, _) = pair(&run);
-    did(&mut run, &format!("clock {leader} rate 0%"));
-    until(&mut run, "another leader", |run| {
+    let (leader, _) = leader_and_follower(&run);
+    assert_applied(&mut run, &format!("clock {leader} rate 0%"));
+    step_until(&mut run, "another leader", |run| {
         run.world().leader() != Some(leader)
     });
-    did(&mut run, &format!("clock {leader} right"));
+    assert_applied(&mut run, &format!("clock {leader} right"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 1_000_000));
-    is_sound(&run);
+    assert_no_violations(&run);
 }
 
 /// Applies the fault `clock`, isolates a leader that holds a lease, writes through its successor,
 /// and then reads from the old leader. Returns whether a property is violated.
-fn reads_after(clock: &str) -> bool {
+fn lease_read_violates(clock: &str) -> bool {
     let scenario = format!(
         "servers 3\nlatency 1ms..3ms\noption check-quorum on\noption lease drift 10%\nuntil 4s\n\
          at 1s name leader as old\nat 1s write x=1 to old\nat 1200ms {clock}\n\
@@ -129,12 +139,12 @@ fn reads_after(clock: &str) -> bool {
          at 1900ms write x=2 to followers\nat 2300ms read x lease to old\n"
     );
     let scenario = scenario.replace(" without old", "");
-    breaks(&scenario)
+    violates_with_some_seed(&scenario)
 }
 
 #[test]
-fn a_lease_is_safe_within_the_drift_that_was_declared_and_not_beyond() {
-    assert!(!reads_after("clock old rate 91%"));
-    assert!(!reads_after("clock old right"));
-    assert!(reads_after("clock old rate 10%"));
+fn lease_reads_are_safe_only_within_the_declared_drift() {
+    assert!(!lease_read_violates("clock old rate 91%"));
+    assert!(!lease_read_violates("clock old right"));
+    assert!(lease_read_violates("clock old rate 10%"));
 }

@@ -1,9 +1,12 @@
 //! Tests for link and message faults: clogging, flapping, corruption, limited capacity and
 //! bandwidth, jitter and partial partitions.
 
-use raftworks_sim::{Address, EventKind, LossReason, MessageKind, Run, ServerId, Skipped, Time};
+use raftworks_sim::{Address, EventKind, LossReason, MessageKind, Run, ServerId, SkipReason, Time};
 
-use super::{act, already, did, is_sound, lost, on_link, pair, run_to, until};
+use super::{
+    act, assert_applied, assert_no_effect, assert_no_violations, count_lost, in_flight_on_link,
+    leader_and_follower, run_to, step_until,
+};
 
 #[test]
 fn a_clogged_link_holds_everything_and_bursts_in_order() {
@@ -11,37 +14,37 @@ fn a_clogged_link_holds_everything_and_bursts_in_order() {
         "servers 3\nlatency 5ms..20ms\nclient pause 5ms..10ms\n",
         1_000_000,
     );
-    let (leader, follower) = pair(&run);
+    let (leader, follower) = leader_and_follower(&run);
     let link = format!("{leader} -> {follower}");
-    did(&mut run, &format!("clog {link}"));
-    already(&mut run, &format!("clog {link}"));
+    assert_applied(&mut run, &format!("clog {link}"));
+    assert_no_effect(&mut run, &format!("clog {link}"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 100_000));
-    let waiting = on_link(&run, leader, follower);
+    let waiting = in_flight_on_link(&run, leader, follower);
     assert!(waiting.len() >= 3, "they queue up: {}", waiting.len());
     assert!(waiting.iter().all(|flight| flight.clogged));
-    did(&mut run, &format!("unclog {link}"));
-    already(&mut run, &format!("unclog {link}"));
+    assert_applied(&mut run, &format!("unclog {link}"));
+    assert_no_effect(&mut run, &format!("unclog {link}"));
     let released = run.world().now();
-    let mut burst = on_link(&run, leader, follower);
+    let mut burst = in_flight_on_link(&run, leader, follower);
     burst.sort_by_key(|flight| (flight.sent_at, flight.id));
     let arrivals: Vec<Time> = burst.iter().map(|flight| flight.arrives_at).collect();
     assert!(arrivals.is_sorted(), "nothing overtakes: {arrivals:?}");
     assert!(arrivals.iter().all(|at| at.0 <= released.0 + 20_000));
     run.seek_time(Time(now + 2_000_000));
-    is_sound(&run);
-    did(&mut run, &format!("clog {link}"));
-    did(&mut run, "heal");
+    assert_no_violations(&run);
+    assert_applied(&mut run, &format!("clog {link}"));
+    assert_applied(&mut run, "heal");
     assert!(!run.world().link(leader, follower).expect("a link").clogged);
 }
 
 #[test]
-fn a_flapping_link_comes_and_goes() {
+fn flapping_link_follows_its_duty_cycle() {
     let mut run = run_to("servers 2\nlatency 1ms\nheartbeat 10ms\n", 1_000_000);
-    let (leader, follower) = pair(&run);
+    let (leader, follower) = leader_and_follower(&run);
     let link = format!("{leader} -> {follower}");
-    did(&mut run, &format!("flap {link} every 100ms up 70%"));
-    already(&mut run, &format!("flap {link} every 100ms up 70%"));
+    assert_applied(&mut run, &format!("flap {link} every 100ms up 70%"));
+    assert_no_effect(&mut run, &format!("flap {link} every 100ms up 70%"));
     let now = run.world().now().0;
     let up = |us: u64| {
         !run.world()
@@ -50,51 +53,54 @@ fn a_flapping_link_comes_and_goes() {
             .is_cut(Time(now + us))
     };
     assert!(up(0) && up(69_999) && !up(70_000) && !up(99_999) && up(100_000));
-    let cut = lost(&mut run, LossReason::Cut, now + 1_000_000);
+    let cut = count_lost(&mut run, LossReason::Cut, now + 1_000_000);
     assert!((15..45).contains(&cut), "three heartbeats in ten: {cut}");
-    did(&mut run, &format!("restore {link}"));
-    already(&mut run, "heal");
-    is_sound(&run);
+    assert_applied(&mut run, &format!("restore {link}"));
+    assert_no_effect(&mut run, "heal");
+    assert_no_violations(&run);
 }
 
 #[test]
-fn damaged_messages_are_thrown_away() {
+fn corrupt_messages_are_dropped() {
     let text = "servers 3\nseed 2\nlink all -> all corrupt 20%\nclient pause 10ms\n";
     let mut run = run_to(text, 1_000_000);
-    let damaged = lost(&mut run, LossReason::Corrupt, 3_000_000);
+    let damaged = count_lost(&mut run, LossReason::Corrupt, 3_000_000);
     assert!(damaged > 30, "{damaged}");
-    is_sound(&run);
-    did(&mut run, "set all -> all corrupt 0%");
+    assert_no_violations(&run);
+    assert_applied(&mut run, "set all -> all corrupt 0%");
     let before = run.world().now().0;
     run.seek_time(Time(before + 1_000_000));
-    assert_eq!(lost(&mut run, LossReason::Corrupt, before + 2_000_000), 0);
+    assert_eq!(
+        count_lost(&mut run, LossReason::Corrupt, before + 2_000_000),
+        0
+    );
 }
 
 #[test]
-fn a_full_link_drops_a_random_message_and_goes_on() {
+fn full_link_drops_messages_and_keeps_working() {
     let text =
         "servers 2\nlatency 20ms\nlink all -> all capacity 3\nclient every 1ms outstanding 8\n";
     let mut run = run_to(text, 1_000_000);
-    let (leader, follower) = pair(&run);
-    let dropped = lost(&mut run, LossReason::LinkFull, 3_000_000);
+    let (leader, follower) = leader_and_follower(&run);
+    let dropped = count_lost(&mut run, LossReason::LinkFull, 3_000_000);
     assert!(dropped > 20, "{dropped}");
-    assert!(on_link(&run, leader, follower).len() <= 4);
-    is_sound(&run);
-    did(&mut run, "set all -> all capacity off");
+    assert!(in_flight_on_link(&run, leader, follower).len() <= 4);
+    assert_no_violations(&run);
+    assert_applied(&mut run, "set all -> all capacity off");
 }
 
 #[test]
-fn what_leaves_a_narrow_link_waits_for_what_left_before() {
+fn limited_bandwidth_queues_messages() {
     let mut run = run_to("servers 2\nlatency 1ms\nheartbeat 10ms\n", 1_000_000);
-    let (leader, follower) = pair(&run);
-    did(
+    let (leader, follower) = leader_and_follower(&run);
+    assert_applied(
         &mut run,
         &format!("set {leader} -> {follower} bandwidth 1000"),
     );
-    until(&mut run, "two messages", |run| {
-        on_link(run, leader, follower).len() >= 2
+    step_until(&mut run, "two messages", |run| {
+        in_flight_on_link(run, leader, follower).len() >= 2
     });
-    let flights = on_link(&run, leader, follower);
+    let flights = in_flight_on_link(&run, leader, follower);
     for flight in &flights {
         // An empty message is 40 bytes, which takes 40 ms at this bandwidth.
         assert!(flight.arrives_at.0 - flight.sent_at.0 >= 41_000);
@@ -105,7 +111,7 @@ fn what_leaves_a_narrow_link_waits_for_what_left_before() {
 }
 
 #[test]
-fn stragglers_and_jitter_and_long_tails_change_when_messages_arrive() {
+fn stragglers_jitter_and_long_tails_shape_the_latency() {
     let text = "servers 3\nlatency 10ms\nlink 1 -> all stragglers 10% 500ms\n\
                 link 2 -> all jitter 5ms\nlink 3 -> all latency 5ms~20ms\nclient pause 5ms\n";
     let mut run = run_to(text, 0);
@@ -114,60 +120,77 @@ fn stragglers_and_jitter_and_long_tails_change_when_messages_arrive() {
         let sent = event.sent.clone();
         for id in sent {
             if let (Address::Server(from), Address::Server(_)) = (id.from, id.to) {
-                let flight = run.world().flight(id).expect("it just left");
+                let flight = run.world().in_flight_message(id).expect("it just left");
                 times[from.0 as usize - 1].push(flight.arrives_at.0 - flight.sent_at.0);
             }
         }
     }
-    let share = |us: &[u64], so: &dyn Fn(u64) -> bool| {
-        us.iter().filter(|us| so(**us)).count() * 100 / us.len().max(1)
+    let percent = |us: &[u64], predicate: &dyn Fn(u64) -> bool| {
+        us.iter().filter(|us| predicate(**us)).count() * 100 / us.len().max(1)
     };
-    assert!((3..20).contains(&share(&times[0], &|us| us == 510_000)));
-    assert!((80..98).contains(&share(&times[0], &|us| us == 10_000)));
-    assert_eq!(share(&times[1], &|us| (5_000..=15_000).contains(&us)), 100);
-    assert!(share(&times[1], &|us| us == 10_000) < 5);
-    assert!((55..80).contains(&share(&times[2], &|us| (5_000..=20_000).contains(&us))));
-    is_sound(&run);
+    assert!((3..20).contains(&percent(&times[0], &|us| us == 510_000)));
+    assert!((80..98).contains(&percent(&times[0], &|us| us == 10_000)));
+    assert_eq!(
+        percent(&times[1], &|us| (5_000..=15_000).contains(&us)),
+        100
+    );
+    assert!(percent(&times[1], &|us| us == 10_000) < 5);
+    assert!((55..80).contains(&percent(&times[2], &|us| (5_000..=20_000).contains(&us))));
+    assert_no_violations(&run);
 }
 
 #[test]
-fn partitions_have_shapes() {
+fn bridge_ring_and_chain_cut_the_expected_links() {
     let mut run = run_to("servers 5\n", 1_000_000);
-    let sees = |run: &Run, a: u64| -> Vec<u64> {
+    let reachable = |run: &Run, a: u64| -> Vec<u64> {
         let link = |b| run.world().link(ServerId(a), ServerId(b));
         (1..=5)
             .filter(|&b| link(b).is_some_and(|link| !link.cut))
             .collect()
     };
-    did(&mut run, "bridge 3");
-    assert_eq!(sees(&run, 3), [1, 2, 4, 5]);
-    assert_eq!((sees(&run, 1), sees(&run, 5)), (vec![2, 3], vec![3, 4]));
-    did(&mut run, "ring");
-    let rings: Vec<Vec<u64>> = (1..=5).map(|id| sees(&run, id)).collect();
+    assert_applied(&mut run, "bridge 3");
+    assert_eq!(reachable(&run, 3), [1, 2, 4, 5]);
+    assert_eq!(
+        (reachable(&run, 1), reachable(&run, 5)),
+        (vec![2, 3], vec![3, 4])
+    );
+    assert_applied(&mut run, "ring");
+    let rings: Vec<Vec<u64>> = (1..=5).map(|id| reachable(&run, id)).collect();
     assert_eq!(rings[0], [2, 5]);
     assert!(
         rings.iter().all(|ring| ring.len() == 2),
         "with itself, a majority"
     );
-    did(&mut run, "chain");
-    assert_eq!((sees(&run, 1), sees(&run, 4)), (vec![2], vec![3, 5]));
-    already(&mut run, "chain");
-    did(&mut run, "heal");
-    assert_eq!(sees(&run, 1), [2, 3, 4, 5]);
+    assert_applied(&mut run, "chain");
+    assert_eq!(
+        (reachable(&run, 1), reachable(&run, 4)),
+        (vec![2], vec![3, 5])
+    );
+    assert_no_effect(&mut run, "chain");
+    assert_applied(&mut run, "heal");
+    assert_eq!(reachable(&run, 1), [2, 3, 4, 5]);
 }
 
 #[test]
-fn a_message_is_delayed_and_delivered_now() {
+fn message_can_be_delayed_or_delivered_immediately() {
     let mut run = run_to("servers 3\nlatency 10ms\nloss 100%\n", 0);
     let kind = MessageKind::RequestVote;
-    let asked = |run: &Run| run.world().flights().find(|f| f.id.kind == kind).cloned();
-    until(&mut run, "a request", |run| asked(run).is_some());
-    let flight = asked(&run).expect("a request");
-    did(&mut run, &format!("delay {} by 40ms", flight.id));
-    let later = run.world().flight(flight.id).expect("still there");
+    let vote_request = |run: &Run| {
+        run.world()
+            .in_flight_messages()
+            .find(|f| f.id.kind == kind)
+            .cloned()
+    };
+    step_until(&mut run, "a request", |run| vote_request(run).is_some());
+    let flight = vote_request(&run).expect("a request");
+    assert_applied(&mut run, &format!("delay {} by 40ms", flight.id));
+    let later = run
+        .world()
+        .in_flight_message(flight.id)
+        .expect("still there");
     assert_eq!(later.arrives_at.0, flight.arrives_at.0 + 40_000);
     let now = run.world().now();
-    did(&mut run, &format!("deliver {}", flight.id));
+    assert_applied(&mut run, &format!("deliver {}", flight.id));
     let event = run.step_forward().expect("the delivery").clone();
     assert!(matches!(event.kind, EventKind::Delivered { message, .. } if message == flight.id));
     assert_eq!(
@@ -175,5 +198,5 @@ fn a_message_is_delayed_and_delivered_now() {
         "at once, although the link would have lost it"
     );
     let gone = act(&mut run, &format!("deliver {}", flight.id));
-    assert_eq!(gone, Some(Skipped::NoSuchMessage(flight.id)));
+    assert_eq!(gone, Some(SkipReason::NoSuchMessage(flight.id)));
 }

@@ -6,17 +6,17 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use crate::driver::{Driver, Kind};
-use crate::failure::Failure;
-pub(crate) use crate::failure::Step;
-use crate::session::Session;
+use crate::driver::{BrowserKind, WebDriver};
+use crate::failure::TestError;
+pub(crate) use crate::failure::TestResult;
+use crate::session::WebDriverSession;
 
 /// Timeout for [`Browser::wait`]. Tests poll for a condition instead of sleeping.
-const PATIENCE: Duration = Duration::from_secs(40);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Script that polls `test()` for up to 500 ms. Exceptions are ignored until then, because the page
 /// may still be loading.
-const LOOKING: &str = "
+const POLL_SCRIPT: &str = "
 const start = performance.now();
 return (async () => {
   for (;;) {
@@ -29,7 +29,7 @@ return (async () => {
 
 /// Viewport size, input type and user preferences of an emulated device.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Look {
+pub(crate) struct DeviceProfile {
     /// Viewport width in CSS pixels.
     pub(crate) width: u32,
     /// Viewport height in CSS pixels.
@@ -37,81 +37,81 @@ pub(crate) struct Look {
     /// Whether the user prefers a dark color scheme.
     pub(crate) dark: bool,
     /// Whether the user prefers reduced motion.
-    pub(crate) calm: bool,
+    pub(crate) reduced_motion: bool,
     /// Whether the device has a touchscreen instead of a mouse.
     pub(crate) touch: bool,
 }
 
-impl Look {
+impl DeviceProfile {
     /// A laptop with the light theme.
-    pub(crate) const DESKTOP: Look = Look {
+    pub(crate) const DESKTOP: DeviceProfile = DeviceProfile {
         width: 1280,
         height: 800,
         dark: false,
-        calm: false,
+        reduced_motion: false,
         touch: false,
     };
 
     /// A tablet in portrait orientation.
-    pub(crate) const TABLET: Look = Look {
+    pub(crate) const TABLET: DeviceProfile = DeviceProfile {
         width: 768,
         height: 1024,
-        ..Look::DESKTOP
+        ..DeviceProfile::DESKTOP
     };
 
     /// A phone with a touchscreen.
-    pub(crate) const PHONE: Look = Look {
+    pub(crate) const PHONE: DeviceProfile = DeviceProfile {
         width: 390,
         height: 844,
         dark: false,
-        calm: false,
+        reduced_motion: false,
         touch: true,
     };
 }
 
 /// A browser window, which closes on drop.
 pub(crate) struct Browser<'a> {
-    session: Session<'a>,
+    session: WebDriverSession<'a>,
 }
 
 impl<'a> Browser<'a> {
     /// Opens a window that emulates the given device.
-    pub(crate) fn open(driver: &'a Driver, look: Look) -> Step<Browser<'a>> {
-        let session = Session::open(driver, look)?;
+    pub(crate) fn open(driver: &'a WebDriver, device: DeviceProfile) -> TestResult<Browser<'a>> {
+        let session = WebDriverSession::open(driver, device)?;
         Ok(Browser { session })
     }
 
     /// Resets the window for another test. The service worker's offline cache is kept.
-    pub(crate) fn clear(&self) -> Step {
-        self.session.clear()
+    pub(crate) fn reset(&self) -> TestResult {
+        self.session.reset()
     }
 
-    pub(crate) fn kind(&self) -> Kind {
+    pub(crate) fn kind(&self) -> BrowserKind {
         self.session.kind()
     }
 
-    fn post(&self, path: &str, body: &Value) -> Step<Value> {
+    fn post(&self, path: &str, body: &Value) -> TestResult<Value> {
         self.session.post(path, body)
     }
 
     /// Navigates to a URL.
-    pub(crate) fn go(&self, url: &str) -> Step {
+    pub(crate) fn navigate(&self, url: &str) -> TestResult {
         self.post("/url", &json!({ "url": url })).map(drop)
     }
 
     /// Runs a script and returns its result, awaiting it if it is a promise.
-    pub(crate) fn run(&self, script: &str) -> Step<Value> {
+    pub(crate) fn run(&self, script: &str) -> TestResult<Value> {
         self.run_with(script, &json!([]))
     }
 
     /// Like [`Browser::run`], and passes a JSON array to the script as `arguments`.
-    pub(crate) fn run_with(&self, script: &str, arguments: &Value) -> Step<Value> {
+    pub(crate) fn run_with(&self, script: &str, arguments: &Value) -> TestResult<Value> {
         let body = json!({ "script": script, "args": arguments });
         self.post("/execute/sync", &body)
     }
 
     /// Returns the cluster state from the playground's JavaScript API.
-    pub(crate) fn state(&self) -> Step<Value> {
+    pub(crate) fn state(&self) -> TestResult<Value> {
         self.run("return raftworks.state()")
     }
 
@@ -120,37 +120,41 @@ impl<'a> Browser<'a> {
     ///
     /// Polling happens inside the page, because a WebDriver request per poll would use too much
     /// CPU.
-    pub(crate) fn wait(&self, what: &str, script: &str) -> Step<Value> {
+    pub(crate) fn wait(&self, description: &str, script: &str) -> TestResult<Value> {
         let start = Instant::now();
-        let looking = format!("const test = () => {{ {script} }}; {LOOKING}");
+        let poll_script = format!("const test = () => {{ {script} }}; {POLL_SCRIPT}");
         loop {
-            let value = self.run(&looking);
+            let value = self.run(&poll_script);
             match value {
                 Ok(value) if !matches!(value, Value::Null | Value::Bool(false)) => {
                     return Ok(value);
                 }
-                _ if start.elapsed() < PATIENCE => {}
-                Ok(_) => return Err(Failure::Late(format!("timed out waiting for {what}"))),
-                Err(error) => return Err(error.while_at(format!("waiting for {what}"))),
+                _ if start.elapsed() < WAIT_TIMEOUT => {}
+                Ok(_) => {
+                    return Err(TestError::Timeout(format!(
+                        "timed out waiting for {description}"
+                    )));
+                }
+                Err(error) => return Err(error.context(format!("waiting for {description}"))),
             }
         }
     }
 
     /// Waits until the playground has rendered a cluster or an error.
-    pub(crate) fn wait_ready(&self) -> Step {
+    pub(crate) fn wait_ready(&self) -> TestResult {
         self.wait("the playground to load", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .purse')").map(drop)
     }
 
     /// Waits a few animation frames for pending changes to render. Returns immediately if the app
     /// has panicked.
-    pub(crate) fn settle(&self) -> Step {
+    pub(crate) fn wait_for_render(&self) -> TestResult {
         let frames = "return window.raftworksGuard?.isDown() || new Promise(done => { let n = 4; const next = () => n-- > 0 ? requestAnimationFrame(next) : done(true); next(); })";
         self.run(frames).map(drop)
     }
 
-    fn find(&self, selector: &str) -> Step<String> {
-        let there = format!("return !!document.querySelector({})", json!(selector));
-        self.wait(selector, &there)?;
+    fn find(&self, selector: &str) -> TestResult<String> {
+        let exists = format!("return !!document.querySelector({})", json!(selector));
+        self.wait(selector, &exists)?;
         let body = json!({ "using": "css selector", "value": selector });
         let value = self.post("/element", &body)?;
         let element = value.as_object().and_then(|object| object.values().next());
@@ -160,7 +164,7 @@ impl<'a> Browser<'a> {
     }
 
     /// Selects a file in a file input.
-    pub(crate) fn choose_file(&self, selector: &str, path: &std::path::Path) -> Step {
+    pub(crate) fn choose_file(&self, selector: &str, path: &std::path::Path) -> TestResult {
         let element = self.find(selector)?;
         let body = json!({ "text": path.display().to_string() });
         self.post(&format!("/element/{element}/value"), &body)
@@ -168,43 +172,43 @@ impl<'a> Browser<'a> {
     }
 
     /// Clicks an element, or taps it on a touchscreen.
-    pub(crate) fn click(&self, selector: &str) -> Step {
-        let place = self.middle(selector)?;
-        self.drag(&[place])
-            .map_err(|error| error.while_at(format!("clicking {selector}")))
+    pub(crate) fn click(&self, selector: &str) -> TestResult {
+        let position = self.center_of(selector)?;
+        self.drag(&[position])
+            .map_err(|error| error.context(format!("clicking {selector}")))
     }
 
     /// Waits until an element stops moving, and returns the center of its visible part.
-    pub(crate) fn middle(&self, selector: &str) -> Step<(f64, f64)> {
-        let place =
+    pub(crate) fn center_of(&self, selector: &str) -> TestResult<(f64, f64)> {
+        let position =
             include_str!("scripts/place.js").replace("SELECTOR", &json!(selector).to_string());
-        let place = self.wait(selector, &place)?;
-        let number = |n: usize| place[n].as_f64().unwrap_or_default();
+        let position = self.wait(selector, &position)?;
+        let number = |n: usize| position[n].as_f64().unwrap_or_default();
         Ok((number(0), number(1)))
     }
 
     /// Moves the mouse to a position in the viewport.
-    pub(crate) fn hover_at(&self, x: f64, y: f64) -> Step {
-        self.point("mouse", &json!([moved_to((x, y), 0)]))
+    pub(crate) fn hover_at(&self, x: f64, y: f64) -> TestResult {
+        self.pointer_actions("mouse", &json!([pointer_move((x, y), 0)]))
     }
 
     /// Presses at the first point, moves through the rest and releases. A single point is a click
     /// or tap.
-    pub(crate) fn drag(&self, places: &[(f64, f64)]) -> Step {
-        let pointer = if self.session.look().touch {
+    pub(crate) fn drag(&self, points: &[(f64, f64)]) -> TestResult {
+        let pointer = if self.session.device().touch {
             "touch"
         } else {
             "mouse"
         };
-        let moves = places.iter().enumerate();
-        let moves = moves.map(|(n, place)| moved_to(*place, if n == 0 { 0 } else { 30 }));
+        let moves = points.iter().enumerate();
+        let moves = moves.map(|(n, position)| pointer_move(*position, if n == 0 { 0 } else { 30 }));
         let mut steps: Vec<Value> = moves.collect();
         steps.insert(1, json!({ "type": "pointerDown", "button": 0 }));
         steps.push(json!({ "type": "pointerUp", "button": 0 }));
-        self.point(pointer, &Value::Array(steps))
+        self.pointer_actions(pointer, &Value::Array(steps))
     }
 
-    fn point(&self, kind: &str, steps: &Value) -> Step {
+    fn pointer_actions(&self, kind: &str, steps: &Value) -> TestResult {
         let body = json!({ "actions": [{
             "type": "pointer", "id": kind, "parameters": { "pointerType": kind },
             "actions": steps,
@@ -214,7 +218,7 @@ impl<'a> Browser<'a> {
 
     /// Presses keys in sequence. Each is a name that [`key_code`] knows, a character, or a chord
     /// such as `Ctrl+z`.
-    pub(crate) fn press(&self, keys: &[&str]) -> Step {
+    pub(crate) fn press(&self, keys: &[&str]) -> TestResult {
         let mut steps = Vec::new();
         for name in keys {
             let parts: Vec<&str> = if *name == "+" {
@@ -222,7 +226,7 @@ impl<'a> Browser<'a> {
             } else {
                 name.split('+').collect()
             };
-            let codes: Vec<String> = parts.into_iter().map(key).collect();
+            let codes: Vec<String> = parts.into_iter().map(key_code).collect();
             for code in &codes {
                 steps.push(json!({ "type": "keyDown", "value": code }));
             }
@@ -235,14 +239,14 @@ impl<'a> Browser<'a> {
     }
 
     /// Types into the focused element.
-    pub(crate) fn type_text(&self, text: &str) -> Step {
+    pub(crate) fn type_text(&self, text: &str) -> TestResult {
         let keys: Vec<String> = text.chars().map(String::from).collect();
         let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
         self.press(&keys)
     }
 
     /// Returns the `innerText` of an element.
-    pub(crate) fn text(&self, selector: &str) -> Step<String> {
+    pub(crate) fn text(&self, selector: &str) -> TestResult<String> {
         let script = format!(
             "return document.querySelector({})?.innerText ?? null",
             json!(selector)
@@ -254,7 +258,7 @@ impl<'a> Browser<'a> {
     }
 
     /// Switches to an iframe, or to the top-level page for `None`.
-    pub(crate) fn frame(&self, selector: Option<&str>) -> Step {
+    pub(crate) fn switch_to_frame(&self, selector: Option<&str>) -> TestResult {
         let id = match selector {
             Some(selector) => {
                 let element = self.find(selector)?;
@@ -266,7 +270,7 @@ impl<'a> Browser<'a> {
     }
 
     /// Switches to the frame in the shadow root of a `<raft-playground>`.
-    pub(crate) fn player_frame(&self, selector: &str) -> Step {
+    pub(crate) fn switch_to_player_frame(&self, selector: &str) -> TestResult {
         let player = format!("document.querySelector({})", json!(selector));
         let script = format!("return {player}.shadowRoot.querySelector('iframe')");
         let frame = self.wait("the player's frame", &script)?;
@@ -274,35 +278,39 @@ impl<'a> Browser<'a> {
     }
 
     /// Returns a PNG screenshot of the viewport.
-    pub(crate) fn picture(&self) -> Step<Vec<u8>> {
-        decoded(&self.session.get("/screenshot")?)
+    pub(crate) fn screenshot(&self) -> TestResult<Vec<u8>> {
+        decode_base64(&self.session.get("/screenshot")?)
     }
 
     /// Sends a Chrome `DevTools` Protocol command.
-    pub(crate) fn chromium(&self, command: &str, parameters: &Value) -> Step<Value> {
-        self.session.chromium(command, parameters)
+    pub(crate) fn cdp(&self, command: &str, parameters: &Value) -> TestResult<Value> {
+        self.session.cdp(command, parameters)
     }
 
     /// Adds latency to every subsequent request, optionally bypassing the service worker to mimic a
     /// first visit. Chromium only.
-    pub(crate) fn delay_files(&self, by_ms: u32, is_first_visit: bool) -> Step {
-        self.chromium("Network.enable", &json!({}))?;
-        let slow = json!({ "offline": false, "latency": by_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
-        self.chromium("Network.emulateNetworkConditions", &slow)?;
-        let none = json!({ "bypass": is_first_visit });
-        self.chromium("Network.setBypassServiceWorker", &none)
+    pub(crate) fn set_network_latency(
+        &self,
+        latency_ms: u32,
+        bypass_service_worker: bool,
+    ) -> TestResult {
+        self.cdp("Network.enable", &json!({}))?;
+        let slow = json!({ "offline": false, "latency": latency_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
+        self.cdp("Network.emulateNetworkConditions", &slow)?;
+        let bypass = json!({ "bypass": bypass_service_worker });
+        self.cdp("Network.setBypassServiceWorker", &bypass)
             .map(drop)
     }
 
     /// Prints the page to a PDF.
-    pub(crate) fn print(&self) -> Step<Vec<u8>> {
-        decoded(&self.post("/print", &json!({ "orientation": "landscape" }))?)
+    pub(crate) fn print_to_pdf(&self) -> TestResult<Vec<u8>> {
+        decode_base64(&self.post("/print", &json!({ "orientation": "landscape" }))?)
     }
 
     /// Turns emulation of print media on or off. Chromium only.
-    pub(crate) fn print_media(&self, print: bool) -> Step {
+    pub(crate) fn print_media(&self, print: bool) -> TestResult {
         let media = json!({ "media": if print { "print" } else { "" } });
-        let done = self.session.chromium("Emulation.setEmulatedMedia", &media);
+        let done = self.session.cdp("Emulation.setEmulatedMedia", &media);
         done.map(drop)
     }
 
@@ -311,8 +319,8 @@ impl<'a> Browser<'a> {
     ///
     /// Only Chromium's driver exposes the console. For other browsers, the test server injects a
     /// script that records errors.
-    pub(crate) fn errors(&self) -> Step<Vec<String>> {
-        if self.kind() != Kind::Chromium {
+    pub(crate) fn take_console_errors(&self) -> TestResult<Vec<String>> {
+        if self.kind() != BrowserKind::Chromium {
             let seen = self.run("return (window.witness ?? []).splice(0)")?;
             let seen = seen.as_array().cloned().unwrap_or_default();
             return Ok(seen.iter().map(ToString::to_string).collect());
@@ -327,12 +335,12 @@ impl<'a> Browser<'a> {
     }
 }
 
-fn moved_to((x, y): (f64, f64), duration: u32) -> Value {
+fn pointer_move((x, y): (f64, f64), duration: u32) -> Value {
     json!({ "type": "pointerMove", "duration": duration, "x": x.round() as i64, "y": y.round() as i64 })
 }
 
 /// Decodes a base64 string.
-fn decoded(value: &Value) -> Step<Vec<u8>> {
+fn decode_base64(value: &Value) -> TestResult<Vec<u8>> {
     use base64::Engine as _;
     let text = value
         .as_str()
@@ -342,7 +350,7 @@ fn decoded(value: &Value) -> Step<Vec<u8>> {
 }
 
 /// Returns the WebDriver code for a key name or character.
-fn key(name: &str) -> String {
+fn key_code(name: &str) -> String {
     let code = match name {
         "Enter" => '\u{e007}',
         "Tab" => '\u{e004}',
@@ -366,18 +374,22 @@ fn key(name: &str) -> String {
     clippy::needless_pass_by_value,
     reason = "calls read better without borrows"
 )]
-pub(crate) fn equal<T: PartialEq + Debug>(what: &str, found: T, expected: T) -> Step {
-    if found == expected {
+pub(crate) fn check_eq<T: PartialEq + Debug>(
+    description: &str,
+    actual: T,
+    expected: T,
+) -> TestResult {
+    if actual == expected {
         return Ok(());
     }
-    Err(format!("{what}: expected {expected:?}, found {found:?}").into())
+    Err(format!("{description}: expected {expected:?}, found {actual:?}").into())
 }
 
 /// Fails if the condition is false.
-pub(crate) fn check(what: &str, so: bool) -> Step {
-    if so {
+pub(crate) fn check(description: &str, condition: bool) -> TestResult {
+    if condition {
         Ok(())
     } else {
-        Err(format!("check failed: {what}").into())
+        Err(format!("check failed: {description}").into())
     }
 }

@@ -7,11 +7,11 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// Timeout for a driver to start listening.
-const PATIENCE: Duration = Duration::from_secs(30);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A supported browser.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
-pub(crate) enum Kind {
+pub(crate) enum BrowserKind {
     /// Chromium, via chromedriver
     Chromium,
     /// Firefox, via geckodriver
@@ -20,61 +20,61 @@ pub(crate) enum Kind {
     Webkit,
 }
 
-impl Display for Kind {
+impl Display for BrowserKind {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(match self {
-            Kind::Chromium => "Chromium",
-            Kind::Firefox => "Firefox",
-            Kind::Webkit => "WebKit",
+            BrowserKind::Chromium => "Chromium",
+            BrowserKind::Firefox => "Firefox",
+            BrowserKind::Webkit => "WebKit",
         })
     }
 }
 
 /// A running WebDriver server. Dropping it kills the processes that were started for it.
-pub(crate) struct Driver {
-    pub(crate) kind: Kind,
+pub(crate) struct WebDriver {
+    pub(crate) kind: BrowserKind,
     processes: Vec<Child>,
     port: u16,
 }
 
-impl Driver {
+impl WebDriver {
     /// Starts the driver named by `CHROMEDRIVER`, `GECKODRIVER` or `WEBKITDRIVER`, or else the one
     /// on `PATH`.
-    pub(crate) fn start(kind: Kind) -> Result<Driver, String> {
-        let mut driver = Driver {
+    pub(crate) fn start(kind: BrowserKind) -> Result<WebDriver, String> {
+        let mut driver = WebDriver {
             kind,
             processes: Vec::new(),
             port: 0,
         };
         driver.port = match kind {
-            Kind::Chromium => {
+            BrowserKind::Chromium => {
                 let mut command = program("CHROMEDRIVER", "chromedriver");
-                driver.says(command.arg("--port=0"), |line| {
+                driver.spawn_and_wait_for(command.arg("--port=0"), |line| {
                     let (_, port) = line.split_once("started successfully on port ")?;
                     port.trim_end_matches('.').trim().parse().ok()
                 })?
             }
-            Kind::Firefox => {
+            BrowserKind::Firefox => {
                 let mut command = program("GECKODRIVER", "geckodriver");
                 // The WebSocket is unused, but needs a free port so that several drivers can run at
                 // once.
                 command.args(["--port", "0", "--websocket-port", "0"]);
-                driver.says(&mut command, |line| {
+                driver.spawn_and_wait_for(&mut command, |line| {
                     let (_, address) = line.split_once("Listening on ")?;
                     address.rsplit(':').next()?.trim().parse().ok()
                 })?
             }
-            Kind::Webkit => driver.webkit()?,
+            BrowserKind::Webkit => driver.start_webkit()?,
         };
         Ok(driver)
     }
 
     /// Starts a virtual display and the WebKit driver on it, and returns the driver's port.
-    fn webkit(&mut self) -> Result<u16, String> {
+    fn start_webkit(&mut self) -> Result<u16, String> {
         let mut screen = Command::new("Xvfb");
         screen.args(["-displayfd", "1", "-screen", "0", "1600x1200x24"]);
         screen.args(["-nolisten", "tcp"]);
-        let display: u32 = self.says(&mut screen, |line| line.trim().parse().ok())?;
+        let display: u32 = self.spawn_and_wait_for(&mut screen, |line| line.trim().parse().ok())?;
         // This driver cannot pick a free port itself.
         let free = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr());
         let port = free.map_err(|error| error.to_string())?.port();
@@ -90,7 +90,7 @@ impl Driver {
         self.spawn(&mut command)?;
         let start = Instant::now();
         while TcpStream::connect(("127.0.0.1", port)).is_err() {
-            if start.elapsed() > PATIENCE {
+            if start.elapsed() > STARTUP_TIMEOUT {
                 return Err(
                     "timed out waiting for WebKitWebDriver to accept connections".to_owned(),
                 );
@@ -110,7 +110,7 @@ impl Driver {
     }
 
     /// Spawns a program and reads its output until `find` returns a value for a line.
-    fn says<T>(
+    fn spawn_and_wait_for<T>(
         &mut self,
         command: &mut Command,
         find: impl Fn(&str) -> Option<T>,
@@ -136,11 +136,11 @@ impl Driver {
     }
 }
 
-fn program(variable: &str, usual: &str) -> Command {
-    Command::new(std::env::var(variable).unwrap_or_else(|_| usual.to_owned()))
+fn program(variable: &str, default: &str) -> Command {
+    Command::new(std::env::var(variable).unwrap_or_else(|_| default.to_owned()))
 }
 
-impl Drop for Driver {
+impl Drop for WebDriver {
     fn drop(&mut self) {
         // Reverse order, so that the virtual display outlives the driver.
         for process in self.processes.iter_mut().rev() {

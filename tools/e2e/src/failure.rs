@@ -4,22 +4,22 @@
 use std::fmt::{self, Display};
 
 /// Result of a test or of one of its steps.
-pub(crate) type Step<T = ()> = Result<T, Failure>;
+pub(crate) type TestResult<T = ()> = Result<T, TestError>;
 
 /// Reason that a test step failed.
 #[derive(Debug)]
-pub(crate) enum Failure {
+pub(crate) enum TestError {
     /// The page behaved incorrectly.
     Page(String),
     /// A wait timed out. This can also happen if the driver drops a key press or a click.
-    Late(String),
+    Timeout(String),
     /// The driver gave no answer, or lost its browser, or that trapped by itself.
     Driver(String),
 }
 
 /// [WebDriver error codes](https://www.w3.org/TR/webdriver2/#errors) that indicate a fault in the
 /// driver rather than in the page.
-const OF_DRIVERS: &[&str] = &[
+const DRIVER_ERROR_CODES: &[&str] = &[
     "invalid session id",
     "no such window",
     "session not created",
@@ -31,60 +31,60 @@ const OF_DRIVERS: &[&str] = &[
     "unsupported operation",
 ];
 
-impl Failure {
+impl TestError {
     /// Classifies a WebDriver error response by its error code.
-    pub(crate) fn answered(name: &str, says: &str) -> Failure {
-        let message = format!("{name}: {says}");
-        if OF_DRIVERS.contains(&name) {
-            Failure::Driver(message)
+    pub(crate) fn from_webdriver(code: &str, detail: &str) -> TestError {
+        let message = format!("{code}: {detail}");
+        if DRIVER_ERROR_CODES.contains(&code) {
+            TestError::Driver(message)
         } else {
-            Failure::Page(message)
+            TestError::Page(message)
         }
     }
 
     /// Returns whether the driver, rather than the page, may have caused the error.
-    pub(crate) fn may_be_the_driver(&self) -> bool {
-        matches!(self, Failure::Late(_) | Failure::Driver(_))
+    pub(crate) fn is_retryable(&self) -> bool {
+        matches!(self, TestError::Timeout(_) | TestError::Driver(_))
     }
 
     /// Reclassifies the error as a driver error.
     #[must_use]
-    pub(crate) fn of_the_driver(self) -> Failure {
+    pub(crate) fn into_driver_error(self) -> TestError {
         match self {
-            Failure::Page(message) | Failure::Late(message) | Failure::Driver(message) => {
-                Failure::Driver(message)
+            TestError::Page(message) | TestError::Timeout(message) | TestError::Driver(message) => {
+                TestError::Driver(message)
             }
         }
     }
 
     /// Prefixes the message with the operation that was in progress.
     #[must_use]
-    pub(crate) fn while_at(self, what: impl Display) -> Failure {
+    pub(crate) fn context(self, operation: impl Display) -> TestError {
         match self {
-            Failure::Page(message) => Failure::Page(format!("{what}: {message}")),
-            Failure::Late(message) => Failure::Late(format!("{what}: {message}")),
-            Failure::Driver(message) => Failure::Driver(format!("{what}: {message}")),
+            TestError::Page(message) => TestError::Page(format!("{operation}: {message}")),
+            TestError::Timeout(message) => TestError::Timeout(format!("{operation}: {message}")),
+            TestError::Driver(message) => TestError::Driver(format!("{operation}: {message}")),
         }
     }
 }
 
-impl Display for Failure {
+impl Display for TestError {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Failure::Page(message) | Failure::Late(message) => out.write_str(message),
-            Failure::Driver(message) => write!(out, "WebDriver error: {message}"),
+            TestError::Page(message) | TestError::Timeout(message) => out.write_str(message),
+            TestError::Driver(message) => write!(out, "WebDriver error: {message}"),
         }
     }
 }
 
-impl From<String> for Failure {
-    fn from(message: String) -> Failure {
-        Failure::Page(message)
+impl From<String> for TestError {
+    fn from(message: String) -> TestError {
+        TestError::Page(message)
     }
 }
 
-impl From<&str> for Failure {
-    fn from(message: &str) -> Failure {
-        Failure::Page(message.to_owned())
+impl From<&str> for TestError {
+    fn from(message: &str) -> TestError {
+        TestError::Page(message.to_owned())
     }
 }

@@ -3,53 +3,53 @@
 use std::path::Path;
 use std::time::Duration;
 
-use crate::browser::{Browser, Look, Step};
-use crate::driver::{Driver, Kind};
-use crate::server::Server;
+use crate::browser::{Browser, DeviceProfile, TestResult};
+use crate::driver::{BrowserKind, WebDriver};
+use crate::server::TestServer;
 
 /// Returns a scenario in which five clients write continuously. `timing` holds its latency and
 /// timeout settings.
-fn busy(servers: u64, times: &str) -> String {
+fn busy_scenario(servers: u64, timing: &str) -> String {
     let clients = "client pause 0ms\\n".repeat(5);
-    format!("servers {servers}\\n{times}\\nloss 2%\\nduplicate 1%\\nuntil 60s\\n{clients}")
+    format!("servers {servers}\\n{timing}\\nloss 2%\\nduplicate 1%\\nuntil 60s\\n{clients}")
 }
 
 /// URL of the Explore tab, which can open any scenario.
 const EXPLORE: &str = "index.html#v=2&scenario=leader-crash";
 
 /// Latency of a local network.
-const NEAR: &str = "latency 8ms..12ms";
+const LAN_TIMING: &str = "latency 8ms..12ms";
 /// Latency high enough that 25 servers have more than 250 messages in flight, at which point the
 /// cluster view draws one marker per link direction.
-const FAR: &str = "latency 240ms..260ms\\nelection-timeout 2s..4s";
+const WAN_TIMING: &str = "latency 240ms..260ms\\nelection-timeout 2s..4s";
 
 /// Runs every benchmark and prints the results.
-pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
-    let server = Server::start(dist)?;
-    let driver = Driver::start(Kind::Chromium)?;
+pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> TestResult {
+    let server = TestServer::start(dist)?;
+    let driver = WebDriver::start(BrowserKind::Chromium)?;
     crate::loading_time::print(&driver, dist)?;
-    line(
+    print_result(
         "first animation, local, cold cache",
-        first_picture(&driver, &server)?,
+        first_paint_ms(&driver, &server)?,
         "ms",
         300.0,
         false,
     );
 
-    let browser = Browser::open(&driver, Look::DESKTOP)?;
-    browser.go("about:blank")?;
-    browser.go(&server.url(EXPLORE))?;
+    let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
+    browser.navigate("about:blank")?;
+    browser.navigate(&server.url(EXPLORE))?;
     browser.wait_ready()?;
     if let Some(module) = stepping {
-        steps(&browser, module)?;
+        bench_simulator(&browser, module)?;
     }
-    let five = busy(5, NEAR);
+    let five = busy_scenario(5, LAN_TIMING);
     browser.run(&format!("raftworks.pause(); raftworks.open('{five}')"))?;
     // Discard three warm-up runs, during which the browser's optimizing compiler kicks in, and take
     // the median of the other five.
     let simulate = "const rates = []; for (let i = 0; i < 8; i++) { raftworks.restart(i); const t = performance.now(); raftworks.seek(100000); rates.push(1e8 / (performance.now() - t)); } return rates.slice(3).sort((a, b) => a - b)[2]";
     let rate = browser.run(simulate)?.as_f64().unwrap_or_default();
-    line(
+    print_result(
         "events per second, playground",
         rate,
         "/s",
@@ -57,38 +57,43 @@ pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
         true,
     );
 
-    for (servers, times) in [(5, NEAR), (9, NEAR), (25, NEAR), (25, FAR)] {
-        frames(
+    for (servers, timing) in [
+        (5, LAN_TIMING),
+        (9, LAN_TIMING),
+        (25, LAN_TIMING),
+        (25, WAN_TIMING),
+    ] {
+        bench_frames(
             &browser,
-            &busy(servers, times),
+            &busy_scenario(servers, timing),
             &format!("{servers} busy servers"),
             if servers < 25 { 4.0 } else { 8.0 },
         )?;
     }
     browser.run("raftworks.pause()")?;
     browser.press(&["v"])?;
-    browser.settle()?;
-    frames(&browser, &five, "5 servers, sequence view", 4.0)?;
-    diagram(&browser, &five)?;
+    browser.wait_for_render()?;
+    bench_frames(&browser, &five, "5 servers, sequence view", 4.0)?;
+    bench_diagram(&browser, &five)?;
     // These run last, because WebAssembly memory never shrinks after a long run.
     for (events, target_ms) in [(100_000, 16.0), (1_000_000, 50.0)] {
-        browser.go("about:blank")?;
-        browser.go(&server.url(EXPLORE))?;
+        browser.navigate("about:blank")?;
+        browser.navigate(&server.url(EXPLORE))?;
         browser.wait_ready()?;
-        seeks(&browser, &five, events, target_ms)?;
+        bench_seeks(&browser, &five, events, target_ms)?;
     }
     Ok(())
 }
 
 /// Returns the time to first contentful paint in milliseconds with a cold cache, as the median over
 /// five idle, freshly started browsers.
-fn first_picture(driver: &Driver, server: &Server) -> Step<f64> {
+fn first_paint_ms(driver: &WebDriver, server: &TestServer) -> TestResult<f64> {
     let mut times = Vec::new();
     for _ in 0..5 {
-        let browser = Browser::open(driver, Look::DESKTOP)?;
-        browser.go("about:blank")?;
+        let browser = Browser::open(driver, DeviceProfile::DESKTOP)?;
+        browser.navigate("about:blank")?;
         std::thread::sleep(Duration::from_secs(2));
-        browser.go(&server.url("index.html"))?;
+        browser.navigate(&server.url("index.html"))?;
         browser.wait_ready()?;
         let first = "return performance.getEntriesByName('first-contentful-paint')[0].startTime";
         times.push(browser.run(first)?.as_f64().unwrap_or(f64::INFINITY));
@@ -98,7 +103,7 @@ fn first_picture(driver: &Driver, server: &Server) -> Step<f64> {
 }
 
 /// Measures the event rate of the speed-optimized simulator module, which records no history.
-fn steps(browser: &Browser<'_>, module: &Path) -> Step {
+fn bench_simulator(browser: &Browser<'_>, module: &Path) -> TestResult {
     use base64::Engine as _;
     let bytes = std::fs::read(module).map_err(|error| error.to_string())?;
     let text = base64::engine::general_purpose::STANDARD.encode(bytes);
@@ -107,7 +112,7 @@ fn steps(browser: &Browser<'_>, module: &Path) -> Step {
         "const bytes = Uint8Array.from(atob('{text}'), c => c.charCodeAt(0)); return WebAssembly.instantiate(bytes).then(({{ instance }}) => {{ const {{ reset, advance }} = instance.exports; const rates = []; for (let i = 0; i < 8; i++) {{ {go} }} return rates.slice(3).sort((a, b) => a - b)[2]; }})"
     );
     let rate = browser.run(&all)?.as_f64().unwrap_or_default();
-    line(
+    print_result(
         "events per second, wasm, all checks",
         rate,
         "/s",
@@ -119,14 +124,14 @@ fn steps(browser: &Browser<'_>, module: &Path) -> Step {
 
 /// Measures seeks to random positions within the simulated range: the seek alone, and a playhead
 /// drag including the next frame's script time. Also prints the peak WebAssembly memory.
-fn seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> Step {
+fn bench_seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> TestResult {
     browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
     let simulate = "raftworks.seek(Math.min(EVENTS, raftworks.state().event + 100000)); return raftworks.state().event === EVENTS";
     browser.wait(
         "all events to be simulated",
         &simulate.replace("EVENTS", &events.to_string()),
     )?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     let random = "let x = 12345; const random = () => (x = (x * 1103515245 + 12345) % 2147483648) / 2147483648; const times = [];";
     let seek = format!(
         "{random} for (let i = 0; i < 300; i++) {{ const to = Math.floor(random() * {events}); const t = performance.now(); raftworks.seek(to); times.push(performance.now() - t); }} times.sort((a, b) => a - b); return [times[150], times[296]]"
@@ -134,12 +139,12 @@ fn seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> 
     let drag = format!(
         "{random} raftworks.seek({events}); const bar = document.querySelector('[data-part=bar]'); const simulated = raftworks.state().time_us / bar.getAttribute('aria-valuemax'); const r = bar.getBoundingClientRect(); const point = (type, part) => bar.dispatchEvent(new PointerEvent(type, {{ bubbles: true, pointerId: 1, isPrimary: true, buttons: 1, clientX: r.left + r.width * part, clientY: r.top + 5 }})); const next = () => new Promise(done => requestAnimationFrame(done)); return (async () => {{ point('pointerdown', 0.5 * simulated); for (let i = 0; i < 100; i++) {{ const t = performance.now(); point('pointermove', random() * simulated); const moved = performance.now() - t; await next(); await next(); times.push(moved + raftworks.frames().at(-1)); }} point('pointerup', 0.5 * simulated); times.sort((a, b) => a - b); return [times[50], times[98]]; }})()"
     );
-    for (what, script) in [("seek", seek), ("drag", drag)] {
+    for (label, script) in [("seek", seek), ("drag", drag)] {
         let times = browser.run(&script)?;
-        for (place, name) in [(0, "p50"), (1, "p99")] {
-            line(
-                &format!("{what} in {events} events, {name}"),
-                times[place].as_f64().unwrap_or_default(),
+        for (index, name) in [(0, "p50"), (1, "p99")] {
+            print_result(
+                &format!("{label} in {events} events, {name}"),
+                times[index].as_f64().unwrap_or_default(),
                 "ms",
                 target_ms,
                 false,
@@ -153,19 +158,19 @@ fn seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> 
 }
 
 /// Measures script time per frame for a sequence diagram with 100,000 visible events.
-fn diagram(browser: &Browser<'_>, scenario: &str) -> Step {
+fn bench_diagram(browser: &Browser<'_>, scenario: &str) -> TestResult {
     browser.run(&format!(
         "raftworks.pause(); raftworks.open('{scenario}'); raftworks.seek(100000)"
     ))?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     browser.run("document.querySelector('[data-action=zoom-all]').click()")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     let draw = "const times = []; const next = () => new Promise(done => requestAnimationFrame(done)); for (let i = 0; i < 60; i++) { raftworks.step(i % 2 ? 1 : -1); await next(); await next(); times.push(raftworks.frames().at(-1)); } times.sort((a, b) => a - b); return [times[30], times[58]]";
     let drawn = browser.run(&format!("return (async () => {{ {draw} }})()"))?;
-    for (place, name) in [(0, "p50"), (1, "p99")] {
-        line(
+    for (index, name) in [(0, "p50"), (1, "p99")] {
+        print_result(
             &format!("script per frame, 100,000 events drawn, {name}"),
-            drawn[place].as_f64().unwrap_or_default(),
+            drawn[index].as_f64().unwrap_or_default(),
             "ms",
             16.0,
             false,
@@ -175,7 +180,7 @@ fn diagram(browser: &Browser<'_>, scenario: &str) -> Step {
 }
 
 /// Measures script time per frame while a scenario plays.
-fn frames(browser: &Browser<'_>, scenario: &str, what: &str, target_ms: f64) -> Step {
+fn bench_frames(browser: &Browser<'_>, scenario: &str, label: &str, target_ms: f64) -> TestResult {
     browser.run(&format!("raftworks.open('{scenario}'); raftworks.speed(0.05); raftworks.seekTime(9000000); raftworks.play()"))?;
     // Count frames here, because `raftworks.frames()` still includes those of the previous
     // scenario.
@@ -187,11 +192,11 @@ fn frames(browser: &Browser<'_>, scenario: &str, what: &str, target_ms: f64) -> 
         0.0 => String::new(),
         crowds => format!(" in {crowds} directions"),
     };
-    println!("{what}: {} messages in flight{drawn}", number(2));
-    for (place, name) in [(0, "p50"), (1, "p99")] {
-        line(
-            &format!("script per frame, {what}, {name}"),
-            number(place),
+    println!("{label}: {} messages in flight{drawn}", number(2));
+    for (index, name) in [(0, "p50"), (1, "p99")] {
+        print_result(
+            &format!("script per frame, {label}, {name}"),
+            number(index),
             "ms",
             target_ms,
             false,
@@ -200,12 +205,12 @@ fn frames(browser: &Browser<'_>, scenario: &str, what: &str, target_ms: f64) -> 
     Ok(())
 }
 
-fn line(what: &str, value: f64, unit: &str, target: f64, more_is_better: bool) {
+fn print_result(label: &str, value: f64, unit: &str, target: f64, higher_is_better: bool) {
     let ratio = value / target;
-    let word = if more_is_better {
+    let word = if higher_is_better {
         "at least"
     } else {
         "at most"
     };
-    println!("{what:<44} {value:>12.2} {unit:<3} target {word} {target} {unit}, ratio {ratio:.2}");
+    println!("{label:<44} {value:>12.2} {unit:<3} target {word} {target} {unit}, ratio {ratio:.2}");
 }

@@ -15,7 +15,7 @@ const BLANK_PAGE: &str = "<!doctype html><html lang=\"en\"><head><title>Host</ti
 
 /// A kind of web host.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Host {
+pub(crate) enum WebHost {
     /// The site, with a strict Content Security Policy and CORS.
     Site,
     /// The site without any Content Security Policy, so that only escaping protects it.
@@ -34,53 +34,55 @@ pub(crate) enum Host {
     React,
 }
 
-impl Host {
+impl WebHost {
     /// Splits a path into its host and the path on that host.
-    pub(crate) fn of(path: &str) -> (Host, &str) {
+    pub(crate) fn from_path(path: &str) -> (WebHost, &str) {
         match path.split_once('/') {
-            Some(("unprotected", rest)) => (Host::Unprotected, rest),
-            Some(("raft-playground", rest)) => (Host::Package, rest),
-            Some(("isolated", rest)) => (Host::Isolated, rest),
-            Some(("cdn", rest)) => (Host::Cdn, rest),
-            Some(("redirect", rest)) => (Host::Redirect, rest),
-            Some(("blank", rest)) => (Host::Blank, rest),
-            Some(("react", rest)) => (Host::React, rest),
-            _ => (Host::Site, path),
+            Some(("unprotected", rest)) => (WebHost::Unprotected, rest),
+            Some(("raft-playground", rest)) => (WebHost::Package, rest),
+            Some(("isolated", rest)) => (WebHost::Isolated, rest),
+            Some(("cdn", rest)) => (WebHost::Cdn, rest),
+            Some(("redirect", rest)) => (WebHost::Redirect, rest),
+            Some(("blank", rest)) => (WebHost::Blank, rest),
+            Some(("react", rest)) => (WebHost::React, rest),
+            _ => (WebHost::Site, path),
         }
     }
 
     /// Returns the host's cross-origin headers, each with its line ending.
     pub(crate) fn headers(self) -> &'static str {
         match self {
-            Host::Site | Host::Unprotected | Host::Redirect => "Access-Control-Allow-Origin: *\r\n",
-            Host::Isolated => {
+            WebHost::Site | WebHost::Unprotected | WebHost::Redirect => {
+                "Access-Control-Allow-Origin: *\r\n"
+            }
+            WebHost::Isolated => {
                 "Access-Control-Allow-Origin: *\r\nCross-Origin-Embedder-Policy: require-corp\r\n\
                  Cross-Origin-Resource-Policy: cross-origin\r\n"
             }
-            Host::Cdn => "Access-Control-Allow-Origin: *\r\nX-Content-Type-Options: nosniff\r\n",
-            Host::Package | Host::Blank | Host::React => "",
+            WebHost::Cdn => "Access-Control-Allow-Origin: *\r\nX-Content-Type-Options: nosniff\r\n",
+            WebHost::Package | WebHost::Blank | WebHost::React => "",
         }
     }
 
     /// Returns whether the host sends a Content Security Policy.
     pub(crate) fn has_policy(self) -> bool {
-        matches!(self, Host::Site | Host::Package | Host::Isolated)
+        matches!(self, WebHost::Site | WebHost::Package | WebHost::Isolated)
     }
 }
 
 /// The files of all hosts.
-pub(crate) struct Files {
+pub(crate) struct HostedFiles {
     site: PathBuf,
     /// The temporary folder into which the tarball is unpacked on first use.
     unpacked: PathBuf,
     is_unpacked: OnceLock<bool>,
 }
 
-impl Files {
+impl HostedFiles {
     /// Serves `site` and the tarball in it. `port` keeps the folders of several servers apart.
-    pub(crate) fn new(site: &Path, port: u16) -> Files {
+    pub(crate) fn new(site: &Path, port: u16) -> HostedFiles {
         let name = format!("raftworks-e2e-package-{}-{port}", std::process::id());
-        Files {
+        HostedFiles {
             site: site.to_owned(),
             unpacked: std::env::temp_dir().join(name),
             is_unpacked: OnceLock::new(),
@@ -88,20 +90,20 @@ impl Files {
     }
 
     /// Reads a file of a host.
-    pub(crate) fn read(&self, host: Host, path: &str) -> Option<Vec<u8>> {
+    pub(crate) fn read(&self, host: WebHost, path: &str) -> Option<Vec<u8>> {
         let folder = match host {
-            Host::Unprotected if Path::new(path).extension().is_some_and(|it| it == "html") => {
+            WebHost::Unprotected if Path::new(path).extension().is_some_and(|it| it == "html") => {
                 let page = std::fs::read_to_string(self.site.join(path)).ok()?;
                 let policy = "http-equiv=\"Content-Security-Policy\"";
                 return Some(page.replace(policy, "name=\"disabled\"").into());
             }
-            Host::Site | Host::Unprotected => self.site.clone(),
+            WebHost::Site | WebHost::Unprotected => self.site.clone(),
             // The demo page is not in the package, but its relative URLs resolve there.
-            Host::Package | Host::Isolated if path == "host.html" => self.site.clone(),
-            Host::Package | Host::Isolated | Host::Cdn => self.package()?,
-            Host::React => std::env::var_os("REACT_APP")?.into(),
-            Host::Blank => return Some(BLANK_PAGE.into()),
-            Host::Redirect => return None,
+            WebHost::Package | WebHost::Isolated if path == "host.html" => self.site.clone(),
+            WebHost::Package | WebHost::Isolated | WebHost::Cdn => self.package()?,
+            WebHost::React => std::env::var_os("REACT_APP")?.into(),
+            WebHost::Blank => return Some(BLANK_PAGE.into()),
+            WebHost::Redirect => return None,
         };
         std::fs::read(folder.join(path)).ok()
     }
@@ -122,7 +124,7 @@ impl Files {
     }
 }
 
-impl Drop for Files {
+impl Drop for HostedFiles {
     fn drop(&mut self) {
         // The folder exists only if a test used the package.
         let _ = std::fs::remove_dir_all(&self.unpacked);

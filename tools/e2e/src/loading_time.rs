@@ -10,8 +10,8 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::json;
 
-use crate::browser::{Browser, Look, Step};
-use crate::driver::Driver;
+use crate::browser::{Browser, DeviceProfile, TestResult};
+use crate::driver::WebDriver;
 use crate::server::mime;
 
 const BYTES_PER_SECOND: u32 = 1_600_000 / 8;
@@ -31,14 +31,14 @@ const ARTICLE: &str = "<!doctype html><script type=module src=raft-playground.js
 /// Records when the player, in any frame, has rendered and accepts input.
 const PROBE: &str = "addEventListener('raftworks:ready', () => requestAnimationFrame(() => { top.interactiveMs = top.performance.now(); }))";
 
-type Files = BTreeMap<String, Vec<u8>>;
+type CompressedFiles = BTreeMap<String, Vec<u8>>;
 
 /// Prints the median time to interactive for each kind of visit.
-pub(crate) fn print(driver: &Driver, dist: &Path) -> Step {
+pub(crate) fn print(driver: &WebDriver, dist: &Path) -> TestResult {
     let origin = serve(dist).map_err(|error| format!("{}: {error}", dist.display()))?;
     for (name, path) in VISITS {
         let runs = (0..RUNS).map(|_| measure(driver, &format!("{origin}/{path}")));
-        let mut times_ms = runs.collect::<Step<Vec<f64>>>()?;
+        let mut times_ms = runs.collect::<TestResult<Vec<f64>>>()?;
         times_ms.sort_by(f64::total_cmp);
         let seconds = times_ms[RUNS / 2] / 1000.0;
         println!("time to interactive at 1.6 Mbit/s and 150 ms, {name}: {seconds:.2} s");
@@ -46,20 +46,20 @@ pub(crate) fn print(driver: &Driver, dist: &Path) -> Step {
     Ok(())
 }
 
-fn measure(driver: &Driver, url: &str) -> Step<f64> {
-    let browser = Browser::open(driver, Look::DESKTOP)?;
-    browser.go("about:blank")?;
-    browser.chromium("Network.enable", &json!({}))?;
+fn measure(driver: &WebDriver, url: &str) -> TestResult<f64> {
+    let browser = Browser::open(driver, DeviceProfile::DESKTOP)?;
+    browser.navigate("about:blank")?;
+    browser.cdp("Network.enable", &json!({}))?;
     let conditions = json!({
         "offline": false, "latency": ROUND_TRIP_MS,
         "downloadThroughput": BYTES_PER_SECOND, "uploadThroughput": BYTES_PER_SECOND,
     });
-    browser.chromium("Network.emulateNetworkConditions", &conditions)?;
-    browser.chromium(
+    browser.cdp("Network.emulateNetworkConditions", &conditions)?;
+    browser.cdp(
         "Page.addScriptToEvaluateOnNewDocument",
         &json!({ "source": PROBE }),
     )?;
-    browser.go(url)?;
+    browser.navigate(url)?;
     let time_ms = browser.wait("the player", "return window.interactiveMs")?;
     Ok(time_ms.as_f64().unwrap_or(f64::INFINITY))
 }
@@ -67,7 +67,7 @@ fn measure(driver: &Driver, url: &str) -> Step<f64> {
 /// Serves the compressed playground until the process exits, and returns its origin. The test
 /// server is unsuitable: it does not compress, and it adds a blocking script to each page.
 fn serve(dist: &Path) -> io::Result<String> {
-    let mut files = Files::from([("article.html".to_owned(), gzip(ARTICLE.as_bytes())?)]);
+    let mut files = CompressedFiles::from([("article.html".to_owned(), gzip(ARTICLE.as_bytes())?)]);
     for entry in std::fs::read_dir(dist)? {
         let entry = entry?;
         if entry.path().is_file() {
@@ -92,7 +92,7 @@ fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
     encoder.finish()
 }
 
-fn respond(files: &Files, mut stream: &TcpStream) -> io::Result<()> {
+fn respond(files: &CompressedFiles, mut stream: &TcpStream) -> io::Result<()> {
     let lines = BufReader::new(stream).lines().map_while(Result::ok);
     let request: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
     let path = request

@@ -20,7 +20,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
-use driver::Kind;
+use driver::BrowserKind;
 
 /// Drive the built playground in a real browser
 #[derive(Parser)]
@@ -37,8 +37,8 @@ enum Command {
     /// Run the end-to-end tests, failing on any console error
     Test {
         /// Browser to run the tests in
-        #[arg(long, value_enum, default_value_t = Kind::Chromium)]
-        browser: Kind,
+        #[arg(long, value_enum, default_value_t = BrowserKind::Chromium)]
+        browser: BrowserKind,
         /// Run only the tests whose name contains FILTER
         #[arg(long, default_value = "")]
         filter: String,

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use crate::hosts::{Files, Host};
+use crate::hosts::{HostedFiles, WebHost};
 
 /// URL prefix under which the site is served a second time, to verify that its paths are relative.
 pub(crate) const SUB_FOLDER: &str = "/some/folder/";
@@ -22,14 +22,14 @@ const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; 
      frame-src 'self'; base-uri 'none'; form-action 'none'";
 
 /// Policy for the book, whose pages contain the inline scripts and styles that mdBook generates.
-const POLICY_OF_BOOK: &str = "default-src 'none'; script-src 'self' 'unsafe-inline'; \
+const BOOK_POLICY: &str = "default-src 'none'; script-src 'self' 'unsafe-inline'; \
      style-src 'self' 'unsafe-inline'; img-src 'self' data:; connect-src 'self'; frame-src 'self'";
 
 /// Timeout for reading a request.
-const PATIENCE: Duration = Duration::from_secs(60);
+const READ_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Script that records errors in `window.witness`, for drivers that do not expose the console.
-const WITNESS: &str = "window.witness = [];
+const ERROR_RECORDER: &str = "window.witness = [];
 const note = (...words) => window.witness.push(words.map(String).join(' '));
 addEventListener('error', event => note(event.message || `not loaded: ${event.target.src ?? event.target.href}`, event.error?.stack ?? ''), true);
 addEventListener('unhandledrejection', event => note(event.reason, event.reason?.stack ?? ''));
@@ -41,16 +41,16 @@ for (const level of ['error', 'warn']) {
 ";
 
 /// A running HTTP server, which stops accepting connections on drop.
-pub(crate) struct Server {
+pub(crate) struct TestServer {
     stopped: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
     address: SocketAddr,
     folder: PathBuf,
 }
 
-impl Server {
+impl TestServer {
     /// Serves `folder` on a free local port.
-    pub(crate) fn start(folder: &Path) -> Result<Server, String> {
+    pub(crate) fn start(folder: &Path) -> Result<TestServer, String> {
         if !folder.join("index.html").is_file() {
             return Err(format!(
                 "cannot find index.html in {}; run `cargo xtask build` first",
@@ -62,7 +62,7 @@ impl Server {
         let stopped = Arc::new(AtomicBool::new(false));
         let thread = {
             let stopped = Arc::clone(&stopped);
-            let files = Arc::new(Files::new(folder, address.port()));
+            let files = Arc::new(HostedFiles::new(folder, address.port()));
             std::thread::spawn(move || {
                 for stream in listener.incoming().map_while(Result::ok) {
                     if stopped.load(Ordering::SeqCst) {
@@ -70,11 +70,11 @@ impl Server {
                     }
                     let files = Arc::clone(&files);
                     // Ignore I/O errors, since the browser may have closed the connection.
-                    std::thread::spawn(move || answer(&files, stream).ok());
+                    std::thread::spawn(move || handle_connection(&files, stream).ok());
                 }
             })
         };
-        Ok(Server {
+        Ok(TestServer {
             stopped,
             thread: Some(thread),
             address,
@@ -98,7 +98,7 @@ impl Server {
     }
 }
 
-impl Drop for Server {
+impl Drop for TestServer {
     fn drop(&mut self) {
         self.stopped.store(true, Ordering::SeqCst);
         // Wake the thread that is blocked in `accept`.
@@ -110,8 +110,8 @@ impl Drop for Server {
 }
 
 /// Handles a connection, which carries exactly one request.
-fn answer(files: &Files, mut stream: TcpStream) -> std::io::Result<()> {
-    stream.set_read_timeout(Some(PATIENCE))?;
+fn handle_connection(files: &HostedFiles, mut stream: TcpStream) -> std::io::Result<()> {
+    stream.set_read_timeout(Some(READ_TIMEOUT))?;
     let mut lines = BufReader::new(stream.try_clone()?).lines();
     let request = lines.next().unwrap_or_else(|| Ok(String::new()))?;
     while lines
@@ -124,12 +124,12 @@ fn answer(files: &Files, mut stream: TcpStream) -> std::io::Result<()> {
         .strip_prefix(SUB_FOLDER.trim_end_matches('/'))
         .unwrap_or(path);
     let path = path.trim_start_matches('/');
-    let (host, path) = Host::of(path);
+    let (host, path) = WebHost::from_path(path);
     let path = if path.is_empty() { "index.html" } else { path };
     let mut headers = vec![host.headers().to_owned()];
     let (status, body) = match file(files, host, path) {
         Some(body) => ("200 OK", body),
-        None if host == Host::Redirect => {
+        None if host == WebHost::Redirect => {
             let port = stream.local_addr()?.port();
             headers.push(format!("Location: http://localhost:{port}/cdn/{path}\r\n"));
             ("302 Found", Vec::new())
@@ -138,11 +138,11 @@ fn answer(files: &Files, mut stream: TcpStream) -> std::io::Result<()> {
     };
     if host.has_policy() {
         let is_book = path.starts_with("book/");
-        let policy = if is_book { POLICY_OF_BOOK } else { POLICY };
+        let policy = if is_book { BOOK_POLICY } else { POLICY };
         headers.push(format!("Content-Security-Policy: {policy}\r\n"));
     }
     let kind = match mime(path) {
-        kind if host == Host::Cdn && kind.starts_with("text/html") => "text/plain",
+        kind if host == WebHost::Cdn && kind.starts_with("text/html") => "text/plain",
         kind => kind,
     };
     let (headers, length) = (headers.concat(), body.len());
@@ -155,9 +155,9 @@ fn answer(files: &Files, mut stream: TcpStream) -> std::io::Result<()> {
 }
 
 /// Returns the content that a host serves for a path.
-fn file(files: &Files, host: Host, path: &str) -> Option<Vec<u8>> {
+fn file(files: &HostedFiles, host: WebHost, path: &str) -> Option<Vec<u8>> {
     match path.rsplit('/').next() {
-        Some("witness.js") => return Some(WITNESS.into()),
+        Some("witness.js") => return Some(ERROR_RECORDER.into()),
         Some("axe.js") => return std::fs::read(std::env::var_os("AXE")?).ok(),
         Some(name) if name == SCENARIO.0 => return Some(SCENARIO.1.into()),
         _ => {}
@@ -167,17 +167,17 @@ fn file(files: &Files, host: Host, path: &str) -> Option<Vec<u8>> {
         .all(|part| matches!(part, Component::Normal(_)));
     let body = inside.then(|| files.read(host, path))??;
     Some(if mime(path).starts_with("text/html") {
-        witnessed(&body)
+        inject_error_recorder(&body)
     } else {
         body
     })
 }
 
 /// Injects the error recorder into a page, ahead of all other scripts.
-fn witnessed(page: &[u8]) -> Vec<u8> {
+fn inject_error_recorder(page: &[u8]) -> Vec<u8> {
     let page = String::from_utf8_lossy(page);
-    let with = "<head><script src=\"witness.js\"></script>";
-    page.replacen("<head>", with, 1).into_bytes()
+    let head = "<head><script src=\"witness.js\"></script>";
+    page.replacen("<head>", head, 1).into_bytes()
 }
 
 pub(crate) fn mime(path: &str) -> &'static str {

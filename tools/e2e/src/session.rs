@@ -5,84 +5,88 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use ureq::RequestBuilder;
 
-use crate::browser::Look;
-use crate::driver::{Driver, Kind};
-use crate::failure::{Failure, Step};
+use crate::browser::DeviceProfile;
+use crate::driver::{BrowserKind, WebDriver};
+use crate::failure::{TestError, TestResult};
 
 /// Approximate minimum width of a window with toolbars, in CSS pixels.
-const NARROWEST: u32 = 500;
+const MIN_WINDOW_WIDTH: u32 = 500;
 
 /// HTTP timeout, which must exceed the script timeout.
-const PATIENCE: Duration = Duration::from_secs(150);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// Interval between checks of the window size. It is long enough for a resize to begin.
-const MOMENT: Duration = Duration::from_millis(100);
+const RESIZE_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A WebDriver session, which ends on drop.
-pub(crate) struct Session<'a> {
-    driver: &'a Driver,
+pub(crate) struct WebDriverSession<'a> {
+    driver: &'a WebDriver,
     id: String,
-    look: Look,
+    device: DeviceProfile,
 }
 
 /// Sets the timeout, and treats HTTP error statuses as responses so that their bodies can be read.
-fn patient<B>(request: RequestBuilder<B>) -> RequestBuilder<B> {
+fn configure<B>(request: RequestBuilder<B>) -> RequestBuilder<B> {
     let config = request.config().http_status_as_error(false);
-    config.timeout_global(Some(PATIENCE)).build()
+    config.timeout_global(Some(REQUEST_TIMEOUT)).build()
 }
 
-fn call(method: &str, url: &str, body: &Value) -> Step<Value> {
-    let answer = match method {
-        "GET" => patient(ureq::get(url)).call(),
-        "DELETE" => patient(ureq::delete(url)).call(),
-        _ => patient(ureq::post(url)).send_json(body),
+fn call(method: &str, url: &str, body: &Value) -> TestResult<Value> {
+    let response = match method {
+        "GET" => configure(ureq::get(url)).call(),
+        "DELETE" => configure(ureq::delete(url)).call(),
+        _ => configure(ureq::post(url)).send_json(body),
     };
-    let mut answer = answer.map_err(|error| Failure::Driver(format!("{method} {url}: {error}")))?;
+    let mut response =
+        response.map_err(|error| TestError::Driver(format!("{method} {url}: {error}")))?;
     // Screenshots and PDFs are large.
-    let body = answer.body_mut().with_config().limit(64 << 20);
-    let answer: Value = body
+    let body = response.body_mut().with_config().limit(64 << 20);
+    let response: Value = body
         .read_json()
-        .map_err(|error| Failure::Driver(error.to_string()))?;
-    let value = answer["value"].clone();
+        .map_err(|error| TestError::Driver(error.to_string()))?;
+    let value = response["value"].clone();
     match value["error"].as_str() {
         Some(name) => {
-            let says = value["message"].as_str().unwrap_or_default();
-            Err(Failure::answered(name, says))
+            let message = value["message"].as_str().unwrap_or_default();
+            Err(TestError::from_webdriver(name, message))
         }
         None => Ok(value),
     }
 }
 
-impl<'a> Session<'a> {
+impl<'a> WebDriverSession<'a> {
     /// Starts a session whose window emulates the given device.
-    pub(crate) fn open(driver: &'a Driver, look: Look) -> Step<Session<'a>> {
+    pub(crate) fn open(
+        driver: &'a WebDriver,
+        device: DeviceProfile,
+    ) -> TestResult<WebDriverSession<'a>> {
         let (name, options) = match driver.kind {
-            Kind::Chromium => ("goog:chromeOptions", chromium(look)),
-            Kind::Firefox => ("moz:firefoxOptions", firefox(look)),
-            Kind::Webkit => ("webkitgtk:browserOptions", webkit()?),
+            BrowserKind::Chromium => ("goog:chromeOptions", chromium_options(device)),
+            BrowserKind::Firefox => ("moz:firefoxOptions", firefox_options(device)),
+            BrowserKind::Webkit => ("webkitgtk:browserOptions", webkit_options()?),
         };
-        let mut wanted = json!({ name: options, "unhandledPromptBehavior": "accept" });
-        if driver.kind == Kind::Chromium {
-            wanted["goog:loggingPrefs"] = json!({ "browser": "ALL" });
+        let mut capabilities = json!({ name: options, "unhandledPromptBehavior": "accept" });
+        if driver.kind == BrowserKind::Chromium {
+            capabilities["goog:loggingPrefs"] = json!({ "browser": "ALL" });
         }
-        let wanted = json!({ "capabilities": { "alwaysMatch": wanted } });
-        let value = call("POST", &driver.url("/session"), &wanted)?;
+        let capabilities = json!({ "capabilities": { "alwaysMatch": capabilities } });
+        let value = call("POST", &driver.url("/session"), &capabilities)?;
         let id = value["sessionId"]
             .as_str()
             .ok_or("missing session ID")?
             .to_owned();
-        let session = Session { driver, id, look };
-        if driver.kind == Kind::Firefox && look.width < NARROWEST {
-            session.go_to_popup()?;
+        let session = WebDriverSession { driver, id, device };
+        if driver.kind == BrowserKind::Firefox && device.width < MIN_WINDOW_WIDTH {
+            session.switch_to_popup()?;
         }
         // Scripts that audit a whole page are slow on a busy machine.
         session.post("/timeouts", &json!({ "script": 120_000 }))?;
-        session.take_look()?;
+        session.apply_device_profile()?;
         Ok(session)
     }
 
     /// Switches to a popup window, which has no toolbars and can therefore be as narrow as a phone.
-    fn go_to_popup(&self) -> Step {
+    fn switch_to_popup(&self) -> TestResult {
         let script = "window.open('about:blank', '', 'popup,width=390,height=844')";
         self.post("/execute/sync", &json!({ "script": script, "args": [] }))?;
         let handles = self.get("/window/handles")?;
@@ -92,7 +96,7 @@ impl<'a> Session<'a> {
 
     /// Prepares for the next test: releases all keys and pointers, clears local storage and loads a
     /// blank page.
-    pub(crate) fn clear(&self) -> Step {
+    pub(crate) fn reset(&self) -> TestResult {
         call("DELETE", &self.url("/actions"), &Value::Null)?;
         self.post("/frame", &json!({ "id": Value::Null }))?;
         let forget = json!({ "script": "localStorage.clear()", "args": [] });
@@ -100,16 +104,16 @@ impl<'a> Session<'a> {
         self.post("/url", &json!({ "url": "about:blank" }))?;
         match self.kind() {
             // A download bar persists across pages and shrinks the viewport, so resize again.
-            Kind::Webkit => self.take_look(),
-            Kind::Chromium | Kind::Firefox => Ok(()),
+            BrowserKind::Webkit => self.apply_device_profile(),
+            BrowserKind::Chromium | BrowserKind::Firefox => Ok(()),
         }
     }
 
-    pub(crate) fn look(&self) -> Look {
-        self.look
+    pub(crate) fn device(&self) -> DeviceProfile {
+        self.device
     }
 
-    pub(crate) fn kind(&self) -> Kind {
+    pub(crate) fn kind(&self) -> BrowserKind {
         self.driver.kind
     }
 
@@ -118,44 +122,50 @@ impl<'a> Session<'a> {
     }
 
     /// Sends a POST command to the session.
-    pub(crate) fn post(&self, path: &str, body: &Value) -> Step<Value> {
+    pub(crate) fn post(&self, path: &str, body: &Value) -> TestResult<Value> {
         call("POST", &self.url(path), body)
     }
 
     /// Sends a GET command to the session.
-    pub(crate) fn get(&self, path: &str) -> Step<Value> {
+    pub(crate) fn get(&self, path: &str) -> TestResult<Value> {
         call("GET", &self.url(path), &Value::Null)
     }
 
     /// Applies the parts of the device profile that can change after startup.
-    fn take_look(&self) -> Step {
+    fn apply_device_profile(&self) -> TestResult {
         match self.kind() {
-            Kind::Chromium => self.emulate(self.look),
-            Kind::Firefox | Kind::Webkit => self.resize(self.look.width, self.look.height),
+            BrowserKind::Chromium => self.emulate(self.device),
+            BrowserKind::Firefox | BrowserKind::Webkit => {
+                self.resize(self.device.width, self.device.height)
+            }
         }
     }
 
     /// Sends a Chrome `DevTools` Protocol command.
-    pub(crate) fn chromium(&self, command: &str, parameters: &Value) -> Step<Value> {
+    pub(crate) fn cdp(&self, command: &str, parameters: &Value) -> TestResult<Value> {
         let body = json!({ "cmd": command, "params": parameters });
         self.post("/goog/cdp/execute", &body)
     }
 
-    fn emulate(&self, look: Look) -> Step {
-        self.chromium(
+    fn emulate(&self, device: DeviceProfile) -> TestResult {
+        self.cdp(
             "Emulation.setDeviceMetricsOverride",
             &json!({
-                "width": look.width, "height": look.height, "deviceScaleFactor": 1,
-                "mobile": look.touch,
+                "width": device.width, "height": device.height, "deviceScaleFactor": 1,
+                "mobile": device.touch,
             }),
         )?;
-        self.chromium(
+        self.cdp(
             "Emulation.setTouchEmulationEnabled",
-            &json!({ "enabled": look.touch }),
+            &json!({ "enabled": device.touch }),
         )?;
-        let scheme = if look.dark { "dark" } else { "light" };
-        let motion = if look.calm { "reduce" } else { "no-preference" };
-        self.chromium(
+        let scheme = if device.dark { "dark" } else { "light" };
+        let motion = if device.reduced_motion {
+            "reduce"
+        } else {
+            "no-preference"
+        };
+        self.cdp(
             "Emulation.setEmulatedMedia",
             &json!({ "features": [
             { "name": "prefers-color-scheme", "value": scheme },
@@ -166,33 +176,33 @@ impl<'a> Session<'a> {
     }
 
     /// Resizes the window until the viewport, which excludes the toolbars, has the given size.
-    fn resize(&self, width: u32, height: u32) -> Step {
-        let (mut wide, mut high) = (i64::from(width), i64::from(height));
+    fn resize(&self, width: u32, height: u32) -> TestResult {
+        let (mut outer_width, mut outer_height) = (i64::from(width), i64::from(height));
         let mut inner = (0, 0);
         for _ in 0..20 {
-            let rect = json!({ "x": 0, "y": 0, "width": wide, "height": high });
+            let rect = json!({ "x": 0, "y": 0, "width": outer_width, "height": outer_height });
             self.post("/window/rect", &rect)?;
             inner = self.settled_size()?;
-            let as_narrow_as_can_be = wide < NARROWEST.into() && inner.0 > wide;
+            let is_at_min_width = outer_width < MIN_WINDOW_WIDTH.into() && inner.0 > outer_width;
             if inner == (i64::from(width), i64::from(height))
-                || as_narrow_as_can_be && inner.1 == i64::from(height)
+                || is_at_min_width && inner.1 == i64::from(height)
             {
                 return Ok(());
             }
-            wide += i64::from(width) - inner.0;
-            high += i64::from(height) - inner.1;
+            outer_width += i64::from(width) - inner.0;
+            outer_height += i64::from(height) - inner.1;
         }
         let found =
             format!("cannot resize the viewport to {width}x{height}; its size is {inner:?}");
-        Err(Failure::Driver(found))
+        Err(TestError::Driver(found))
     }
 
     /// Returns the viewport size once two consecutive readings agree. Resizing is asynchronous.
-    fn settled_size(&self) -> Step<(i64, i64)> {
+    fn settled_size(&self) -> TestResult<(i64, i64)> {
         let script = json!({ "script": "return [innerWidth, innerHeight]", "args": [] });
         let mut before = None;
         loop {
-            std::thread::sleep(MOMENT);
+            std::thread::sleep(RESIZE_POLL_INTERVAL);
             let size = self.post("/execute/sync", &script)?;
             let number = |n: usize| size[n].as_i64().unwrap_or_default();
             let now = (number(0), number(1));
@@ -203,13 +213,13 @@ impl<'a> Session<'a> {
     }
 }
 
-impl Drop for Session<'_> {
+impl Drop for WebDriverSession<'_> {
     fn drop(&mut self) {
         let _ = call("DELETE", &self.url(""), &Value::Null);
     }
 }
 
-fn chromium(look: Look) -> Value {
+fn chromium_options(device: DeviceProfile) -> Value {
     let mut arguments = vec![
         "--headless=new",
         "--no-sandbox",
@@ -225,7 +235,7 @@ fn chromium(look: Look) -> Value {
         "--force-device-scale-factor=1",
         "--hide-scrollbars",
     ];
-    if look.calm {
+    if device.reduced_motion {
         arguments.push("--force-prefers-reduced-motion");
     }
     let mut options = json!({ "args": arguments });
@@ -235,19 +245,19 @@ fn chromium(look: Look) -> Value {
     options
 }
 
-fn firefox(look: Look) -> Value {
+fn firefox_options(device: DeviceProfile) -> Value {
     // Pointer capability flags: 1 is coarse without hover, 6 is fine with hover.
-    let pointer = if look.touch { 1 } else { 6 };
+    let pointer = if device.touch { 1 } else { 6 };
     let mut options = json!({
         "args": ["-headless"],
         "prefs": {
-            "layout.css.prefers-color-scheme.content-override": i32::from(!look.dark),
-            "ui.prefersReducedMotion": i32::from(look.calm),
+            "layout.css.prefers-color-scheme.content-override": i32::from(!device.dark),
+            "ui.prefersReducedMotion": i32::from(device.reduced_motion),
             "ui.primaryPointerCapabilities": pointer,
             "ui.allPointerCapabilities": pointer,
-            "dom.w3c_touch_events.enabled": i32::from(look.touch),
+            "dom.w3c_touch_events.enabled": i32::from(device.touch),
             // Phones use overlay scrollbars.
-            "ui.useOverlayScrollbars": i32::from(look.touch || look.width < NARROWEST),
+            "ui.useOverlayScrollbars": i32::from(device.touch || device.width < MIN_WINDOW_WIDTH),
             "browser.shell.checkDefaultBrowser": false,
         },
     });
@@ -257,7 +267,7 @@ fn firefox(look: Look) -> Value {
     options
 }
 
-fn webkit() -> Step<Value> {
+fn webkit_options() -> TestResult<Value> {
     let binary = match std::env::var("MINIBROWSER") {
         Ok(binary) => binary,
         Err(_) => mini_browser().ok_or("cannot find MiniBrowser; set MINIBROWSER to its path")?,

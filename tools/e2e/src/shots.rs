@@ -5,10 +5,10 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::browser::{Browser, Look, Step};
-use crate::driver::{Driver, Kind};
-use crate::server::Server;
-use crate::tests::{Test, once, test};
+use crate::browser::{Browser, DeviceProfile, TestResult};
+use crate::driver::{BrowserKind, WebDriver};
+use crate::server::TestServer;
+use crate::tests::{BrowserTest, chromium_only, test};
 use crate::views::VIEWS;
 
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
@@ -16,7 +16,7 @@ const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
 /// The README's screenshots: the name of the view, and whether the theme is dark.
 const README: [(&str, bool); 2] = [("explore", false), ("two-leaders", true)];
 
-pub(crate) const TESTS: &[Test] = &[once(test(
+pub(crate) const TESTS: &[BrowserTest] = &[chromium_only(test(
     "the_readme_screenshots_are_current",
     "index.html",
     compare,
@@ -29,7 +29,7 @@ fn readme_file(view: &str, extension: &str) -> PathBuf {
 }
 
 /// Shows a view, and returns its visible text and control names.
-fn show(browser: &Browser<'_>, server: &Server, name: &str) -> Step<String> {
+fn show(browser: &Browser<'_>, server: &TestServer, name: &str) -> TestResult<String> {
     let view = VIEWS.iter().find(|view| view.name == name);
     view.ok_or("no such view")?.show(browser, server, None)?;
     browser.wait(
@@ -41,15 +41,15 @@ fn show(browser: &Browser<'_>, server: &Server, name: &str) -> Step<String> {
 }
 
 /// Regenerates the README's screenshots.
-pub(crate) fn take_for_readme(dist: &Path) -> Step {
-    let server = Server::start(dist)?;
-    let driver = Driver::start(Kind::Chromium)?;
+pub(crate) fn take_for_readme(dist: &Path) -> TestResult {
+    let server = TestServer::start(dist)?;
+    let driver = WebDriver::start(BrowserKind::Chromium)?;
     for (name, dark) in README {
-        let look = Look {
+        let device = DeviceProfile {
             dark,
-            ..Look::DESKTOP
+            ..DeviceProfile::DESKTOP
         };
-        let browser = Browser::open(&driver, look)?;
+        let browser = Browser::open(&driver, device)?;
         let content = show(&browser, &server, name)?;
         std::fs::write(readme_file(name, "txt"), content).map_err(|error| error.to_string())?;
         save(&browser, &readme_file(name, "png"))?;
@@ -57,7 +57,7 @@ pub(crate) fn take_for_readme(dist: &Path) -> Step {
     Ok(())
 }
 
-fn compare(browser: &Browser<'_>, server: &Server) -> Step {
+fn compare(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     for (name, _) in README {
         let stored = std::fs::read_to_string(readme_file(name, "txt"));
         let stored = stored.map_err(|error| format!("{name}: {error}"))?;
@@ -79,8 +79,8 @@ fn compare(browser: &Browser<'_>, server: &Server) -> Step {
     Ok(())
 }
 
-fn save(browser: &Browser<'_>, file: &Path) -> Step {
-    std::fs::write(file, browser.picture()?).map_err(|error| error.to_string())?;
+fn save(browser: &Browser<'_>, file: &Path) -> TestResult {
+    std::fs::write(file, browser.screenshot()?).map_err(|error| error.to_string())?;
     println!("{}", file.display());
     Ok(())
 }
@@ -92,22 +92,23 @@ pub(crate) fn take(
     into: &Path,
     filter: &str,
     language: Option<&str>,
-    only: Option<u32>,
-) -> Step {
+    only_width: Option<u32>,
+) -> TestResult {
     std::fs::create_dir_all(into).map_err(|error| error.to_string())?;
-    let server = Server::start(dist)?;
-    let driver = Driver::start(Kind::Chromium)?;
-    let asked = |(width, _): &(u32, u32)| only.is_none_or(|only| only == *width);
-    for (width, height) in SIZES.into_iter().filter(asked) {
+    let server = TestServer::start(dist)?;
+    let driver = WebDriver::start(BrowserKind::Chromium)?;
+    let is_selected =
+        |(width, _): &(u32, u32)| only_width.is_none_or(|only_width| only_width == *width);
+    for (width, height) in SIZES.into_iter().filter(is_selected) {
         for dark in [false, true] {
-            let look = Look {
+            let device = DeviceProfile {
                 width,
                 height,
                 dark,
                 touch: width < 500,
-                ..Look::DESKTOP
+                ..DeviceProfile::DESKTOP
             };
-            let browser = Browser::open(&driver, look)?;
+            let browser = Browser::open(&driver, device)?;
             for view in VIEWS.iter().filter(|view| view.name.contains(filter)) {
                 view.show(&browser, &server, language)?;
                 let theme = if dark { "dark" } else { "light" };

@@ -24,56 +24,59 @@ use std::path::Path;
 use std::sync::Mutex;
 use std::time::Instant;
 
-use crate::browser::{Browser, Look, Step};
-use crate::driver::{Driver, Kind};
-use crate::failure::Failure;
-use crate::hosts::Host;
-use crate::server::Server;
+use crate::browser::{Browser, DeviceProfile, TestResult};
+use crate::driver::{BrowserKind, WebDriver};
+use crate::failure::TestError;
+use crate::hosts::WebHost;
+use crate::server::TestServer;
 
 /// Number of tests that run in parallel. CI machines have two CPU cores.
-const WINDOWS: usize = 2;
+const PARALLEL_TESTS: usize = 2;
 
 /// A browser test: its name, device, start URL and body.
 #[derive(Clone, Copy)]
-pub(crate) struct Test {
+pub(crate) struct BrowserTest {
     name: &'static str,
-    look: Look,
+    device: DeviceProfile,
     path: &'static str,
-    run: fn(&Browser<'_>, &Server) -> Step,
+    run: fn(&Browser<'_>, &TestServer) -> TestResult,
     /// Whether the test visits every view. Such tests take minutes, so they run only with `--views`
     /// or when selected by name.
-    every_view: bool,
+    visits_every_view: bool,
     /// Browsers in which the test is skipped, each with the reason.
-    not_in: &'static [(Kind, &'static str)],
+    skip_in: &'static [(BrowserKind, &'static str)],
 }
 
 /// Creates a test that runs in a desktop window.
 pub(crate) const fn test(
     name: &'static str,
     path: &'static str,
-    run: fn(&Browser<'_>, &Server) -> Step,
-) -> Test {
-    Test {
+    run: fn(&Browser<'_>, &TestServer) -> TestResult,
+) -> BrowserTest {
+    BrowserTest {
         name,
-        look: Look::DESKTOP,
+        device: DeviceProfile::DESKTOP,
         path,
         run,
-        every_view: false,
-        not_in: &[],
+        visits_every_view: false,
+        skip_in: &[],
     }
 }
 
 /// Restricts a test of browser-independent behavior to Chromium.
-pub(crate) const fn once(test: Test) -> Test {
-    const SAME: &str = "browser-independent, so it runs only in Chromium";
-    Test {
-        not_in: &[(Kind::Firefox, SAME), (Kind::Webkit, SAME)],
+pub(crate) const fn chromium_only(test: BrowserTest) -> BrowserTest {
+    const REASON: &str = "browser-independent, so it runs only in Chromium";
+    BrowserTest {
+        skip_in: &[
+            (BrowserKind::Firefox, REASON),
+            (BrowserKind::Webkit, REASON),
+        ],
         ..test
     }
 }
 
 /// All test groups, slowest first.
-const TOPICS: &[&[Test]] = &[
+const TOPICS: &[&[BrowserTest]] = &[
     ways::TESTS,
     everyone::TESTS,
     panels::TESTS,
@@ -96,10 +99,10 @@ const TOPICS: &[&[Test]] = &[
 ];
 
 /// Returns the reason to skip a test in this browser, if there is one.
-fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
-    let own = test.not_in.iter().find(|(browser, _)| *browser == kind);
-    if let Some((_, why)) = own {
-        return Some(why);
+fn skip_reason(test: &BrowserTest, kind: BrowserKind) -> Option<&'static str> {
+    let own = test.skip_in.iter().find(|(browser, _)| *browser == kind);
+    if let Some((_, reason)) = own {
+        return Some(reason);
     }
     if test.name == recipes::NAME && std::env::var_os("RECIPES").is_none() {
         return Some("needs the sites that `cargo xtask campaign --only recipes` builds");
@@ -107,12 +110,12 @@ fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
     if test.name == element::REACT && std::env::var_os("REACT_APP").is_none() {
         return Some("`cargo xtask test` builds the app and runs this test separately");
     }
-    if test.every_view && std::env::var_os("AXE").is_none() {
+    if test.visits_every_view && std::env::var_os("AXE").is_none() {
         return Some("AXE is not set to the path of axe.min.js; `cargo xtask test` installs it");
     }
     match kind {
-        Kind::Webkit if test.look.touch => Some("the driver does not support touch input"),
-        Kind::Webkit if test.look.calm || test.look.dark => {
+        BrowserKind::Webkit if test.device.touch => Some("the driver does not support touch input"),
+        BrowserKind::Webkit if test.device.reduced_motion || test.device.dark => {
             Some("the driver cannot emulate dark mode or reduced motion")
         }
         _ => None,
@@ -120,27 +123,33 @@ fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
 }
 
 /// Runs the tests whose name contains `filter`. `views` selects the tests that visit every view.
-pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
+pub(crate) fn run(dist: &Path, kind: BrowserKind, filter: &str, views: bool) -> TestResult {
     let all = TOPICS.iter().copied().flatten();
-    let asked = |test: &&Test| {
+    let is_selected = |test: &&BrowserTest| {
         let by_name = !filter.is_empty() && !views;
-        test.name.contains(filter) && (by_name || test.every_view == views)
+        test.name.contains(filter) && (by_name || test.visits_every_view == views)
     };
-    let wanted = all.filter(asked);
-    let (skipped, mut wanted): (Vec<&Test>, Vec<&Test>) =
-        wanted.partition(|test| obstacle(test, kind).is_some());
+    let selected = all.filter(is_selected);
+    let (skipped, mut selected): (Vec<&BrowserTest>, Vec<&BrowserTest>) =
+        selected.partition(|test| skip_reason(test, kind).is_some());
     // Group tests by device so that windows can be reused. Phones go first, because their long test
     // would otherwise run alone at the end.
-    wanted.sort_by_key(|test| (!test.look.touch, test.look.calm, test.look.width));
+    selected.sort_by_key(|test| {
+        (
+            !test.device.touch,
+            test.device.reduced_motion,
+            test.device.width,
+        )
+    });
     for test in &skipped {
-        let why = obstacle(test, kind).unwrap_or_default();
-        println!("test {} ... skipped in {kind}: {why}", test.name);
+        let reason = skip_reason(test, kind).unwrap_or_default();
+        println!("test {} ... skipped in {kind}: {reason}", test.name);
     }
-    let server = Server::start(dist)?;
-    let queue = Mutex::new(wanted.iter());
-    let outcomes: Vec<Step<(usize, usize)>> = std::thread::scope(|scope| {
-        let windows =
-            (0..WINDOWS.min(wanted.len())).map(|_| scope.spawn(|| work(&server, kind, &queue)));
+    let server = TestServer::start(dist)?;
+    let queue = Mutex::new(selected.iter());
+    let outcomes: Vec<TestResult<(usize, usize)>> = std::thread::scope(|scope| {
+        let windows = (0..PARALLEL_TESTS.min(selected.len()))
+            .map(|_| scope.spawn(|| run_worker(&server, kind, &queue)));
         let windows: Vec<_> = windows.collect();
         let ended = windows.into_iter().map(|window| {
             let ended = window.join();
@@ -150,30 +159,30 @@ pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
     });
     let (mut passed, mut failed) = (0, 0);
     for outcome in outcomes {
-        let (well, badly) = outcome?;
-        passed += well;
-        failed += badly;
+        let (worker_passed, worker_failed) = outcome?;
+        passed += worker_passed;
+        failed += worker_failed;
     }
     let skipped = skipped.len();
     println!("e2e in {kind}: {passed} passed, {failed} failed, {skipped} skipped");
     if failed == 0 && passed > 0 {
         return Ok(());
     }
-    Err(Failure::Page(format!(
+    Err(TestError::Page(format!(
         "end-to-end tests failed; to rerun one: cargo run -p e2e -- test --browser {} --filter NAME",
         kind.to_string().to_lowercase()
     )))
 }
 
 /// Runs tests from the queue until it is empty, and returns the numbers that passed and failed.
-fn work(
-    server: &Server,
-    kind: Kind,
-    queue: &Mutex<std::slice::Iter<'_, &Test>>,
-) -> Step<(usize, usize)> {
-    let driver = Driver::start(kind)?;
+fn run_worker(
+    server: &TestServer,
+    kind: BrowserKind,
+    queue: &Mutex<std::slice::Iter<'_, &BrowserTest>>,
+) -> TestResult<(usize, usize)> {
+    let driver = WebDriver::start(kind)?;
     let (mut passed, mut failed) = (0, 0);
-    let mut window: Option<(Look, Browser<'_>)> = None;
+    let mut window: Option<(DeviceProfile, Browser<'_>)> = None;
     loop {
         let next = queue.lock().map_err(|error| error.to_string())?.next();
         let Some(test) = next else {
@@ -181,19 +190,19 @@ fn work(
         };
         // Drivers occasionally drop a key press or a click, or lose the browser. Retry such a
         // failure once and report the retry.
-        for left in (0..2).rev() {
+        for retries_left in (0..2).rev() {
             let start = Instant::now();
             // Reuse the window, except in Chromium, which opens a new one quickly.
-            let again = window.take().filter(|(look, browser)| {
-                kind != Kind::Chromium && *look == test.look && browser.clear().is_ok()
+            let reused = window.take().filter(|(device, browser)| {
+                kind != BrowserKind::Chromium && *device == test.device && browser.reset().is_ok()
             });
-            let opened = match again {
+            let opened = match reused {
                 Some((_, browser)) => Ok(browser),
                 None => open(&driver, test),
             };
             let (browser, outcome) = match opened {
                 Ok(browser) => {
-                    let outcome = perform(&browser, server, test);
+                    let outcome = run_test(&browser, server, test);
                     (Some(browser), outcome)
                 }
                 Err(failure) => (None, Err(failure)),
@@ -204,17 +213,17 @@ fn work(
                 Ok(()) => {
                     passed += 1;
                     println!("test {name} ... ok ({seconds:.1} s)");
-                    window = browser.map(|browser| (test.look, browser));
+                    window = browser.map(|browser| (test.device, browser));
                     break;
                 }
-                Err(failure) if left > 0 && failure.may_be_the_driver() => {
+                Err(failure) if retries_left > 0 && failure.is_retryable() => {
                     println!("test {name} ... retrying after {seconds:.1} s\n    {failure}");
                 }
                 Err(failure) => {
                     failed += 1;
                     println!("test {name} ... FAILED ({seconds:.1} s)\n    {failure}");
                     if let Some(browser) = browser {
-                        save_picture(&browser, name);
+                        save_screenshot(&browser, name);
                     }
                     break;
                 }
@@ -225,13 +234,13 @@ fn work(
 
 /// Opens a window for a test. A failure here cannot be the page's fault, so it is reported and
 /// retried once.
-fn open<'a>(driver: &'a Driver, test: &Test) -> Step<Browser<'a>> {
-    let opened = Browser::open(driver, test.look).or_else(|failure| {
+fn open<'a>(driver: &'a WebDriver, test: &BrowserTest) -> TestResult<Browser<'a>> {
+    let opened = Browser::open(driver, test.device).or_else(|failure| {
         let name = test.name;
         println!("test {name} ... retrying because no window opened\n    {failure}");
-        Browser::open(driver, test.look)
+        Browser::open(driver, test.device)
     });
-    opened.map_err(|failure| failure.of_the_driver().while_at("opening a window"))
+    opened.map_err(|failure| failure.into_driver_error().context("opening a window"))
 }
 
 /// Traps that WebKit on Linux raises intermittently, mostly on a loaded machine.
@@ -246,50 +255,50 @@ const WEBKIT_TRAPS: [&str; 2] = [
 ];
 
 /// Runs a test. Any console error fails it without a retry, except for `WEBKIT_TRAPS`.
-fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
-    let outcome = act(browser, server, test);
+fn run_test(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> TestResult {
+    let outcome = load_and_run(browser, server, test);
     let errors = match &outcome {
-        Ok(()) => browser.errors()?,
-        Err(_) => browser.errors().unwrap_or_default(),
+        Ok(()) => browser.take_console_errors()?,
+        Err(_) => browser.take_console_errors().unwrap_or_default(),
     };
     if errors.is_empty() {
         return outcome;
     }
-    let says = format!("console errors: {}", errors.join("; "));
-    let says = match outcome {
-        Ok(()) => says,
-        Err(failure) => format!("{failure}; {says}"),
+    let message = format!("console errors: {}", errors.join("; "));
+    let message = match outcome {
+        Ok(()) => message,
+        Err(failure) => format!("{failure}; {message}"),
     };
     let is_trap = |error: &String| WEBKIT_TRAPS.iter().any(|trap| error.contains(trap));
-    let trapped = browser.kind() == Kind::Webkit && errors.iter().all(is_trap);
+    let trapped = browser.kind() == BrowserKind::Webkit && errors.iter().all(is_trap);
     Err(if trapped {
-        Failure::Driver(says)
+        TestError::Driver(message)
     } else {
-        Failure::Page(says)
+        TestError::Page(message)
     })
 }
 
-fn act(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
-    browser.go(&server.url(test.path))?;
-    let (host, path) = Host::of(test.path);
-    if matches!(host, Host::Site | Host::Unprotected)
+fn load_and_run(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> TestResult {
+    browser.navigate(&server.url(test.path))?;
+    let (host, path) = WebHost::from_path(test.path);
+    if matches!(host, WebHost::Site | WebHost::Unprotected)
         && !["host", "book"].iter().any(|it| path.starts_with(it))
     {
         browser.wait_ready()?;
     }
-    if matches!(host, Host::Package | Host::Isolated) {
+    if matches!(host, WebHost::Package | WebHost::Isolated) {
         let is_defined = "return !!customElements.get('raft-playground')";
         browser.wait("the element's script", is_defined)?;
     }
     (test.run)(browser, server)
 }
 
-fn save_picture(browser: &Browser<'_>, name: &str) {
+fn save_screenshot(browser: &Browser<'_>, name: &str) {
     let folder = Path::new("shots");
     let file = folder.join(format!("failed-{name}-{}.png", browser.kind()));
-    if let Ok(picture) = browser.picture()
+    if let Ok(screenshot) = browser.screenshot()
         && std::fs::create_dir_all(folder).is_ok()
-        && std::fs::write(&file, picture).is_ok()
+        && std::fs::write(&file, screenshot).is_ok()
     {
         println!("    see {}", file.display());
     }

@@ -1,11 +1,11 @@
 //! Catalog of the playground's UI states, used for screenshots and accessibility tests. To cover a
 //! new state, add it to [`VIEWS`].
 
-use crate::browser::{Browser, Step};
-use crate::server::Server;
+use crate::browser::{Browser, TestResult};
+use crate::server::TestServer;
 
 /// A UI state of the playground, and the steps to reach it.
-pub(crate) struct View {
+pub(crate) struct PageView {
     /// Name used in filters, error messages and screenshot file names.
     pub(crate) name: &'static str,
     /// Start URL.
@@ -15,7 +15,7 @@ pub(crate) struct View {
 }
 
 /// JavaScript helpers for the scripts of views.
-const HELP: &str = "
+const HELPERS: &str = "
 const until = test => new Promise(done => { const look = () => test() ? done() : requestAnimationFrame(look); look(); });
 const there = async selector => { await until(() => document.querySelector(selector)); return document.querySelector(selector); };
 const press = async selector => (await there(selector)).click();
@@ -32,51 +32,56 @@ const onTo = async selector => { for (;;) { raftworks.pause(); for (let n = 0; n
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
 
-impl View {
+impl PageView {
     /// Loads the view in the given language, or in the browser's default.
     pub(crate) fn show(
         &self,
         browser: &Browser<'_>,
-        server: &Server,
+        server: &TestServer,
         language: Option<&str>,
-    ) -> Step {
-        let shown = self.bring(browser, server, language);
-        shown.map_err(|error| error.while_at(self.name))
+    ) -> TestResult {
+        let shown = self.load(browser, server, language);
+        shown.map_err(|error| error.context(self.name))
     }
 
-    fn bring(&self, browser: &Browser<'_>, server: &Server, language: Option<&str>) -> Step {
-        browser.go("about:blank")?;
-        browser.go(&server.url(&in_language(self.path, language)))?;
+    fn load(
+        &self,
+        browser: &Browser<'_>,
+        server: &TestServer,
+        language: Option<&str>,
+    ) -> TestResult {
+        browser.navigate("about:blank")?;
+        browser.navigate(&server.url(&with_language(self.path, language)))?;
         browser.wait_ready()?;
         browser.run(&format!(
-            "{HELP}return (async () => {{ {} }})()",
+            "{HELPERS}return (async () => {{ {} }})()",
             self.script
         ))?;
-        browser.settle()?;
-        let is_there = "return !document.querySelector('.panel-body > p[role=status]') || window.raftworksGuard.isDown()";
-        browser.wait("the panel to load", is_there)?;
-        browser.settle()
+        browser.wait_for_render()?;
+        let is_loaded = "return !document.querySelector('.panel-body > p[role=status]') || window.raftworksGuard.isDown()";
+        browser.wait("the panel to load", is_loaded)?;
+        browser.wait_for_render()
     }
 }
 
 /// Adds the `lang` parameter to a URL.
-fn in_language(path: &str, language: Option<&str>) -> String {
+fn with_language(path: &str, language: Option<&str>) -> String {
     let Some(code) = language else {
         return path.to_owned();
     };
     let (page, fragment) = path.split_once('#').unwrap_or((path, ""));
-    let sign = if page.contains('?') { '&' } else { '?' };
-    format!("{page}{sign}lang={code}#{fragment}")
+    let separator = if page.contains('?') { '&' } else { '?' };
+    format!("{page}{separator}lang={code}#{fragment}")
 }
 
-const fn view(name: &'static str, path: &'static str, script: &'static str) -> View {
-    View { name, path, script }
+const fn view(name: &'static str, path: &'static str, script: &'static str) -> PageView {
+    PageView { name, path, script }
 }
 
 /// A run in which the leader has crashed and a new one has been elected.
 const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
-pub(crate) const VIEWS: &[View] = &[
+pub(crate) const VIEWS: &[PageView] = &[
     view("first", "index.html", "raftworks.pause()"),
     view(
         "bet",

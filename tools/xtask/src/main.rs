@@ -107,7 +107,7 @@ enum Command {
 }
 
 /// Result of a task. The error message says what to do next.
-pub(crate) type Outcome<T = ()> = Result<T, String>;
+pub(crate) type TaskResult<T = ()> = Result<T, String>;
 
 fn main() -> ExitCode {
     let outcome = run::enter_root().and_then(|()| match Arguments::parse().command {
@@ -123,18 +123,18 @@ fn main() -> ExitCode {
         Command::Size => build::playground::build().and_then(|()| build::size::print()),
         Command::Bench {
             find: true, words, ..
-        } => measure::bench::find(&words),
+        } => measure::bench::time_to_detection(&words),
         Command::Bench {
             libraries: true, ..
-        } => measure::bench::libraries(),
-        Command::Bench { .. } => measure::bench::figures(),
-        Command::Optimize => measure::pgo::command_line().map(drop),
-        Command::ModelCheck { all } => measure::bench::explore(all),
+        } => measure::bench::compare_libraries(),
+        Command::Bench { .. } => measure::bench::run_benchmarks(),
+        Command::Optimize => measure::pgo::build_cli().map(drop),
+        Command::ModelCheck { all } => measure::bench::model_check(all),
         Command::Mutants {
             subtle: true,
             list,
             names,
-        } => measure::bench::subtle(&names, list),
+        } => measure::bench::handwritten_mutants(&names, list),
         Command::Mutants { names, .. } => measure::bench::mutants(&names),
         Command::Shots { readme } => build::playground::shots(readme),
     });

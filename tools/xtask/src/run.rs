@@ -3,17 +3,17 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use crate::Outcome;
+use crate::TaskResult;
 
 /// Changes the working directory to the workspace root.
-pub(crate) fn enter_root() -> Outcome {
+pub(crate) fn enter_root() -> TaskResult {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
     let root = root.ok_or("cannot find the workspace root")?;
     std::env::set_current_dir(root).map_err(|error| error.to_string())
 }
 
 /// Formats a command as it would be typed into a shell.
-pub(crate) fn shown(command: &Command) -> String {
+pub(crate) fn format_command(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     let words = words.map(|word| {
         let word = word.to_string_lossy();
@@ -27,13 +27,13 @@ pub(crate) fn shown(command: &Command) -> String {
 }
 
 /// Prints and runs a command. The error message includes the command line.
-pub(crate) fn run(command: &mut Command) -> Outcome {
-    println!("$ {}", shown(command));
+pub(crate) fn run(command: &mut Command) -> TaskResult {
+    println!("$ {}", format_command(command));
     let status = command.status();
     match status {
         Ok(status) if status.success() => Ok(()),
-        Ok(_) => Err(format!("failed: {}", shown(command))),
-        Err(error) => Err(format!("cannot run {}: {error}", shown(command))),
+        Ok(_) => Err(format!("failed: {}", format_command(command))),
+        Err(error) => Err(format!("cannot run {}: {error}", format_command(command))),
     }
 }
 
@@ -45,24 +45,24 @@ pub(crate) fn output(command: &mut Command) -> Option<String> {
 }
 
 /// Returns the host's target triple.
-pub(crate) fn host() -> Outcome<String> {
+pub(crate) fn host_triple() -> TaskResult<String> {
     let version = output(Command::new("rustc").arg("-vV")).ok_or("rustc -vV failed")?;
     let mut lines = version.lines();
-    let host = lines.find_map(|line| line.strip_prefix("host: "));
-    Ok(host
+    let host_triple = lines.find_map(|line| line.strip_prefix("host: "));
+    Ok(host_triple
         .ok_or("cannot find the host triple in the output of `rustc -vV`")?
         .to_owned())
 }
 
 /// Creates a `cargo` command with these arguments.
-pub(crate) fn cargo(words: &[&str]) -> Command {
+pub(crate) fn cargo(arguments: &[&str]) -> Command {
     let mut command = Command::new("cargo");
-    command.args(words);
+    command.args(arguments);
     command
 }
 
 /// Lists all files below a folder, sorted.
-pub(crate) fn files_in(folder: impl AsRef<Path>) -> Outcome<Vec<PathBuf>> {
+pub(crate) fn files_in(folder: impl AsRef<Path>) -> TaskResult<Vec<PathBuf>> {
     let folder = folder.as_ref();
     let failed = |error| format!("{}: {error}", folder.display());
     let mut files = Vec::new();
@@ -79,7 +79,7 @@ pub(crate) fn files_in(folder: impl AsRef<Path>) -> Outcome<Vec<PathBuf>> {
 }
 
 /// Copies all files below `from` into `to`.
-pub(crate) fn copy_folder(from: impl AsRef<Path>, to: &Path) -> Outcome {
+pub(crate) fn copy_folder(from: impl AsRef<Path>, to: &Path) -> TaskResult {
     for file in files_in(&from)? {
         let target = to.join(file.strip_prefix(&from).unwrap_or(&file));
         std::fs::create_dir_all(target.parent().unwrap_or(to))

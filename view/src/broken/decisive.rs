@@ -9,52 +9,52 @@ use raftworks_sim::{Action, Rule, Run, Setting, Violation, World};
 
 /// How long past the original violation a replay must keep the property. Enabling a rule can merely
 /// delay the violation, for example when a vote has to wait for a disk write.
-const DELAY_US: u64 = 500_000;
+const GRACE_PERIOD_US: u64 = 500_000;
 
 /// Returns the disabled rule that allowed `violation`, and the event whose outcome that rule would
 /// have changed. Returns `None` if no rule was disabled or no single rule prevents the violation.
-pub(super) fn decisive(run: &Run, violation: &Violation) -> Option<(Rule, u64)> {
-    let missing = run.latest().modified().into_iter();
-    let mut missing = missing.filter(|&rule| prevents(run, rule, 0, violation));
-    let rule = missing.next()?;
-    let (mut helps, mut too_late) = (0, violation.event + 1);
-    while too_late - helps > 1 {
-        let middle = helps + (too_late - helps) / 2;
+pub(super) fn find_decisive_event(run: &Run, violation: &Violation) -> Option<(Rule, u64)> {
+    let disabled = run.latest().ever_disabled_rules().into_iter();
+    let mut disabled = disabled.filter(|&rule| prevents(run, rule, 0, violation));
+    let rule = disabled.next()?;
+    let (mut early_enough, mut too_late) = (0, violation.event + 1);
+    while too_late - early_enough > 1 {
+        let middle = early_enough + (too_late - early_enough) / 2;
         if prevents(run, rule, middle, violation) {
-            helps = middle;
+            early_enough = middle;
         } else {
             too_late = middle;
         }
     }
-    Some((rule, helps))
+    Some((rule, early_enough))
 }
 
 /// Returns whether the violated property holds if `rule` is enabled from event index `moment`
 /// onwards.
 fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
     let mut world = run.world_at(moment);
-    let until = violation.time.after_us(DELAY_US);
+    let until = violation.time.after_us(GRACE_PERIOD_US);
     let mut actions = run
         .actions()
         .iter()
-        .filter(|done| done.number >= moment)
+        .filter(|recorded| recorded.number >= moment)
         .peekable();
-    let back = || Action::Switch(Setting::Rule(rule, true));
+    let enable_rule = || Action::Switch(Setting::Rule(rule, true));
     let is_violated = |world: &World| {
         let mut all = world.violations().iter();
         all.any(|other| other.property == violation.property)
     };
     loop {
-        if !world.settings().options.rules.keep(rule) {
-            world.act(world.now(), back());
+        if !world.settings().options.rules.is_enabled(rule) {
+            world.act(world.now(), enable_rule());
         }
         if is_violated(&world) {
             return false;
         }
         let next = world.next_time();
         let due = |time| next.is_none_or(|next| time < next);
-        if let Some(done) = actions.next_if(|done| due(done.time)) {
-            world.act(done.time, done.action.clone());
+        if let Some(recorded) = actions.next_if(|recorded| due(recorded.time)) {
+            world.act(recorded.time, recorded.action.clone());
         } else if next.is_none_or(|next| next > until) || world.step().is_none() {
             return true;
         }

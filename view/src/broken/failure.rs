@@ -12,20 +12,20 @@ use crate::rules::example;
 /// microseconds.
 const LOOK_AHEAD_US: u64 = 5_000_000;
 /// Maximum number of events to simulate ahead, to keep the UI responsive.
-const MOST_AHEAD: usize = 20_000;
+const MAX_LOOK_AHEAD_EVENTS: usize = 20_000;
 
 /// The impact of violating a property, from least to most serious.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Weight {
+enum Impact {
     /// A server broke the protocol, with no consequences so far.
-    Step,
+    Precursor,
     /// Replicated state is damaged, but clients have not been affected yet.
     Damage,
     /// A core guarantee is broken: two leaders in a term, a lost write or a wrong response.
     Harm,
 }
 
-fn weight(property: Property) -> Weight {
+fn impact(property: Property) -> Impact {
     match property {
         Property::ElectionSafety
         | Property::LeaderCompleteness
@@ -33,14 +33,14 @@ fn weight(property: Property) -> Weight {
         | Property::ExactlyOnce
         | Property::RealTimeOrder
         | Property::Linearizability
-        | Property::RunsOn => Weight::Harm,
+        | Property::RunsOn => Impact::Harm,
         Property::LeaderAppendOnly
         | Property::LogMatching
         | Property::CommitJustified
         | Property::CommitConsistent
         | Property::NoCommittedTruncation
         | Property::AckTruthful
-        | Property::MatchTruthful => Weight::Damage,
+        | Property::MatchTruthful => Impact::Damage,
         Property::OneVotePerTerm
         | Property::VoteDurable
         | Property::UpToDateVote
@@ -50,27 +50,28 @@ fn weight(property: Property) -> Weight {
         | Property::AppendsFromLeaders
         | Property::ConfigurationRules
         | Property::OverlapHazard
-        | Property::SnapshotConsistency => Weight::Step,
+        | Property::SnapshotConsistency => Impact::Precursor,
     }
 }
 
 /// Returns the earliest of the most serious violations in `world`.
-pub fn worst(world: &World) -> Option<&Violation> {
+pub fn worst_violation(world: &World) -> Option<&Violation> {
     let all = world.violations().iter().enumerate();
-    let worst = all.max_by_key(|(place, violation)| (weight(violation.property), Reverse(*place)));
-    worst.map(|(_, violation)| violation)
+    let worst_violation =
+        all.max_by_key(|(index, violation)| (impact(violation.property), Reverse(*index)));
+    worst_violation.map(|(_, violation)| violation)
 }
 
 /// Returns the first harmful violation, simulating ahead if necessary.
 ///
 /// If there is none, falls back to the first known violation. Precursors are ignored if a rule has
 /// been disabled.
-pub(super) fn found(run: &Run) -> Option<Violation> {
+pub(super) fn failing_violation(run: &Run) -> Option<Violation> {
     let known = run.latest().violations();
     let first = known.first()?;
     let harmful = |all: &[Violation]| {
         let mut all = all.iter();
-        all.find(|violation| weight(violation.property) == Weight::Harm)
+        all.find(|violation| impact(violation.property) == Impact::Harm)
             .cloned()
     };
     if let Some(violation) = harmful(known) {
@@ -79,7 +80,7 @@ pub(super) fn found(run: &Run) -> Option<Violation> {
     let until = Time(first.time.0.saturating_add(LOOK_AHEAD_US));
     let mut ahead = run.fork();
     ahead.seek(run.frontier());
-    for _ in 0..MOST_AHEAD {
+    for _ in 0..MAX_LOOK_AHEAD_EVENTS {
         if ahead.next_event_by(until).is_none() {
             break;
         }
@@ -87,24 +88,24 @@ pub(super) fn found(run: &Run) -> Option<Violation> {
             return Some(violation);
         }
     }
-    let modified = !run.latest().modified().is_empty();
-    let least = if modified {
-        Weight::Damage
+    let modified = !run.latest().ever_disabled_rules().is_empty();
+    let min_impact = if modified {
+        Impact::Damage
     } else {
-        Weight::Step
+        Impact::Precursor
     };
     let mut known = known.iter();
     known
-        .find(|violation| weight(violation.property) >= least)
+        .find(|violation| impact(violation.property) >= min_impact)
         .cloned()
 }
 
 /// Returns the property that fails in the example scenario of `rule`, or `None` if the rule only
 /// ensures liveness.
-pub fn failure_without(rule: Rule) -> Option<Property> {
+pub fn property_violated_without(rule: Rule) -> Option<Property> {
     let scenario = Arc::new(Scenario::parse(example(rule)).ok()?);
     let (seed, until) = (scenario.seed, scenario.until);
     let mut run = Run::new(scenario, seed);
     run.seek_time(until);
-    found(&run).map(|violation| violation.property)
+    failing_violation(&run).map(|violation| violation.property)
 }

@@ -2,22 +2,22 @@
 //! violation.
 
 use raftworks_sim::{
-    Action, Address, CommitReason, Detail, Effect, Event, EventKind, Index, Note, Run, ServerId,
-    Term,
+    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Run, ServerId, Term,
+    ViolationDetail,
 };
 
 /// Maximum number of selected events, including the decisive event and the failure.
-const MOST_STEPS: usize = 6;
+const MAX_STEPS: usize = 6;
 /// How many events before the failure are considered.
-const MOST_EVENTS: u64 = 20_000;
+const MAX_LOOK_BACK_EVENTS: u64 = 20_000;
 
 /// An event selected for the counterexample.
 #[derive(Clone, Debug)]
-pub(super) struct Moment {
+pub(super) struct KeyEvent {
     pub event: Event,
 }
 
-impl Moment {
+impl KeyEvent {
     /// Returns the server on which the event happened.
     pub(super) fn server(&self) -> Option<ServerId> {
         let noted = self.event.notes.first().map(|(server, _)| *server);
@@ -38,9 +38,14 @@ impl Moment {
 
 /// Returns the most relevant events, in order. The decisive event and the failure are always
 /// included.
-pub(super) fn moments(run: &Run, about: &About, guilty: u64, failure: u64) -> Vec<Moment> {
-    let from = guilty.min(failure.saturating_sub(MOST_EVENTS));
-    let mut walk = run.walk(from);
+pub(super) fn key_events(
+    run: &Run,
+    focus: &ViolationFocus,
+    decisive_event: u64,
+    failure: u64,
+) -> Vec<KeyEvent> {
+    let from = decisive_event.min(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
+    let mut walk = run.cursor_at(from);
     let mut chosen: Vec<(u8, Event)> = Vec::new();
     while walk.moment() <= failure
         && let Some(world) = walk.step(run)
@@ -48,16 +53,16 @@ pub(super) fn moments(run: &Run, about: &About, guilty: u64, failure: u64) -> Ve
         let Some(event) = world.last_event() else {
             break;
         };
-        let always = event.number == guilty || event.number == failure;
-        let weight = if always { u8::MAX } else { about.weight(event) };
+        let always = event.number == decisive_event || event.number == failure;
+        let weight = if always { u8::MAX } else { focus.weight(event) };
         if weight > 0 {
             chosen.push((weight, event.clone()));
         }
-        if chosen.len() > MOST_STEPS {
-            drop_least(&mut chosen);
+        if chosen.len() > MAX_STEPS {
+            drop_least_relevant(&mut chosen);
         }
     }
-    let events = chosen.into_iter().map(|(_, event)| Moment { event });
+    let events = chosen.into_iter().map(|(_, event)| KeyEvent { event });
     events.collect()
 }
 
@@ -67,7 +72,10 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
     if !run.latest().is_attacked() {
         return None;
     }
-    let (mut walk, mut last) = (run.walk(failure.saturating_sub(MOST_EVENTS)), None);
+    let (mut walk, mut last) = (
+        run.cursor_at(failure.saturating_sub(MAX_LOOK_BACK_EVENTS)),
+        None,
+    );
     while walk.moment() <= failure
         && let Some(world) = walk.step(run)
     {
@@ -77,7 +85,7 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
             skipped: None,
             ..
         } = &event.kind
-            && attack.is_lie()
+            && attack.is_tampering()
         {
             last = Some(event.number);
         }
@@ -86,17 +94,17 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
 }
 
 /// Removes the earliest of the events with the lowest weight.
-fn drop_least(chosen: &mut Vec<(u8, Event)>) {
+fn drop_least_relevant(chosen: &mut Vec<(u8, Event)>) {
     let least = chosen.iter().enumerate();
-    let least = least.min_by_key(|(place, (weight, _))| (*weight, *place));
-    if let Some((place, _)) = least {
-        chosen.remove(place);
+    let least = least.min_by_key(|(position, (weight, _))| (*weight, *position));
+    if let Some((position, _)) = least {
+        chosen.remove(position);
     }
 }
 
 /// The term, servers and log entry that a violation involves. Used to score events.
 #[derive(Default)]
-pub(super) struct About {
+pub(super) struct ViolationFocus {
     /// The term that has two leaders.
     term: Option<Term>,
     /// The servers involved in the violation.
@@ -107,43 +115,43 @@ pub(super) struct About {
     client: bool,
 }
 
-impl About {
-    pub(super) fn new(seen: &Detail) -> About {
-        let entry = |index, server| About {
+impl ViolationFocus {
+    pub(super) fn new(detail: &ViolationDetail) -> ViolationFocus {
+        let entry = |index, server| ViolationFocus {
             index: Some(index),
             servers: vec![server],
-            ..About::default()
+            ..ViolationFocus::default()
         };
-        match *seen {
-            Detail::TwoLeaders {
+        match *detail {
+            ViolationDetail::TwoLeaders {
                 term,
                 first,
                 second,
-            } => About {
+            } => ViolationFocus {
                 term: Some(term),
                 servers: vec![first, second],
-                ..About::default()
+                ..ViolationFocus::default()
             },
-            Detail::LeaderLacks { leader, index, .. } => entry(index, leader),
-            Detail::AppliedDifferently { server, index }
-            | Detail::StatesDiffer { server, index }
-            | Detail::CommittedRemoved { server, index, .. }
-            | Detail::GivenUp {
+            ViolationDetail::LeaderLacks { leader, index, .. } => entry(index, leader),
+            ViolationDetail::AppliedDifferently { server, index }
+            | ViolationDetail::StatesDiffer { server, index }
+            | ViolationDetail::CommittedRemoved { server, index, .. }
+            | ViolationDetail::LostByForcedReconfiguration {
                 server,
                 first: index,
                 ..
             }
-            | Detail::LogsDiffer { server, index, .. } => entry(index, server),
-            Detail::CommitUnjustified { server, commit, .. } => entry(commit, server),
-            Detail::StaleRead { .. }
-            | Detail::WrongAnswer { .. }
-            | Detail::NoOrder { .. }
-            | Detail::ChangedTwice { .. }
-            | Detail::AnsweredDifferently { .. } => About {
+            | ViolationDetail::LogsDiffer { server, index, .. } => entry(index, server),
+            ViolationDetail::CommitUnjustified { server, commit, .. } => entry(commit, server),
+            ViolationDetail::StaleRead { .. }
+            | ViolationDetail::WrongResponse { .. }
+            | ViolationDetail::NotLinearizable { .. }
+            | ViolationDetail::AppliedTwice { .. }
+            | ViolationDetail::ResponsesDiffer { .. } => ViolationFocus {
                 client: true,
-                ..About::default()
+                ..ViolationFocus::default()
             },
-            _ => About::default(),
+            _ => ViolationFocus::default(),
         }
     }
 
@@ -152,20 +160,23 @@ impl About {
         let notes = event
             .notes
             .iter()
-            .map(|(server, note)| self.of_note(*server, note));
-        let effects = event.effects.iter().map(|effect| self.of_effect(effect));
+            .map(|(server, note)| self.note_weight(*server, note));
+        let effects = event
+            .effects
+            .iter()
+            .map(|effect| self.effect_weight(effect));
         let done = match &event.kind {
             EventKind::Acted {
                 action,
                 skipped: None,
                 ..
-            } => of_action(action),
+            } => action_weight(action),
             _ => 0,
         };
         notes.chain(effects).max().unwrap_or(0).max(done)
     }
 
-    fn of_note(&self, server: ServerId, note: &Note) -> u8 {
+    fn note_weight(&self, server: ServerId, note: &Note) -> u8 {
         let covers = |first: Index, last: Index| {
             self.index
                 .is_some_and(|index| first <= index && index <= last)
@@ -189,7 +200,7 @@ impl About {
         }
     }
 
-    fn of_effect(&self, effect: &Effect) -> u8 {
+    fn effect_weight(&self, effect: &Effect) -> u8 {
         match effect {
             Effect::Completed { .. } if self.client => 6,
             _ => 0,
@@ -197,7 +208,7 @@ impl About {
     }
 }
 
-fn of_action(action: &Action) -> u8 {
+fn action_weight(action: &Action) -> u8 {
     match action {
         Action::Crash(_) => 5,
         Action::Restart(_)

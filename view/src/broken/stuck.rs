@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::Judge;
+use raftworks_sim::scenario::ExpectationChecker;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, World};
 
 use crate::rules::example;
@@ -16,7 +16,7 @@ use crate::rules::example;
 ///
 /// Returns `None` unless the run is that rule's example scenario, has reached its end and has no
 /// violations.
-pub(super) fn stuck(run: &Run) -> Option<(Rule, u64)> {
+pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
     let scenario = run.scenario();
     let is_over =
         run.latest().next_time()? > scenario.until || run.latest().now() >= scenario.until;
@@ -27,37 +27,41 @@ pub(super) fn stuck(run: &Run) -> Option<(Rule, u64)> {
         let example = Scenario::parse(example(*rule));
         example.is_ok_and(|example| example.title == scenario.title)
     };
-    let rule = run.latest().modified().into_iter().find(is_example)?;
-    let end = run.outline()?.moment_at(scenario.until);
-    if gets_on(run, rule, end) || !gets_on(run, rule, 0) {
+    let rule = run
+        .latest()
+        .ever_disabled_rules()
+        .into_iter()
+        .find(is_example)?;
+    let end = run.event_index()?.moment_at(scenario.until);
+    if makes_progress(run, rule, end) || !makes_progress(run, rule, 0) {
         return None;
     }
-    let (mut helps, mut too_late) = (0, end);
-    while too_late - helps > 1 {
-        let middle = helps + (too_late - helps) / 2;
-        if gets_on(run, rule, middle) {
-            helps = middle;
+    let (mut early_enough, mut too_late) = (0, end);
+    while too_late - early_enough > 1 {
+        let middle = early_enough + (too_late - early_enough) / 2;
+        if makes_progress(run, rule, middle) {
+            early_enough = middle;
         } else {
             too_late = middle;
         }
     }
-    Some((rule, helps))
+    Some((rule, early_enough))
 }
 
 /// Returns whether all of the scenario's expectations are met if `rule` is enabled from event index
 /// `moment` onwards.
-fn gets_on(run: &Run, rule: Rule, moment: u64) -> bool {
+fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
     let scenario = run.scenario();
-    let mut judge = Judge::new(Arc::clone(scenario));
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     let mut world = World::new(Arc::clone(scenario), run.seed());
-    judge.observe(&world);
+    checker.observe(&world);
     while world.next_time().is_some_and(|time| time <= scenario.until) {
         if world.events() == moment {
             world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
         } else if world.step().is_none() {
             break;
         }
-        judge.observe(&world);
+        checker.observe(&world);
     }
-    judge.finish(&world).iter().all(|verdict| verdict.holds)
+    checker.finish(&world).iter().all(|verdict| verdict.holds)
 }

@@ -3,33 +3,40 @@
 use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Shape, World};
 
 use super::super::settings::members;
-use super::{Consequence, Control, ControlId, Effect, Group, Topic, group, link, server, setup};
+use super::{
+    Consequence, Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link,
+    server, setup,
+};
 
-pub(super) fn groups(run: &Run) -> Vec<Group> {
+pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
     let world = run.world();
     let all = Selector::All;
     let links = link::settings(world, &link::all(world));
     vec![
-        group(Some(Topic::Partitions), true, partitions(world)),
-        group(Some(Topic::Network), true, links),
-        group(Some(Topic::Timers), false, timers(world)),
-        group(Some(Topic::Disk), false, server::disks(world, &all)),
-        group(Some(Topic::Clock), false, server::clocks(world, &all)),
-        group(Some(Topic::Setup), false, setup::controls(run)),
+        group(Some(ControlTopic::Partitions), true, partitions(world)),
+        group(Some(ControlTopic::Network), true, links),
+        group(Some(ControlTopic::Timers), false, timers(world)),
+        group(Some(ControlTopic::Disk), false, server::disks(world, &all)),
+        group(
+            Some(ControlTopic::Clock),
+            false,
+            server::clocks(world, &all),
+        ),
+        group(Some(ControlTopic::Setup), false, setup::controls(run)),
     ]
 }
 
 /// Returns the buttons that partition and heal the network.
 fn partitions(world: &World) -> Vec<Control> {
     use Selector::{All, Leader, Majority, Newest, Rest};
-    let led = world.leader().is_some();
-    let of_leader = |id, action: Action| Control::button(id, action).only_if(led);
+    let has_leader = world.leader().is_some();
+    let of_leader = |id, action: Action| Control::button(id, action).enabled_if(has_leader);
     let cut = |from, to| Action::Cut { from, to };
     let shape = |id, shape| Control::button(id, Action::Fault(Fault::Shape(shape)));
     let flaps = Action::Fault(Fault::Flap {
         from: Leader,
         to: All,
-        rhythm: link::RHYTHM,
+        duty_cycle: link::DEFAULT_DUTY_CYCLE,
     });
     let majority = Action::Partition(vec![vec![Majority], vec![Rest]]);
     vec![
@@ -41,32 +48,32 @@ fn partitions(world: &World) -> Vec<Control> {
         shape(ControlId::Bridge, Shape::Bridge(Newest)),
         shape(ControlId::Ring, Shape::Ring),
         shape(ControlId::Chain, Shape::Chain),
-        Control::button(ControlId::HealAll, Action::Heal).with_consequence(reach(world)),
+        Control::button(ControlId::HealAll, Action::Heal).with_consequence(leader_reach(world)),
     ]
 }
 
 /// Counts the running voters that have a two-way link to the leader, for comparison with the commit
 /// quorum.
-fn reach(world: &World) -> Consequence {
+fn leader_reach(world: &World) -> Consequence {
     let view = members(world);
-    let needs = view.quorums.commit;
+    let quorum = view.quorums.commit;
     let Some(host) = view.leader.and_then(|leader| world.host(leader)) else {
-        return Consequence::NobodyLeads;
+        return Consequence::NoLeader;
     };
     let (leader, configuration) = (host.id(), host.node().configuration());
     let open = |from: ServerId, to: ServerId| {
         let link = world.link(from, to);
         link.is_some_and(|link| !link.cut && !link.clogged)
     };
-    let hears = |host: &&Host| {
+    let is_reachable = |host: &&Host| {
         let id = host.id();
         let both = id == leader || (open(leader, id) && open(id, leader));
         both && host.is_up() && !host.is_paused() && configuration.is_voter(id)
     };
-    Consequence::Reach {
+    Consequence::LeaderReach {
         leader: leader.0,
-        reaches: world.hosts().iter().filter(hears).count(),
-        needs,
+        reachable: world.hosts().iter().filter(is_reachable).count(),
+        quorum,
     }
 }
 
@@ -76,15 +83,15 @@ fn timers(world: &World) -> Vec<Control> {
     let mut waiting: Vec<(ServerId, u64)> = world
         .hosts()
         .iter()
-        .filter_map(|host| left_us(world, host))
+        .filter_map(|host| remaining_us(world, host))
         .collect();
-    waiting.sort_by_key(|&(id, left_us)| (left_us, id));
+    waiting.sort_by_key(|&(id, remaining_us)| (remaining_us, id));
     let (Some(&(_, first_us)), Some(&(_, last_us))) = (waiting.first(), waiting.last()) else {
         return Vec::new();
     };
     let count = waiting.len() as u64;
-    let together = jumps(&waiting, |_| first_us);
-    let apart = jumps(&waiting, |place| last_us * (place + 1) / count);
+    let together = clock_jumps(&waiting, |_| first_us);
+    let apart = clock_jumps(&waiting, |index| last_us * (index + 1) / count);
     vec![
         Control::button(ControlId::TimersTogether, together),
         Control::button(ControlId::TimersApart, apart),
@@ -94,20 +101,20 @@ fn timers(world: &World) -> Vec<Control> {
 
 /// Returns the server's id and the time left on its election timer, or `None` if that timer is not
 /// running.
-fn left_us(world: &World, host: &Host) -> Option<(ServerId, u64)> {
-    let waits = host.is_up() && !host.is_paused() && !host.leads();
+fn remaining_us(world: &World, host: &Host) -> Option<(ServerId, u64)> {
+    let waits = host.is_up() && !host.is_paused() && !host.is_leader();
     let timer = host.node().timer().filter(|_| waits)?;
-    let now = host.clock().shows(world.now());
+    let now = host.clock().local_time(world.now());
     Some((host.id(), timer.0.saturating_sub(now.0)))
 }
 
 /// Returns the clock jumps that leave the `i`-th server in `waiting` with `target_us(i)` on its
 /// election timer.
-fn jumps(waiting: &[(ServerId, u64)], wanted_us: impl Fn(u64) -> u64) -> Effect {
-    let jump = |(&(id, left_us), place): (&(ServerId, u64), u64)| {
-        let wanted_us = wanted_us(place);
-        let by_us = left_us.abs_diff(wanted_us);
-        let fault = match left_us.cmp(&wanted_us) {
+fn clock_jumps(waiting: &[(ServerId, u64)], target_us: impl Fn(u64) -> u64) -> ControlEffect {
+    let jump = |(&(id, remaining_us), index): (&(ServerId, u64), u64)| {
+        let target_us = target_us(index);
+        let by_us = remaining_us.abs_diff(target_us);
+        let fault = match remaining_us.cmp(&target_us) {
             std::cmp::Ordering::Equal => return None,
             std::cmp::Ordering::Greater => ClockFault::Ahead(by_us),
             std::cmp::Ordering::Less => ClockFault::Back(by_us),
@@ -115,5 +122,5 @@ fn jumps(waiting: &[(ServerId, u64)], wanted_us: impl Fn(u64) -> u64) -> Effect 
         let who = Selector::Server(id);
         Some(Action::Fault(Fault::Clock { who, fault }))
     };
-    Effect::Act(waiting.iter().zip(0..).filter_map(jump).collect())
+    ControlEffect::Act(waiting.iter().zip(0..).filter_map(jump).collect())
 }

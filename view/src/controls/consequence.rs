@@ -5,7 +5,7 @@
 //! timeout (§5.6: `broadcastTime ≪ electionTimeout`). This module produces only the numbers, which
 //! are localized separately.
 
-use raftworks_sim::{LinkSettings, Rhythm, Setting, Span, World};
+use raftworks_sim::{DelayDistribution, DutyCycle, LinkSettings, Setting, World};
 
 use super::DiskCondition;
 
@@ -17,70 +17,70 @@ pub enum Consequence {
         /// The longest round trip, including one disk write, in microseconds.
         us: u64,
         /// The minimum election timeout.
-        shortest_us: u64,
+        min_timeout_us: u64,
     },
     /// The probability that a follower misses heartbeats.
-    Missing {
+    HeartbeatLoss {
         /// Probability of missing a single heartbeat, in parts per million.
         one_ppm: u32,
         /// Number of heartbeats sent within the minimum election timeout.
-        fit: u64,
+        heartbeats: u64,
         /// Probability of missing all of those heartbeats, in parts per million.
         all_ppm: u32,
         /// Whether the messages are discarded as corrupt rather than lost in transit.
-        damaged: bool,
+        corrupt: bool,
     },
     /// Messages can be reordered.
-    Overtakes {
+    Reordering {
         /// The largest gap between two sends that can still be reordered, in microseconds.
         us: u64,
     },
     /// Some messages are delayed far beyond the usual latency.
-    Late {
+    Stragglers {
         /// Fraction of messages that are delayed, in parts per million.
         ppm: u32,
         /// The maximum extra delay.
         by_us: u64,
         /// The minimum election timeout.
-        shortest_us: u64,
+        min_timeout_us: u64,
     },
     /// Some messages are duplicated.
-    Twice {
+    Duplication {
         /// Fraction of messages that are duplicated, in parts per million.
         ppm: u32,
     },
     /// The time needed to transmit a message at the link's bandwidth.
-    Leaves {
+    TransmissionTime {
         /// Transmission time of 100 bytes, in microseconds, or `None` if bandwidth is unlimited.
         us: Option<u64>,
         /// The minimum election timeout.
-        shortest_us: u64,
+        min_timeout_us: u64,
     },
     /// A limit on the number of messages in flight on a link.
     Capacity {
         /// The limit, or 0 for unlimited.
-        most: u32,
+        max_messages: u32,
     },
     /// A link goes down periodically.
     Flaps {
         /// Duration of each outage.
         down_us: u64,
         /// The minimum election timeout.
-        shortest_us: u64,
+        min_timeout_us: u64,
     },
     /// The effect of disk latency on commits and votes.
-    Writes {
+    DiskLatency {
         /// The longest disk write, in microseconds.
         us: u64,
         /// The longest round trip, including that write.
         commit_us: u64,
         /// The minimum election timeout.
-        shortest_us: u64,
+        min_timeout_us: u64,
     },
     /// The condition of a disk.
     Disk(DiskCondition),
     /// A server needs time to process each message.
-    Slow {
+    ProcessingDelay {
         /// Processing time per message, in microseconds.
         us: u64,
     },
@@ -92,19 +92,19 @@ pub enum Consequence {
         heartbeat_us: u64,
         /// The lease drift bound and the actual drift, in parts per million. Set only if leases are
         /// enabled and the drift exceeds the bound.
-        beyond_ppm: Option<(u32, u32)>,
+        excess_drift_ppm: Option<(u32, u32)>,
     },
     /// The heartbeat interval compared with the minimum election timeout.
-    Fit {
+    HeartbeatsPerTimeout {
         /// Number of heartbeats sent within the minimum election timeout.
-        fit: u64,
+        heartbeats: u64,
     },
     /// The width of the election timeout range compared with the round-trip time.
-    Spread {
+    TimeoutRange {
         /// The maximum timeout minus the minimum, in microseconds.
         us: u64,
         /// Number of round trips that fit into that width.
-        times: u64,
+        round_trips: u64,
     },
     /// The duration of a leader lease.
     Lease {
@@ -114,15 +114,15 @@ pub enum Consequence {
         round_trip_us: u64,
         /// The drift bound and the actual drift, in parts per million, if the drift exceeds the
         /// bound.
-        beyond_ppm: Option<(u32, u32)>,
+        excess_drift_ppm: Option<(u32, u32)>,
     },
     /// The maximum replication throughput to one follower.
-    Entries {
+    ReplicationThroughput {
         /// Entries per second.
         per_second: u64,
     },
     /// The delay before a candidate retries an election.
-    Again {
+    ElectionRetry {
         /// The minimum delay in microseconds, or `None` if candidates use the normal election
         /// timeout.
         us: Option<u64>,
@@ -130,20 +130,20 @@ pub enum Consequence {
         round_trip_us: u64,
     },
     /// The request rate of a client.
-    Asks {
+    RequestRate {
         /// Estimated maximum number of requests in ten seconds.
         in_ten_seconds: u64,
     },
     /// There is no leader whose connectivity could be reported.
-    NobodyLeads,
+    NoLeader,
     /// The leader's connectivity compared with the commit quorum.
-    Reach {
+    LeaderReach {
         /// The leader's id.
         leader: u64,
         /// Number of voters that have a two-way link to the leader, including the leader.
-        reaches: usize,
+        reachable: usize,
         /// Size of the commit quorum.
-        needs: usize,
+        quorum: usize,
     },
 }
 
@@ -151,46 +151,49 @@ const MILLION: u64 = 1_000_000;
 /// Approximate size of a message that carries one or two entries.
 const MESSAGE_BYTES: u64 = 100;
 
-fn shortest(world: &World) -> u64 {
+fn min_election_timeout_us(world: &World) -> u64 {
     world.settings().election_timeout.min_us
 }
 
 /// Returns a practical upper bound for a delay. A log-normal delay occasionally reaches twice its
 /// nominal maximum.
-fn longest(span: Span) -> u64 {
+fn upper_bound_us(span: DelayDistribution) -> u64 {
     match span.shape {
-        raftworks_sim::Distribution::LogNormal => span.max_us * 2,
-        raftworks_sim::Distribution::Uniform => span.max_us,
+        raftworks_sim::DistributionShape::LogNormal => span.max_us * 2,
+        raftworks_sim::DistributionShape::Uniform => span.max_us,
     }
 }
 
 /// Returns the highest one-way latency of any link, including jitter.
-fn slowest_link(world: &World) -> u64 {
+fn max_link_latency_us(world: &World) -> u64 {
     let hosts = || world.hosts().iter();
     let links = hosts().flat_map(|a| hosts().filter_map(move |b| world.link(a.id(), b.id())));
     links
-        .map(|link| longest(link.settings.latency) + link.settings.jitter_us)
+        .map(|link| upper_bound_us(link.settings.latency) + link.settings.jitter_us)
         .max()
         .unwrap_or(0)
 }
 
-fn slowest_disk(world: &World) -> u64 {
-    let takes = world.hosts().iter().filter_map(|host| host.disk().takes());
+fn max_disk_latency_us(world: &World) -> u64 {
+    let takes = world
+        .hosts()
+        .iter()
+        .filter_map(|host| host.disk().latency());
     takes
         .chain([world.settings().disk])
-        .map(longest)
+        .map(upper_bound_us)
         .max()
         .unwrap_or(0)
 }
 
 /// Returns a practical upper bound for a request, its disk write and the response.
 pub(super) fn round_trip_us(world: &World) -> u64 {
-    2 * slowest_link(world) + slowest_disk(world)
+    2 * max_link_latency_us(world) + max_disk_latency_us(world)
 }
 
 /// Returns the lease drift bound and the drift between the fastest and slowest clocks, both in
 /// parts per million, if the drift exceeds the bound.
-fn beyond(world: &World) -> Option<(u32, u32)> {
+fn excess_drift(world: &World) -> Option<(u32, u32)> {
     let bound = world.settings().options.lease_drift_ppm?;
     let rates = || {
         world
@@ -199,85 +202,86 @@ fn beyond(world: &World) -> Option<(u32, u32)> {
             .map(|host| host.clock().rate_permille())
     };
     let (slow, fast) = (rates().min()?, rates().max()?);
-    let differs = match slow {
+    let drift_ppm = match slow {
         0 => u64::from(u32::MAX),
         slow => u64::from(fast - slow) * MILLION / u64::from(slow),
     };
-    let differs = u32::try_from(differs).unwrap_or(u32::MAX);
-    (differs > bound).then_some((bound, differs))
+    let drift_ppm = u32::try_from(drift_ppm).unwrap_or(u32::MAX);
+    (drift_ppm > bound).then_some((bound, drift_ppm))
 }
 
 /// Raises a probability, given in parts per million, to a power. The exponent is capped at 64.
-fn power(ppm: u32, times: u64) -> u32 {
+fn power(ppm: u32, exponent: u64) -> u32 {
     let mut all = MILLION;
-    for _ in 0..times.min(64) {
+    for _ in 0..exponent.min(64) {
         all = all * u64::from(ppm) / MILLION;
     }
     all as u32
 }
 
 impl Consequence {
-    pub(super) fn round_trip(world: &World, latency: Span) -> Consequence {
+    pub(super) fn round_trip(world: &World, latency: DelayDistribution) -> Consequence {
         Consequence::RoundTrip {
-            us: 2 * longest(latency) + slowest_disk(world),
-            shortest_us: shortest(world),
+            us: 2 * upper_bound_us(latency) + max_disk_latency_us(world),
+            min_timeout_us: min_election_timeout_us(world),
         }
     }
 
-    pub(super) fn loss(world: &World, ppm: u32, damaged: bool) -> Consequence {
-        let fit = (shortest(world) / world.settings().heartbeat_us.max(1)).max(1);
-        Consequence::Missing {
+    pub(super) fn loss(world: &World, ppm: u32, corrupt: bool) -> Consequence {
+        let heartbeats =
+            (min_election_timeout_us(world) / world.settings().heartbeat_us.max(1)).max(1);
+        Consequence::HeartbeatLoss {
             one_ppm: ppm,
-            fit,
-            all_ppm: power(ppm, fit),
-            damaged,
+            heartbeats,
+            all_ppm: power(ppm, heartbeats),
+            corrupt,
         }
     }
 
-    pub(super) fn overtakes(link: &LinkSettings) -> Consequence {
+    pub(super) fn reordering(link: &LinkSettings) -> Consequence {
         let span = link.latency;
-        Consequence::Overtakes {
-            us: longest(span) - span.min_us + 2 * link.jitter_us,
+        Consequence::Reordering {
+            us: upper_bound_us(span) - span.min_us + 2 * link.jitter_us,
         }
     }
 
     pub(super) fn stragglers(world: &World, link: &LinkSettings) -> Consequence {
-        Consequence::Late {
+        Consequence::Stragglers {
             ppm: link.straggler_ppm,
-            by_us: longest(link.straggler),
-            shortest_us: shortest(world),
+            by_us: upper_bound_us(link.straggler),
+            min_timeout_us: min_election_timeout_us(world),
         }
     }
 
     pub(super) fn bandwidth(world: &World, bytes_per_second: u64) -> Consequence {
-        Consequence::Leaves {
+        Consequence::TransmissionTime {
             us: (MESSAGE_BYTES * MILLION).checked_div(bytes_per_second),
-            shortest_us: shortest(world),
+            min_timeout_us: min_election_timeout_us(world),
         }
     }
 
-    pub(super) fn flaps(world: &World, rhythm: Rhythm) -> Consequence {
+    pub(super) fn flaps(world: &World, rhythm: DutyCycle) -> Consequence {
         let up = u128::from(rhythm.period_us) * u128::from(rhythm.up_ppm) / u128::from(MILLION);
         Consequence::Flaps {
             down_us: rhythm.period_us.saturating_sub(up as u64),
-            shortest_us: shortest(world),
+            min_timeout_us: min_election_timeout_us(world),
         }
     }
 
-    pub(super) fn writes(world: &World, span: Span) -> Consequence {
-        let us = longest(span);
-        Consequence::Writes {
+    pub(super) fn disk_latency(world: &World, span: DelayDistribution) -> Consequence {
+        let us = upper_bound_us(span);
+        Consequence::DiskLatency {
             us,
-            commit_us: 2 * slowest_link(world) + us,
-            shortest_us: shortest(world),
+            commit_us: 2 * max_link_latency_us(world) + us,
+            min_timeout_us: min_election_timeout_us(world),
         }
     }
 
     pub(super) fn clock(world: &World, rate_permille: u32) -> Consequence {
         Consequence::Clock {
-            timeout_us: (shortest(world) * 1_000).checked_div(rate_permille.into()),
+            timeout_us: (min_election_timeout_us(world) * 1_000).checked_div(rate_permille.into()),
             heartbeat_us: world.settings().heartbeat_us,
-            beyond_ppm: beyond(world),
+            excess_drift_ppm: excess_drift(world),
         }
     }
 
@@ -286,38 +290,39 @@ impl Consequence {
         let settings = world.settings();
         let round_trip_us = round_trip_us(world);
         Some(match setting {
-            Setting::Heartbeat(us) => Consequence::Fit {
-                fit: shortest(world) / (*us).max(1),
+            Setting::Heartbeat(us) => Consequence::HeartbeatsPerTimeout {
+                heartbeats: min_election_timeout_us(world) / (*us).max(1),
             },
             Setting::ElectionTimeout(span) => {
                 let us = span.max_us - span.min_us;
                 if round_trip_us * 2 > span.min_us {
                     return Some(Consequence::RoundTrip {
                         us: round_trip_us,
-                        shortest_us: span.min_us,
+                        min_timeout_us: span.min_us,
                     });
                 }
-                Consequence::Spread {
+                Consequence::TimeoutRange {
                     us,
-                    times: us / round_trip_us.max(1),
+                    round_trips: us / round_trip_us.max(1),
                 }
             }
             Setting::Lease(drift) => Consequence::Lease {
                 us: drift.map(|drift| {
                     let whole = MILLION + u64::from(drift);
-                    (u128::from(shortest(world)) * u128::from(MILLION) / u128::from(whole)) as u64
+                    (u128::from(min_election_timeout_us(world)) * u128::from(MILLION)
+                        / u128::from(whole)) as u64
                 }),
                 round_trip_us,
-                beyond_ppm: beyond(world),
+                excess_drift_ppm: excess_drift(world),
             },
             Setting::Batch(_) | Setting::Window(_) => {
                 let options = &settings.options;
                 let at_once = options.batch.saturating_mul(options.window.into());
-                Consequence::Entries {
+                Consequence::ReplicationThroughput {
                     per_second: at_once.saturating_mul(MILLION) / round_trip_us.max(1),
                 }
             }
-            Setting::Backoff(backoff) => Consequence::Again {
+            Setting::Backoff(backoff) => Consequence::ElectionRetry {
                 us: match backoff {
                     raftworks_sim::Backoff::CandidateRange { min_us, .. }
                     | raftworks_sim::Backoff::Both { min_us, .. } => Some(*min_us),
@@ -331,59 +336,71 @@ impl Consequence {
 
     /// Returns whether the value is likely to cause problems, so that the hint should be shown as a
     /// warning.
-    pub fn warns(&self) -> bool {
+    pub fn is_warning(&self) -> bool {
         match *self {
-            Consequence::RoundTrip { us, shortest_us }
-            | Consequence::Writes {
+            Consequence::RoundTrip { us, min_timeout_us }
+            | Consequence::DiskLatency {
                 commit_us: us,
-                shortest_us,
+                min_timeout_us,
                 ..
-            } => 2 * us > shortest_us,
-            Consequence::Missing { all_ppm, .. } => all_ppm >= 10_000,
-            Consequence::Late {
+            } => 2 * us > min_timeout_us,
+            Consequence::HeartbeatLoss { all_ppm, .. } => all_ppm >= 10_000,
+            Consequence::Stragglers {
                 ppm,
                 by_us,
-                shortest_us,
-            } => ppm > 0 && by_us >= shortest_us,
-            Consequence::Leaves { us, shortest_us } => us.is_some_and(|us| 4 * us > shortest_us),
+                min_timeout_us,
+            } => ppm > 0 && by_us >= min_timeout_us,
+            Consequence::TransmissionTime { us, min_timeout_us } => {
+                us.is_some_and(|us| 4 * us > min_timeout_us)
+            }
             Consequence::Flaps {
                 down_us,
-                shortest_us,
-            } => down_us >= shortest_us,
-            Consequence::Disk(condition) => condition != DiskCondition::Well,
-            Consequence::NobodyLeads => true,
-            Consequence::Slow { us } => us >= 10_000,
+                min_timeout_us,
+            } => down_us >= min_timeout_us,
+            Consequence::Disk(condition) => condition != DiskCondition::Healthy,
+            Consequence::NoLeader => true,
+            Consequence::ProcessingDelay { us } => us >= 10_000,
             Consequence::Clock {
                 timeout_us,
                 heartbeat_us,
-                beyond_ppm,
-            } => beyond_ppm.is_some() || timeout_us.is_none_or(|us| us < 2 * heartbeat_us),
-            Consequence::Fit { fit } => fit < 2,
-            Consequence::Spread { times, .. } => times < 3,
+                excess_drift_ppm,
+            } => excess_drift_ppm.is_some() || timeout_us.is_none_or(|us| us < 2 * heartbeat_us),
+            Consequence::HeartbeatsPerTimeout { heartbeats } => heartbeats < 2,
+            Consequence::TimeoutRange { round_trips, .. } => round_trips < 3,
             Consequence::Lease {
                 us,
                 round_trip_us,
-                beyond_ppm,
-            } => us.is_some_and(|us| beyond_ppm.is_some() || us < round_trip_us),
-            Consequence::Again { us, round_trip_us } => us.is_some_and(|us| us < round_trip_us),
-            Consequence::Reach { reaches, needs, .. } => reaches < needs,
-            Consequence::Capacity { most } => (1..=4).contains(&most),
-            Consequence::Overtakes { .. }
-            | Consequence::Twice { .. }
-            | Consequence::Entries { .. }
-            | Consequence::Asks { .. } => false,
+                excess_drift_ppm,
+            } => us.is_some_and(|us| excess_drift_ppm.is_some() || us < round_trip_us),
+            Consequence::ElectionRetry { us, round_trip_us } => {
+                us.is_some_and(|us| us < round_trip_us)
+            }
+            Consequence::LeaderReach {
+                reachable, quorum, ..
+            } => reachable < quorum,
+            Consequence::Capacity { max_messages } => (1..=4).contains(&max_messages),
+            Consequence::Reordering { .. }
+            | Consequence::Duplication { .. }
+            | Consequence::ReplicationThroughput { .. }
+            | Consequence::RequestRate { .. } => false,
         }
     }
 }
 
 /// Estimates a client's request rate from its pause and the round-trip time.
-pub(super) fn pace(settings: &raftworks_sim::ClientSettings, round_trip_us: u64) -> Consequence {
-    let pause = settings.pause.min_us.midpoint(settings.pause.max_us);
-    let each = match settings.open {
+pub(super) fn request_rate(
+    settings: &raftworks_sim::ClientSettings,
+    round_trip_us: u64,
+) -> Consequence {
+    let pause = settings
+        .think_time
+        .min_us
+        .midpoint(settings.think_time.max_us);
+    let each = match settings.open_loop_limit {
         Some(_) => pause,
         None => pause + 2 * round_trip_us,
     };
-    Consequence::Asks {
+    Consequence::RequestRate {
         in_ten_seconds: 10 * MILLION / each.max(1),
     }
 }

@@ -3,29 +3,32 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use raftworks_sim::scenario::{OrOff, Percent, Us};
+use raftworks_sim::scenario::{DisplayMicros, OrOff, Percent};
 use raftworks_sim::{
-    Action, Distribution, Fault, Link, LinkChange, LinkSettings, Rhythm, Selector, ServerId, Span,
-    World,
+    Action, DelayDistribution, DistributionShape, DutyCycle, Fault, Link, LinkChange, LinkSettings,
+    Selector, ServerId, World,
 };
 
-use super::{Choice, Consequence, Control, ControlId, Effect, Group, Topic, common, group, ids};
+use super::{
+    Consequence, Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlTopic,
+    common_value, group, server_ids,
+};
 use crate::words;
 
 /// Default duty cycle of a flapping link.
-pub(super) const RHYTHM: Rhythm = Rhythm {
+pub(super) const DEFAULT_DUTY_CYCLE: DutyCycle = DutyCycle {
     period_us: 400_000,
     up_ppm: 500_000,
 };
 
 /// The set of links that the controls of a selected link apply to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Scope {
+pub enum LinkScope {
     /// The direction from the first endpoint to the second.
     #[default]
-    There,
+    Forward,
     /// The direction from the second endpoint to the first.
-    Back,
+    Reverse,
     /// Both directions.
     Both,
     /// Every link in the cluster.
@@ -33,16 +36,21 @@ pub enum Scope {
 }
 
 /// All link scopes.
-pub const SCOPES: [Scope; 4] = [Scope::There, Scope::Back, Scope::Both, Scope::All];
+pub const LINK_SCOPES: [LinkScope; 4] = [
+    LinkScope::Forward,
+    LinkScope::Reverse,
+    LinkScope::Both,
+    LinkScope::All,
+];
 
-impl Scope {
+impl LinkScope {
     /// Returns the key that identifies the scope in the DOM.
     pub fn key(self) -> &'static str {
         match self {
-            Scope::There => "there",
-            Scope::Back => "back",
-            Scope::Both => "both",
-            Scope::All => "all",
+            LinkScope::Forward => "there",
+            LinkScope::Reverse => "back",
+            LinkScope::Both => "both",
+            LinkScope::All => "all",
         }
     }
 }
@@ -50,49 +58,59 @@ impl Scope {
 /// A set of links, and the `(from, to)` selectors that address them in actions.
 pub(super) struct Links<'a> {
     links: Vec<&'a Link>,
-    ends: Vec<(Selector, Selector)>,
+    endpoints: Vec<(Selector, Selector)>,
 }
 
-pub(super) fn groups(world: &World, a: ServerId, b: ServerId, scope: Scope) -> Vec<Group> {
-    let (there, back) = ((a, b), (b, a));
-    let of = |ways: &[(ServerId, ServerId)]| Links {
-        links: ways
+pub(super) fn groups(
+    world: &World,
+    a: ServerId,
+    b: ServerId,
+    scope: LinkScope,
+) -> Vec<ControlGroup> {
+    let (forward, reverse) = ((a, b), (b, a));
+    let of = |directions: &[(ServerId, ServerId)]| Links {
+        links: directions
             .iter()
             .filter_map(|&(from, to)| world.link(from, to))
             .collect(),
-        ends: ways
+        endpoints: directions
             .iter()
             .map(|&(from, to)| (Selector::Server(from), Selector::Server(to)))
             .collect(),
     };
-    let ways = [there, back].into_iter();
-    let passing = ways.flat_map(|way| passing(world, &of(&[way]), way));
+    let directions = [forward, reverse].into_iter();
+    let connectivity_controls =
+        directions.flat_map(|direction| connectivity_controls(world, &of(&[direction]), direction));
     let chosen = match scope {
-        Scope::There => of(&[there]),
-        Scope::Back => of(&[back]),
-        Scope::Both => of(&[there, back]),
-        Scope::All => all(world),
+        LinkScope::Forward => of(&[forward]),
+        LinkScope::Reverse => of(&[reverse]),
+        LinkScope::Both => of(&[forward, reverse]),
+        LinkScope::All => all(world),
     };
     vec![
-        group(None, true, passing.collect()),
-        group(Some(Topic::Network), true, settings(world, &chosen)),
+        group(None, true, connectivity_controls.collect()),
+        group(Some(ControlTopic::Network), true, settings(world, &chosen)),
     ]
 }
 
 /// Returns every link between two different servers.
 pub(super) fn all(world: &World) -> Links<'_> {
-    let pairs = ids(world).flat_map(|from| ids(world).map(move |to| (from, to)));
+    let pairs = server_ids(world).flat_map(|from| server_ids(world).map(move |to| (from, to)));
     let pairs = pairs.filter(|(from, to)| from != to);
     Links {
         links: pairs
             .filter_map(|(from, to)| world.link(from, to))
             .collect(),
-        ends: vec![(Selector::All, Selector::All)],
+        endpoints: vec![(Selector::All, Selector::All)],
     }
 }
 
 /// Returns the cut/restore and clog/unclog buttons for one direction.
-fn passing(world: &World, link: &Links<'_>, (from, to): (ServerId, ServerId)) -> [Control; 2] {
+fn connectivity_controls(
+    world: &World,
+    link: &Links<'_>,
+    (from, to): (ServerId, ServerId),
+) -> [Control; 2] {
     let now = world.now();
     let stopped = |link: &&Link| link.is_cut(now) || link.flaps.is_some();
     let cut = link.links.iter().any(stopped);
@@ -123,12 +141,12 @@ fn passing(world: &World, link: &Links<'_>, (from, to): (ServerId, ServerId)) ->
 
 impl Links<'_> {
     /// Returns an effect that applies `action` to each pair of endpoints.
-    fn each(&self, action: impl Fn(Selector, Selector) -> Action) -> Effect {
-        let ends = self.ends.iter().cloned();
-        Effect::Act(ends.map(|(from, to)| action(from, to)).collect())
+    fn each(&self, action: impl Fn(Selector, Selector) -> Action) -> ControlEffect {
+        let endpoints = self.endpoints.iter().cloned();
+        ControlEffect::Act(endpoints.map(|(from, to)| action(from, to)).collect())
     }
 
-    fn change(&self, change: LinkChange) -> Effect {
+    fn change(&self, change: LinkChange) -> ControlEffect {
         self.each(|from, to| Action::SetLink { from, to, change })
     }
 
@@ -140,7 +158,7 @@ impl Links<'_> {
         values: &[T],
         change: impl Fn(T) -> LinkChange,
     ) -> Control {
-        let now = common(self.links.iter().map(|link| now(&link.settings)));
+        let now = common_value(self.links.iter().map(|link| now(&link.settings)));
         Control::slider(id, now, values, |value| self.change(change(value)))
     }
 
@@ -167,30 +185,38 @@ impl Links<'_> {
 }
 
 /// Returns the controls for latency, loss, bandwidth and the other link settings.
-pub(super) fn settings(world: &World, some: &Links<'_>) -> Vec<Control> {
-    let Some(worst) = some.worst() else {
+pub(super) fn settings(world: &World, selected: &Links<'_>) -> Vec<Control> {
+    let Some(worst) = selected.worst() else {
         return Vec::new();
     };
-    let flaps = some.links.iter().find_map(|link| link.flaps);
-    let rhythm = format!("{} up {}", Us(RHYTHM.period_us), Percent(RHYTHM.up_ppm));
-    let flap = some.each(|from, to| {
-        let rhythm = RHYTHM;
-        Action::Fault(Fault::Flap { from, to, rhythm })
+    let flaps = selected.links.iter().find_map(|link| link.flaps);
+    let rhythm = format!(
+        "{} up {}",
+        DisplayMicros(DEFAULT_DUTY_CYCLE.period_us),
+        Percent(DEFAULT_DUTY_CYCLE.up_ppm)
+    );
+    let flap = selected.each(|from, to| {
+        let rhythm = DEFAULT_DUTY_CYCLE;
+        Action::Fault(Fault::Flap {
+            from,
+            to,
+            duty_cycle: rhythm,
+        })
     });
-    let mut controls = latency(world, some, worst.latency);
-    controls.extend(chances(world, some, &worst));
-    controls.extend(delays(world, some, &worst));
+    let mut controls = latency(world, selected, worst.latency);
+    controls.extend(probabilities(world, selected, &worst));
+    controls.extend(delays(world, selected, &worst));
     controls.extend([
         Control::field(ControlId::Flap, rhythm, flap)
             .with_consequence(flaps.map(|(rhythm, _)| Consequence::flaps(world, rhythm))),
-        Control::button(ControlId::PlainLink, some.change(plain())),
+        Control::button(ControlId::PlainLink, selected.change(defaults())),
     ]);
     controls
 }
 
 /// Returns the sliders for the probabilities of loss, duplication and corruption.
-fn chances(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 3] {
-    let chances = [0, 1, 2, 5, 10, 20, 30, 50, 70, 90, 100].map(|n| Percent(n * 10_000));
+fn probabilities(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control; 3] {
+    let probabilities = [0, 1, 2, 5, 10, 20, 30, 50, 70, 90, 100].map(|n| Percent(n * 10_000));
     let unchanged = LinkChange::default;
     let loss = |Percent(ppm)| LinkChange {
         loss_ppm: Some(ppm),
@@ -205,30 +231,38 @@ fn chances(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 3
         ..unchanged()
     };
     [
-        some.slider(ControlId::Loss, |s| Percent(s.loss_ppm), &chances, loss)
+        selected
+            .slider(
+                ControlId::Loss,
+                |s| Percent(s.loss_ppm),
+                &probabilities,
+                loss,
+            )
             .with_consequence(Consequence::loss(world, worst.loss_ppm, false)),
-        some.slider(
-            ControlId::Repeat,
-            |s| Percent(s.duplicate_ppm),
-            &chances,
-            duplicate,
-        )
-        .with_consequence(Consequence::Twice {
-            ppm: worst.duplicate_ppm,
-        }),
-        some.slider(
-            ControlId::Corrupt,
-            |s| Percent(s.corrupt_ppm),
-            &chances,
-            corrupt,
-        )
-        .with_consequence(Consequence::loss(world, worst.corrupt_ppm, true)),
+        selected
+            .slider(
+                ControlId::Repeat,
+                |s| Percent(s.duplicate_ppm),
+                &probabilities,
+                duplicate,
+            )
+            .with_consequence(Consequence::Duplication {
+                ppm: worst.duplicate_ppm,
+            }),
+        selected
+            .slider(
+                ControlId::Corrupt,
+                |s| Percent(s.corrupt_ppm),
+                &probabilities,
+                corrupt,
+            )
+            .with_consequence(Consequence::loss(world, worst.corrupt_ppm, true)),
     ]
 }
 
 /// The fraction of messages that are delayed, in parts per million, and their extra delay.
 #[derive(Clone, Copy)]
-struct Stragglers(u32, Span);
+struct Stragglers(u32, DelayDistribution);
 
 impl Display for Stragglers {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -237,9 +271,9 @@ impl Display for Stragglers {
 }
 
 /// Returns the sliders for jitter, stragglers, bandwidth and capacity.
-fn delays(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 4] {
+fn delays(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control; 4] {
     let unchanged = LinkChange::default;
-    let jitter = |Us(us)| LinkChange {
+    let jitter = |DisplayMicros(us)| LinkChange {
         jitter_us: Some(us),
         ..unchanged()
     };
@@ -251,8 +285,8 @@ fn delays(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 4]
         bandwidth: Some(bytes),
         ..unchanged()
     };
-    let capacity = |OrOff(most)| LinkChange {
-        capacity: Some(most as u32),
+    let capacity = |OrOff(max_messages)| LinkChange {
+        capacity: Some(max_messages as u32),
         ..unchanged()
     };
     let late = [
@@ -264,73 +298,83 @@ fn delays(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 4]
         (20, 100),
         (20, 1_000),
     ];
-    let late = late.map(|(percent, ms)| Stragglers(percent * 10_000, Span::exactly(ms * 1_000)));
+    let late = late
+        .map(|(percent, ms)| Stragglers(percent * 10_000, DelayDistribution::exactly(ms * 1_000)));
     let bytes = [
         0, 1_000_000, 100_000, 50_000, 20_000, 10_000, 5_000, 2_000, 1_000,
     ]
     .map(OrOff);
-    let jitters = [0, 1, 2, 5, 10, 20, 50, 100].map(|ms| Us(ms * 1_000));
-    let most = [0, 100, 50, 20, 10, 5, 2, 1].map(OrOff);
+    let jitters = [0, 1, 2, 5, 10, 20, 50, 100].map(|ms| DisplayMicros(ms * 1_000));
+    let max_messages = [0, 100, 50, 20, 10, 5, 2, 1].map(OrOff);
     let straggling = |s: &LinkSettings| Stragglers(s.straggler_ppm, s.straggler);
-    let room = |s: &LinkSettings| OrOff(s.capacity.into());
+    let capacity_of = |s: &LinkSettings| OrOff(s.capacity.into());
     [
-        some.slider(ControlId::Jitter, |s| Us(s.jitter_us), &jitters, jitter)
-            .with_consequence(Consequence::overtakes(worst)),
-        some.slider(ControlId::Stragglers, straggling, &late, stragglers)
+        selected
+            .slider(
+                ControlId::Jitter,
+                |s| DisplayMicros(s.jitter_us),
+                &jitters,
+                jitter,
+            )
+            .with_consequence(Consequence::reordering(worst)),
+        selected
+            .slider(ControlId::Stragglers, straggling, &late, stragglers)
             .with_consequence(Consequence::stragglers(world, worst)),
-        some.slider(
-            ControlId::Bandwidth,
-            |s| OrOff(s.bandwidth),
-            &bytes,
-            bandwidth,
-        )
-        .with_consequence(Consequence::bandwidth(world, worst.bandwidth)),
-        some.slider(ControlId::Capacity, room, &most, capacity)
+        selected
+            .slider(
+                ControlId::Bandwidth,
+                |s| OrOff(s.bandwidth),
+                &bytes,
+                bandwidth,
+            )
+            .with_consequence(Consequence::bandwidth(world, worst.bandwidth)),
+        selected
+            .slider(ControlId::Capacity, capacity_of, &max_messages, capacity)
             .with_consequence(Consequence::Capacity {
-                most: worst.capacity,
+                max_messages: worst.capacity,
             }),
     ]
 }
 
 /// Returns a change that resets every link setting to its default.
-fn plain() -> LinkChange {
-    let plain = LinkSettings::default();
+fn defaults() -> LinkChange {
+    let defaults = LinkSettings::default();
     LinkChange {
-        latency: Some(plain.latency),
-        loss_ppm: Some(plain.loss_ppm),
-        duplicate_ppm: Some(plain.duplicate_ppm),
-        corrupt_ppm: Some(plain.corrupt_ppm),
-        jitter_us: Some(plain.jitter_us),
-        stragglers: Some((plain.straggler_ppm, plain.straggler)),
-        bandwidth: Some(plain.bandwidth),
-        capacity: Some(plain.capacity),
+        latency: Some(defaults.latency),
+        loss_ppm: Some(defaults.loss_ppm),
+        duplicate_ppm: Some(defaults.duplicate_ppm),
+        corrupt_ppm: Some(defaults.corrupt_ppm),
+        jitter_us: Some(defaults.jitter_us),
+        stragglers: Some((defaults.straggler_ppm, defaults.straggler)),
+        bandwidth: Some(defaults.bandwidth),
+        capacity: Some(defaults.capacity),
     }
 }
 
 /// Returns the latency slider and the drop-down for its distribution.
-fn latency(world: &World, some: &Links<'_>, worst: Span) -> Vec<Control> {
+fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec<Control> {
     let latency = |span| {
-        some.change(LinkChange {
+        selected.change(LinkChange {
             latency: Some(span),
             ..LinkChange::default()
         })
     };
-    let all = || some.links.iter().map(|link| link.settings.latency);
+    let all = || selected.links.iter().map(|link| link.settings.latency);
     let (model, centre_us) = (LatencyModel::of(worst), centre_us(worst));
     let steps = [0, 1, 2, 5, 10, 20, 40, 60, 80, 120, 200, 400, 1_000];
     let mut steps = steps.map(|ms| model.around(ms * 1_000)).to_vec();
     steps.dedup();
     let models = LATENCY_MODELS.map(|model| {
         let span = model.around(centre_us);
-        Choice {
+        ControlChoice {
             value: span.to_string(),
             name: words::latency_model(model).to_owned(),
             effect: latency(span),
         }
     });
-    let now = common(all().map(|span| LatencyModel::of(span).around(centre_us)));
+    let now = common_value(all().map(|span| LatencyModel::of(span).around(centre_us)));
     vec![
-        Control::slider(ControlId::Latency, common(all()), &steps, latency)
+        Control::slider(ControlId::Latency, common_value(all()), &steps, latency)
             .with_consequence(Consequence::round_trip(world, worst)),
         Control::select(ControlId::LatencyModel, now, models.to_vec()),
     ]
@@ -354,29 +398,29 @@ const LATENCY_MODELS: [LatencyModel; 3] = [
 ];
 
 impl LatencyModel {
-    fn of(span: Span) -> LatencyModel {
+    fn of(span: DelayDistribution) -> LatencyModel {
         match span.shape {
-            Distribution::LogNormal => LatencyModel::LogNormal,
-            Distribution::Uniform if span.min_us == span.max_us => LatencyModel::Constant,
-            Distribution::Uniform => LatencyModel::Uniform,
+            DistributionShape::LogNormal => LatencyModel::LogNormal,
+            DistributionShape::Uniform if span.min_us == span.max_us => LatencyModel::Constant,
+            DistributionShape::Uniform => LatencyModel::Uniform,
         }
     }
 
     /// Returns a distribution of this kind around `centre_us`: ±20% if uniform, ±50% if log-normal.
-    fn around(self, centre_us: u64) -> Span {
+    fn around(self, centre_us: u64) -> DelayDistribution {
         let fifth = centre_us / 5;
         match self {
             LatencyModel::LogNormal if centre_us > 0 => {
-                Span::around(centre_us / 2, centre_us * 3 / 2)
+                DelayDistribution::log_normal(centre_us / 2, centre_us * 3 / 2)
             }
             LatencyModel::Uniform if fifth > 0 => {
-                Span::between(centre_us - fifth, centre_us + fifth)
+                DelayDistribution::between(centre_us - fifth, centre_us + fifth)
             }
-            _ => Span::exactly(centre_us),
+            _ => DelayDistribution::exactly(centre_us),
         }
     }
 }
 
-fn centre_us(span: Span) -> u64 {
+fn centre_us(span: DelayDistribution) -> u64 {
     u64::midpoint(span.min_us, span.max_us)
 }

@@ -1,15 +1,15 @@
 //! Controls for a selected in-flight message.
 
-use raftworks_sim::scenario::Us;
+use raftworks_sim::scenario::DisplayMicros;
 use raftworks_sim::{Action, Fault, MessageId, World};
 
-use super::{Control, ControlId, Group, group};
+use super::{Control, ControlGroup, ControlId, group};
 
 /// Default value of the delay field.
-const DELAY_US: u64 = 50_000;
+const DEFAULT_DELAY_US: u64 = 50_000;
 
-pub(super) fn groups(world: &World, id: MessageId) -> Vec<Group> {
-    let Some(flight) = world.flight(id) else {
+pub(super) fn groups(world: &World, id: MessageId) -> Vec<ControlGroup> {
+    let Some(flight) = world.in_flight_message(id) else {
         return Vec::new();
     };
     let held = if flight.held_at.is_some() {
@@ -17,13 +17,13 @@ pub(super) fn groups(world: &World, id: MessageId) -> Vec<Group> {
     } else {
         Control::button(ControlId::Hold, Action::Hold(id))
     };
-    let delay = Action::Fault(Fault::Delay(id, DELAY_US));
+    let delay = Action::Fault(Fault::Delay(id, DEFAULT_DELAY_US));
     let controls = vec![
         Control::button(ControlId::Drop, Action::Drop(id)),
         Control::button(ControlId::Duplicate, Action::Duplicate(id)),
         held,
         Control::button(ControlId::Deliver, Action::Fault(Fault::Deliver(id))),
-        Control::field(ControlId::Delay, Us(DELAY_US), delay),
+        Control::field(ControlId::Delay, DisplayMicros(DEFAULT_DELAY_US), delay),
     ];
     vec![group(None, true, controls)]
 }

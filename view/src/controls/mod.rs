@@ -24,7 +24,7 @@ use raftworks_sim::{Action, Run, ServerId, World};
 
 pub use consequence::Consequence;
 pub use id::ControlId;
-pub use link::{LatencyModel, SCOPES, Scope};
+pub use link::{LINK_SCOPES, LatencyModel, LinkScope};
 pub use options::{OptionGroup, OptionView, options};
 pub use server::{DISK_CONDITIONS, DiskCondition};
 pub use setup::SetupChange;
@@ -44,9 +44,9 @@ pub struct Control {
     /// Short description, used as a tooltip.
     pub title: &'static str,
     /// Additional search keywords.
-    pub also: &'static str,
+    pub keywords: &'static str,
     /// The kind of widget, with its values and effects.
-    pub input: Input,
+    pub input: ControlInput,
     /// Whether the control can be used now. A disabled control is still shown.
     pub enabled: bool,
     /// Hint about the effect of the current value.
@@ -55,49 +55,49 @@ pub struct Control {
 
 /// The kind of widget that a [`Control`] uses.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Input {
+pub enum ControlInput {
     /// A push button.
-    Button(Effect),
+    Button(ControlEffect),
     /// A button with a text field. The choice holds the default value, which the user can
     /// overwrite.
-    Field(Choice),
+    Field(ControlChoice),
     /// A checkbox.
     Checkbox {
         /// Whether the box is checked.
         on: bool,
         /// The effect of clicking it.
-        toggle: Effect,
+        toggle: ControlEffect,
     },
     /// A drop-down list.
     Select {
         /// The current value.
-        now: String,
+        current: String,
         /// The available values.
-        choices: Vec<Choice>,
+        choices: Vec<ControlChoice>,
     },
     /// A slider with preset values. The user can also type any other value.
     Slider {
         /// The current value.
-        now: String,
+        current: String,
         /// The preset values, in slider order.
-        choices: Vec<Choice>,
+        choices: Vec<ControlChoice>,
     },
 }
 
 /// A value that a control offers.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Choice {
+pub struct ControlChoice {
     /// The value in scenario syntax, as the user would type it, such as `5ms`.
     pub value: String,
     /// The visible label.
     pub name: String,
     /// The effect of choosing this value.
-    pub effect: Effect,
+    pub effect: ControlEffect,
 }
 
 /// The effect of using a control.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Effect {
+pub enum ControlEffect {
     /// Applies these actions to the current run, in order.
     Act(Vec<Action>),
     /// Replays the same seed and actions with a changed setup, as a new branch.
@@ -106,18 +106,18 @@ pub enum Effect {
 
 /// A group of related controls.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Group {
+pub struct ControlGroup {
     /// The group's heading. The primary controls of a selection have none.
-    pub topic: Option<Topic>,
+    pub topic: Option<ControlTopic>,
     /// Whether the group is expanded by default.
-    pub open: bool,
+    pub expanded: bool,
     /// The controls, in display order.
     pub controls: Vec<Control>,
 }
 
 /// The heading of a group of controls.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Topic {
+pub enum ControlTopic {
     /// Link settings, such as latency and loss.
     Network,
     /// Network partitions.
@@ -134,28 +134,28 @@ pub enum Topic {
     Setup,
 }
 
-impl Topic {
+impl ControlTopic {
     /// Returns the key that identifies the topic in the DOM.
     pub fn key(self) -> &'static str {
         match self {
-            Topic::Network => "network",
-            Topic::Partitions => "partitions",
-            Topic::Damage => "damage",
-            Topic::Disk => "disk",
-            Topic::Clock => "clock",
-            Topic::Timers => "timers",
-            Topic::Setup => "setup",
+            ControlTopic::Network => "network",
+            ControlTopic::Partitions => "partitions",
+            ControlTopic::Damage => "damage",
+            ControlTopic::Disk => "disk",
+            ControlTopic::Clock => "clock",
+            ControlTopic::Timers => "timers",
+            ControlTopic::Setup => "setup",
         }
     }
 }
 
-impl Effect {
+impl ControlEffect {
     /// Returns the equivalent change to the initial setup. Only restarts and changes to a single
     /// Raft option have one.
-    pub fn from_start(&self) -> Option<SetupChange> {
+    pub fn as_setup_change(&self) -> Option<SetupChange> {
         match self {
-            Effect::Restart(change) => Some(*change),
-            Effect::Act(actions) => match actions.as_slice() {
+            ControlEffect::Restart(change) => Some(*change),
+            ControlEffect::Act(actions) => match actions.as_slice() {
                 [Action::Switch(setting)] => Some(SetupChange::Setting(*setting)),
                 _ => None,
             },
@@ -163,17 +163,17 @@ impl Effect {
     }
 }
 
-impl From<Action> for Effect {
-    fn from(action: Action) -> Effect {
-        Effect::Act(vec![action])
+impl From<Action> for ControlEffect {
+    fn from(action: Action) -> ControlEffect {
+        ControlEffect::Act(vec![action])
     }
 }
 
-impl Choice {
+impl ControlChoice {
     /// Creates a choice whose label is its value.
-    fn new(value: impl Display, effect: Effect) -> Choice {
+    fn new(value: impl Display, effect: ControlEffect) -> ControlChoice {
         let value = value.to_string();
-        Choice {
+        ControlChoice {
             name: value.clone(),
             value,
             effect,
@@ -181,59 +181,64 @@ impl Choice {
     }
 
     /// Returns this choice's effect with its value replaced by one that the user typed.
-    fn typed(&self, value: &str) -> Result<Effect, ParseError> {
+    fn effect_of_typed(&self, value: &str) -> Result<ControlEffect, ParseError> {
         let actions = match &self.effect {
-            Effect::Restart(change) => return change.typed(value).map(Effect::Restart),
-            Effect::Act(actions) => actions,
+            ControlEffect::Restart(change) => {
+                return change.with_typed_value(value).map(ControlEffect::Restart);
+            }
+            ControlEffect::Act(actions) => actions,
         };
         let actions = actions.iter().map(|action| {
             // The value ends the action's text form, so replace that suffix and parse it again.
             let line = action.to_string();
-            let begin = line.strip_suffix(&self.value).unwrap_or(&line);
-            parse_action(&format!("{begin}{value}"))
+            let prefix = line.strip_suffix(&self.value).unwrap_or(&line);
+            parse_action(&format!("{prefix}{value}"))
         });
-        actions.collect::<Result<_, _>>().map(Effect::Act)
+        actions.collect::<Result<_, _>>().map(ControlEffect::Act)
     }
 }
 
 impl Control {
-    fn new(id: ControlId, input: Input) -> Control {
+    fn new(id: ControlId, input: ControlInput) -> Control {
         let text = crate::words::control_text(id);
         Control {
             key: id.key().to_owned(),
             label: text.label.to_owned(),
             title: text.title,
-            also: text.also,
+            keywords: text.also,
             input,
             enabled: true,
             consequence: None,
         }
     }
 
-    fn button(id: ControlId, effect: impl Into<Effect>) -> Control {
-        Control::new(id, Input::Button(effect.into()))
+    fn button(id: ControlId, effect: impl Into<ControlEffect>) -> Control {
+        Control::new(id, ControlInput::Button(effect.into()))
     }
 
-    fn field(id: ControlId, value: impl Display, effect: impl Into<Effect>) -> Control {
-        Control::new(id, Input::Field(Choice::new(value, effect.into())))
+    fn field(id: ControlId, value: impl Display, effect: impl Into<ControlEffect>) -> Control {
+        Control::new(
+            id,
+            ControlInput::Field(ControlChoice::new(value, effect.into())),
+        )
     }
 
-    fn select(id: ControlId, now: String, choices: Vec<Choice>) -> Control {
-        Control::new(id, Input::Select { now, choices })
+    fn select(id: ControlId, current: String, choices: Vec<ControlChoice>) -> Control {
+        Control::new(id, ControlInput::Select { current, choices })
     }
 
     fn slider<T: Display + Copy>(
         id: ControlId,
-        now: String,
+        current: String,
         values: &[T],
-        effect: impl Fn(T) -> Effect,
+        effect: impl Fn(T) -> ControlEffect,
     ) -> Control {
-        let choice = |&value: &T| Choice::new(value, effect(value));
+        let choice = |&value: &T| ControlChoice::new(value, effect(value));
         let choices = values.iter().map(choice).collect();
-        Control::new(id, Input::Slider { now, choices })
+        Control::new(id, ControlInput::Slider { current, choices })
     }
 
-    fn only_if(mut self, enabled: bool) -> Control {
+    fn enabled_if(mut self, enabled: bool) -> Control {
         self.enabled = enabled;
         self
     }
@@ -244,11 +249,11 @@ impl Control {
     }
 
     /// Returns the values that the control offers. Buttons and checkboxes have none.
-    pub fn choices(&self) -> &[Choice] {
+    pub fn choices(&self) -> &[ControlChoice] {
         match &self.input {
-            Input::Button(_) | Input::Checkbox { .. } => &[],
-            Input::Field(choice) => std::slice::from_ref(choice),
-            Input::Select { choices, .. } | Input::Slider { choices, .. } => choices,
+            ControlInput::Button(_) | ControlInput::Checkbox { .. } => &[],
+            ControlInput::Field(choice) => std::slice::from_ref(choice),
+            ControlInput::Select { choices, .. } | ControlInput::Slider { choices, .. } => choices,
         }
     }
 
@@ -257,22 +262,24 @@ impl Control {
     /// # Errors
     ///
     /// Fails if a typed value is not valid scenario syntax for this control.
-    pub fn effect_of(&self, value: &str) -> Result<Effect, ParseError> {
+    pub fn effect_of(&self, value: &str) -> Result<ControlEffect, ParseError> {
         let choices = self.choices();
         let offered = choices.iter().find(|choice| choice.value == value);
         match (offered, choices.first(), &self.input) {
             (Some(choice), ..) => Ok(choice.effect.clone()),
-            (None, Some(choice), _) => choice.typed(value),
-            (None, None, Input::Button(effect) | Input::Checkbox { toggle: effect, .. }) => {
-                Ok(effect.clone())
-            }
-            (None, None, _) => Ok(Effect::Act(Vec::new())),
+            (None, Some(choice), _) => choice.effect_of_typed(value),
+            (
+                None,
+                None,
+                ControlInput::Button(effect) | ControlInput::Checkbox { toggle: effect, .. },
+            ) => Ok(effect.clone()),
+            (None, None, _) => Ok(ControlEffect::Act(Vec::new())),
         }
     }
 }
 
 /// Returns the value that all items share, or [`MIXED`] if they differ.
-fn common<T: ToString>(mut all: impl Iterator<Item = T>) -> String {
+fn common_value<T: ToString>(mut all: impl Iterator<Item = T>) -> String {
     let first = all.next().map_or(String::new(), |first| first.to_string());
     let same = all.all(|other| other.to_string() == first);
     if same { first } else { MIXED.to_owned() }
@@ -280,7 +287,7 @@ fn common<T: ToString>(mut all: impl Iterator<Item = T>) -> String {
 
 /// Returns the controls for `selection`. If a link is selected, `scope` determines which links its
 /// settings apply to.
-pub fn controls(run: &Run, selection: Selection, scope: Scope) -> Vec<Group> {
+pub fn controls(run: &Run, selection: Selection, scope: LinkScope) -> Vec<ControlGroup> {
     let world = run.world();
     match selection {
         Selection::Nothing => Vec::new(),
@@ -295,34 +302,34 @@ pub fn controls(run: &Run, selection: Selection, scope: Scope) -> Vec<Group> {
     }
 }
 
-fn group(topic: Option<Topic>, open: bool, controls: Vec<Control>) -> Group {
-    Group {
+fn group(topic: Option<ControlTopic>, expanded: bool, controls: Vec<Control>) -> ControlGroup {
+    ControlGroup {
         topic,
-        open,
+        expanded,
         controls,
     }
 }
 
-fn ids(world: &World) -> impl Iterator<Item = ServerId> + '_ {
+fn server_ids(world: &World) -> impl Iterator<Item = ServerId> + '_ {
     world.hosts().iter().map(raftworks_sim::Host::id)
 }
 
 /// Returns a slider's values and the index of `current` among them. If `current` is not a preset,
 /// it is inserted according to its magnitude.
-pub fn place_among(now: &str, choices: &[Choice]) -> (Vec<String>, usize) {
+pub fn slider_values(current: &str, choices: &[ControlChoice]) -> (Vec<String>, usize) {
     let mut values: Vec<String> = choices.iter().map(|choice| choice.value.clone()).collect();
-    if let Some(place) = values.iter().position(|value| value == now) {
-        return (values, place);
+    if let Some(index) = values.iter().position(|value| value == current) {
+        return (values, index);
     }
-    let after = |value: &String| size_of(value) > size_of(now);
-    let place = values.iter().position(after).unwrap_or(values.len());
-    values.insert(place, now.to_owned());
-    (values, place)
+    let after = |value: &String| magnitude(value) > magnitude(current);
+    let index = values.iter().position(after).unwrap_or(values.len());
+    values.insert(index, current.to_owned());
+    (values, index)
 }
 
 /// Estimates the magnitude of a value from its first number and unit. This is only precise enough
 /// for ordering.
-fn size_of(value: &str) -> u64 {
+fn magnitude(value: &str) -> u64 {
     let start = value.find(|c: char| c.is_ascii_digit());
     let Some(rest) = start.and_then(|start| value.get(start..)) else {
         return 0;

@@ -1,11 +1,11 @@
 //! Controls for the Raft options, such as pre-vote and the heartbeat interval, grouped by topic.
 
 use raftworks_sim::{
-    Action, Backoff, ClusterSettings, Host, LIMITS, Limit, PROTECTIONS, ServerId, Setting, Span,
-    World,
+    Action, Backoff, ClusterSettings, DelayDistribution, Host, LIMITS, Limit, PROTECTIONS,
+    ServerId, Setting, World,
 };
 
-use super::{Choice, Consequence, Control, Input};
+use super::{Consequence, Control, ControlChoice, ControlInput};
 use crate::t;
 use crate::words;
 
@@ -38,20 +38,20 @@ pub enum OptionGroup {
 /// Returns all Raft options with their current values, by group.
 pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
     let cluster = world.settings();
-    let (now, first) = (&cluster.options, cluster.config_of(ServerId(1)));
+    let (current, first) = (&cluster.options, cluster.server_config(ServerId(1)));
     let priority = |host: &Host| {
         let id = host.id();
-        Setting::Priority(id, cluster.config_of(id).priority)
+        Setting::Priority(id, cluster.server_config(id).priority)
     };
     let groups = [
         (
             OptionGroup::Elections,
             vec![
-                Setting::PreVote(now.pre_vote),
-                Setting::CheckQuorum(now.check_quorum),
-                Setting::CheckDisk(now.check_disk),
-                Setting::Stickiness(now.stickiness),
-                Setting::Backoff(now.backoff),
+                Setting::PreVote(current.pre_vote),
+                Setting::CheckQuorum(current.check_quorum),
+                Setting::CheckDisk(current.check_disk),
+                Setting::Stickiness(current.stickiness),
+                Setting::Backoff(current.backoff),
                 Setting::ElectionTimeout(cluster.election_timeout),
                 Setting::Heartbeat(cluster.heartbeat_us),
             ],
@@ -59,21 +59,21 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
         (
             OptionGroup::Replication,
             vec![
-                Setting::Batch(now.batch),
-                Setting::Window(now.window),
-                Setting::CatchUp(now.catch_up),
-                Setting::Protection(now.protection),
+                Setting::Batch(current.batch),
+                Setting::Window(current.window),
+                Setting::CatchUp(current.catch_up),
+                Setting::Protection(current.protection),
             ],
         ),
         (
             OptionGroup::SnapshotsAndReads,
             vec![
-                Setting::Snapshots(now.snapshot_every),
-                Setting::Trailing(now.trailing),
-                Setting::Chunk(now.chunk_bytes),
-                Setting::Apply(now.pace.apply_us),
-                Setting::Load(now.pace.load_us),
-                Setting::Lease(now.lease_drift_ppm),
+                Setting::Snapshots(current.snapshot_every),
+                Setting::Trailing(current.trailing),
+                Setting::Chunk(current.chunk_bytes),
+                Setting::Apply(current.apply_latency.apply_us),
+                Setting::Load(current.apply_latency.load_us),
+                Setting::Lease(current.lease_drift_ppm),
                 Setting::ReadTimeout(first.read_timeout_us),
             ],
         ),
@@ -84,7 +84,7 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
         (
             OptionGroup::Limits,
             LIMITS
-                .map(|limit| Setting::Limit(limit, limit.of(&first)))
+                .map(|limit| Setting::Limit(limit, limit.value_in(&first)))
                 .to_vec(),
         ),
     ];
@@ -97,7 +97,7 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
 
 fn view(world: &World, setting: Setting) -> OptionView {
     let text = words::option_text(setting);
-    let (key, now) = parts(setting);
+    let (key, current) = name_and_value(setting);
     let label = match setting {
         Setting::Priority(id, _) => format!("{} {id}", text.label),
         _ => text.label.to_owned(),
@@ -108,8 +108,8 @@ fn view(world: &World, setting: Setting) -> OptionView {
             key,
             label,
             title: "",
-            also: text.also,
-            input: input(world, setting, now),
+            keywords: text.also,
+            input: input(world, setting, current),
             enabled: true,
             consequence: Consequence::setting(world, &setting),
         },
@@ -118,10 +118,10 @@ fn view(world: &World, setting: Setting) -> OptionView {
 }
 
 /// Splits a setting's scenario syntax into name and value, such as `limit reads` and `4096`.
-fn parts(setting: Setting) -> (String, String) {
+fn name_and_value(setting: Setting) -> (String, String) {
     let text = setting.to_string();
     let words = match setting {
-        Setting::Own(..) => 3,
+        Setting::Override(..) => 3,
         Setting::Limit(..) | Setting::Priority(..) => 2,
         _ => 1,
     };
@@ -130,8 +130,8 @@ fn parts(setting: Setting) -> (String, String) {
     (key.to_owned(), value.trim_start().to_owned())
 }
 
-fn input(world: &World, setting: Setting, now: String) -> Input {
-    let checkbox = |on, toggled| Input::Checkbox {
+fn input(world: &World, setting: Setting, current: String) -> ControlInput {
+    let checkbox = |on, toggled| ControlInput::Checkbox {
         on,
         toggle: Action::Switch(toggled).into(),
     };
@@ -142,22 +142,25 @@ fn input(world: &World, setting: Setting, now: String) -> Input {
         Setting::Stickiness(on) => checkbox(on, Setting::Stickiness(!on)),
         Setting::CatchUp(on) => checkbox(on, Setting::CatchUp(!on)),
         Setting::Rule(rule, on) => checkbox(on, Setting::Rule(rule, !on)),
-        Setting::Backoff(_) => Input::Select {
-            now,
-            choices: backoffs(world.settings()),
+        Setting::Backoff(_) => ControlInput::Select {
+            current,
+            choices: backoff_choices(world.settings()),
         },
         setting => {
-            let choice = |step| Choice::new(parts(step).1, Action::Switch(step).into());
-            let choices = steps(setting).into_iter().map(choice).collect();
-            Input::Slider { now, choices }
+            let choice =
+                |step| ControlChoice::new(name_and_value(step).1, Action::Switch(step).into());
+            let choices = presets(setting).into_iter().map(choice).collect();
+            ControlInput::Slider { current, choices }
         }
     }
 }
 
 /// Returns the preset values of an option's slider.
-fn steps(setting: Setting) -> Vec<Setting> {
+fn presets(setting: Setting) -> Vec<Setting> {
     const MS: u64 = 1_000;
-    let span = |(min_ms, max_ms)| Setting::ElectionTimeout(Span::between(min_ms * MS, max_ms * MS));
+    let span = |(min_ms, max_ms)| {
+        Setting::ElectionTimeout(DelayDistribution::between(min_ms * MS, max_ms * MS))
+    };
     match setting {
         Setting::Lease(_) => {
             let drifts = [0, 1_000, 10_000, 50_000, 100_000, 500_000].map(Some);
@@ -204,17 +207,17 @@ fn steps(setting: Setting) -> Vec<Setting> {
             .map(|priority| Setting::Priority(id, priority))
             .to_vec(),
         Setting::Limit(limit, _) => {
-            let most = limits(limit).iter();
-            most.map(|&most| Setting::Limit(limit, most)).collect()
+            let max = limit_presets(limit).iter();
+            max.map(|&max| Setting::Limit(limit, max)).collect()
         }
         _ => Vec::new(),
     }
 }
 
-fn limits(limit: Limit) -> &'static [u64] {
+fn limit_presets(limit: Limit) -> &'static [u64] {
     match limit {
         Limit::CommandBytes | Limit::MessageBytes => &[16, 256, 4_096, 65_536, 1 << 20],
-        Limit::FlightBytes => &[256, 4_096, 65_536, 1 << 20, 1 << 24],
+        Limit::InFlightBytes => &[256, 4_096, 65_536, 1 << 20, 1 << 24],
         Limit::UncommittedEntries => &[1, 4, 16, 64, 1_024, 65_536],
         Limit::UncommittedBytes => &[64, 1_024, 65_536, 1 << 20, 1 << 26],
         Limit::LogEntries => &[10, 100, 1_000, 10_000, 1 << 24],
@@ -228,7 +231,7 @@ fn limits(limit: Limit) -> &'static [u64] {
 
 /// Returns the four backoff strategies. The separate range for candidates defaults to 15% of the
 /// election timeout, which measured well for round trips of a few milliseconds.
-fn backoffs(settings: &ClusterSettings) -> Vec<Choice> {
+fn backoff_choices(settings: &ClusterSettings) -> Vec<ControlChoice> {
     let timeout = settings.election_timeout;
     let (min_us, max_us) = match settings.options.backoff {
         Backoff::CandidateRange { min_us, max_us } | Backoff::Both { min_us, max_us } => {
@@ -249,8 +252,8 @@ fn backoffs(settings: &ClusterSettings) -> Vec<Choice> {
             t!("controls-backoff-both"),
         ),
     ];
-    let choice = |(backoff, name): (Backoff, &str)| Choice {
-        value: parts(Setting::Backoff(backoff)).1,
+    let choice = |(backoff, name): (Backoff, &str)| ControlChoice {
+        value: name_and_value(Setting::Backoff(backoff)).1,
         name: name.to_owned(),
         effect: Action::Switch(Setting::Backoff(backoff)).into(),
     };

@@ -6,7 +6,7 @@
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{ClientSettings, Run, Scenario, Setting};
 
-use super::{Control, ControlId, Effect};
+use super::{Control, ControlEffect, ControlId};
 
 /// A change to the initial setup of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,7 +24,7 @@ pub enum SetupChange {
         /// The new settings.
         settings: ClientSettings,
         /// The scenario keyword of the changed setting, or empty if its value cannot be typed.
-        word: &'static str,
+        keyword: &'static str,
     },
     /// Sets a Raft option.
     Setting(Setting),
@@ -48,8 +48,8 @@ impl SetupChange {
                 clients.pop();
             }
             SetupChange::Client { id, settings, .. } => {
-                let place = (id as usize).checked_sub(1);
-                if let Some(client) = place.and_then(|place| clients.get_mut(place)) {
+                let index = (id as usize).checked_sub(1);
+                if let Some(client) = index.and_then(|index| clients.get_mut(index)) {
                     *client = settings;
                 }
             }
@@ -60,22 +60,30 @@ impl SetupChange {
     }
 
     /// Returns this change with its value replaced by one that the user typed.
-    pub(super) fn typed(self, value: &str) -> Result<SetupChange, ParseError> {
+    pub(super) fn with_typed_value(self, value: &str) -> Result<SetupChange, ParseError> {
         let read = |line: String| Scenario::parse(&(line + "\n")).map(|read| read.cluster);
         Ok(match self {
             SetupChange::Servers(_) => {
                 SetupChange::Servers(read(format!("servers {value}"))?.servers)
             }
-            SetupChange::Client { id, settings, word } => {
-                let said = settings.to_string();
-                let mut words: Vec<&str> = said.split(' ').collect();
-                match words.iter().position(|other| *other == word) {
-                    Some(place) if place + 1 < words.len() => words[place + 1] = value,
-                    _ => words.extend([word, value]),
+            SetupChange::Client {
+                id,
+                settings,
+                keyword,
+            } => {
+                let text = settings.to_string();
+                let mut words: Vec<&str> = text.split(' ').collect();
+                match words.iter().position(|other| *other == keyword) {
+                    Some(index) if index + 1 < words.len() => words[index + 1] = value,
+                    _ => words.extend([keyword, value]),
                 }
                 let cluster = read(format!("client {}", words.join(" ")))?;
                 let settings = cluster.clients.first().copied().unwrap_or(settings);
-                SetupChange::Client { id, settings, word }
+                SetupChange::Client {
+                    id,
+                    settings,
+                    keyword,
+                }
             }
             other => other,
         })
@@ -85,12 +93,12 @@ impl SetupChange {
 /// Returns the controls for the number of servers and clients.
 pub(super) fn controls(run: &Run) -> Vec<Control> {
     let cluster = &run.scenario().cluster;
-    let now = cluster.servers.to_string();
+    let current = cluster.servers.to_string();
     let steps = [1, 2, 3, 4, 5, 6, 7, 9, 11, 15, 25];
-    let servers = |servers| Effect::Restart(SetupChange::Servers(servers));
-    let button = |id, change| Control::button(id, Effect::Restart(change));
+    let servers = |servers| ControlEffect::Restart(SetupChange::Servers(servers));
+    let button = |id, change| Control::button(id, ControlEffect::Restart(change));
     let mut controls = vec![
-        Control::slider(ControlId::Servers, now, &steps, servers),
+        Control::slider(ControlId::Servers, current, &steps, servers),
         button(ControlId::AddClient, SetupChange::AddClient),
     ];
     if !cluster.clients.is_empty() {

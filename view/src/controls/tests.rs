@@ -12,29 +12,35 @@ const SERVER: Selection = Selection::Server(ServerId(1));
 const LINK: Selection = Selection::Link(ServerId(1), ServerId(2));
 
 /// Returns the controls of every possible selection, and those of the Raft options.
-fn offered(run: &Run) -> Vec<Control> {
+fn all_controls(run: &Run) -> Vec<Control> {
     let world = run.world();
     let mut selections = vec![Selection::Nothing, Selection::Cluster, LINK];
-    selections.extend(ids(world).map(Selection::Server));
-    selections.extend(world.flights().map(|flight| Selection::Message(flight.id)));
+    selections.extend(server_ids(world).map(Selection::Server));
+    selections.extend(
+        world
+            .in_flight_messages()
+            .map(|flight| Selection::Message(flight.id)),
+    );
     selections.extend((0..world.clients().len() as u32).map(Selection::Client));
     let groups = selections.into_iter().flat_map(|selection| {
-        let scopes = SCOPES.into_iter();
+        let scopes = LINK_SCOPES.into_iter();
         scopes.flat_map(move |scope| controls(run, selection, scope))
     });
     let all = groups.flat_map(|group| group.controls);
-    all.chain(of_options(run)).collect()
+    all.chain(option_controls(run)).collect()
 }
 
-fn of_options(run: &Run) -> Vec<Control> {
+fn option_controls(run: &Run) -> Vec<Control> {
     let groups = options(run.world()).into_iter();
     let views = groups.flat_map(|(_, views)| views);
     views.map(|view| view.control).collect()
 }
 
-fn effects(control: &Control) -> Vec<Effect> {
+fn effects(control: &Control) -> Vec<ControlEffect> {
     match &control.input {
-        Input::Button(effect) | Input::Checkbox { toggle: effect, .. } => vec![effect.clone()],
+        ControlInput::Button(effect) | ControlInput::Checkbox { toggle: effect, .. } => {
+            vec![effect.clone()]
+        }
         _ => {
             let choices = control.choices().iter();
             choices.map(|choice| choice.effect.clone()).collect()
@@ -43,7 +49,7 @@ fn effects(control: &Control) -> Vec<Effect> {
 }
 
 /// Returns runs that, between them, offer every control.
-fn clusters() -> Vec<Run> {
+fn sample_runs() -> Vec<Run> {
     let text =
         "servers 5\nmembers 1 2 3 4\nseed 3\nclient pause 20ms\nclient every 50ms reads 50%\n";
     [
@@ -63,7 +69,11 @@ fn clusters() -> Vec<Run> {
         act(&mut run, actions);
         let until = raftworks_sim::Time(run.world().now().0 + 400_000);
         run.seek_time(until);
-        let first = run.world().flights().next().map(|flight| flight.id);
+        let first = run
+            .world()
+            .in_flight_messages()
+            .next()
+            .map(|flight| flight.id);
         if let Some(first) = first {
             let now = run.world().now();
             run.act(now, Action::Hold(first));
@@ -82,8 +92,8 @@ fn act(run: &mut Run, lines: &str) {
 }
 
 /// Applies a control's effect at the current time.
-fn perform(run: &mut Run, effect: Effect) {
-    let Effect::Act(actions) = effect else {
+fn perform(run: &mut Run, effect: ControlEffect) {
+    let ControlEffect::Act(actions) = effect else {
         panic!("{effect:?}")
     };
     for action in actions {
@@ -93,13 +103,13 @@ fn perform(run: &mut Run, effect: Effect) {
 }
 
 #[test]
-fn every_control_is_offered_and_what_it_does_can_be_shared() {
+fn every_control_is_offered_and_its_effect_round_trips_as_text() {
     let mut keys = BTreeSet::new();
-    for run in clusters() {
-        for control in offered(&run) {
+    for run in sample_runs() {
+        for control in all_controls(&run) {
             for effect in effects(&control) {
                 match effect {
-                    Effect::Act(actions) => {
+                    ControlEffect::Act(actions) => {
                         for action in actions {
                             let read = parse_action(&action.to_string());
                             assert_eq!(read, Ok(action), "{}", control.key);
@@ -107,8 +117,8 @@ fn every_control_is_offered_and_what_it_does_can_be_shared() {
                     }
                     // May fail, because the scenario can list more members than the new server
                     // count.
-                    Effect::Restart(SetupChange::Servers(_)) => {}
-                    Effect::Restart(change) => {
+                    ControlEffect::Restart(SetupChange::Servers(_)) => {}
+                    ControlEffect::Restart(change) => {
                         let changed = change.apply(run.scenario());
                         assert!(changed.is_ok(), "{}: {changed:?}", control.key);
                     }
@@ -130,15 +140,18 @@ fn every_control_is_offered_and_what_it_does_can_be_shared() {
 }
 
 #[test]
-fn what_is_typed_is_what_is_chosen() {
+fn typed_value_has_the_same_effect_as_the_preset() {
     let mut typed = 0;
-    for control in clusters().iter().flat_map(offered) {
-        if !matches!(control.input, Input::Field(_) | Input::Slider { .. }) {
+    for control in sample_runs().iter().flat_map(all_controls) {
+        if !matches!(
+            control.input,
+            ControlInput::Field(_) | ControlInput::Slider { .. }
+        ) {
             continue;
         }
         let choices = control.choices();
         for choice in choices {
-            let read = choices[0].typed(&choice.value);
+            let read = choices[0].effect_of_typed(&choice.value);
             assert_eq!(read, Ok(choice.effect.clone()), "{}", control.key);
             typed += 1;
         }
@@ -147,7 +160,7 @@ fn what_is_typed_is_what_is_chosen() {
     assert!(typed > 1_000, "{typed}");
 }
 
-fn control(run: &Run, selection: Selection, scope: Scope, id: ControlId) -> Control {
+fn control(run: &Run, selection: Selection, scope: LinkScope, id: ControlId) -> Control {
     let groups = controls(run, selection, scope);
     let mut all = groups.into_iter().flat_map(|group| group.controls);
     let found = all.find(|control| control.key == id.key());
@@ -156,7 +169,9 @@ fn control(run: &Run, selection: Selection, scope: Scope, id: ControlId) -> Cont
 
 fn now(control: &Control) -> &str {
     match &control.input {
-        Input::Slider { now, .. } | Input::Select { now, .. } => now,
+        ControlInput::Slider { current: now, .. } | ControlInput::Select { current: now, .. } => {
+            now
+        }
         other => panic!("{other:?}"),
     }
 }
@@ -169,25 +184,25 @@ fn run_after(lines: &str) -> Run {
 
 /// Covers links in each scope, a single server and the whole cluster.
 #[test]
-fn a_control_shows_what_was_chosen() {
+fn control_shows_the_chosen_value() {
     let one = Selection::Server(ServerId(2));
     let all = Selection::Cluster;
     for (selection, scope, id, value) in [
-        (LINK, Scope::There, ControlId::Loss, "30%"),
-        (LINK, Scope::Back, ControlId::Latency, "32ms..48ms"),
-        (LINK, Scope::Both, ControlId::Stragglers, "5% 1s"),
-        (LINK, Scope::All, ControlId::Bandwidth, "20000"),
-        (LINK, Scope::There, ControlId::Jitter, "5ms"),
-        (LINK, Scope::There, ControlId::Capacity, "5"),
-        (LINK, Scope::There, ControlId::Corrupt, "10%"),
-        (LINK, Scope::There, ControlId::Repeat, "100%"),
-        (all, Scope::There, ControlId::Latency, "64ms..96ms"),
-        (all, Scope::There, ControlId::DiskState, "stuck"),
-        (one, Scope::There, ControlId::DiskTakes, "20ms~80ms"),
-        (one, Scope::There, ControlId::DiskState, "rotten"),
-        (one, Scope::There, ControlId::Slow, "5ms"),
-        (one, Scope::There, ControlId::ClockRate, "99%"),
-        (one, Scope::There, ControlId::Priority, "3"),
+        (LINK, LinkScope::Forward, ControlId::Loss, "30%"),
+        (LINK, LinkScope::Reverse, ControlId::Latency, "32ms..48ms"),
+        (LINK, LinkScope::Both, ControlId::Stragglers, "5% 1s"),
+        (LINK, LinkScope::All, ControlId::Bandwidth, "20000"),
+        (LINK, LinkScope::Forward, ControlId::Jitter, "5ms"),
+        (LINK, LinkScope::Forward, ControlId::Capacity, "5"),
+        (LINK, LinkScope::Forward, ControlId::Corrupt, "10%"),
+        (LINK, LinkScope::Forward, ControlId::Repeat, "100%"),
+        (all, LinkScope::Forward, ControlId::Latency, "64ms..96ms"),
+        (all, LinkScope::Forward, ControlId::DiskState, "stuck"),
+        (one, LinkScope::Forward, ControlId::DiskTakes, "20ms~80ms"),
+        (one, LinkScope::Forward, ControlId::DiskState, "rotten"),
+        (one, LinkScope::Forward, ControlId::Slow, "5ms"),
+        (one, LinkScope::Forward, ControlId::ClockRate, "99%"),
+        (one, LinkScope::Forward, ControlId::Priority, "3"),
     ] {
         let mut run = run_after("");
         let before = control(&run, selection, scope, id);
@@ -200,34 +215,39 @@ fn a_control_shows_what_was_chosen() {
 }
 
 #[test]
-fn what_is_not_the_same_everywhere_is_said_to_differ() {
+fn differing_values_are_shown_as_mixed() {
     let run = run_after("set 1 -> 2 loss 10%");
-    let both = control(&run, LINK, Scope::Both, ControlId::Loss);
+    let both = control(&run, LINK, LinkScope::Both, ControlId::Loss);
     assert_eq!(now(&both), MIXED);
     // The hint is computed from the worst link.
-    let Some(Consequence::Missing { one_ppm, .. }) = both.consequence else {
+    let Some(Consequence::HeartbeatLoss { one_ppm, .. }) = both.consequence else {
         panic!("{:?}", both.consequence)
     };
     assert_eq!(one_ppm, 100_000);
-    let one = control(&run, LINK, Scope::There, ControlId::Loss);
+    let one = control(&run, LINK, LinkScope::Forward, ControlId::Loss);
     assert_eq!(now(&one), "10%");
     let run = run_after("disk 2 full");
-    let disks = control(&run, Selection::Cluster, Scope::There, ControlId::DiskState);
+    let disks = control(
+        &run,
+        Selection::Cluster,
+        LinkScope::Forward,
+        ControlId::DiskState,
+    );
     assert_eq!(now(&disks), MIXED);
 }
 
 /// Switching the distribution keeps the midpoint, and the slider presets follow the new
 /// distribution.
 #[test]
-fn latencies_follow_the_model_that_was_chosen() {
+fn latency_presets_follow_the_chosen_distribution() {
     let mut run = run_after("");
-    let model = control(&run, LINK, Scope::There, ControlId::LatencyModel);
+    let model = control(&run, LINK, LinkScope::Forward, ControlId::LatencyModel);
     assert_eq!(now(&model), "8ms..12ms");
     let values = model.choices().iter().map(|choice| choice.value.as_str());
     let values: Vec<&str> = values.collect();
     assert_eq!(values, ["10ms", "8ms..12ms", "5ms~15ms"]);
     perform(&mut run, model.choices()[0].effect.clone());
-    let latency = control(&run, LINK, Scope::There, ControlId::Latency);
+    let latency = control(&run, LINK, LinkScope::Forward, ControlId::Latency);
     assert_eq!(now(&latency), "10ms");
     let steps = latency.choices().iter();
     let mut of_this_model = steps.filter(|choice| choice.value == "40ms");
@@ -235,10 +255,10 @@ fn latencies_follow_the_model_that_was_chosen() {
 }
 
 #[test]
-fn timers_end_together_or_apart() {
+fn election_timers_can_be_synchronized_and_staggered() {
     let deadlines = |id: ControlId| {
         let mut run = run_of("servers 5\nseed 2\n", 50_000);
-        let control = control(&run, Selection::Cluster, Scope::There, id);
+        let control = control(&run, Selection::Cluster, LinkScope::Forward, id);
         for effect in effects(&control) {
             perform(&mut run, effect);
         }
@@ -260,7 +280,7 @@ fn timers_end_together_or_apart() {
 
 /// Covers both preset and typed values.
 #[test]
-fn clients_and_servers_are_others_from_the_start() {
+fn setup_controls_change_the_scenario() {
     let mut run = run_of("servers 3\nseed 7\nclient pause 20ms\n", 0);
     for (client, id, value) in [
         (None, ControlId::Servers, "5"),
@@ -276,12 +296,12 @@ fn clients_and_servers_are_others_from_the_start() {
         (Some(1), ControlId::ClientPause, "5ms"),
     ] {
         let selection = client.map_or(Selection::Cluster, Selection::Client);
-        let control = control(&run, selection, Scope::There, id);
-        let Ok(Effect::Restart(change)) = control.effect_of(value) else {
+        let control = control(&run, selection, LinkScope::Forward, id);
+        let Ok(ControlEffect::Restart(change)) = control.effect_of(value) else {
             panic!("{id:?}")
         };
         let changed = change.apply(run.scenario()).unwrap();
-        run = Run::new(std::sync::Arc::new(changed), 7).with_outline();
+        run = Run::new(std::sync::Arc::new(changed), 7).with_event_index();
     }
     let cluster = &run.scenario().cluster;
     let clients: Vec<String> = cluster.clients.iter().map(ToString::to_string).collect();
@@ -298,99 +318,102 @@ fn clients_and_servers_are_others_from_the_start() {
     assert!(changed.cluster.options.pre_vote);
 }
 
-fn said(lines: &str, selection: Selection, id: ControlId) -> (Consequence, String) {
-    let control = control(&run_after(lines), selection, Scope::There, id);
+fn consequence_after(lines: &str, selection: Selection, id: ControlId) -> (Consequence, String) {
+    let control = control(&run_after(lines), selection, LinkScope::Forward, id);
     let consequence = control.consequence.unwrap();
     (consequence, crate::words::consequence(&consequence))
 }
 
 #[test]
-fn each_control_of_a_link_says_what_follows_and_warns_in_time() {
-    let (says, text) = said("", LINK, ControlId::Latency);
+fn link_controls_have_hints_and_warnings() {
+    let (hint, text) = consequence_after("", LINK, ControlId::Latency);
     let round_trip = Consequence::RoundTrip {
         us: 26_000,
-        shortest_us: 150_000,
+        min_timeout_us: 150_000,
     };
-    assert_eq!(says, round_trip);
-    assert!(!says.warns(), "{text}");
+    assert_eq!(hint, round_trip);
+    assert!(!hint.is_warning(), "{text}");
     assert!(text.contains("26 ms") && text.contains("150 ms"), "{text}");
-    let warns = |lines, id| said(lines, LINK, id).0.warns();
+    let warns = |lines, id| consequence_after(lines, LINK, id).0.is_warning();
     assert!(warns("set 1 -> 2 latency 60ms", ControlId::Latency));
     // Three heartbeats of 50 ms fit into 150 ms, so all are lost with probability 0.5³.
-    let (says, text) = said("set 1 -> 2 loss 50%", LINK, ControlId::Loss);
-    let missing = Consequence::Missing {
+    let (hint, text) = consequence_after("set 1 -> 2 loss 50%", LINK, ControlId::Loss);
+    let missing = Consequence::HeartbeatLoss {
         one_ppm: 500_000,
-        fit: 3,
+        heartbeats: 3,
         all_ppm: 125_000,
-        damaged: false,
+        corrupt: false,
     };
-    assert_eq!(says, missing);
-    assert!(says.warns(), "{text}");
+    assert_eq!(hint, missing);
+    assert!(hint.is_warning(), "{text}");
     assert!(text.contains("50 %") && text.contains("12 %"), "{text}");
     assert!(!warns("set 1 -> 2 loss 5%", ControlId::Loss));
     assert!(warns("set 1 -> 2 stragglers 1% 1s", ControlId::Stragglers));
-    let (says, _) = said("set 1 -> 2 bandwidth 2000", LINK, ControlId::Bandwidth);
-    let leaves = Consequence::Leaves {
+    let (hint, _) = consequence_after("set 1 -> 2 bandwidth 2000", LINK, ControlId::Bandwidth);
+    let leaves = Consequence::TransmissionTime {
         us: Some(50_000),
-        shortest_us: 150_000,
+        min_timeout_us: 150_000,
     };
-    assert_eq!(says, leaves);
+    assert_eq!(hint, leaves);
 }
 
 #[test]
-fn each_control_of_a_server_says_what_follows_and_warns_in_time() {
+fn server_controls_have_hints_and_warnings() {
     let slow = "disk 1 takes 100ms..200ms";
-    let (says, _) = said(slow, SERVER, ControlId::DiskTakes);
-    assert!(matches!(says, Consequence::Writes { us: 200_000, .. }));
-    assert!(says.warns());
-    let warns = |lines, id| said(lines, SERVER, id).0.warns();
+    let (hint, _) = consequence_after(slow, SERVER, ControlId::DiskTakes);
+    assert!(matches!(hint, Consequence::DiskLatency { us: 200_000, .. }));
+    assert!(hint.is_warning());
+    let warns = |lines, id| consequence_after(lines, SERVER, id).0.is_warning();
     assert!(!warns("", ControlId::DiskTakes));
     assert!(warns("disk 1 stuck", ControlId::DiskState));
     assert!(warns("slow 1 20ms", ControlId::Slow));
-    let (says, text) = said("clock 1 rate 200%", SERVER, ControlId::ClockRate);
-    let Consequence::Clock { timeout_us, .. } = says else {
-        panic!("{says:?}")
+    let (hint, text) = consequence_after("clock 1 rate 200%", SERVER, ControlId::ClockRate);
+    let Consequence::Clock { timeout_us, .. } = hint else {
+        panic!("{hint:?}")
     };
     assert_eq!(timeout_us, Some(75_000));
-    assert!(says.warns() && text.contains("75 ms"), "{text}");
+    assert!(hint.is_warning() && text.contains("75 ms"), "{text}");
     let drifts = "switch lease drift 1% | clock 1 rate 110%";
-    let (says, text) = said(drifts, SERVER, ControlId::ClockRate);
-    assert!(says.warns(), "{text}");
+    let (hint, text) = consequence_after(drifts, SERVER, ControlId::ClockRate);
+    assert!(hint.is_warning(), "{text}");
     assert!(text.contains("10 %") && text.contains("1 %"), "{text}");
 }
 
 #[test]
-fn each_option_says_what_follows() {
-    let says = |line: &str, key: &str| {
+fn options_have_hints_and_warnings() {
+    let hint = |line: &str, key: &str| {
         let mut run = run_of("servers 3\nseed 1\n", 0);
         act(&mut run, line);
-        let mut all = of_options(&run).into_iter();
+        let mut all = option_controls(&run).into_iter();
         let control = all.find(|control| control.key == key).unwrap();
         control.consequence.unwrap()
     };
     assert_eq!(
-        says("switch heartbeat 40ms", "heartbeat"),
-        Consequence::Fit { fit: 3 }
+        hint("switch heartbeat 40ms", "heartbeat"),
+        Consequence::HeartbeatsPerTimeout { heartbeats: 3 }
     );
-    assert!(says("switch heartbeat 100ms", "heartbeat").warns());
-    let narrow = says("switch election-timeout 150ms..155ms", "election-timeout");
-    assert!(matches!(narrow, Consequence::Spread { times: 0, .. }));
-    assert!(narrow.warns());
-    let short = says("switch election-timeout 51ms..100ms", "election-timeout");
-    assert!(matches!(short, Consequence::RoundTrip { .. }) && short.warns());
-    let lease = says("switch lease drift 50%", "lease");
+    assert!(hint("switch heartbeat 100ms", "heartbeat").is_warning());
+    let narrow = hint("switch election-timeout 150ms..155ms", "election-timeout");
+    assert!(matches!(
+        narrow,
+        Consequence::TimeoutRange { round_trips: 0, .. }
+    ));
+    assert!(narrow.is_warning());
+    let short = hint("switch election-timeout 51ms..100ms", "election-timeout");
+    assert!(matches!(short, Consequence::RoundTrip { .. }) && short.is_warning());
+    let lease = hint("switch lease drift 50%", "lease");
     let Consequence::Lease { us, .. } = lease else {
         panic!("{lease:?}")
     };
     assert_eq!(us, Some(100_000));
-    assert!(!lease.warns());
+    assert!(!lease.is_warning());
     let per_second = 64 * 1_000_000 / 26_000;
     assert_eq!(
-        says("switch batch 1", "batch"),
-        Consequence::Entries { per_second }
+        hint("switch batch 1", "batch"),
+        Consequence::ReplicationThroughput { per_second }
     );
-    assert!(says("switch backoff candidates 5ms..10ms", "backoff").warns());
-    assert!(!says("switch backoff exponential", "backoff").warns());
+    assert!(hint("switch backoff candidates 5ms..10ms", "backoff").is_warning());
+    assert!(!hint("switch backoff exponential", "backoff").is_warning());
 }
 
 /// Options are keyed by their names in the scenario language.
@@ -400,7 +423,7 @@ fn options_show_their_values() {
         "servers 3\noption lease drift 1%\noption limit reads 7\n",
         0,
     );
-    let all = of_options(&run);
+    let all = option_controls(&run);
     for (key, value) in [
         ("lease", "drift 1%"),
         ("limit reads", "7"),
@@ -414,8 +437,8 @@ fn options_show_their_values() {
 }
 
 #[test]
-fn what_follows_is_a_sentence() {
-    for control in clusters().iter().flat_map(offered) {
+fn every_hint_is_a_short_sentence() {
+    for control in sample_runs().iter().flat_map(all_controls) {
         let Some(consequence) = control.consequence else {
             continue;
         };
@@ -425,10 +448,10 @@ fn what_follows_is_a_sentence() {
 }
 
 #[test]
-fn a_value_of_its_own_has_its_place_among_those_offered() {
+fn custom_value_is_inserted_in_order_among_presets() {
     let steps = ["off", "1ms", "5ms", "1s"];
-    let choices = steps.map(|step| Choice::new(step, Effect::Act(Vec::new())));
-    let place = |now: &str| place_among(now, &choices);
+    let choices = steps.map(|step| ControlChoice::new(step, ControlEffect::Act(Vec::new())));
+    let place = |now: &str| slider_values(now, &choices);
     assert_eq!(place("5ms"), (steps.map(str::to_owned).to_vec(), 2));
     assert_eq!(place("7ms").1, 3);
     assert_eq!(place("500us").1, 1);

@@ -3,72 +3,72 @@
 //! Each lane becomes a histogram of event counts, with markers for new leaders, faults and
 //! violations. The number of shapes depends on the width rather than on the length of the run.
 
-use raftworks_sim::{Marks, What};
+use raftworks_sim::{EventFlags, EventTag};
 
-use super::picture::{Paint, Picture, Style};
-use super::{Plot, paint_of};
+use super::picture::{DisplayList, Paint, ShapeStyle};
+use super::{Plot, term_paint};
 
 /// Width of a histogram bin, in pixels.
-const COLUMN: f64 = 2.0;
+const BIN_WIDTH: f64 = 2.0;
 /// Maximum number of events examined. Longer ranges are sampled at a fixed stride.
-const MOST: u64 = 150_000;
+const MAX_SAMPLED_EVENTS: u64 = 150_000;
 
 #[derive(Clone, Copy, Default)]
-struct Column {
+struct Bin {
     events: u32,
     term: u64,
 }
 
-pub(super) fn draw(picture: &mut Picture, plot: &Plot<'_>) {
-    let columns = (plot.width / COLUMN).ceil().max(1.0) as usize;
+pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>) {
+    let columns = (plot.width / BIN_WIDTH).ceil().max(1.0) as usize;
     let lanes: Vec<(usize, f64)> = plot.lanes().collect();
-    let highest = lanes.iter().map(|(lane, _)| lane + 1).max().unwrap_or(0);
-    let mut counts = vec![Column::default(); columns * highest];
-    let mut last_marks = vec![-9.0; highest + 1];
+    let lane_count = lanes.iter().map(|(lane, _)| lane + 1).max().unwrap_or(0);
+    let mut counts = vec![Bin::default(); columns * lane_count];
+    let mut last_marks = vec![-9.0; lane_count + 1];
     let (first, end) = plot.range();
-    let step = (end - first).div_ceil(MOST).max(1);
+    let stride = (end - first).div_ceil(MAX_SAMPLED_EVENTS).max(1);
     let mut number = first;
     while number < end {
-        let Some(brief) = plot.outline.briefs().get(number as usize) else {
+        let Some(summary) = plot.event_index.summaries().get(number as usize) else {
             break;
         };
-        let x = plot.x_at(number, brief.time);
-        let place = (x / COLUMN) as usize;
-        if let Some(lane) = brief.lane()
-            && plot.shows(brief)
-            && lane < highest
-            && place < columns
+        let x = plot.x_at(number, summary.time);
+        let bin_index = (x / BIN_WIDTH) as usize;
+        if let Some(lane) = summary.lane()
+            && plot.shows(summary)
+            && lane < lane_count
+            && bin_index < columns
         {
-            let column = &mut counts[lane * columns + place];
+            let column = &mut counts[lane * columns + bin_index];
             column.events += 1;
-            column.term = column.term.max(brief.term().0);
+            column.term = column.term.max(summary.term().0);
         }
-        draw_mark(picture, plot, brief, x, &mut last_marks);
-        number += step;
+        draw_mark(picture, plot, summary, x, &mut last_marks);
+        number += stride;
     }
-    let most = counts
+    let max_count = counts
         .iter()
         .map(|column| column.events)
         .max()
         .unwrap_or(1)
         .max(1);
     for (lane, y) in lanes {
-        for place in 0..columns {
-            let Column { events, term } = counts[lane * columns + place];
+        for bin_index in 0..columns {
+            let Bin { events, term } = counts[lane * columns + bin_index];
             if events == 0 {
                 continue;
             }
-            let part = (f64::from(events) / f64::from(most)).sqrt();
-            let height = (part * plot.row_height() * 0.62).max(2.0);
+            let fraction = (f64::from(events) / f64::from(max_count)).sqrt();
+            let height = (fraction * plot.row_height() * 0.62).max(2.0);
             let paint = if term == 0 {
                 Paint::Muted
             } else {
-                paint_of(term)
+                term_paint(term)
             };
-            let x = place as f64 * COLUMN;
+            let x = bin_index as f64 * BIN_WIDTH;
             picture.rect(
-                Style::fill(3, paint, 42),
-                [x, y - height / 2.0, COLUMN, height],
+                ShapeStyle::fill(3, paint, 42),
+                [x, y - height / 2.0, BIN_WIDTH, height],
             );
         }
     }
@@ -77,42 +77,47 @@ pub(super) fn draw(picture: &mut Picture, plot: &Plot<'_>) {
 /// Draws a marker if the event is a new leader, a fault, a recovery or a violation. `last` holds
 /// the x coordinate of each lane's previous marker, to avoid overlaps.
 fn draw_mark(
-    picture: &mut Picture,
+    picture: &mut DisplayList,
     plot: &Plot<'_>,
-    brief: &raftworks_sim::Brief,
+    summary: &raftworks_sim::EventSummary,
     x: f64,
     last: &mut [f64],
 ) {
-    let all = last.len() - 1;
-    let place = brief.lane().unwrap_or(all).min(all);
-    let broken = brief.marks.has(Marks::VIOLATION);
-    let stands_out = broken
-        || brief.marks.has(Marks::LEADER)
+    let cluster_slot = last.len() - 1;
+    let slot = summary.lane().unwrap_or(cluster_slot).min(cluster_slot);
+    let is_violation = summary.flags.intersects(EventFlags::VIOLATION);
+    let is_notable = is_violation
+        || summary.flags.intersects(EventFlags::LEADER)
         || matches!(
-            brief.what,
-            What::Crash | What::Restart | What::Cut | What::Heal
+            summary.tag,
+            EventTag::Crash | EventTag::Restart | EventTag::Cut | EventTag::Heal
         );
-    if !stands_out || (x - last[place] < 3.0 && !broken) {
+    if !is_notable || (x - last[slot] < 3.0 && !is_violation) {
         return;
     }
-    last[place] = x;
-    if broken {
+    last[slot] = x;
+    if is_violation {
         picture.line(
-            Style::stroke(6, Paint::Bad, 25, 100),
+            ShapeStyle::stroke(6, Paint::Bad, 25, 100),
             [x, plot.top, x, plot.height],
         );
         return;
     }
-    match brief.lane().and_then(|lane| plot.y_of(lane)) {
-        Some(y) if brief.marks.has(Marks::LEADER) => {
-            picture.dot(Style::fill(5, paint_of(brief.term().0), 100), x, y, 4.5);
+    match summary.lane().and_then(|lane| plot.y_of(lane)) {
+        Some(y) if summary.flags.intersects(EventFlags::LEADER) => {
+            picture.dot(
+                ShapeStyle::fill(5, term_paint(summary.term().0), 100),
+                x,
+                y,
+                4.5,
+            );
         }
         Some(y) => picture.line(
-            Style::stroke(5, Paint::Ink, 20, 100),
+            ShapeStyle::stroke(5, Paint::Ink, 20, 100),
             [x, y - 7.0, x, y + 7.0],
         ),
         None => {
-            let across = Style::stroke(4, Paint::Muted, 12, 80).dashed();
+            let across = ShapeStyle::stroke(4, Paint::Muted, 12, 80).dashed();
             picture.line(across, [x, plot.top, x, plot.height]);
         }
     }

@@ -1,108 +1,116 @@
 //! Background of the sequence diagram: the time axis, the lanes, and each server's role over time.
 
-use raftworks_sim::{Role, Time, Turn};
+use raftworks_sim::{Role, RoleChange, Time};
 
-use super::picture::{Around, Label, Paint, Picture, Style};
+use super::picture::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
 use super::window::axis_step;
-use super::{Chosen, Plot, lane_of, paint_of};
+use super::{Highlight, Plot, lane_of, term_paint};
 use crate::words;
 
-pub(super) fn draw(picture: &mut Picture, plot: &Plot<'_>, chosen: Chosen) {
+pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight) {
     draw_axis(picture, plot);
     for (lane, y) in plot.lanes() {
         let height = plot.row_height();
-        if chosen.lane == Some(lane) {
-            let band = Style::fill(0, Paint::Soft, 100);
+        if highlight.lane == Some(lane) {
+            let band = ShapeStyle::fill(0, Paint::Soft, 100);
             picture.rect(band, [0.0, y - height / 2.0, plot.width, height]);
         }
         picture.line(
-            Style::stroke(1, Paint::Line, 10, 100),
+            ShapeStyle::stroke(1, Paint::Line, 10, 100),
             [0.0, y, plot.width, y],
         );
     }
-    draw_turns(picture, plot);
+    draw_roles(picture, plot);
 }
 
-fn draw_axis(picture: &mut Picture, plot: &Plot<'_>) {
+fn draw_axis(picture: &mut DisplayList, plot: &Plot<'_>) {
     let window = plot.window;
     let step = axis_step(window.span, (plot.width / 90.0).max(2.0));
-    let mut place = (window.from / step).ceil() * step;
-    while place <= window.from + window.span {
-        let x = plot.x_of(place);
+    let mut position = (window.from / step).ceil() * step;
+    while position <= window.from + window.span {
+        let x = plot.x_of(position);
         picture.line(
-            Style::stroke(0, Paint::Line, 10, 60),
+            ShapeStyle::stroke(0, Paint::Line, 10, 60),
             [x, plot.top, x, plot.height],
         );
         let text = if window.compact {
-            words::event_number(place as u64)
+            words::event_number(position as u64)
         } else {
-            words::axis_time(place as u64, step as u64)
+            words::axis_time(position as u64, step as u64)
         };
-        picture.labels.push(Label {
+        picture.labels.push(TextLabel {
             x,
             y: 14.0,
             text,
             paint: Paint::Muted,
             centred: true,
-            around: Around::Nothing,
+            background: LabelBackground::Transparent,
         });
-        place += step;
+        position += step;
     }
 }
 
 /// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
 /// thin for a follower, and dashed while the server is down.
-fn draw_turns(picture: &mut Picture, plot: &Plot<'_>) {
-    let outline = plot.outline;
-    let count = outline.briefs().len() as u64;
-    let last_time = outline.briefs().last().map_or(Time(0), |brief| brief.time);
-    let mut open: Vec<Option<Turn>> = Vec::new();
+fn draw_roles(picture: &mut DisplayList, plot: &Plot<'_>) {
+    let outline = plot.event_index;
+    let count = outline.summaries().len() as u64;
+    let last_time = outline
+        .summaries()
+        .last()
+        .map_or(Time(0), |summary| summary.time);
+    let mut open: Vec<Option<RoleChange>> = Vec::new();
     let end_of_window = plot.window.from + plot.window.span;
-    for turn in outline.turns().iter() {
-        let place = if plot.window.compact {
-            turn.number as f64
+    for change in outline.role_changes().iter() {
+        let position = if plot.window.compact {
+            change.number as f64
         } else {
-            turn.time.0 as f64
+            change.time.0 as f64
         };
-        if place > end_of_window {
+        if position > end_of_window {
             break;
         }
-        let lane = lane_of(turn.server);
+        let lane = lane_of(change.server);
         if open.len() <= lane {
             open.resize(lane + 1, None);
         }
-        if let Some(before) = open[lane].replace(*turn) {
-            draw_turn(picture, plot, &before, plot.x_at(turn.number, turn.time));
+        if let Some(before) = open[lane].replace(*change) {
+            draw_role_span(
+                picture,
+                plot,
+                &before,
+                plot.x_at(change.number, change.time),
+            );
         }
     }
     let end = plot.x_at(count, last_time).min(plot.width);
-    for turn in open.into_iter().flatten() {
-        draw_turn(picture, plot, &turn, end);
+    for change in open.into_iter().flatten() {
+        draw_role_span(picture, plot, &change, end);
     }
 }
 
-fn draw_turn(picture: &mut Picture, plot: &Plot<'_>, turn: &Turn, to: f64) {
+fn draw_role_span(picture: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, to: f64) {
     // The initial role precedes the first event, so it starts at the origin.
-    let begins = turn.time == Time(0) && turn.number == 0;
-    let from = if begins {
+    let is_initial = change.time == Time(0) && change.number == 0;
+    let from = if is_initial {
         plot.x_of(0.0)
     } else {
-        plot.x_at(turn.number, turn.time)
+        plot.x_at(change.number, change.time)
     };
     let (left, right) = (from.max(0.0), to.min(plot.width));
-    let Some(y) = plot.y_of(lane_of(turn.server)) else {
+    let Some(y) = plot.y_of(lane_of(change.server)) else {
         return;
     };
     if right < 0.0 || left >= plot.width || right - left < 0.3 {
         return;
     }
-    let paint = paint_of(turn.term.0);
-    let (height, percent) = match turn.role {
+    let paint = term_paint(change.term.0);
+    let (height, percent) = match change.role {
         None => {
-            let gone = Style::stroke(2, Paint::Surface, 30, 100);
+            let gone = ShapeStyle::stroke(2, Paint::Surface, 30, 100);
             picture.line(gone, [left, y, right, y]);
             picture.line(
-                Style::stroke(3, Paint::Muted, 12, 80).dashed(),
+                ShapeStyle::stroke(3, Paint::Muted, 12, 80).dashed(),
                 [left, y, right, y],
             );
             return;
@@ -111,20 +119,20 @@ fn draw_turn(picture: &mut Picture, plot: &Plot<'_>, turn: &Turn, to: f64) {
         Some(Role::Candidate | Role::PreCandidate) => (5.0, 70),
         Some(Role::Follower) => (2.6, 60),
     };
-    let percent = if turn.paused { percent / 3 } else { percent };
+    let percent = if change.paused { percent / 3 } else { percent };
     picture.rect(
-        Style::fill(2, paint, percent),
+        ShapeStyle::fill(2, paint, percent),
         [left, y - height / 2.0, right - left, height],
     );
     let wide = right - left > 96.0 && plot.row_height() > 26.0;
-    if turn.role == Some(Role::Leader) && wide {
-        picture.labels.push(Label {
+    if change.role == Some(Role::Leader) && wide {
+        picture.labels.push(TextLabel {
             x: left + 6.0,
             y: y - 8.0,
-            text: words::leads(turn.term.0),
+            text: words::leads(change.term.0),
             paint,
             centred: false,
-            around: Around::Ground,
+            background: LabelBackground::Plate,
         });
     }
 }

@@ -16,28 +16,28 @@ pub mod window;
 #[cfg(test)]
 mod tests;
 
-use raftworks_sim::{Brief, Marks, MessageKind, ServerId, What};
+use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, ServerId};
 
-use super::pointed::Pointed;
-use picture::{Paint, Picture, Style};
-pub use plot::{Plot, Spot};
-use window::Window;
+use super::pointed::HoverTarget;
+use picture::{DisplayList, Paint, ShapeStyle};
+pub use plot::{EventGeometry, Plot};
+use window::ViewWindow;
 
 /// All event categories.
-pub const KINDS: [Kind; 7] = [
-    Kind::Votes,
-    Kind::Entries,
-    Kind::Heartbeats,
-    Kind::Snapshots,
-    Kind::Reads,
-    Kind::Clients,
-    Kind::Disks,
+pub const EVENT_CATEGORIES: [EventCategory; 7] = [
+    EventCategory::Votes,
+    EventCategory::Entries,
+    EventCategory::Heartbeats,
+    EventCategory::Snapshots,
+    EventCategory::Reads,
+    EventCategory::Clients,
+    EventCategory::Disks,
 ];
 
 /// A category of events that the user can hide.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u8)]
-pub enum Kind {
+pub enum EventCategory {
     /// Election messages: `RequestVote`, `RequestPreVote`, their replies, and `TimeoutNow`.
     Votes,
     /// `AppendEntries` requests that carry entries, and their replies.
@@ -56,38 +56,38 @@ pub enum Kind {
 
 /// The user's choice of which lanes and events to show.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Choice {
+pub struct DiagramFilter {
     /// Indexes of the hidden lanes.
-    pub hidden: Vec<usize>,
+    pub hidden_lanes: Vec<usize>,
     /// Bit set of the hidden categories, indexed by [`EventCategory`].
-    pub without: u8,
+    pub hidden_categories: u8,
     /// Whether to show only events that involve the selected lane.
-    pub partner: bool,
+    pub selected_lane_only: bool,
 }
 
-impl Choice {
+impl DiagramFilter {
     /// Returns whether events in this category are shown.
-    pub fn shows(&self, kind: Kind) -> bool {
-        self.without & (1 << kind as u8) == 0
+    pub fn shows(&self, category: EventCategory) -> bool {
+        self.hidden_categories & (1 << category as u8) == 0
     }
 
     /// Toggles the visibility of a category.
-    pub fn toggle(&mut self, kind: Kind) {
-        self.without ^= 1 << kind as u8;
+    pub fn toggle(&mut self, category: EventCategory) {
+        self.hidden_categories ^= 1 << category as u8;
     }
 
     /// Toggles the visibility of a lane.
     pub fn toggle_lane(&mut self, lane: usize) {
-        match self.hidden.iter().position(|&hidden| hidden == lane) {
-            Some(place) => drop(self.hidden.remove(place)),
-            None => self.hidden.push(lane),
+        match self.hidden_lanes.iter().position(|&hidden| hidden == lane) {
+            Some(index) => drop(self.hidden_lanes.remove(index)),
+            None => self.hidden_lanes.push(lane),
         }
     }
 }
 
 /// The selected and hovered elements, which the diagram emphasizes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Chosen {
+pub struct Highlight {
     /// The lane of the selected server or client.
     pub lane: Option<usize>,
     /// Lanes at the two ends of the selected link.
@@ -97,12 +97,12 @@ pub struct Chosen {
     /// Index of the event under the pointer.
     pub hover: Option<u64>,
     /// The element hovered in another view.
-    pub pointed: Option<Pointed>,
+    pub external_hover: Option<HoverTarget>,
 }
 
 /// Position of the playhead on both kinds of axis.
 #[derive(Clone, Copy, Debug)]
-pub struct Now {
+pub struct DiagramPlayhead {
     /// Number of events before the playhead.
     pub moment: u64,
     /// Simulated time, in microseconds.
@@ -111,7 +111,7 @@ pub struct Now {
 
 /// A message that is still in flight after the last indexed event.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Underway {
+pub struct InFlightArrow {
     /// Index of the event that sent the message.
     pub cause: u64,
     /// The sender's lane.
@@ -127,41 +127,46 @@ pub struct Underway {
 }
 
 /// Renders the visible part of the run.
-pub fn draw(plot: &Plot<'_>, chosen: Chosen, now: Now, underway: &[Underway]) -> Picture {
-    let mut picture = Picture::new(plot.width, plot.height);
-    lanes::draw(&mut picture, plot, chosen);
+pub fn draw(
+    plot: &Plot<'_>,
+    highlight: Highlight,
+    now: DiagramPlayhead,
+    in_flight: &[InFlightArrow],
+) -> DisplayList {
+    let mut picture = DisplayList::new(plot.width, plot.height);
+    lanes::draw(&mut picture, plot, highlight);
     if plot.is_dense() {
         density::draw(&mut picture, plot);
     } else {
-        events::draw(&mut picture, plot, chosen, now, underway);
+        events::draw(&mut picture, plot, highlight, now, in_flight);
     }
-    draw_now(&mut picture, plot, now);
+    draw_playhead(&mut picture, plot, now);
     picture.finish();
     picture
 }
 
 /// Draws the playhead and dims everything after it.
-fn draw_now(picture: &mut Picture, plot: &Plot<'_>, now: Now) {
-    let x = plot.x_now(now);
+fn draw_playhead(picture: &mut DisplayList, plot: &Plot<'_>, now: DiagramPlayhead) {
+    let x = plot.playhead_x(now);
     if x < plot.width {
         let left = x.max(0.0);
-        let veil = Style::fill(7, Paint::Surface, 60);
+        let overlay = ShapeStyle::fill(7, Paint::Surface, 60);
         picture.rect(
-            veil,
+            overlay,
             [left, plot.top, plot.width - left, plot.height - plot.top],
         );
     }
     if (-1.0..=plot.width + 1.0).contains(&x) {
         picture.line(
-            Style::stroke(8, Paint::Ink, 20, 100),
+            ShapeStyle::stroke(8, Paint::Ink, 20, 100),
             [x, 0.0, x, plot.height],
         );
-        picture.dot(Style::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
+        picture.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
     }
 }
 
 /// Returns the colour of a term. Terms from 1 up cycle through eight colours.
-fn paint_of(term: u64) -> Paint {
+fn term_paint(term: u64) -> Paint {
     match term {
         0 => Paint::Term(0),
         n => Paint::Term(((n - 1) % 8 + 1) as u8),
@@ -170,24 +175,26 @@ fn paint_of(term: u64) -> Paint {
 
 /// Returns the event's category, or `None` if it cannot be hidden. `heartbeat` is called for
 /// `AppendEntries` replies and reports whether the request was a heartbeat.
-fn kind_of(brief: &Brief, heartbeat: impl FnOnce() -> bool) -> Option<Kind> {
-    let Some(message) = brief.message() else {
-        return (brief.what == What::Written && !brief.marks.has(Marks::COMMIT))
-            .then_some(Kind::Disks);
+fn category_of(summary: &EventSummary, heartbeat: impl FnOnce() -> bool) -> Option<EventCategory> {
+    let Some(message) = summary.message() else {
+        return (summary.tag == EventTag::Written && !summary.flags.intersects(EventFlags::COMMIT))
+            .then_some(EventCategory::Disks);
     };
     Some(match message {
         MessageKind::RequestVote
         | MessageKind::RequestVoteReply
         | MessageKind::RequestPreVote
         | MessageKind::RequestPreVoteReply
-        | MessageKind::TimeoutNow => Kind::Votes,
-        MessageKind::AppendEntries if brief.count() > 0 => Kind::Entries,
-        MessageKind::AppendEntries => Kind::Heartbeats,
-        MessageKind::AppendEntriesReply if heartbeat() => Kind::Heartbeats,
-        MessageKind::AppendEntriesReply => Kind::Entries,
-        MessageKind::InstallSnapshot | MessageKind::InstallSnapshotReply => Kind::Snapshots,
-        MessageKind::ReadIndex | MessageKind::ReadIndexReply => Kind::Reads,
-        MessageKind::Request | MessageKind::Response => Kind::Clients,
+        | MessageKind::TimeoutNow => EventCategory::Votes,
+        MessageKind::AppendEntries if summary.count() > 0 => EventCategory::Entries,
+        MessageKind::AppendEntries => EventCategory::Heartbeats,
+        MessageKind::AppendEntriesReply if heartbeat() => EventCategory::Heartbeats,
+        MessageKind::AppendEntriesReply => EventCategory::Entries,
+        MessageKind::InstallSnapshot | MessageKind::InstallSnapshotReply => {
+            EventCategory::Snapshots
+        }
+        MessageKind::ReadIndex | MessageKind::ReadIndexReply => EventCategory::Reads,
+        MessageKind::Request | MessageKind::Response => EventCategory::Clients,
         MessageKind::KeyRequest | MessageKind::KeyReply => return None,
     })
 }
@@ -198,7 +205,7 @@ pub fn lane_of(server: ServerId) -> usize {
 }
 
 /// Returns the end of the run in the window's unit: events or microseconds.
-pub fn end_of(window: &Window, frontier: u64, frontier_us: u64) -> f64 {
+pub fn axis_end(window: &ViewWindow, frontier: u64, frontier_us: u64) -> f64 {
     if window.compact {
         frontier as f64
     } else {

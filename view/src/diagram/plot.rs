@@ -1,25 +1,25 @@
 //! Coordinate mapping and hit testing for the sequence diagram.
 
-use raftworks_sim::{Brief, Outline, Time, What};
+use raftworks_sim::{EventIndex, EventSummary, EventTag, Time};
 
-use super::window::Window;
-use super::{Choice, Kind, Now, kind_of};
+use super::window::ViewWindow;
+use super::{DiagramFilter, DiagramPlayhead, EventCategory, category_of};
 
 /// Look-ahead past the end of the window, in microseconds, for messages that were sent inside it.
-const LONGEST_TRAVEL_US: f64 = 200_000.0;
+const LOOKAHEAD_US: f64 = 200_000.0;
 /// The look-ahead for a compact window, in events.
-const LONGEST_TRAVEL_EVENTS: f64 = 400.0;
+const LOOKAHEAD_EVENTS: f64 = 400.0;
 
 /// Maps the visible part of a run to pixel coordinates.
 pub struct Plot<'a> {
     /// Index of the run's events.
-    pub outline: &'a Outline,
+    pub event_index: &'a EventIndex,
     /// The visible range.
-    pub window: Window,
+    pub window: ViewWindow,
     /// The lanes and events to show.
-    pub choice: &'a Choice,
+    pub filter: &'a DiagramFilter,
     /// The selected lane, used if the filter shows only events that involve it.
-    pub lane: Option<usize>,
+    pub selected_lane: Option<usize>,
     /// Width of the drawing area, in pixels.
     pub width: f64,
     /// Height of the drawing area, in pixels.
@@ -33,7 +33,7 @@ pub struct Plot<'a> {
 
 /// The position of an event in the diagram, in pixels.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Spot {
+pub enum EventGeometry {
     /// A message, drawn as an arrow.
     Arrow {
         /// The point where the message was sent.
@@ -44,31 +44,31 @@ pub enum Spot {
     /// A marker at (x, y) on a single lane.
     Mark(f64, f64),
     /// A cluster-wide event at this x coordinate.
-    All(f64),
+    ClusterWide(f64),
 }
 
 impl<'a> Plot<'a> {
     /// Creates a plot with `lanes` lanes. The visible ones share the height below `top` equally.
     pub fn new(
-        outline: &'a Outline,
-        window: Window,
-        choice: &'a Choice,
+        event_index: &'a EventIndex,
+        window: ViewWindow,
+        filter: &'a DiagramFilter,
         lanes: usize,
         (width, height, top): (f64, f64, f64),
     ) -> Plot<'a> {
         let mut rows = vec![None; lanes];
         let mut shown = 0;
         for (lane, row) in rows.iter_mut().enumerate() {
-            if !choice.hidden.contains(&lane) {
+            if !filter.hidden_lanes.contains(&lane) {
                 *row = Some(shown);
                 shown += 1;
             }
         }
         Plot {
-            outline,
+            event_index,
             window,
-            choice,
-            lane: None,
+            filter,
+            selected_lane: None,
             width,
             height,
             top,
@@ -94,12 +94,12 @@ impl<'a> Plot<'a> {
     }
 
     /// Converts an axis position, in the window's unit, to an x coordinate.
-    pub fn x_of(&self, place: f64) -> f64 {
-        (place - self.window.from) / self.window.span * self.width
+    pub fn x_of(&self, position: f64) -> f64 {
+        (position - self.window.from) / self.window.span * self.width
     }
 
     /// Converts an x coordinate to an axis position, in the window's unit.
-    pub fn place_at(&self, x: f64) -> f64 {
+    pub fn position_at(&self, x: f64) -> f64 {
         self.window.from + x / self.width.max(1.0) * self.window.span
     }
 
@@ -113,7 +113,7 @@ impl<'a> Plot<'a> {
     }
 
     /// Returns the x coordinate of the playhead.
-    pub fn x_now(&self, now: Now) -> f64 {
+    pub fn playhead_x(&self, now: DiagramPlayhead) -> f64 {
         self.x_of(if self.window.compact {
             now.moment as f64
         } else {
@@ -123,29 +123,29 @@ impl<'a> Plot<'a> {
 
     /// Returns the half-open range of event indexes inside the window.
     pub fn range(&self) -> (u64, u64) {
-        let Window { from, span, .. } = self.window;
+        let ViewWindow { from, span, .. } = self.window;
         (self.number_at(from), self.number_at(from + span))
     }
 
     /// Returns [`range`](Self::range) extended by up to 2,000 later events, to include messages
     /// that were sent inside the window but arrive after it.
-    pub fn wide_range(&self) -> (u64, u64) {
-        let Window { from, span, .. } = self.window;
-        let travel = if self.window.compact {
-            LONGEST_TRAVEL_EVENTS
+    pub fn range_with_lookahead(&self) -> (u64, u64) {
+        let ViewWindow { from, span, .. } = self.window;
+        let lookahead = if self.window.compact {
+            LOOKAHEAD_EVENTS
         } else {
-            LONGEST_TRAVEL_US
+            LOOKAHEAD_US
         };
-        let end = self.number_at(from + span + travel);
+        let end = self.number_at(from + span + lookahead);
         (self.number_at(from), end.min(self.range().1 + 2_000))
     }
 
-    fn number_at(&self, place: f64) -> u64 {
-        let place = place.max(0.0) as u64;
+    fn number_at(&self, position: f64) -> u64 {
+        let position = position.max(0.0) as u64;
         if self.window.compact {
-            place.min(self.outline.briefs().len() as u64)
+            position.min(self.event_index.summaries().len() as u64)
         } else {
-            self.outline.moment_at(Time(place))
+            self.event_index.moment_at(Time(position))
         }
     }
 
@@ -156,48 +156,50 @@ impl<'a> Plot<'a> {
     }
 
     /// Returns the event's category, or `None` if it cannot be hidden.
-    pub fn kind(&self, brief: &Brief) -> Option<Kind> {
+    pub fn category(&self, summary: &EventSummary) -> Option<EventCategory> {
         let answers_heartbeat = || {
-            let cause = brief
+            let cause = summary
                 .cause()
-                .and_then(|cause| self.outline.briefs().get(cause as usize));
-            cause.is_some_and(|cause| kind_of(cause, || false) == Some(Kind::Heartbeats))
+                .and_then(|cause| self.event_index.summaries().get(cause as usize));
+            cause.is_some_and(|cause| {
+                category_of(cause, || false) == Some(EventCategory::Heartbeats)
+            })
         };
-        kind_of(brief, answers_heartbeat)
+        category_of(summary, answers_heartbeat)
     }
 
     /// Returns whether the event passes the category and selected-lane filters.
-    pub fn shows(&self, brief: &Brief) -> bool {
-        let kind = self.kind(brief);
-        if kind.is_some_and(|kind| !self.choice.shows(kind)) {
+    pub fn shows(&self, summary: &EventSummary) -> bool {
+        let category = self.category(summary);
+        if category.is_some_and(|category| !self.filter.shows(category)) {
             return false;
         }
-        let mine = |lane: Option<usize>| lane.is_some() && lane == self.lane;
-        !self.choice.partner
-            || self.lane.is_none()
-            || brief.lane().is_none()
-            || mine(brief.lane())
-            || mine(brief.other())
+        let is_selected = |lane: Option<usize>| lane.is_some() && lane == self.selected_lane;
+        !self.filter.selected_lane_only
+            || self.selected_lane.is_none()
+            || summary.lane().is_none()
+            || is_selected(summary.lane())
+            || is_selected(summary.sender_lane())
     }
 
     /// Returns the event's geometry, or `None` if one of its lanes is hidden.
-    pub fn spot(&self, number: u64, brief: &Brief) -> Option<Spot> {
-        let x = self.x_at(number, brief.time);
-        let Some(lane) = brief.lane() else {
-            return Some(Spot::All(x));
+    pub fn geometry(&self, number: u64, summary: &EventSummary) -> Option<EventGeometry> {
+        let x = self.x_at(number, summary.time);
+        let Some(lane) = summary.lane() else {
+            return Some(EventGeometry::ClusterWide(x));
         };
         let y = self.y_of(lane)?;
-        let (Some(other), Some(cause)) = (brief.other(), brief.cause()) else {
-            return Some(Spot::Mark(x, y));
+        let (Some(other), Some(cause)) = (summary.sender_lane(), summary.cause()) else {
+            return Some(EventGeometry::Mark(x, y));
         };
-        let left = self.outline.briefs().get(cause as usize)?;
-        let from = (self.x_at(cause, left.time), self.y_of(other)?);
+        let send_event = self.event_index.summaries().get(cause as usize)?;
+        let from = (self.x_at(cause, send_event.time), self.y_of(other)?);
         // A lost message ends halfway between the lanes.
-        let to = match brief.what {
-            What::Lost => (x, f64::midpoint(from.1, y)),
+        let to = match summary.tag {
+            EventTag::Lost => (x, f64::midpoint(from.1, y)),
             _ => (x, y),
         };
-        Some(Spot::Arrow { from, to })
+        Some(EventGeometry::Arrow { from, to })
     }
 
     /// Returns the index of the visible event nearest to (`x`, `y`), within `reach` pixels.
@@ -205,23 +207,27 @@ impl<'a> Plot<'a> {
     /// In a dense plot, returns the last event at or before `x`, ignoring `y` and `reach`.
     pub fn nearest(&self, x: f64, y: f64, reach: f64) -> Option<u64> {
         if self.is_dense() {
-            let place = self.place_at(x).max(0.0);
-            let number = self.number_at(place).saturating_sub(1);
-            return self.outline.briefs().get(number as usize).map(|_| number);
+            let position = self.position_at(x).max(0.0);
+            let number = self.number_at(position).saturating_sub(1);
+            return self
+                .event_index
+                .summaries()
+                .get(number as usize)
+                .map(|_| number);
         }
-        let (first, end) = self.wide_range();
+        let (first, end) = self.range_with_lookahead();
         let mut best: Option<(f64, u64)> = None;
         for number in first..end {
-            let Some(brief) = self.outline.briefs().get(number as usize) else {
+            let Some(summary) = self.event_index.summaries().get(number as usize) else {
                 break;
             };
-            if !self.shows(brief) {
+            if !self.shows(summary) {
                 continue;
             }
-            let Some(spot) = self.spot(number, brief) else {
+            let Some(geometry) = self.geometry(number, summary) else {
                 continue;
             };
-            let distance = distance(spot, x, y);
+            let distance = distance(geometry, x, y);
             if distance <= reach && best.is_none_or(|(nearest, _)| distance < nearest) {
                 best = Some((distance, number));
             }
@@ -232,17 +238,17 @@ impl<'a> Plot<'a> {
 
 /// Returns the distance from a point to an event. Markers get a small bonus, so that they win over
 /// arrows that pass through them.
-fn distance(spot: Spot, x: f64, y: f64) -> f64 {
-    let apart = |(a, b): (f64, f64)| ((a - x) * (a - x) + (b - y) * (b - y)).sqrt();
-    match spot {
-        Spot::Mark(a, b) => (apart((a, b)) - 2.0).max(0.0),
-        Spot::All(a) => (a - x).abs() + 2.0,
-        Spot::Arrow { from, to } => {
+fn distance(geometry: EventGeometry, x: f64, y: f64) -> f64 {
+    let distance_to = |(a, b): (f64, f64)| ((a - x) * (a - x) + (b - y) * (b - y)).sqrt();
+    match geometry {
+        EventGeometry::Mark(a, b) => (distance_to((a, b)) - 2.0).max(0.0),
+        EventGeometry::ClusterWide(a) => (a - x).abs() + 2.0,
+        EventGeometry::Arrow { from, to } => {
             let (dx, dy) = (to.0 - from.0, to.1 - from.1);
             let length = (dx * dx + dy * dy).max(1e-9);
             let along = ((x - from.0) * dx + (y - from.1) * dy) / length;
             let along = along.clamp(0.0, 1.0);
-            apart((from.0 + dx * along, from.1 + dy * along))
+            distance_to((from.0 + dx * along, from.1 + dy * along))
         }
     }
 }

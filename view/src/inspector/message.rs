@@ -1,13 +1,13 @@
 //! Inspector fields of an in-flight message, named as in the Raft paper.
 
-use raftworks_sim::{Body, Command, Flight, Invocation, Packet};
+use raftworks_sim::{Body, Command, InFlightMessage, Invocation, Packet};
 
-use super::{Field, InspectorView, field};
+use super::{InspectorField, InspectorView, field};
 use crate::i18n;
 use crate::t;
 use crate::words;
 
-pub(super) fn message(flight: &Flight, now_us: u64) -> InspectorView {
+pub(super) fn message(flight: &InFlightMessage, now_us: u64) -> InspectorView {
     let id = flight.id;
     let mut fields = vec![
         field(t!("inspector-from"), &words::address(id.from)),
@@ -37,28 +37,31 @@ pub(super) fn message(flight: &Flight, now_us: u64) -> InspectorView {
             fields.push(field(t!("inspector-sequence"), &response.sequence));
             fields.push(field(
                 t!("inspector-answer"),
-                &words::answer_name(&response.answer),
+                &words::answer_name(&response.body),
             ));
         }
         Packet::Key { .. } => {}
     }
-    let travel = flight.arrives_at.0.saturating_sub(flight.sent_at.0);
-    let gone = now_us.min(flight.held_at.map_or(now_us, |at| at.0));
-    let gone = gone.saturating_sub(flight.sent_at.0).min(travel);
+    let transit_us = flight.arrives_at.0.saturating_sub(flight.sent_at.0);
+    let elapsed_us = now_us.min(flight.held_at.map_or(now_us, |at| at.0));
+    let elapsed_us = elapsed_us.saturating_sub(flight.sent_at.0).min(transit_us);
     fields.push(field(
         t!("inspector-sent-at"),
         &i18n::time(flight.sent_at.0),
     ));
-    let part = gone * 10 / travel.max(1) * 10;
+    let part = elapsed_us * 10 / transit_us.max(1) * 10;
     fields.push(field(
         t!("inspector-travels"),
         &t!(
             "inspector-percent-done",
-            duration = i18n::span(travel),
+            duration = i18n::span(transit_us),
             percent = part
         ),
     ));
-    fields.push(field(t!("inspector-fate"), &words::fate_name(flight.fate)));
+    fields.push(field(
+        t!("inspector-fate"),
+        &words::fate_name(flight.outcome),
+    ));
     if let Some(original) = flight.copy_of {
         fields.push(field(
             t!("inspector-copy-of"),
@@ -77,7 +80,7 @@ pub(super) fn message(flight: &Flight, now_us: u64) -> InspectorView {
     }
 }
 
-fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
+fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
     match body {
         Body::RequestVote {
             last,
@@ -110,11 +113,11 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
                 .map(|entry| words::payload(&entry.payload))
                 .collect();
             let more = if entries.len() > 4 { ", …" } else { "" };
-            let what = match entries.len() {
+            let description = match entries.len() {
                 0 => t!("inspector-no-entries").to_owned(),
                 n => format!("{n}: {}{more}", list.join(", ")),
             };
-            fields.push(field(t!("inspector-entries"), &what));
+            fields.push(field(t!("inspector-entries"), &description));
             fields.push(field("leaderCommit", &commit));
             fields.push(field(t!("inspector-round"), &round.0));
         }
@@ -141,12 +144,12 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
             let position = t!("inspector-of-term", index = hint.index, term = hint.term);
             fields.push(field(t!("inspector-hint"), &position));
         }
-        other => duty_fields(other, fields),
+        other => extension_fields(other, fields),
     }
 }
 
 /// Appends the fields of pre-vote, snapshot and read-index messages.
-fn duty_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
+fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
     match body {
         Body::RequestPreVote { term, last, .. } => {
             fields.push(field("nextTerm", &term));

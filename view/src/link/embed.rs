@@ -6,21 +6,22 @@ use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 
 use super::{
-    Link, LinkError, Pairs, Source, Wanted, decode, number, pairs, shorten, source, value,
+    ExpectedValue, LinkError, Pairs, ScenarioSource, ShareLink, decode, number, pairs, shorten,
+    source, value,
 };
 use crate::embedding::{
-    CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption_with_pauses,
+    CONTROLS, Clip, EmbedControls, EmbedView, Embedding, VIEWS, find, seek_caption_with_pauses,
     without_pauses,
 };
 use crate::{i18n, pace};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Embed {
+pub struct EmbedSettings {
     /// The scenario.
-    pub source: Source,
+    pub source: ScenarioSource,
     /// The position and actions of a share link.
-    pub link: Option<Link>,
+    pub link: Option<ShareLink>,
     /// A seed that overrides the scenario's.
     pub seed: Option<u64>,
     /// Start time.
@@ -41,7 +42,7 @@ pub struct Embed {
     pub embedding: Embedding,
 }
 
-impl Embed {
+impl EmbedSettings {
     /// Returns the range to which playback is limited.
     pub fn clip(&self) -> Clip {
         Clip {
@@ -54,7 +55,7 @@ impl Embed {
 
 /// Parses the URL of an embed. Scenario text and share links go in the fragment, which browsers
 /// do not send to the server.
-pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
+pub fn decode_embed(query: &str, fragment: &str) -> Result<EmbedSettings, LinkError> {
     without_pauses(decode_embed_with_pauses(query, fragment, async || {}))
 }
 
@@ -64,7 +65,7 @@ pub async fn decode_embed_with_pauses(
     query: &str,
     fragment: &str,
     mut pause: impl AsyncFnMut(),
-) -> Result<Embed, LinkError> {
+) -> Result<EmbedSettings, LinkError> {
     let mut pairs = pairs(query.trim_start_matches('?'))?;
     pairs.extend(super::pairs(fragment.trim_start_matches('#'))?);
     let link = match value(&pairs, "v") {
@@ -73,7 +74,8 @@ pub async fn decode_embed_with_pauses(
     };
     let (source, scenario) = source(&pairs)?;
     let scenario = Arc::new(scenario);
-    let has_worlds = scenario.cluster.application.is_some() && value(&pairs, "views").is_none();
+    let shows_crdt_view =
+        scenario.cluster.application.is_some() && value(&pairs, "views").is_none();
     let seed = number(&pairs, "seed", u64::MAX)?;
     let mut run = match &link {
         Some(link) => Run::replay(Arc::clone(&scenario), link.seed, link.actions.clone()),
@@ -92,21 +94,35 @@ pub async fn decode_embed_with_pauses(
     };
     if let Some(end) = end.filter(|end| end.0 <= initial_us) {
         let found = value(&pairs, "end").map_or_else(|| i18n::time(end.0), str::to_owned);
-        return Err(bad("end", &found, Wanted::TimeAfter(initial_us)));
+        return Err(bad_parameter(
+            "end",
+            &found,
+            ExpectedValue::TimeAfter(initial_us),
+        ));
     }
     let speed = match value(&pairs, "speed") {
-        None if has_worlds => pace::clamp_speed(pace::application_speed(&scenario)),
+        None if shows_crdt_view => pace::clamp_speed(pace::application_speed(&scenario)),
         None => pace::DEFAULT_SPEED,
-        Some(text) => match thousandths(text) {
+        Some(text) => match parse_thousandths(text) {
             Some(speed) if speed > 0 => pace::clamp_speed(f64::from(speed) / 1000.0),
-            _ => return Err(bad("speed", text, Wanted::NumberLike("0.05"))),
+            _ => {
+                return Err(bad_parameter(
+                    "speed",
+                    text,
+                    ExpectedValue::NumberLike("0.05"),
+                ));
+            }
         },
     };
     let is_theme = |found: &str| matches!(found, "light" | "dark" | "auto");
     if let Some(found) = value(&pairs, "theme").filter(|found| !is_theme(found)) {
-        return Err(bad("theme", found, Wanted::OneOf("light, dark, auto")));
+        return Err(bad_parameter(
+            "theme",
+            found,
+            ExpectedValue::OneOf("light, dark, auto"),
+        ));
     }
-    Ok(Embed {
+    Ok(EmbedSettings {
         source,
         link,
         start,
@@ -120,8 +136,8 @@ pub async fn decode_embed_with_pauses(
             .filter(|theme| *theme != "auto")
             .map(str::to_owned),
         embedding: Embedding {
-            views: if has_worlds {
-                vec![View::Worlds]
+            views: if shows_crdt_view {
+                vec![EmbedView::Worlds]
             } else {
                 views(&pairs)?
             },
@@ -144,7 +160,7 @@ async fn position(
         return Ok(Some((time, None)));
     }
     let time = seek_caption_with_pauses(run, text, pause).await;
-    let time = time.ok_or_else(|| bad(name, text, Wanted::TimeOrCaption))?;
+    let time = time.ok_or_else(|| bad_parameter(name, text, ExpectedValue::TimeOrCaption))?;
     Ok(Some((time, Some(run.moment()))))
 }
 
@@ -152,8 +168,8 @@ fn flag(pairs: &Pairs, name: &str) -> Option<bool> {
     value(pairs, name).map(|text| !matches!(text, "0" | "false" | "no"))
 }
 
-fn bad(name: &str, found: &str, expected: Wanted) -> LinkError {
-    LinkError::BadPart {
+fn bad_parameter(name: &str, found: &str, expected: ExpectedValue) -> LinkError {
+    LinkError::BadParameter {
         name: name.to_owned(),
         found: shorten(found),
         expected,
@@ -161,30 +177,30 @@ fn bad(name: &str, found: &str, expected: Wanted) -> LinkError {
 }
 
 /// Parses a space-separated list of views.
-fn views(pairs: &Pairs) -> Result<Vec<View>, LinkError> {
+fn views(pairs: &Pairs) -> Result<Vec<EmbedView>, LinkError> {
     let Some(text) = value(pairs, "views") else {
         return Ok(Embedding::default().views);
     };
-    let known = Wanted::OneOf("picture, logs, sequence, requests");
-    let one = |name| find(&VIEWS, name).ok_or_else(|| bad("views", name, known));
-    let mut views: Vec<View> = text.split_whitespace().map(one).collect::<Result<_, _>>()?;
+    let known = ExpectedValue::OneOf("picture, logs, sequence, requests");
+    let one = |name| find(&VIEWS, name).ok_or_else(|| bad_parameter("views", name, known));
+    let mut views: Vec<EmbedView> = text.split_whitespace().map(one).collect::<Result<_, _>>()?;
     views.dedup();
     if views.is_empty() {
-        return Err(bad("views", text, known));
+        return Err(bad_parameter("views", text, known));
     }
     Ok(views)
 }
 
-fn controls(pairs: &Pairs) -> Result<Controls, LinkError> {
+fn controls(pairs: &Pairs) -> Result<EmbedControls, LinkError> {
     let Some(name) = value(pairs, "controls") else {
-        return Ok(Controls::default());
+        return Ok(EmbedControls::default());
     };
     let found = find(&CONTROLS, name);
-    found.ok_or_else(|| bad("controls", name, Wanted::OneOf("full, basic, none")))
+    found.ok_or_else(|| bad_parameter("controls", name, ExpectedValue::OneOf("full, basic, none")))
 }
 
 /// Parses a decimal number with at most three decimal places.
-fn thousandths(text: &str) -> Option<u32> {
+fn parse_thousandths(text: &str) -> Option<u32> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let whole: u32 = whole.parse().ok()?;
     let digits = fraction.chars().all(|c| c.is_ascii_digit());
@@ -204,7 +220,7 @@ mod tests {
     fn parses_valid_settings_and_rejects_invalid_ones() {
         let query = "?scenario=clean-election&seed=9&start=1.2s&autoplay=0&theme=dark";
         let embed = decode_embed(query, "").unwrap();
-        let source = Source::Shipped("clean-election");
+        let source = ScenarioSource::BuiltIn("clean-election");
         assert_eq!((embed.source, embed.seed), (source, Some(9)));
         assert_eq!(embed.start, Time(1_200_000));
         assert!(!embed.autoplay && embed.theme.as_deref() == Some("dark"));
@@ -227,11 +243,14 @@ mod tests {
         }
         let query = "?scenario=welcome&views=picture+logs&controls=none";
         let embedding = decode_embed(query, "").unwrap().embedding;
-        assert_eq!(embedding.views, [View::Picture, View::Panel(Panel::Logs)]);
-        assert_eq!(embedding.controls, Controls::None);
+        assert_eq!(
+            embedding.views,
+            [EmbedView::Picture, EmbedView::Panel(Panel::Logs)]
+        );
+        assert_eq!(embedding.controls, EmbedControls::None);
         // Scenario text goes in the fragment.
         let own = decode_embed("?theme=dark", "#text=servers+3%0A").unwrap();
-        assert_eq!(own.source, Source::Text("servers 3\n".to_owned()));
+        assert_eq!(own.source, ScenarioSource::Text("servers 3\n".to_owned()));
         // A share link also goes in the fragment.
         let moment = "#v=2&scenario=leader-crash&seed=3&at=700&do=600+at+1s+crash+3";
         let link = decode_embed("?autoplay=0", moment).unwrap().link.unwrap();

@@ -3,41 +3,46 @@
 //! When there are too many messages to draw individually, all messages with the same sender and
 //! receiver are drawn as one marker with a count.
 
-use raftworks_sim::{Address, Flight, MessageId, Term, World};
+use raftworks_sim::{Address, InFlightMessage, MessageId, Term, World};
 
 use super::svg::{Anchor, Drawing};
-use super::{Layout, Moves, Part, Point};
-use crate::pointed::{Pointed, lane_of_end};
+use super::{ClusterLayout, Motion, Point, SvgPart};
+use crate::pointed::{HoverTarget, lane_of_address};
 use crate::{Selection, term_class, words};
 
 /// Maximum number of in-flight messages that are drawn individually.
-pub(super) const MOST_MESSAGES: usize = 250;
+pub(super) const MAX_INDIVIDUAL_MESSAGES: usize = 250;
 
 /// A sender and a receiver, in that order.
-pub(super) type Ends = (Address, Address);
+pub(super) type Endpoints = (Address, Address);
 
 /// All in-flight messages from one sender to one receiver.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct CrowdView {
-    ends: Ends,
+pub(super) struct MessageGroup {
+    endpoints: Endpoints,
     count: usize,
     /// Highest term among the messages.
     term: Term,
-    of: Pointed,
+    hover_target: HoverTarget,
 }
 
 /// Returns whether there are too many in-flight messages to draw individually.
-pub(super) fn is_crowded(world: &World) -> bool {
-    world.flights().nth(MOST_MESSAGES).is_some()
+pub(super) fn has_too_many_messages(world: &World) -> bool {
+    world
+        .in_flight_messages()
+        .nth(MAX_INDIVIDUAL_MESSAGES)
+        .is_some()
 }
 
 /// Groups the in-flight messages by sender and receiver, in lane order. Empty groups are omitted.
-pub(super) fn by_direction(world: &World) -> impl Iterator<Item = (Ends, Vec<&Flight>)> {
+pub(super) fn by_direction(
+    world: &World,
+) -> impl Iterator<Item = (Endpoints, Vec<&InFlightMessage>)> {
     let servers = world.hosts().len();
     let lanes = servers + world.clients().len();
-    let lane = |end| lane_of_end(end, servers);
+    let lane = |end| lane_of_address(end, servers);
     let mut all = vec![Vec::new(); lanes * lanes];
-    for flight in world.flights() {
+    for flight in world.in_flight_messages() {
         let MessageId { from, to, .. } = flight.id;
         if let Some(direction) = all.get_mut(lane(from) * lanes + lane(to)) {
             direction.push(flight);
@@ -50,22 +55,25 @@ pub(super) fn by_direction(world: &World) -> impl Iterator<Item = (Ends, Vec<&Fl
 }
 
 /// Returns one group for each direction that has messages in flight.
-pub(super) fn crowds(world: &World) -> Vec<CrowdView> {
-    let crowd = |(ends, flights): (Ends, Vec<&Flight>)| {
+pub(super) fn message_groups(world: &World) -> Vec<MessageGroup> {
+    let group = |(endpoints, flights): (Endpoints, Vec<&InFlightMessage>)| {
         let latest = flights.iter().max_by_key(|flight| flight.id.term)?.id;
-        Some(CrowdView {
-            ends,
+        Some(MessageGroup {
+            endpoints,
             count: flights.len(),
             term: latest.term,
-            of: Pointed::selection(Selection::Message(latest), world.hosts().len())?,
+            hover_target: HoverTarget::from_selection(
+                Selection::Message(latest),
+                world.hosts().len(),
+            )?,
         })
     };
-    by_direction(world).filter_map(crowd).collect()
+    by_direction(world).filter_map(group).collect()
 }
 
-impl CrowdView {
-    pub(super) fn draw(&self, layout: &Layout) -> Part {
-        let (selection, colour) = match self.ends {
+impl MessageGroup {
+    pub(super) fn draw(&self, layout: &ClusterLayout) -> SvgPart {
+        let (selection, colour) = match self.endpoints {
             (Address::Server(a), Address::Server(b)) => {
                 (Selection::Link(a.min(b), a.max(b)), term_class(self.term))
             }
@@ -76,16 +84,16 @@ impl CrowdView {
         let mut drawing = Drawing::default();
         let size = 13.0 * layout.scale.max(0.85);
         drawing.circle("body", Point::default(), size, None);
-        let below = Point::default().plus(0.0, size * 0.36);
+        let below = Point::default().offset(0.0, size * 0.36);
         drawing.text("sign", below, 12.0, Anchor::Middle, self.count);
-        Part {
-            key: words::crowd(0, self.ends),
+        SvgPart {
+            key: words::crowd(0, self.endpoints),
             class: ["message crowd ", &colour].concat(),
-            name: words::crowd(self.count, self.ends),
+            accessible_name: words::crowd(self.count, self.endpoints),
             selection,
-            of: self.of.to_string(),
-            inside: drawing.into_text(),
-            moves: Moves::Crowd(self.ends),
+            hover_target: self.hover_target.to_string(),
+            markup: drawing.into_markup(),
+            motion: Motion::MessageGroup(self.endpoints),
         }
     }
 }
@@ -98,7 +106,7 @@ mod tests {
     use crate::run_of;
 
     #[test]
-    fn messages_are_drawn_one_by_one_as_long_as_they_can_be_told_apart() {
+    fn messages_are_grouped_only_above_the_limit() {
         // High latency and frequent heartbeats keep many messages in flight.
         let text = "servers 25\nlatency 900ms\nheartbeat 20ms\nelection-timeout 3s..6s\n";
         let mut run = run_of(text, 1);
@@ -108,15 +116,15 @@ mod tests {
                 break;
             }
             let world = run.world();
-            if !is_crowded(world) {
+            if !has_too_many_messages(world) {
                 few += 1;
                 continue;
             }
             many += 1;
-            let crowds = crowds(world);
-            let count: usize = crowds.iter().map(|crowd| crowd.count).sum();
-            assert_eq!(count, world.flights().count());
-            assert!(crowds.len() <= 25 * 24);
+            let message_groups = message_groups(world);
+            let count: usize = message_groups.iter().map(|group| group.count).sum();
+            assert_eq!(count, world.in_flight_messages().count());
+            assert!(message_groups.len() <= 25 * 24);
         }
         assert!(few > 10 && many == 50, "{few} and {many}");
         assert!(run.world().host(ServerId(25)).is_some());

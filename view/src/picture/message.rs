@@ -3,56 +3,56 @@
 use std::borrow::Cow;
 
 use raftworks_sim::{
-    Address, Answer, Body, Change, Fate, Flight, Host, Invocation, MessageId, MessageKind, Packet,
-    World,
+    Address, Body, CommandKind, DeliveryOutcome, Host, InFlightMessage, Invocation, MessageId,
+    MessageKind, Packet, ResponseBody, World,
 };
 
-use super::moving::way;
+use super::moving::message_path;
 use super::svg::{Anchor, Drawing};
-use super::{Layout, Look, Moves, Part, Point, Topic};
-use crate::pointed::Pointed;
+use super::{CaptionTopic, ClusterLayout, DrawOptions, Motion, Point, SvgPart};
+use crate::pointed::HoverTarget;
 use crate::t;
 use crate::{Selection, term_class, words};
 
 /// The appearance of an in-flight message. Its position is computed separately for each frame.
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
-pub(super) struct MessageView {
+pub(super) struct MessageMarker {
     id: MessageId,
     /// Whether the message is a reply. Replies are drawn hollow.
     reply: bool,
     /// Symbol drawn inside the circle.
-    sign: Cow<'static, str>,
+    symbol: Cow<'static, str>,
     /// Whether the message is routine, such as a heartbeat or an acknowledgement.
     small: bool,
     /// Whether the message is a client request or response.
     client: bool,
     /// Whether the message will be lost.
-    doomed: bool,
+    will_be_lost: bool,
     /// Whether delivery is on hold.
     held: bool,
     /// Whether an attacker forged or modified the message.
     forged: bool,
     /// Whether the message carries log entries.
-    carries: bool,
+    has_entries: bool,
     /// Whether to draw an explanatory note beside the message.
-    noted: bool,
-    chosen: bool,
+    has_note: bool,
+    is_selected: bool,
     /// The message's endpoints and entries, for hover highlighting.
-    of: Pointed,
+    hover_target: HoverTarget,
 }
 
-impl MessageView {
+impl MessageMarker {
     /// Draws the message at the origin: a circle with its symbol, and a trail that points back to
     /// the sender.
-    pub(super) fn draw(&self, layout: &Layout) -> Part {
+    pub(super) fn draw(&self, layout: &ClusterLayout) -> SvgPart {
         let k = layout.scale.max(0.75);
-        let size = match (self.reply, self.sign.is_empty()) {
+        let size = match (self.reply, self.symbol.is_empty()) {
             (_, true) => 7.0 * k,
             (true, _) => 9.0 * k,
             _ => 11.0 * k,
         };
-        let [from, to] = way(layout, (self.id.from, self.id.to));
+        let [from, to] = message_path(layout, (self.id.from, self.id.to));
         let length = from.distance(to).max(1.0);
         let (ux, uy) = ((to.x - from.x) / length, (to.y - from.y) / length);
         let back = |far: f64| Point {
@@ -70,17 +70,17 @@ impl MessageView {
         }
         drawing.circle("mark", Point::default(), size + 4.0, None);
         drawing.circle("body", Point::default(), size, None);
-        if !self.sign.is_empty() {
-            let letter = (13.0 * k).max(11.0);
+        if !self.symbol.is_empty() {
+            let font_size = (13.0 * k).max(11.0);
             let below = Point {
                 x: 0.0,
-                y: letter * 0.35,
+                y: font_size * 0.35,
             };
-            drawing.text("sign", below, letter, Anchor::Middle, &self.sign);
+            drawing.text("sign", below, font_size, Anchor::Middle, &self.symbol);
         }
-        if self.noted && !layout.narrow {
+        if self.has_note && !layout.narrow {
             // Extend the note back over the trail, so that the receiver never covers it.
-            let across = layout.end(self.id.to).0.x - layout.end(self.id.from).0.x;
+            let across = layout.endpoint(self.id.to).0.x - layout.endpoint(self.id.from).0.x;
             let (x, anchor) = if across < 0.0 {
                 (-size, Anchor::Start)
             } else {
@@ -93,14 +93,14 @@ impl MessageView {
             let words = t!("picture-in-flight");
             drawing.text("note", beside, (14.0 * k).max(13.0), anchor, words);
         }
-        Part {
+        SvgPart {
             key: self.id.to_string(),
             class: self.class(),
-            name: self.name(),
+            accessible_name: self.accessible_name(),
             selection: Selection::Message(self.id),
-            of: self.of.to_string(),
-            inside: drawing.into_text(),
-            moves: Moves::Message(self.id),
+            hover_target: self.hover_target.to_string(),
+            markup: drawing.into_markup(),
+            motion: Motion::Message(self.id),
         }
     }
 
@@ -109,20 +109,20 @@ impl MessageView {
         let states = [
             (self.reply, " reply"),
             (self.client, " of-a-client"),
-            (self.doomed, " doomed"),
+            (self.will_be_lost, " doomed"),
             (self.held, " held"),
             (self.forged, " forged"),
-            (self.carries, " carries"),
-            (self.chosen, " chosen"),
+            (self.has_entries, " carries"),
+            (self.is_selected, " chosen"),
         ];
-        for (_, name) in states.into_iter().filter(|(so, _)| *so) {
+        for (_, name) in states.into_iter().filter(|(is_set, _)| *is_set) {
             class.push_str(name);
         }
         class
     }
 
     /// Returns the accessible name, for screen readers.
-    fn name(&self) -> String {
+    fn accessible_name(&self) -> String {
         let mut name = words::message(self.id);
         if self.held {
             name.push_str(t!("cluster-held"));
@@ -130,7 +130,7 @@ impl MessageView {
         if self.forged {
             name.push_str(t!("cluster-forged"));
         }
-        if self.doomed {
+        if self.will_be_lost {
             name.push_str(t!("cluster-will-not-arrive"));
         }
         name
@@ -147,28 +147,35 @@ impl MessageView {
 }
 
 /// Returns the in-flight messages, except those to or from clients that are not drawn.
-pub(super) fn messages(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<MessageView> {
-    let is_write = |flight: &&Flight| match flight.id.to {
+pub(super) fn messages(
+    world: &World,
+    layout: &ClusterLayout,
+    options: &DrawOptions<'_>,
+) -> Vec<MessageMarker> {
+    let is_write = |flight: &&InFlightMessage| match flight.id.to {
         Address::Server(id) => carries_entries(flight) && world.host(id).is_some_and(Host::is_up),
         Address::Client(_) => false,
     };
-    let noted = world.flights().find(is_write).map(|flight| flight.id);
-    let noted = noted.filter(|_| look.about == Some(Topic::Writes));
+    let annotated = world
+        .in_flight_messages()
+        .find(is_write)
+        .map(|flight| flight.id);
+    let annotated = annotated.filter(|_| options.topic == Some(CaptionTopic::Writes));
     let is_drawn = |end: Address| match end {
         Address::Server(_) => true,
         Address::Client(id) => layout.clients().contains(&id.0),
     };
-    let flights = world.flights();
+    let flights = world.in_flight_messages();
     let flights = flights.filter(|flight| is_drawn(flight.id.from) && is_drawn(flight.id.to));
-    let view = |flight: &Flight| MessageView {
-        noted: noted == Some(flight.id),
-        chosen: look.selection == Selection::Message(flight.id),
+    let view = |flight: &InFlightMessage| MessageMarker {
+        has_note: annotated == Some(flight.id),
+        is_selected: options.selection == Selection::Message(flight.id),
         ..message(flight, world.hosts().len())
     };
     flights.map(view).collect()
 }
 
-fn carries_entries(flight: &Flight) -> bool {
+fn carries_entries(flight: &InFlightMessage) -> bool {
     match &flight.packet {
         raftworks_sim::Packet::Raft(message) => match &message.body {
             raftworks_sim::Body::AppendEntries { entries, .. } => !entries.is_empty(),
@@ -179,28 +186,28 @@ fn carries_entries(flight: &Flight) -> bool {
 }
 
 /// Builds the view of a message, unselected and without a note.
-fn message(flight: &Flight, servers: usize) -> MessageView {
-    let (sign, small) = sign(&flight.packet);
+fn message(flight: &InFlightMessage, servers: usize) -> MessageMarker {
+    let (sign, small) = symbol(&flight.packet);
     let client = matches!(flight.id.kind, MessageKind::Request | MessageKind::Response);
-    let doomed = flight.fate != Fate::Arrives;
-    MessageView {
+    let will_be_lost = flight.outcome != DeliveryOutcome::Arrives;
+    MessageMarker {
         id: flight.id,
         reply: flight.id.kind.is_reply(),
-        sign,
+        symbol: sign,
         small,
         client,
-        doomed,
+        will_be_lost,
         held: flight.held_at.is_some(),
-        forged: flight.trick.is_some(),
-        carries: carries_entries(flight),
-        noted: false,
-        chosen: false,
-        of: Pointed::flight(flight, servers),
+        forged: flight.tampering.is_some(),
+        has_entries: carries_entries(flight),
+        has_note: false,
+        is_selected: false,
+        hover_target: HoverTarget::from_message(flight, servers),
     }
 }
 
 /// Returns the symbol for a packet, and whether the packet is routine.
-fn sign(packet: &Packet) -> (Cow<'static, str>, bool) {
+fn symbol(packet: &Packet) -> (Cow<'static, str>, bool) {
     match packet {
         Packet::Raft(message) => match &message.body {
             Body::RequestVote { .. } => ("?".into(), false),
@@ -220,17 +227,19 @@ fn sign(packet: &Packet) -> (Cow<'static, str>, bool) {
             Body::ReadIndex { .. } | Body::ReadIndexReply { .. } => ("R".into(), false),
         },
         Packet::Request(request) => match request.invocation {
-            Invocation::Command(ref command) => match command.change() {
-                Change::Set { .. } => ("W".into(), false),
-                Change::CompareAndSet { .. } => ("C".into(), false),
-                Change::Get => ("R".into(), false),
+            Invocation::Command(ref command) => match command.kind() {
+                CommandKind::Set { .. } => ("W".into(), false),
+                CommandKind::CompareAndSet { .. } => ("C".into(), false),
+                CommandKind::Get => ("R".into(), false),
             },
             Invocation::Read { .. } => ("R".into(), false),
         },
-        Packet::Response(response) => match response.answer {
-            Answer::Done { .. } | Answer::Value { .. } => ("✓".into(), false),
-            Answer::NotLeader { .. } => ("→".into(), false),
-            Answer::Overwritten | Answer::Busy | Answer::Failed => ("−".into(), false),
+        Packet::Response(response) => match response.body {
+            ResponseBody::Done { .. } | ResponseBody::Value { .. } => ("✓".into(), false),
+            ResponseBody::NotLeader { .. } => ("→".into(), false),
+            ResponseBody::Overwritten | ResponseBody::Busy | ResponseBody::Failed => {
+                ("−".into(), false)
+            }
         },
         Packet::Key { .. } => ("K".into(), false),
     }

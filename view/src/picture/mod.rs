@@ -25,107 +25,112 @@ pub mod svg;
 use std::ops::Range;
 use std::rc::Rc;
 
-pub use imagined::Imagined;
-pub use layout::{Layout, Room};
+pub use imagined::WhatIfOverlay;
+pub use layout::{ClusterLayout, Viewport};
 pub use moving::{
-    Drawn, Pose, message_at, message_opacity, nearest, patience_left, place_of, poses,
+    AnimationFrame, Pose, election_timeout_left, message_opacity, message_position, nearest, poses,
+    position_of,
 };
 pub use painter::Painter;
-pub use raftworks_sim::scenario::Topic;
-use raftworks_sim::scenario::{Order, Step};
+pub use raftworks_sim::scenario::CaptionTopic;
+use raftworks_sim::scenario::{Directive, ScenarioStep};
 use raftworks_sim::{Action, ServerId, World};
-pub use server::{Vote, votes};
+pub use server::{VoteStatus, votes};
 pub use svg::Point;
 
 use crate::Selection;
-use crowds::Ends;
+use crowds::Endpoints;
 
 /// Returns the CSS class that emphasizes the elements related to `topic`.
-pub fn class_of(topic: Topic) -> &'static str {
+pub fn topic_class(topic: CaptionTopic) -> &'static str {
     match topic {
-        Topic::Writes => "about-writes",
-        Topic::Messages => "about-messages",
-        Topic::Patience => "about-patience",
-        Topic::Votes => "about-votes",
-        Topic::Terms => "about-terms",
-        Topic::Logs => "about-logs",
-        Topic::Values => "about-values",
-        Topic::Links => "about-links",
-        Topic::Members => "about-members",
+        CaptionTopic::Writes => "about-writes",
+        CaptionTopic::Messages => "about-messages",
+        CaptionTopic::ElectionTimer => "about-patience",
+        CaptionTopic::Votes => "about-votes",
+        CaptionTopic::Terms => "about-terms",
+        CaptionTopic::Logs => "about-logs",
+        CaptionTopic::Values => "about-values",
+        CaptionTopic::Links => "about-links",
+        CaptionTopic::Members => "about-members",
     }
 }
 
 /// UI state that affects how the cluster is drawn.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct Look<'a> {
+pub struct DrawOptions<'a> {
     /// The selected element.
     pub selection: Selection,
     /// Topic of the current caption, which determines the details that are emphasized.
-    pub about: Option<Topic>,
+    pub topic: Option<CaptionTopic>,
     /// Servers that the scenario invites the user to act on.
     pub invited: &'a [ServerId],
     /// Servers on one side of the partition that the user is defining.
-    pub side: &'a [ServerId],
+    pub partition_side: &'a [ServerId],
     /// Servers involved in a property violation, each with its label.
-    pub wrong: &'a [(ServerId, String)],
+    pub violators: &'a [(ServerId, String)],
     /// Messages that led to the violation: sender, receiver, label, and whether a rule forbids the
     /// message.
-    pub arrows: &'a [(ServerId, ServerId, String, bool)],
+    pub violation_arrows: &'a [(ServerId, ServerId, String, bool)],
     /// Whether the user's own client is drawn as an interactive element.
-    pub has_reader: bool,
+    pub has_user: bool,
     /// Hypothetical state that a lab shows in place of the actual one.
-    pub what_if: Option<&'a Imagined>,
+    pub what_if: Option<&'a WhatIfOverlay>,
 }
 
 /// One SVG group of a drawing.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Part {
+pub struct SvgPart {
     /// Unique key, stable for as long as the element exists.
     pub key: String,
     /// Space-separated CSS classes.
     pub class: String,
     /// Accessible name for screen readers. Empty for decorative parts.
-    pub name: String,
+    pub accessible_name: String,
     /// The element that a click on this part selects.
     pub selection: Selection,
     /// Serialized `HoverTarget`, used to highlight related elements across views.
-    pub of: String,
+    pub hover_target: String,
     /// SVG markup inside the group.
-    pub inside: String,
+    pub markup: String,
     /// The animation applied between events.
-    pub moves: Moves,
+    pub motion: Motion,
 }
 
 /// The animation of an [`SvgPart`] between events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Moves {
+pub enum Motion {
     /// The part is static.
-    Never,
+    Static,
     /// The part follows this in-flight message.
     Message(raftworks_sim::MessageId),
     /// The part follows the mean position of all messages between these endpoints.
-    Crowd(Ends),
+    MessageGroup(Endpoints),
     /// The part contains this server's election timeout ring, which drains over time.
-    Patience(ServerId),
+    ElectionTimer(ServerId),
 }
 
-impl Part {
-    fn drawn(key: &str, class: &str, inside: String) -> Part {
-        Part {
+impl SvgPart {
+    fn decorative(key: &str, class: &str, markup: String) -> SvgPart {
+        SvgPart {
             key: key.to_owned(),
             class: class.to_owned(),
-            name: String::new(),
+            accessible_name: String::new(),
             selection: Selection::Nothing,
-            of: String::new(),
-            inside,
-            moves: Moves::Never,
+            hover_target: String::new(),
+            markup,
+            motion: Motion::Static,
         }
     }
 }
 
 /// Draws the cluster without caching and returns the parts from back to front.
-pub fn picture(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Part> {
-    let parts = Painter::default().paint(world, layout, look);
+pub fn draw_cluster(
+    world: &World,
+    layout: &ClusterLayout,
+    options: &DrawOptions<'_>,
+) -> Vec<SvgPart> {
+    let parts = Painter::default().paint(world, layout, options);
     parts.into_iter().map(Rc::unwrap_or_clone).collect()
 }
 
@@ -133,16 +138,16 @@ pub fn picture(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Part> {
 ///
 /// The user's client (ID 0) is included only if `has_user` is set or the scenario issues requests
 /// through it.
-pub fn clients_of(world: &World, has_reader: bool) -> Range<u32> {
-    let asks = |step: &Step| match &step.order {
-        Order::Act(action) | Order::Invite(action) => matches!(
+pub fn visible_clients(world: &World, has_user: bool) -> Range<u32> {
+    let is_client_request = |step: &ScenarioStep| match &step.directive {
+        Directive::Act(action) | Directive::Invite(action) => matches!(
             action,
             Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. }
         ),
         _ => false,
     };
-    let takes_part = has_reader || world.scenario().steps.iter().any(asks);
-    u32::from(!takes_part)..world.clients().len() as u32
+    let includes_user = has_user || world.scenario().steps.iter().any(is_client_request);
+    u32::from(!includes_user)..world.clients().len() as u32
 }
 
 /// Formats `at` as the value of an SVG `transform` attribute.

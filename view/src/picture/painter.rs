@@ -7,91 +7,103 @@ use std::rc::Rc;
 
 use raftworks_sim::World;
 
-use super::crowds::{CrowdView, crowds, is_crowded};
-use super::imagined::together;
-use super::links::{LinkView, arrows, cut, links};
-use super::message::{MessageView, messages};
-use super::{Layout, Look, Part, client, server};
+use super::crowds::{MessageGroup, has_too_many_messages, message_groups};
+use super::imagined::quorum_outlines;
+use super::links::{LinkView, links, partition_line, violation_arrows};
+use super::message::{MessageMarker, messages};
+use super::{ClusterLayout, DrawOptions, SvgPart, client, server};
 use crate::i18n::{self, Language};
 
 /// Draws the cluster view and caches its links and messages between calls.
 #[derive(Default)]
 pub struct Painter {
-    drawn_for: Option<(Layout, Language)>,
-    links: Drawings,
-    messages: Drawings,
+    cached_for: Option<(ClusterLayout, Language)>,
+    links: PartCache,
+    messages: PartCache,
 }
 
 /// All inputs of a cached part, apart from the layout and the language.
 #[derive(PartialEq)]
-enum Subject {
+enum PartKey {
     Link(LinkView),
-    Message(MessageView),
-    Crowd(CrowdView),
+    Message(MessageMarker),
+    MessageGroup(MessageGroup),
 }
 
 /// The parts from the previous call, in order, each with its cache key.
 #[derive(Default)]
-struct Drawings(Vec<(Subject, Rc<Part>)>);
+struct PartCache(Vec<(PartKey, Rc<SvgPart>)>);
 
 impl Painter {
     /// Draws the cluster and returns the parts from back to front. Parts that persist between calls
     /// keep their relative order.
-    pub fn paint(&mut self, world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Rc<Part>> {
-        let drawn_for = Some((layout.clone(), i18n::language()));
-        if self.drawn_for != drawn_for {
+    pub fn paint(
+        &mut self,
+        world: &World,
+        layout: &ClusterLayout,
+        options: &DrawOptions<'_>,
+    ) -> Vec<Rc<SvgPart>> {
+        let cached_for = Some((layout.clone(), i18n::language()));
+        if self.cached_for != cached_for {
             *self = Painter {
-                drawn_for,
+                cached_for,
                 ..Painter::default()
             };
         }
         let mut parts = Vec::new();
-        let add = |parts: &mut Vec<Rc<Part>>, more: Vec<Part>| {
+        let add = |parts: &mut Vec<Rc<SvgPart>>, more: Vec<SvgPart>| {
             parts.extend(more.into_iter().map(Rc::new));
         };
-        add(&mut parts, together(world, layout, look));
-        let links = links(world, layout, look).into_iter().map(Subject::Link);
+        add(&mut parts, quorum_outlines(world, layout, options));
+        let links = links(world, layout, options).into_iter().map(PartKey::Link);
         self.links.redraw(links.collect(), layout, &mut parts);
-        parts.extend(cut(world, layout).map(Rc::new));
-        let on_their_way = on_their_way(world, layout, look);
-        self.messages.redraw(on_their_way, layout, &mut parts);
-        add(&mut parts, arrows(world, layout, look));
-        add(&mut parts, server::servers(world, layout, look));
-        add(&mut parts, client::clients(world, layout, look));
+        parts.extend(partition_line(world, layout).map(Rc::new));
+        let in_flight_keys = in_flight_keys(world, layout, options);
+        self.messages.redraw(in_flight_keys, layout, &mut parts);
+        add(&mut parts, violation_arrows(world, layout, options));
+        add(&mut parts, server::servers(world, layout, options));
+        add(&mut parts, client::clients(world, layout, options));
         parts
     }
 }
 
-fn on_their_way(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Subject> {
-    if !look.arrows.is_empty() || look.what_if.is_some() {
+fn in_flight_keys(
+    world: &World,
+    layout: &ClusterLayout,
+    options: &DrawOptions<'_>,
+) -> Vec<PartKey> {
+    if !options.violation_arrows.is_empty() || options.what_if.is_some() {
         Vec::new()
-    } else if is_crowded(world) {
-        crowds(world).into_iter().map(Subject::Crowd).collect()
+    } else if has_too_many_messages(world) {
+        message_groups(world)
+            .into_iter()
+            .map(PartKey::MessageGroup)
+            .collect()
     } else {
-        let messages = messages(world, layout, look).into_iter();
-        messages.map(Subject::Message).collect()
+        let messages = messages(world, layout, options).into_iter();
+        messages.map(PartKey::Message).collect()
     }
 }
 
-impl Drawings {
+impl PartCache {
     /// Appends a part for each key to `parts`, and draws only those that are not cached.
-    fn redraw(&mut self, subjects: Vec<Subject>, layout: &Layout, parts: &mut Vec<Rc<Part>>) {
+    fn redraw(&mut self, keys: Vec<PartKey>, layout: &ClusterLayout, parts: &mut Vec<Rc<SvgPart>>) {
         let before = std::mem::take(&mut self.0);
         let mut rest = &before[..];
-        for subject in subjects {
-            let part = if let Some(place) = rest.iter().position(|(old, _)| *old == subject) {
-                let part = Rc::clone(&rest[place].1);
-                rest = &rest[place + 1..];
+        for key in keys {
+            let part = if let Some(index) = rest.iter().position(|(old, _)| *old == key) {
+                let part = Rc::clone(&rest[index].1);
+                rest = &rest[index + 1..];
                 part
             } else {
-                Rc::new(match &subject {
-                    Subject::Link(link) => link.draw(layout),
-                    Subject::Message(message) => message.draw(layout),
-                    Subject::Crowd(crowd) => crowd.draw(layout),
+                Rc::new(match &key {
+                    PartKey::Link(link) => link.draw(layout),
+                    PartKey::Message(message) => message.draw(layout),
+                    PartKey::MessageGroup(group) => group.draw(layout),
                 })
             };
             parts.push(Rc::clone(&part));
-            self.0.push((subject, part));
+            self.0.push((key, part));
         }
     }
 }

@@ -2,49 +2,54 @@
 
 use std::f64::consts::PI;
 
-use super::layout::Layout;
-use super::svg::{Anchor, Drawing, Point, path_through};
+use super::layout::ClusterLayout;
+use super::svg::{Anchor, Drawing, Point, polyline};
 
 /// Width and height of a thumbnail, in CSS pixels.
 pub const SIZE: (f64, f64) = (152.0, 104.0);
 
 /// The contents of a thumbnail.
-enum Sketch {
+enum Thumbnail {
     /// Five servers with their terms, leaders and links. Indexes are zero-based.
     Servers {
         terms: [u8; 5],
         leaders: &'static [usize],
         links: &'static [(usize, usize)],
-        also: Also,
+        decoration: Decoration,
     },
     /// Three logs with one digit per entry for its term, and optionally a row to highlight.
     Logs {
         rows: [&'static str; 3],
-        about: Option<usize>,
+        highlighted: Option<usize>,
     },
 }
 
 /// An addition to a thumbnail of servers.
-enum Also {
+enum Decoration {
     Nothing,
     /// An outline around these three servers.
     Majority([usize; 3]),
     /// A partition line that separates the first two servers from the rest.
-    Cut,
+    Partition,
     /// Servers 3 and 4 are drawn as new members.
-    Newcomers,
+    NewMembers,
     /// A client that issues a read.
-    Reader,
+    ReadingClient,
 }
 
-const LEADER: &[(usize, usize)] = &[(1, 0), (1, 4), (1, 3)];
+const LEADER_LINKS: &[(usize, usize)] = &[(1, 0), (1, 4), (1, 3)];
 
 /// One thumbnail per chapter, in order.
-const SKETCHES: [Sketch; 10] = [
-    servers([2; 5], &[1], LEADER, Also::Nothing),
-    servers([2, 1, 2, 2, 1], &[3], &[(3, 0), (3, 2)], Also::Nothing),
+const THUMBNAILS: [Thumbnail; 10] = [
+    servers([2; 5], &[1], LEADER_LINKS, Decoration::Nothing),
+    servers(
+        [2, 1, 2, 2, 1],
+        &[3],
+        &[(3, 0), (3, 2)],
+        Decoration::Nothing,
+    ),
     logs(["1111", "1111", "1111"], None),
-    servers([2; 5], &[1], LEADER, Also::Majority([1, 2, 3])),
+    servers([2; 5], &[1], LEADER_LINKS, Decoration::Majority([1, 2, 3])),
     logs(["1122", "113", "11"], None),
     logs(["1122", "1123", "112"], Some(1)),
     logs(["1224", "122", "13"], None),
@@ -52,118 +57,123 @@ const SKETCHES: [Sketch; 10] = [
         [2, 2, 3, 3, 3],
         &[1, 3],
         &[(1, 0), (3, 2), (3, 4)],
-        Also::Cut,
+        Decoration::Partition,
     ),
-    servers([2; 5], &[1], LEADER, Also::Newcomers),
-    servers([2; 5], &[1], LEADER, Also::Reader),
+    servers([2; 5], &[1], LEADER_LINKS, Decoration::NewMembers),
+    servers([2; 5], &[1], LEADER_LINKS, Decoration::ReadingClient),
 ];
 
 const fn servers(
     terms: [u8; 5],
     leaders: &'static [usize],
     links: &'static [(usize, usize)],
-    also: Also,
-) -> Sketch {
-    Sketch::Servers {
+    decoration: Decoration,
+) -> Thumbnail {
+    Thumbnail::Servers {
         terms,
         leaders,
         links,
-        also,
+        decoration,
     }
 }
 
-const fn logs(rows: [&'static str; 3], about: Option<usize>) -> Sketch {
-    Sketch::Logs { rows, about }
+const fn logs(rows: [&'static str; 3], highlighted: Option<usize>) -> Thumbnail {
+    Thumbnail::Logs { rows, highlighted }
 }
 
 /// Returns the SVG contents of a chapter's thumbnail, or `None` if there is no such chapter.
 /// Chapters are numbered from 1.
-pub fn sketch(chapter: usize) -> Option<String> {
-    let sketch = SKETCHES.get(chapter.checked_sub(1)?)?;
+pub fn thumbnail(chapter: usize) -> Option<String> {
+    let thumbnail = THUMBNAILS.get(chapter.checked_sub(1)?)?;
     let mut drawing = Drawing::default();
-    match sketch {
-        Sketch::Logs { rows, about } => {
+    match thumbnail {
+        Thumbnail::Logs { rows, highlighted } => {
             for (row, terms) in rows.iter().enumerate() {
-                let is_aside = about.is_some_and(|about| about != row);
-                draw_log(&mut drawing, row, terms, is_aside);
+                let is_dimmed = highlighted.is_some_and(|highlighted| highlighted != row);
+                draw_log(&mut drawing, row, terms, is_dimmed);
             }
         }
-        Sketch::Servers {
+        Thumbnail::Servers {
             terms,
             leaders,
             links,
-            also,
+            decoration,
         } => {
-            draw_below(&mut drawing, also);
+            draw_decoration(&mut drawing, decoration);
             for (from, to) in *links {
-                drawing.line("line", place(*from), place(*to));
+                drawing.line("line", server_position(*from), server_position(*to));
             }
             for (server, term) in terms.iter().enumerate() {
-                let is_new = matches!(also, Also::Newcomers) && matches!(server, 2 | 3);
+                let is_new =
+                    matches!(decoration, Decoration::NewMembers) && matches!(server, 2 | 3);
                 let class = format!("{}t{term}", if is_new { "new " } else { "" });
                 if leaders.contains(&server) {
-                    let edge = Layout::hexagon(place(server), 11.5);
-                    drawing.path(&class, &path_through(edge, true), None);
+                    let edge = ClusterLayout::hexagon(server_position(server), 11.5);
+                    drawing.path(&class, &polyline(edge, true), None);
                 } else {
-                    drawing.circle(&class, place(server), 9.5, None);
+                    drawing.circle(&class, server_position(server), 9.5, None);
                 }
             }
         }
     }
-    Some(drawing.into_text())
+    Some(drawing.into_markup())
 }
 
 /// Returns the centre of a server. Index 0 is at the top.
-fn place(server: usize) -> Point {
+fn server_position(server: usize) -> Point {
     let angle = server as f64 * PI / 2.5;
-    Point { x: 76.0, y: 56.0 }.plus(37.0 * angle.sin(), -37.0 * angle.cos())
+    Point { x: 76.0, y: 56.0 }.offset(37.0 * angle.sin(), -37.0 * angle.cos())
 }
 
-fn draw_below(drawing: &mut Drawing, also: &Also) {
-    match also {
-        Also::Majority(together) => {
-            drawing.path("majority", &path_through(together.map(place), true), None);
+fn draw_decoration(drawing: &mut Drawing, decoration: &Decoration) {
+    match decoration {
+        Decoration::Majority(members) => {
+            drawing.path(
+                "majority",
+                &polyline(members.map(server_position), true),
+                None,
+            );
         }
-        Also::Cut => {
+        Decoration::Partition => {
             let (from, to) = (Point { x: 26.0, y: 22.0 }, Point { x: 122.0, y: 72.0 });
             drawing.line("cut", from, to);
         }
-        Also::Reader => {
+        Decoration::ReadingClient => {
             let corner = Point { x: 12.0, y: 12.0 };
             drawing.rectangle("reader", corner, (19.0, 19.0), 5.0);
-            let middle = corner.plus(9.5, 14.8);
+            let middle = corner.offset(9.5, 14.8);
             drawing.text("asks", middle, 15.0, Anchor::Middle, "?");
         }
-        Also::Nothing | Also::Newcomers => {}
+        Decoration::Nothing | Decoration::NewMembers => {}
     }
 }
 
-fn draw_log(drawing: &mut Drawing, row: usize, terms: &str, is_aside: bool) {
-    let aside = if is_aside { "aside " } else { "" };
+fn draw_log(drawing: &mut Drawing, row: usize, terms: &str, is_dimmed: bool) {
+    let dimmed_class = if is_dimmed { "aside " } else { "" };
     for (column, term) in terms.chars().enumerate() {
         let corner = Point {
             x: 29.0 + 24.0 * column as f64,
             y: 17.0 + 24.0 * row as f64,
         };
-        drawing.rectangle(&format!("{aside}t{term}"), corner, (21.0, 21.0), 5.0);
+        drawing.rectangle(&format!("{dimmed_class}t{term}"), corner, (21.0, 21.0), 5.0);
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenarios::chapters;
+    use crate::scenarios::chapter_count;
 
     #[test]
-    fn each_chapter_has_one_of_its_own() {
-        let all: Vec<_> = (1..=chapters()).map(sketch).collect();
-        for (place, one) in all.iter().enumerate() {
+    fn each_chapter_has_a_distinct_thumbnail() {
+        let all: Vec<_> = (1..=chapter_count()).map(thumbnail).collect();
+        for (index, one) in all.iter().enumerate() {
             assert!(
                 one.as_ref()
                     .is_some_and(|text| text.contains("t2") || text.contains("t1"))
             );
-            assert!(!all[..place].contains(one), "chapter {}", place + 1);
+            assert!(!all[..index].contains(one), "chapter {}", index + 1);
         }
-        assert_eq!((sketch(0), sketch(chapters() + 1)), (None, None));
+        assert_eq!((thumbnail(0), thumbnail(chapter_count() + 1)), (None, None));
     }
 }

@@ -1,15 +1,15 @@
 //! Extracts the parts of the playground's style sheet that exported SVG files embed.
 
 /// The CSS comment that starts the section for charts.
-const CHARTS: &str = "/* Charts.";
+const CHARTS_MARKER: &str = "/* Charts.";
 
-fn sheet() -> (&'static str, &'static str) {
+fn split_sheet() -> (&'static str, &'static str) {
     let whole = include_str!("picture.css");
-    whole.split_once(CHARTS).unwrap_or((whole, ""))
+    whole.split_once(CHARTS_MARKER).unwrap_or((whole, ""))
 }
 
 /// Strips comments, indentation and blank lines from CSS.
-fn plain(mut rest: &str) -> String {
+fn minify(mut rest: &str) -> String {
     let mut style = String::new();
     while let Some((before, after)) = rest.split_once("/*") {
         style.push_str(before);
@@ -21,13 +21,13 @@ fn plain(mut rest: &str) -> String {
 }
 
 /// Returns the CSS for the cluster view.
-pub(crate) fn of_clusters() -> String {
-    plain(sheet().0)
+pub(crate) fn cluster_css() -> String {
+    minify(split_sheet().0)
 }
 
 /// Returns the CSS for charts: the colour definitions and the chart rules.
-pub fn of_charts() -> String {
-    let (before, charts) = sheet();
+pub fn chart_css() -> String {
+    let (before, charts) = split_sheet();
     let colours = before.split("@layer picture {").next().unwrap_or_default();
-    plain(&[colours, "/*", charts].concat())
+    minify(&[colours, "/*", charts].concat())
 }

@@ -1,28 +1,30 @@
 //! Parser and autocompletion for event filter queries.
 
-use super::{Condition, KEYS, Key, Query, Value, classes, decisions, reasons};
+use super::{
+    FILTER_KEYS, FilterCondition, FilterKey, FilterValue, Query, classes, decisions, reasons,
+};
 use crate::i18n::fold_case;
 
 /// Maximum number of conditions in a query.
-const MOST_CONDITIONS: usize = 24;
+const MAX_CONDITIONS: usize = 24;
 /// Maximum length of a query, in characters.
-const MOST_LETTERS: usize = 400;
+const MAX_QUERY_CHARS: usize = 400;
 /// Maximum number of completions.
-const MOST_OFFERS: usize = 24;
+const MAX_COMPLETIONS: usize = 24;
 
 /// The kind of syntax error in a query.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Problem {
+pub enum QueryErrorKind {
     /// The key is unknown.
-    NoSuchKey,
+    UnknownKey,
     /// The value is not valid for the named key.
-    NoSuchValue(&'static str),
+    UnknownValue(&'static str),
     /// A number or a range was expected.
-    NoNumber,
+    ExpectedNumber,
     /// A value is missing.
-    Nothing,
+    MissingValue,
     /// A quote is not closed.
-    Unclosed,
+    UnclosedQuote,
     /// The query has too many conditions or characters.
     TooLong,
 }
@@ -35,7 +37,7 @@ pub struct QueryError {
     /// The offending text.
     pub part: String,
     /// The kind of error.
-    pub problem: Problem,
+    pub kind: QueryErrorKind,
 }
 
 /// A whitespace-separated token and its offset in characters.
@@ -50,10 +52,10 @@ struct Token {
 /// # Errors
 ///
 /// Returns the first syntax error and its position.
-pub fn read(line: &str) -> Result<Query, QueryError> {
-    let tokens = split(line)?;
-    if tokens.len() > MOST_CONDITIONS || line.chars().count() > MOST_LETTERS {
-        return Err(error(0, line, Problem::TooLong));
+pub fn parse_query(line: &str) -> Result<Query, QueryError> {
+    let tokens = tokenize(line)?;
+    if tokens.len() > MAX_CONDITIONS || line.chars().count() > MAX_QUERY_CHARS {
+        return Err(error(0, line, QueryErrorKind::TooLong));
     }
     let conditions = tokens.iter().map(condition);
     Ok(Query {
@@ -61,38 +63,41 @@ pub fn read(line: &str) -> Result<Query, QueryError> {
     })
 }
 
-fn error(from: usize, part: &str, problem: Problem) -> QueryError {
+fn error(from: usize, part: &str, kind: QueryErrorKind) -> QueryError {
     QueryError {
         from,
         part: part.to_owned(),
-        problem,
+        kind,
     }
 }
 
-fn split(line: &str) -> Result<Vec<Token>, QueryError> {
+fn tokenize(line: &str) -> Result<Vec<Token>, QueryError> {
     let mut tokens: Vec<Token> = Vec::new();
     let mut open: Option<Token> = None;
     let mut quote = None;
-    for (place, letter) in line.chars().enumerate() {
-        match (letter, quote) {
+    for (offset, character) in line.chars().enumerate() {
+        match (character, quote) {
             ('"', None) => {
-                quote = Some(place);
-                let token = open.get_or_insert_with(|| begin(place));
+                quote = Some(offset);
+                let token = open.get_or_insert_with(|| empty_token(offset));
                 token.quoted = true;
             }
             ('"', Some(_)) => quote = None,
-            (letter, None) if letter.is_whitespace() => tokens.extend(open.take()),
-            (letter, _) => open.get_or_insert_with(|| begin(place)).text.push(letter),
+            (character, None) if character.is_whitespace() => tokens.extend(open.take()),
+            (character, _) => open
+                .get_or_insert_with(|| empty_token(offset))
+                .text
+                .push(character),
         }
     }
-    if let Some(place) = quote {
-        return Err(error(place, "\"", Problem::Unclosed));
+    if let Some(offset) = quote {
+        return Err(error(offset, "\"", QueryErrorKind::UnclosedQuote));
     }
     tokens.extend(open);
     Ok(tokens)
 }
 
-fn begin(from: usize) -> Token {
+fn empty_token(from: usize) -> Token {
     Token {
         from,
         text: String::new(),
@@ -100,57 +105,59 @@ fn begin(from: usize) -> Token {
     }
 }
 
-fn condition(token: &Token) -> Result<Condition, QueryError> {
-    let not = token.text.len() > 1 && token.text.starts_with('-');
-    let text = &token.text[usize::from(not)..];
-    let from = token.from + usize::from(not);
+fn condition(token: &Token) -> Result<FilterCondition, QueryError> {
+    let negated = token.text.len() > 1 && token.text.starts_with('-');
+    let text = &token.text[usize::from(negated)..];
+    let from = token.from + usize::from(negated);
     let (name, values) = match text.split_once(':') {
         Some(pair) if !token.quoted => pair,
         _ => {
-            return Ok(Condition {
+            return Ok(FilterCondition {
                 key: None,
-                not,
-                values: vec![Value::Text(fold_case(text))],
+                negated,
+                values: vec![FilterValue::Text(fold_case(text))],
             });
         }
     };
-    let known = KEYS.iter().find(|(word, _)| *word == name);
-    let &(word, key) = known.ok_or_else(|| error(from, name, Problem::NoSuchKey))?;
-    let mut place = from + name.chars().count() + 1;
-    let mut read = Vec::new();
+    let known = FILTER_KEYS.iter().find(|(word, _)| *word == name);
+    let &(word, key) = known.ok_or_else(|| error(from, name, QueryErrorKind::UnknownKey))?;
+    let mut offset = from + name.chars().count() + 1;
+    let mut parsed = Vec::new();
     for text in values.split(',') {
-        read.push(value(word, key, text).map_err(|problem| error(place, text, problem))?);
-        place += text.chars().count() + 1;
+        parsed.push(value(word, key, text).map_err(|kind| error(offset, text, kind))?);
+        offset += text.chars().count() + 1;
     }
-    Ok(Condition {
+    Ok(FilterCondition {
         key: Some(key),
-        not,
-        values: read,
+        negated,
+        values: parsed,
     })
 }
 
-fn value(word: &'static str, key: Key, text: &str) -> Result<Value, Problem> {
+fn value(word: &'static str, key: FilterKey, text: &str) -> Result<FilterValue, QueryErrorKind> {
     if text.is_empty() {
-        return Err(Problem::Nothing);
+        return Err(QueryErrorKind::MissingValue);
     }
     let named = |all: &[&'static str]| {
         let found = all.iter().find(|it| **it == text);
-        found.map(|it| Value::Word(it))
+        found.map(|it| FilterValue::Word(it))
     };
     let found = match key {
-        Key::Kind => {
-            let class = classes().position(|name| name == text).map(Value::Class);
+        FilterKey::Kind => {
+            let class = classes()
+                .position(|name| name == text)
+                .map(FilterValue::Class);
             class.or_else(|| named(&decisions().collect::<Vec<_>>()))
         }
-        Key::Reason => named(&reasons(false)),
-        Key::Refusal => named(&reasons(true)),
-        _ => return range(text).ok_or(Problem::NoNumber),
+        FilterKey::Reason => named(&reasons(false)),
+        FilterKey::Refusal => named(&reasons(true)),
+        _ => return range(text).ok_or(QueryErrorKind::ExpectedNumber),
     };
-    found.ok_or(Problem::NoSuchValue(word))
+    found.ok_or(QueryErrorKind::UnknownValue(word))
 }
 
 /// Parses `3`, `>3`, `<3`, `3..5`, `3..` or `..5` as an inclusive range.
-fn range(text: &str) -> Option<Value> {
+fn range(text: &str) -> Option<FilterValue> {
     let number = |text: &str| text.parse::<u64>().ok();
     let (from, to) = if let Some(text) = text.strip_prefix('>') {
         (number(text)?.checked_add(1)?, u64::MAX)
@@ -162,31 +169,35 @@ fn range(text: &str) -> Option<Value> {
     } else {
         (number(text)?, number(text)?)
     };
-    (from <= to).then_some(Value::Range(from, to))
+    (from <= to).then_some(FilterValue::Range(from, to))
 }
 
 /// Returns the valid values of `key`, or nothing if it takes numbers.
-fn values_of(key: Key) -> Vec<&'static str> {
+fn values_of(key: FilterKey) -> Vec<&'static str> {
     match key {
-        Key::Kind => classes().chain(decisions()).collect(),
-        Key::Reason => reasons(false),
-        Key::Refusal => reasons(true),
+        FilterKey::Kind => classes().chain(decisions()).collect(),
+        FilterKey::Reason => reasons(false),
+        FilterKey::Refusal => reasons(true),
         _ => Vec::new(),
     }
 }
 
 /// Returns the text before the last word of `line`, and the completions that can replace that word.
 pub fn complete(line: &str) -> (&str, Vec<String>) {
-    let start = line.rfind(char::is_whitespace).map_or(0, |place| place + 1);
+    let start = line
+        .rfind(char::is_whitespace)
+        .map_or(0, |offset| offset + 1);
     let (before, word) = line.split_at(start);
     let minus = if word.starts_with('-') { "-" } else { "" };
     let bare = &word[minus.len()..];
-    let offers: Vec<String> = match bare.split_once(':') {
+    let completions: Vec<String> = match bare.split_once(':') {
         None => {
-            let keys = KEYS.iter().filter(|(name, _)| name.starts_with(bare));
+            let keys = FILTER_KEYS
+                .iter()
+                .filter(|(name, _)| name.starts_with(bare));
             let keys = keys.map(|(name, _)| format!("{minus}{name}:"));
             // Also suggest matching kinds, so that the user need not type `kind:` first.
-            let kinds = values_of(Key::Kind).into_iter();
+            let kinds = values_of(FilterKey::Kind).into_iter();
             let kinds = kinds.filter(|kind| !bare.is_empty() && kind.contains(bare));
             keys.chain(kinds.map(|kind| format!("{minus}kind:{kind}")))
                 .collect()
@@ -196,7 +207,7 @@ pub fn complete(line: &str) -> (&str, Vec<String>) {
                 Some((kept, last)) => (format!("{kept},"), last),
                 None => (String::new(), typed),
             };
-            let key = KEYS.iter().find(|(word, _)| *word == name);
+            let key = FILTER_KEYS.iter().find(|(word, _)| *word == name);
             let values = key.map(|(_, key)| values_of(*key)).unwrap_or_default();
             let fits = values
                 .into_iter()
@@ -204,7 +215,10 @@ pub fn complete(line: &str) -> (&str, Vec<String>) {
             fits.map(|it| format!("{minus}{name}:{kept}{it}")).collect()
         }
     };
-    (before, offers.into_iter().take(MOST_OFFERS).collect())
+    (
+        before,
+        completions.into_iter().take(MAX_COMPLETIONS).collect(),
+    )
 }
 
 /// Returns the value of the first `key:` condition in `line`, or an empty string if there is none.

@@ -4,25 +4,25 @@ use raftworks_sim::{MESSAGE_KINDS, MessageKind, Run};
 
 use super::super::run_of;
 use super::*;
-use crate::search::Scan;
+use crate::search::EventSearch;
 use crate::words;
 
 /// Returns the numbers of all events that match `line`.
-fn found(run: &Run, line: &str) -> Vec<u32> {
-    let query = read(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
-    let mut scan = Scan::new(query);
+fn matching_events(run: &Run, line: &str) -> Vec<u32> {
+    let query = parse_query(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
+    let mut scan = EventSearch::new(query);
     while !scan.advance(run, 10_000) {}
     scan.matches().to_vec()
 }
 
-const STORY: &str = "servers 5\nclient pause 20ms\nclient pause 15ms\nloss 3%\nat 600ms crash leader\n\
+const SCENARIO: &str = "servers 5\nclient pause 20ms\nclient pause 15ms\nloss 3%\nat 600ms crash leader\n\
                      at 1s restart down\nat 1300ms partition 1 2 | rest\nat 2s heal\nat 2s say \"Healed.\"\nuntil 3s\n";
 
 #[test]
-fn the_bits_of_messages_are_those_of_their_kinds() {
+fn class_message_bits_match_message_kinds() {
     let bits = |kinds: &[MessageKind]| {
-        let place = |kind: &MessageKind| MESSAGE_KINDS.iter().position(|it| it == kind).unwrap();
-        kinds.iter().fold(0_u16, |set, kind| set | 1 << place(kind))
+        let index = |kind: &MessageKind| MESSAGE_KINDS.iter().position(|it| it == kind).unwrap();
+        kinds.iter().fold(0_u16, |set, kind| set | 1 << index(kind))
     };
     let of = |name| {
         CLASSES
@@ -65,18 +65,18 @@ fn the_bits_of_messages_are_those_of_their_kinds() {
         of("client"),
         bits(&[MessageKind::Request, MessageKind::Response])
     );
-    assert_eq!(MESSAGE_KINDS.len() as u16, HEARTBEAT);
+    assert_eq!(MESSAGE_KINDS.len() as u16, HEARTBEAT_BIT);
 }
 
-type Judge = fn(&Event, &Brief) -> bool;
+type Predicate = fn(&Event, &EventSummary) -> bool;
 
 /// Queries, each with an equivalent predicate on events.
-const TABLE: [(&str, Judge); 14] = [
+const CASES: [(&str, Predicate); 14] = [
     ("kind:vote-refused refusal:log-behind", |event, _| {
         event
             .notes
             .iter()
-            .any(|(_, n)| decision_words(n) == ("vote-refused", "log-behind"))
+            .any(|(_, n)| decision_labels(n) == ("vote-refused", "log-behind"))
     }),
     ("kind:election-started", |event, _| {
         event
@@ -84,7 +84,9 @@ const TABLE: [(&str, Judge); 14] = [
             .iter()
             .any(|(_, n)| matches!(n, Note::ElectionStarted { .. }))
     }),
-    ("kind:commit", |_, brief| brief.marks.has(Marks::COMMIT)),
+    ("kind:commit", |_, summary| {
+        summary.flags.intersects(EventFlags::COMMIT)
+    }),
     ("kind:heartbeat", |event, _| match &event.kind {
         EventKind::Delivered {
             packet: Some(Packet::Raft(m)),
@@ -107,18 +109,18 @@ const TABLE: [(&str, Judge); 14] = [
             }
         )
     }),
-    ("server:2 partner:1", |_, brief| {
-        (brief.lane(), brief.other()) == (Some(1), Some(0))
+    ("server:2 partner:1", |_, summary| {
+        (summary.lane(), summary.sender_lane()) == (Some(1), Some(0))
     }),
     (
         "server:4..5 kind:disk",
         |event, _| matches!(event.kind, EventKind::Written { server, .. } if server.0 >= 4),
     ),
-    ("client:1", |_, brief| {
-        brief.lane() == Some(6) || brief.other() == Some(6)
+    ("client:1", |_, summary| {
+        summary.lane() == Some(6) || summary.sender_lane() == Some(6)
     }),
-    ("term:>1 kind:leader", |event, brief| {
-        brief.term().0 > 1
+    ("term:>1 kind:leader", |event, summary| {
+        summary.term().0 > 1
             && event
                 .notes
                 .iter()
@@ -127,12 +129,12 @@ const TABLE: [(&str, Judge); 14] = [
     ("kind:entries-appended index:7", |event, _| {
         event.notes.iter().any(|(_, n)| matches!(n, Note::EntriesAppended { first, last } if first.0 <= 7 && 7 <= last.0))
     }),
-    ("-kind:heartbeat,append,disk -server:1", |event, brief| {
+    ("-kind:heartbeat,append,disk -server:1", |event, summary| {
         let append = matches!(
-            brief.message(),
+            summary.message(),
             Some(MessageKind::AppendEntries | MessageKind::AppendEntriesReply)
         );
-        let first = brief.lane() == Some(0) || brief.concerned() & 1 != 0;
+        let first = summary.lane() == Some(0) || summary.target_mask() & 1 != 0;
         !append && !first && !matches!(event.kind, EventKind::Written { .. })
     }),
     ("kind:fault crash", |event, _| {
@@ -141,9 +143,9 @@ const TABLE: [(&str, Judge); 14] = [
     }),
     (
         "\"asks for votes\" kind:election,vote-refused",
-        |event, brief| {
+        |event, summary| {
             words::event_sentence(event).text.contains("asks for votes")
-                && (brief.marks.has(Marks::ELECTION)
+                && (summary.flags.intersects(EventFlags::ELECTION)
                     || event
                         .notes
                         .iter()
@@ -155,103 +157,111 @@ const TABLE: [(&str, Judge); 14] = [
 
 /// Compares each query with its predicate over every event of a run.
 #[test]
-fn a_line_finds_the_events_that_it_means_and_no_others() {
-    let run = run_of(STORY, 3_000_000);
-    for (line, judge) in TABLE {
-        let mut walk = run.walk(0);
+fn query_matches_exactly_the_expected_events() {
+    let run = run_of(SCENARIO, 3_000_000);
+    for (line, predicate) in CASES {
+        let mut walk = run.cursor_at(0);
         let mut expected = Vec::new();
         while let Some(world) = walk.step(&run) {
             let event = world.last_event().unwrap();
-            let brief = run
-                .outline()
+            let summary = run
+                .event_index()
                 .unwrap()
-                .briefs()
+                .summaries()
                 .get(event.number as usize)
                 .unwrap();
-            if judge(event, brief) {
+            if predicate(event, summary) {
                 expected.push(event.number as u32);
             }
         }
         assert!(!expected.is_empty(), "{line} would be no test");
-        assert_eq!(found(&run, line), expected, "{line}");
+        assert_eq!(matching_events(&run, line), expected, "{line}");
     }
 }
 
 /// The prefilter on summaries must have no false negatives.
 #[test]
-fn the_outline_excludes_nothing_that_is_meant() {
-    let run = run_of(STORY, 3_000_000);
+fn prefilter_never_rejects_a_match() {
+    let run = run_of(SCENARIO, 3_000_000);
     let servers = run.world().hosts().len();
-    for (name, marks) in MARKED {
+    for (name, marks) in MARKED_DECISIONS {
         assert!(decisions().any(|it| it == name), "{name}");
-        let query = read(&format!("kind:{name}")).unwrap();
-        let mut walk = run.walk(0);
+        let query = parse_query(&format!("kind:{name}")).unwrap();
+        let mut walk = run.cursor_at(0);
         while let Some(world) = walk.step(&run) {
             let event = world.last_event().unwrap();
-            let brief = run
-                .outline()
+            let summary = run
+                .event_index()
                 .unwrap()
-                .briefs()
+                .summaries()
                 .get(event.number as usize)
                 .unwrap();
-            if query.is(event, brief, String::new) {
-                assert!(query.may_be(brief, servers), "{name} {marks:?} {event:?}");
+            if query.matches(event, summary, String::new) {
+                assert!(
+                    query.may_match(summary, servers),
+                    "{name} {marks:?} {event:?}"
+                );
             }
         }
     }
 }
 
 #[test]
-fn every_event_is_of_a_class() {
-    let run = run_of(STORY, 3_000_000);
-    for brief in run.outline().unwrap().briefs().iter() {
-        assert_ne!(class_of(brief), "", "{brief:?}");
+fn every_event_has_a_class() {
+    let run = run_of(SCENARIO, 3_000_000);
+    for summary in run.event_index().unwrap().summaries().iter() {
+        assert_ne!(class_of(summary), "", "{summary:?}");
     }
 }
 
 #[test]
-fn what_cannot_be_read_is_told_with_its_place() {
+fn syntax_errors_report_their_position() {
     let table = [
-        ("sevrer:3", 0, "sevrer", Problem::NoSuchKey),
-        ("kind:vote server:x", 17, "x", Problem::NoNumber),
+        ("sevrer:3", 0, "sevrer", QueryErrorKind::UnknownKey),
+        (
+            "kind:vote server:x",
+            17,
+            "x",
+            QueryErrorKind::ExpectedNumber,
+        ),
         (
             "kind:vote -kind:lots",
             16,
             "lots",
-            Problem::NoSuchValue("kind"),
+            QueryErrorKind::UnknownValue("kind"),
         ),
         (
             "refusal:majority",
             8,
             "majority",
-            Problem::NoSuchValue("refusal"),
+            QueryErrorKind::UnknownValue("refusal"),
         ),
-        ("server:", 7, "", Problem::Nothing),
-        ("server:1,", 9, "", Problem::Nothing),
-        ("term:5..3", 5, "5..3", Problem::NoNumber),
-        ("a \"b c", 2, "\"", Problem::Unclosed),
+        ("server:", 7, "", QueryErrorKind::MissingValue),
+        ("server:1,", 9, "", QueryErrorKind::MissingValue),
+        ("term:5..3", 5, "5..3", QueryErrorKind::ExpectedNumber),
+        ("a \"b c", 2, "\"", QueryErrorKind::UnclosedQuote),
     ];
     for (line, from, part, problem) in table {
         let part = part.to_owned();
         assert_eq!(
-            read(line),
+            parse_query(line),
             Err(QueryError {
                 from,
                 part,
-                problem
+                kind: problem
             }),
             "{line}"
         );
     }
     assert_eq!(
-        read(&"x ".repeat(300)).unwrap_err().problem,
-        Problem::TooLong
+        parse_query(&"x ".repeat(300)).unwrap_err().kind,
+        QueryErrorKind::TooLong
     );
 }
 
 /// A completion that ends in a key is given a value first.
 #[test]
-fn what_is_offered_can_be_read() {
+fn completions_parse() {
     for start in [
         "",
         "v",
@@ -263,21 +273,21 @@ fn what_is_offered_can_be_read() {
         "x server",
         "zzz:",
     ] {
-        let (before, offers) = complete(start);
-        assert_eq!(offers.is_empty(), start == "zzz:", "{start}");
-        for offer in offers {
-            let open = if offer.ends_with(':') { "1" } else { "" };
-            let line = format!("{before}{offer}{open}");
+        let (before, completions) = complete(start);
+        assert_eq!(completions.is_empty(), start == "zzz:", "{start}");
+        for completion in completions {
+            let open = if completion.ends_with(':') { "1" } else { "" };
+            let line = format!("{before}{completion}{open}");
             let words = ["kind:1", "reason:1", "refusal:1"];
             if !words.iter().any(|word| line.ends_with(word)) {
-                read(&line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
+                parse_query(&line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
             }
         }
     }
 }
 
 #[test]
-fn a_form_writes_the_line() {
+fn keys_can_be_read_set_and_removed() {
     let line = with_value("hello kind:vote", "server", "3");
     assert_eq!(line, "hello kind:vote server:3");
     assert_eq!(value_of(&line, "server"), "3");
@@ -292,6 +302,6 @@ fn a_form_writes_the_line() {
 #[test]
 fn suggested_filters_parse() {
     for (line, _) in words::searches() {
-        read(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
+        parse_query(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
     }
 }

@@ -16,11 +16,11 @@ mod tests {
     use raftworks_sim::Scenario;
 
     #[test]
-    fn every_rule_has_an_example_that_is_told_in_every_language() {
+    fn every_rule_has_a_fully_translated_example() {
         assert_eq!(RULES.names().len(), Rule::all().len());
         for rule in Rule::all() {
             let scenario = Scenario::parse(example(rule)).unwrap();
-            let off = &scenario.cluster.options.rules.off();
+            let off = &scenario.cluster.options.rules.disabled();
             assert_eq!(*off, [rule], "{}", rule.name());
             assert!(scenario.title.len() <= 56, "{}", scenario.title);
             for language in i18n::LANGUAGES.into_iter().skip(1) {

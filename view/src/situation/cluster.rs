@@ -1,47 +1,47 @@
 //! Analyzes the cluster from the perspective of one reference server, usually the leader, to
 //! determine which voters are unavailable and why.
 
-use raftworks_sim::check::availability::{Obstacle, Outlook, Service, Standing};
+use raftworks_sim::check::availability::{Availability, Contribution, Obstacle, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Members, Quorums, Role, ServerId, World};
 
 use crate::words::situations::Trouble;
 
 /// The cluster's state as seen from a reference server.
-pub(super) struct Cluster<'a> {
+pub(super) struct ClusterPerspective<'a> {
     pub(super) world: &'a World,
-    pub(super) outlook: Outlook<'a>,
-    pub(super) standing: Standing,
+    pub(super) outlook: QuorumAnalysis<'a>,
+    pub(super) standing: Availability,
     /// The effective leader or, failing that, the server best placed to become leader.
-    pub(super) center: &'a Host,
+    pub(super) reference: &'a Host,
     /// All voters, including those of both configurations during joint consensus.
     pub(super) voters: Vec<ServerId>,
     /// The voters that the reference server cannot count on, each with the reason.
-    pub(super) out: Vec<(ServerId, Trouble)>,
+    pub(super) unavailable: Vec<(ServerId, Trouble)>,
 }
 
-impl<'a> Cluster<'a> {
+impl<'a> ClusterPerspective<'a> {
     /// Returns `None` only if there are no servers, which no valid scenario allows.
-    pub(super) fn of(world: &'a World) -> Option<Cluster<'a>> {
-        let outlook = Outlook::new(world);
-        let standing = outlook.standing();
-        let center = center(world, outlook, standing)?;
-        let mut cluster = Cluster {
+    pub(super) fn of(world: &'a World) -> Option<ClusterPerspective<'a>> {
+        let outlook = QuorumAnalysis::new(world);
+        let standing = outlook.availability();
+        let reference = reference(world, outlook, standing)?;
+        let mut cluster = ClusterPerspective {
             world,
             outlook,
             standing,
-            center,
-            voters: center.node().configuration().all(),
-            out: Vec::new(),
+            reference,
+            voters: reference.node().configuration().all(),
+            unavailable: Vec::new(),
         };
         let configuration = cluster.configuration();
         cluster.voters.retain(|&id| configuration.is_voter(id));
         let trouble = |&id: &ServerId| Some((id, cluster.trouble(id)?));
-        cluster.out = cluster.voters.iter().filter_map(trouble).collect();
+        cluster.unavailable = cluster.voters.iter().filter_map(trouble).collect();
         Some(cluster)
     }
 
     pub(super) fn configuration(&self) -> &'a Configuration {
-        self.center.node().configuration()
+        self.reference.node().configuration()
     }
 
     pub(super) fn members(&self) -> Option<&'a Members> {
@@ -59,12 +59,12 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) fn leads(&self) -> bool {
-        self.center.leads()
+        self.reference.is_leader()
     }
 
     /// Returns the number of voters that the reference server can count on.
-    pub(super) fn left(&self) -> usize {
-        self.voters.len() - self.out.len()
+    pub(super) fn available_voters(&self) -> usize {
+        self.voters.len() - self.unavailable.len()
     }
 
     /// Returns the servers that are up and not paused.
@@ -75,17 +75,17 @@ impl<'a> Cluster<'a> {
 
     /// Returns the reason why the reference server cannot count on server `id`, if any.
     pub(super) fn trouble(&self, id: ServerId) -> Option<Trouble> {
-        let to_do = if self.leads() {
-            Service::Store
+        let service = if self.leads() {
+            Contribution::Store
         } else {
-            Service::Vote
+            Contribution::Vote
         };
-        let center = self.center.id();
+        let reference = self.reference.id();
         let heard = (
-            self.outlook.gets_through(center, id),
-            self.outlook.gets_through(id, center),
+            self.outlook.can_reach(reference, id),
+            self.outlook.can_reach(id, reference),
         );
-        Some(match self.outlook.obstacle(center, id, to_do)? {
+        Some(match self.outlook.obstacle(reference, id, service)? {
             Obstacle::Down => Trouble::Down,
             Obstacle::Paused => Trouble::Paused,
             Obstacle::DiskStuck => Trouble::DiskStuck,
@@ -98,9 +98,9 @@ impl<'a> Cluster<'a> {
     }
 
     /// Returns the leader that all reachable voters still follow, if it has become unavailable.
-    pub(super) fn unnoticed(&self) -> Option<(ServerId, Trouble)> {
-        let followed = self.center.node().leader()?;
-        let missing = self.out.iter().find(|(id, _)| *id == followed)?;
+    pub(super) fn undetected_leader_failure(&self) -> Option<(ServerId, Trouble)> {
+        let followed = self.reference.node().leader()?;
+        let missing = self.unavailable.iter().find(|(id, _)| *id == followed)?;
         let reached = self.voters.iter().filter(|&&id| self.trouble(id).is_none());
         let mut hosts = reached.filter_map(|&id| self.world.host(id));
         let follow = hosts.all(|host| host.node().leader() == Some(followed));
@@ -109,67 +109,73 @@ impl<'a> Cluster<'a> {
 
     /// Returns whether another running voter is allowed to campaign.
     pub(super) fn has_successor(&self) -> bool {
-        let others = self.running().filter(|host| host.id() != self.center.id());
+        let others = self
+            .running()
+            .filter(|host| host.id() != self.reference.id());
         let mut others = others.filter(|host| self.voters.contains(&host.id()));
         others.any(|host| host.node().may_campaign())
     }
 
     /// Returns the voters that cannot win an election only because their logs are behind.
-    pub(super) fn behind(&self) -> Vec<ServerId> {
+    pub(super) fn lagging_voters(&self) -> Vec<ServerId> {
         let lacks = |id: &ServerId| self.outlook.lacks_entries(*id);
         self.voters.iter().copied().filter(lacks).collect()
     }
 
     /// Returns the candidates in the highest term.
-    pub(super) fn rivals(&self) -> Vec<ServerId> {
+    pub(super) fn candidates(&self) -> Vec<ServerId> {
         let latest = self.running().map(|host| host.node().term()).max();
-        let asks = |host: &&Host| host.node().role() == Role::Candidate;
-        let rivals = self.running().filter(asks);
-        let rivals = rivals.filter(|host| Some(host.node().term()) == latest);
-        rivals.map(Host::id).collect()
+        let is_candidate = |host: &&Host| host.node().role() == Role::Candidate;
+        let candidates = self.running().filter(is_candidate);
+        let candidates = candidates.filter(|host| Some(host.node().term()) == latest);
+        candidates.map(Host::id).collect()
     }
 
     /// Returns the other running servers that still consider themselves leaders.
-    pub(super) fn leads_in_vain(&self) -> Vec<ServerId> {
-        let others = self.running().filter(|host| host.leads());
-        let others = others.filter(|host| host.id() != self.center.id());
+    pub(super) fn stale_leaders(&self) -> Vec<ServerId> {
+        let others = self.running().filter(|host| host.is_leader());
+        let others = others.filter(|host| host.id() != self.reference.id());
         others.map(Host::id).collect()
     }
 
     /// Returns the servers that do not hear from the leader but can reach a voter, and so keep
     /// starting elections.
-    pub(super) fn restless(&self) -> Vec<ServerId> {
-        let leader = self.center.id();
-        let restless = self.running().filter(|host| {
+    pub(super) fn disruptive_servers(&self) -> Vec<ServerId> {
+        let leader = self.reference.id();
+        let disruptive_servers = self.running().filter(|host| {
             let id = host.id();
-            let hears = self.outlook.gets_through(leader, id) && self.configuration().contains(id);
+            let hears = self.outlook.can_reach(leader, id) && self.configuration().contains(id);
             let heard = self.voters.iter().any(|&voter| {
                 let counts = voter != id && self.trouble(voter).is_none();
-                counts && self.outlook.gets_through(id, voter)
+                counts && self.outlook.can_reach(id, voter)
             });
-            id != leader && !hears && heard && host.node().may_campaign() && !host.leads()
+            id != leader && !hears && heard && host.node().may_campaign() && !host.is_leader()
         });
-        restless.map(Host::id).collect()
+        disruptive_servers.map(Host::id).collect()
     }
 }
 
 /// Chooses the server whose perspective best explains the cluster's status.
-fn center<'a>(world: &'a World, outlook: Outlook<'a>, standing: Standing) -> Option<&'a Host> {
-    let best = || world.host(outlook.best_placed()?);
+fn reference<'a>(
+    world: &'a World,
+    outlook: QuorumAnalysis<'a>,
+    standing: Availability,
+) -> Option<&'a Host> {
+    let best = || world.host(outlook.closest_to_quorum()?);
     match standing {
-        Standing::Serves(leader) => world.host(leader),
-        Standing::Stuck => best(),
-        Standing::Electable(first) => {
+        Availability::Available(leader) => world.host(leader),
+        Availability::Unavailable => best(),
+        Availability::Electable(first) => {
             let leader = world.leader().and_then(|id| world.host(id));
             let leader = leader.filter(|host| !host.is_paused());
             let all_hear = |leader: &&Host| {
                 let runs = |host: &&Host| host.is_up() && !host.is_paused();
                 let mut others = world.hosts().iter().filter(runs);
-                others.all(|host| outlook.gets_through(leader.id(), host.id()))
+                others.all(|host| outlook.can_reach(leader.id(), host.id()))
             };
             let other = || {
                 let mut hosts = world.hosts().iter();
-                hosts.find(|host| outlook.could_win(host.id()) && !host.leads())
+                hosts.find(|host| outlook.could_win(host.id()) && !host.is_leader())
             };
             // While every server hears from a leader, no election starts, even if that leader
             // cannot commit.

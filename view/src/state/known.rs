@@ -1,27 +1,29 @@
 //! Rows of the state panel that show the leader's replication progress and how accurately followers
 //! detect leader failures.
 
-use raftworks_sim::{FollowerProgress, Host, Role, Run, ServerId, Time, Turn, What, World};
+use raftworks_sim::{
+    EventTag, FollowerProgress, Host, Role, RoleChange, Run, ServerId, Time, World,
+};
 
-use super::{CellView, RowView};
+use super::{StateCell, StateRow};
 use crate::i18n;
 use crate::t;
 use crate::words;
 
 /// Builds a row of plain values, with no comparison between servers.
-fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> RowView {
-    let cell = |value| CellView {
+fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> StateRow {
+    let cell = |value| StateCell {
         value,
-        ..CellView::default()
+        ..StateCell::default()
     };
-    RowView {
+    StateRow {
         name: name.to_owned(),
         cells: cells.map(cell).collect(),
     }
 }
 
 /// Returns a short label for the leader's replication mode for a follower.
-fn state(progress: &FollowerProgress) -> String {
+fn mode_label(progress: &FollowerProgress) -> String {
     match words::mode(progress).trim_start_matches([',', ' ']) {
         "" => t!("panel-replicates").to_owned(),
         other => other.to_owned(),
@@ -29,7 +31,7 @@ fn state(progress: &FollowerProgress) -> String {
 }
 
 /// Returns the leader's replication progress for each follower, or no rows if there is no leader.
-pub(super) fn followers(world: &World) -> Vec<RowView> {
+pub(super) fn replication_rows(world: &World) -> Vec<StateRow> {
     let hosts = world.hosts();
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return Vec::new();
@@ -51,7 +53,7 @@ pub(super) fn followers(world: &World) -> Vec<RowView> {
             t!("panel-on-the-way"),
             of(&|it| it.messages_in_flight.to_string()),
         ),
-        row(t!("panel-sending"), of(&state)),
+        row(t!("panel-sending"), of(&mode_label)),
     ]
 }
 
@@ -62,21 +64,22 @@ struct Suspicion {
     leader: ServerId,
     since: Time,
     /// Time since the leader failed or stepped down, or `None` if it was still leading.
-    gone_us: Option<u64>,
+    detection_delay_us: Option<u64>,
 }
 
 /// Returns all suspicions up to the playhead, and for each server whether it is still campaigning.
 fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
     let hosts = run.world().hosts().len();
-    let mut latest: Vec<Option<Turn>> = vec![None; hosts];
-    let (mut all, mut led, mut gone) = (Vec::new(), None, None);
-    let Some(outline) = run.outline() else {
+    let mut latest: Vec<Option<RoleChange>> = vec![None; hosts];
+    let (mut all, mut last_leader, mut failed_at) = (Vec::new(), None, None);
+    let Some(outline) = run.event_index() else {
         return (all, vec![false; hosts]);
     };
-    let asks = |role| matches!(role, Some(Role::Candidate | Role::PreCandidate));
+    let is_campaigning = |role| matches!(role, Some(Role::Candidate | Role::PreCandidate));
     // The first record for each server holds its initial role and belongs to no event.
-    let turns = outline.turns().iter().enumerate();
-    let known = turns.take_while(|(place, turn)| *place < hosts || turn.number < run.moment());
+    let turns = outline.role_changes().iter().enumerate();
+    let known =
+        turns.take_while(|(position, turn)| *position < hosts || turn.number < run.moment());
     for (_, turn) in known {
         let Some(latest) = latest.get_mut(turn.server.0 as usize - 1) else {
             continue;
@@ -84,50 +87,50 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
         let before = latest.replace(*turn).and_then(|turn| turn.role);
         let leads = turn.role == Some(Role::Leader) && !turn.paused;
         if leads {
-            (led, gone) = (Some(turn.server), None);
-        } else if led == Some(turn.server) && gone.is_none() {
-            gone = Some(turn.time);
+            (last_leader, failed_at) = (Some(turn.server), None);
+        } else if last_leader == Some(turn.server) && failed_at.is_none() {
+            failed_at = Some(turn.time);
         }
         // An election started by an action or a leadership transfer is not a suspicion.
-        let brief = outline.briefs().get(turn.number as usize);
-        let is_own = brief.is_some_and(|brief| brief.what == What::Deadline);
-        let begins = asks(turn.role) && before == Some(Role::Follower) && is_own;
-        if let Some(leader) = led.filter(|leader| begins && *leader != turn.server) {
+        let summary = outline.summaries().get(turn.number as usize);
+        let timed_out = summary.is_some_and(|summary| summary.tag == EventTag::Deadline);
+        let begins = is_campaigning(turn.role) && before == Some(Role::Follower) && timed_out;
+        if let Some(leader) = last_leader.filter(|leader| begins && *leader != turn.server) {
             all.push(Suspicion {
                 by: turn.server,
                 leader,
                 since: turn.time,
-                gone_us: gone.map(|since| turn.time.0 - since.0),
+                detection_delay_us: failed_at.map(|since| turn.time.0 - since.0),
             });
         }
     }
-    let still = latest
+    let campaigning = latest
         .iter()
-        .map(|turn| asks(turn.and_then(|turn| turn.role)));
-    (all, still.collect())
+        .map(|turn| is_campaigning(turn.and_then(|turn| turn.role)));
+    (all, campaigning.collect())
 }
 
 /// Returns rows for each server's current suspicion, false alarms and latest detection time.
 /// Returns no rows until some server has suspected a leader.
-pub(super) fn detection(run: &Run) -> Vec<RowView> {
-    let (all, still) = suspicions(run);
+pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
+    let (all, campaigning) = suspicions(run);
     if all.is_empty() {
         return Vec::new();
     }
     let ids = || run.world().hosts().iter().map(Host::id);
     let own = |id: ServerId| all.iter().filter(move |it| it.by == id);
-    let now = ids().zip(&still).map(|(id, still)| {
-        let last = own(id).next_back().filter(|_| *still)?;
+    let now = ids().zip(&campaigning).map(|(id, campaigning)| {
+        let last = own(id).next_back().filter(|_| *campaigning)?;
         let leader = format!("S{}", last.leader);
         Some(t!("panel-suspect", leader, time = i18n::time(last.since.0)))
     });
     let wrong = ids().map(|id| {
         let count = own(id).count();
-        let wrong = own(id).filter(|it| it.gone_us.is_none()).count();
+        let wrong = own(id).filter(|it| it.detection_delay_us.is_none()).count();
         (count > 0).then(|| t!("panel-of-them", wrong, count))
     });
     let took = ids().map(|id| {
-        let last = own(id).filter_map(|it| it.gone_us).next_back();
+        let last = own(id).filter_map(|it| it.detection_delay_us).next_back();
         last.map(i18n::span)
     });
     vec![
@@ -142,48 +145,48 @@ mod tests {
     use super::*;
     use crate::run_of;
 
-    fn value(rows: &[RowView], name: &str, place: usize) -> Option<String> {
+    fn value(rows: &[StateRow], name: &str, position: usize) -> Option<String> {
         let row = rows.iter().find(|row| row.name == name).unwrap();
-        row.cells[place].value.clone()
+        row.cells[position].value.clone()
     }
 
     #[test]
-    fn a_leader_knows_who_is_behind() {
+    fn rows_show_how_far_each_follower_lags() {
         let text = "servers 3\nclient pause 20ms\nserver 3 campaign off\nat 1s crash 3\n";
         let run = run_of(text, 2_000_000);
-        let rows = followers(run.world());
+        let rows = replication_rows(run.world());
         let leader = run.world().leader().unwrap().0 as usize - 1;
         assert_eq!(value(&rows, "matchIndex", leader), None);
-        let behind = |place| value(&rows, t!("panel-behind"), place).unwrap();
+        let behind = |position| value(&rows, t!("panel-behind"), position).unwrap();
         assert!(behind(2).parse::<u32>().unwrap() > 10, "{rows:?}");
         assert!(behind(1 - leader).parse::<u32>().unwrap() < 3, "{rows:?}");
-        assert!(followers(run_of("servers 3\n", 0).world()).is_empty());
+        assert!(replication_rows(run_of("servers 3\n", 0).world()).is_empty());
     }
 
     #[test]
-    fn suspicions_are_right_or_wrong() {
+    fn distinguishes_detected_failures_from_false_alarms() {
         let quiet = run_of("servers 3\n", 2_000_000);
         assert_eq!(
-            detection(&quiet),
+            failure_detection_rows(&quiet),
             [],
             "nobody led before the first election"
         );
         let crash = "servers 3\nat 1s crash leader\n";
-        let (all, still) = suspicions(&run_of(crash, 3_000_000));
-        assert!(!all.is_empty() && !still.contains(&true), "{all:?}");
-        let took = all[0].gone_us.unwrap();
+        let (all, campaigning) = suspicions(&run_of(crash, 3_000_000));
+        assert!(!all.is_empty() && !campaigning.contains(&true), "{all:?}");
+        let took = all[0].detection_delay_us.unwrap();
         assert!((90_000..310_000).contains(&took), "{all:?}");
         // An isolated follower keeps suspecting a healthy leader.
         let cut = "servers 3\nserver 1 election-timeout 100ms..120ms\nat 1s partition 2 | rest\n";
         let run = run_of(cut, 1_900_000);
-        let (all, still) = suspicions(&run);
+        let (all, campaigning) = suspicions(&run);
         assert!(
             all.iter()
-                .all(|it| it.by == ServerId(2) && it.gone_us.is_none()),
+                .all(|it| it.by == ServerId(2) && it.detection_delay_us.is_none()),
             "{all:?}"
         );
-        assert_eq!(still, [false, true, false]);
-        let said = value(&detection(&run), t!("panel-suspects"), 1).unwrap();
-        assert!(said.starts_with("S1, since 1."), "{said}");
+        assert_eq!(campaigning, [false, true, false]);
+        let text = value(&failure_detection_rows(&run), t!("panel-suspects"), 1).unwrap();
+        assert!(text.starts_with("S1, since 1."), "{text}");
     }
 }

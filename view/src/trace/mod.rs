@@ -10,33 +10,35 @@
 pub mod moment;
 pub mod reader;
 
-use raftworks_sim::trace::json::{Kind, Told};
-use raftworks_sim::trace::{Claim, Evidence, Judgement, Known, Name, Verdict};
+use raftworks_sim::trace::json::{ImportedObservation, TraceFormat};
+use raftworks_sim::trace::{
+    Invariant, InvariantResult, InvariantStatus, ObservedServer, ServerName, ViolationEvidence,
+};
 
 /// Maximum number of observations that the viewer holds.
-pub const MAX_TOLD: usize = 200_000;
+pub const MAX_OBSERVATIONS: usize = 200_000;
 /// Maximum number of checkpoints.
-const MOST_STOPS: usize = 64;
+const MAX_CHECKPOINTS: usize = 64;
 
 /// The known state of each server, in order of first appearance.
-type Servers = Vec<Known>;
+type ServerStates = Vec<ObservedServer>;
 
 /// An imported trace and the results of checking it.
 #[derive(Debug)]
 pub struct Trace {
     /// The trace's format.
-    pub kind: Kind,
+    pub kind: TraceFormat,
     /// The check result for each invariant.
-    pub judgements: Vec<Judgement>,
+    pub judgements: Vec<InvariantResult>,
     /// Number of trailing observations that were dropped because of the size limit.
-    pub left_out: u64,
-    told: Vec<Told>,
-    names: Vec<Name>,
+    pub omitted: u64,
+    observations: Vec<ImportedObservation>,
+    names: Vec<ServerName>,
     /// Indexes into `names`, in display order.
     order: Vec<usize>,
     /// Sorted indexes of the observations at which an invariant is violated.
-    breaches: Vec<usize>,
-    stops: Stops,
+    violations: Vec<usize>,
+    checkpoints: Checkpoints,
 }
 
 /// Compares by identity, because comparing contents would be expensive.
@@ -48,98 +50,107 @@ impl PartialEq for Trace {
 
 /// The state of all servers after every `interval` observations, starting with the empty state.
 #[derive(Debug)]
-struct Stops {
-    every: usize,
-    kept: Vec<Servers>,
+struct Checkpoints {
+    interval: usize,
+    states: Vec<ServerStates>,
 }
 
 /// Accumulates observations into a [`Trace`].
 #[derive(Debug)]
-pub struct Gathering {
-    told: Vec<Told>,
-    names: Vec<Name>,
-    now: Servers,
-    stops: Stops,
+pub struct TraceBuilder {
+    observations: Vec<ImportedObservation>,
+    names: Vec<ServerName>,
+    current: ServerStates,
+    checkpoints: Checkpoints,
 }
 
-impl Default for Gathering {
-    fn default() -> Gathering {
-        Gathering {
-            told: Vec::new(),
+impl Default for TraceBuilder {
+    fn default() -> TraceBuilder {
+        TraceBuilder {
+            observations: Vec::new(),
             names: Vec::new(),
-            now: Vec::new(),
-            stops: Stops {
-                every: 64,
-                kept: vec![Vec::new()],
+            current: Vec::new(),
+            checkpoints: Checkpoints {
+                interval: 64,
+                states: vec![Vec::new()],
             },
         }
     }
 }
 
-impl Gathering {
+impl TraceBuilder {
     /// Appends an observation, and takes a checkpoint if one is due.
-    fn add(&mut self, told: Told) {
-        let name = &told.seen.server;
-        let place = self.names.iter().position(|known| known == name);
-        let place = place.unwrap_or_else(|| {
+    fn add(&mut self, observation: ImportedObservation) {
+        let name = &observation.observation.server;
+        let index = self.names.iter().position(|known| known == name);
+        let index = index.unwrap_or_else(|| {
             self.names.push(name.clone());
-            self.now.push(Known::default());
+            self.current.push(ObservedServer::default());
             self.names.len() - 1
         });
-        if let Some(known) = self.now.get_mut(place) {
-            known.learn(&told.seen);
+        if let Some(known) = self.current.get_mut(index) {
+            known.update(&observation.observation);
         }
-        self.told.push(told);
-        if self.told.len().is_multiple_of(self.stops.every) {
-            self.stops.keep(self.now.clone());
+        self.observations.push(observation);
+        if self
+            .observations
+            .len()
+            .is_multiple_of(self.checkpoints.interval)
+        {
+            self.checkpoints.push(self.current.clone());
         }
     }
 
     /// Builds the trace. `total` counts all observations in the file, including dropped ones.
-    fn finish(self, kind: Kind, observations: u64, judgements: Vec<Judgement>) -> Trace {
+    fn finish(self, kind: TraceFormat, total: u64, judgements: Vec<InvariantResult>) -> Trace {
         let mut order: Vec<usize> = (0..self.names.len()).collect();
         // Sort numeric names by value, followed by the other names alphabetically.
-        let key = |place: &usize| {
-            let name = self.names.get(*place).cloned().unwrap_or_default();
+        let key = |index: &usize| {
+            let name = self.names.get(*index).cloned().unwrap_or_default();
             (name.parse::<u64>().unwrap_or(u64::MAX), name)
         };
         order.sort_unstable_by_key(key);
         let lines = judgements
             .iter()
             .flat_map(|judgement| match &judgement.verdict {
-                Verdict::Violated { breaches } => breaches.as_slice(),
+                InvariantStatus::Violated { violations } => violations.as_slice(),
                 _ => &[],
             });
-        let place_of = |line: u64| self.told.partition_point(|told| told.line < line);
-        let places = lines.map(|breach| place_of(breach.line));
-        let mut breaches: Vec<usize> = places.filter(|&place| place < self.told.len()).collect();
-        breaches.sort_unstable();
-        breaches.dedup();
+        let index_of_line = |line: u64| {
+            self.observations
+                .partition_point(|observation| observation.line < line)
+        };
+        let indexes = lines.map(|violation| index_of_line(violation.line));
+        let mut violations: Vec<usize> = indexes
+            .filter(|&index| index < self.observations.len())
+            .collect();
+        violations.sort_unstable();
+        violations.dedup();
         Trace {
             kind,
             judgements,
-            left_out: observations.saturating_sub(self.told.len() as u64),
-            told: self.told,
+            omitted: total.saturating_sub(self.observations.len() as u64),
+            observations: self.observations,
             names: self.names,
             order,
-            breaches,
-            stops: self.stops,
+            violations,
+            checkpoints: self.checkpoints,
         }
     }
 }
 
-impl Stops {
+impl Checkpoints {
     /// Appends a checkpoint. If there are too many, drops every second one and doubles the
     /// interval.
-    fn keep(&mut self, servers: Servers) {
-        self.kept.push(servers);
-        if self.kept.len() > MOST_STOPS {
-            let mut place = 0;
-            self.kept.retain(|_| {
-                place += 1;
-                place % 2 == 1
+    fn push(&mut self, servers: ServerStates) {
+        self.states.push(servers);
+        if self.states.len() > MAX_CHECKPOINTS {
+            let mut index = 0;
+            self.states.retain(|_| {
+                index += 1;
+                index % 2 == 1
             });
-            self.every *= 2;
+            self.interval *= 2;
         }
     }
 }
@@ -147,20 +158,31 @@ impl Stops {
 impl Trace {
     /// Returns the number of observations, which is at least one.
     pub fn total(&self) -> usize {
-        self.told.len()
+        self.observations.len()
     }
 
     /// Returns the known state of each server after the observation at `index`.
-    fn at(&self, place: usize) -> Servers {
-        let count = (place + 1).min(self.told.len());
-        let stop = (count / self.stops.every).min(self.stops.kept.len().saturating_sub(1));
-        let mut servers = self.stops.kept.get(stop).cloned().unwrap_or_default();
-        servers.resize_with(self.names.len(), Known::default);
-        let since = self.told.get(stop * self.stops.every..count);
-        for told in since.into_iter().flatten() {
-            let server = self.names.iter().position(|name| *name == told.seen.server);
+    fn state_after(&self, index: usize) -> ServerStates {
+        let count = (index + 1).min(self.observations.len());
+        let checkpoint = (count / self.checkpoints.interval)
+            .min(self.checkpoints.states.len().saturating_sub(1));
+        let mut servers = self
+            .checkpoints
+            .states
+            .get(checkpoint)
+            .cloned()
+            .unwrap_or_default();
+        servers.resize_with(self.names.len(), ObservedServer::default);
+        let since = self
+            .observations
+            .get(checkpoint * self.checkpoints.interval..count);
+        for observation in since.into_iter().flatten() {
+            let server = self
+                .names
+                .iter()
+                .position(|name| *name == observation.observation.server);
             if let Some(known) = server.and_then(|server| servers.get_mut(server)) {
-                known.learn(&told.seen);
+                known.update(&observation.observation);
             }
         }
         servers
@@ -168,29 +190,34 @@ impl Trace {
 
     /// Returns the index of the first observation on or after file line `line`, or of the last
     /// observation if there is none.
-    pub fn place_of(&self, line: u64) -> usize {
-        let place = self.told.partition_point(|told| told.line < line);
-        place.min(self.told.len().saturating_sub(1))
+    pub fn index_of_line(&self, line: u64) -> usize {
+        let index = self
+            .observations
+            .partition_point(|observation| observation.line < line);
+        index.min(self.observations.len().saturating_sub(1))
     }
 
     /// Returns the index of the first violation after observation `index`.
-    pub fn next_breach(&self, place: usize) -> Option<usize> {
-        self.breaches.iter().copied().find(|&breach| breach > place)
+    pub fn next_violation(&self, index: usize) -> Option<usize> {
+        self.violations
+            .iter()
+            .copied()
+            .find(|&violation| violation > index)
     }
 
     /// Returns the index of the last violation before observation `index`.
-    pub fn previous_breach(&self, place: usize) -> Option<usize> {
-        let mut before = self.breaches.iter().copied();
-        before.rfind(|&breach| breach < place)
+    pub fn previous_violation(&self, index: usize) -> Option<usize> {
+        let mut before = self.violations.iter().copied();
+        before.rfind(|&violation| violation < index)
     }
 
     /// Returns the invariants violated on file line `line`, with their evidence.
-    fn evidence(&self, line: u64) -> Vec<(Claim, Evidence)> {
+    fn evidence(&self, line: u64) -> Vec<(Invariant, ViolationEvidence)> {
         let mut all = Vec::new();
         for judgement in &self.judgements {
-            if let Verdict::Violated { breaches } = &judgement.verdict {
-                let here = breaches.iter().filter(|breach| breach.line == line);
-                all.extend(here.map(|breach| (judgement.claim, breach.detail.clone())));
+            if let InvariantStatus::Violated { violations } = &judgement.verdict {
+                let here = violations.iter().filter(|violation| violation.line == line);
+                all.extend(here.map(|violation| (judgement.invariant, violation.detail.clone())));
             }
         }
         all

@@ -4,7 +4,9 @@
 use std::ops::Range;
 
 use raftworks_sim::Term;
-use raftworks_sim::trace::{Claim, Evidence, Known, Name, ObservedRole};
+use raftworks_sim::trace::{
+    Invariant, ObservedRole, ObservedServer, ServerName, ViolationEvidence,
+};
 
 use super::Trace;
 use crate::i18n;
@@ -12,13 +14,13 @@ use crate::term_class;
 use crate::words;
 
 /// Maximum number of servers to show.
-pub const MOST_SERVERS: usize = 100;
+pub const MAX_SERVERS: usize = 100;
 
 /// The known state of the cluster after one observation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct MomentView {
+pub struct TraceStateView {
     /// The index of the observation.
-    pub place: usize,
+    pub index: usize,
     /// Total number of observations.
     pub total: usize,
     /// The observation's line number in the file.
@@ -28,7 +30,7 @@ pub struct MomentView {
     /// Description of the observation.
     pub summary: String,
     /// The invariants violated on this line, with their evidence.
-    pub evidence: Vec<(Claim, Evidence)>,
+    pub evidence: Vec<(Invariant, ViolationEvidence)>,
     /// The log index of the first column.
     pub first: u64,
     /// Number of log columns.
@@ -36,18 +38,18 @@ pub struct MomentView {
     /// The highest log index known on any server.
     pub longest: u64,
     /// One row per server, in display order.
-    pub servers: Vec<ServerRow>,
+    pub servers: Vec<TraceServerRow>,
     /// Number of further servers that are not shown.
-    pub more: usize,
+    pub omitted_servers: usize,
 }
 
 /// The known state of one server. Fields that the trace has not revealed are `None`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ServerRow {
+pub struct TraceServerRow {
     /// The server's name in the trace.
-    pub name: Name,
+    pub name: ServerName,
     /// Whether the current observation is about this server.
-    pub told: bool,
+    pub is_observed: bool,
     /// The role that the server reported.
     pub role: Option<ObservedRole>,
     /// The server's current term.
@@ -55,22 +57,22 @@ pub struct ServerRow {
     /// CSS class for the color of that term.
     pub term_class: String,
     /// The server's vote in that term. `Some(None)` means that it has not voted.
-    pub vote: Option<Option<Name>>,
+    pub vote: Option<Option<ServerName>>,
     /// The server's commit index.
     pub commit: Option<u64>,
     /// The index of the last entry that the server applied.
     pub applied: Option<u64>,
     /// The visible columns of the server's log.
-    pub cells: Vec<Cell>,
+    pub cells: Vec<TraceCell>,
 }
 
 /// One index of a traced server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Cell {
+pub struct TraceCell {
     /// The log index.
     pub index: u64,
     /// The known contents at this index.
-    pub what: What,
+    pub content: TraceCellContent,
     /// Whether the index is at or below the server's commit index.
     pub committed: bool,
     /// Whether this is the server's commit index.
@@ -81,7 +83,7 @@ pub struct Cell {
 
 /// The known contents of one index of a traced server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum What {
+pub enum TraceCellContent {
     /// An entry, with its term and the CSS class for that term's color.
     Entry(u64, String),
     /// An entry whose term is unknown.
@@ -89,101 +91,122 @@ pub enum What {
     /// An entry that has been compacted into a snapshot.
     InSnapshot,
     /// An index beyond the known end of the log.
-    Nothing,
+    Empty,
 }
 
 /// One row in the list of observations.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct LineRow {
+pub struct ObservationRow {
     /// The index of the observation.
-    pub place: usize,
+    pub index: usize,
     /// The observation's line number in the file.
     pub line: u64,
     /// The name of the observed server.
-    pub server: Name,
+    pub server: ServerName,
     /// Description of the observation.
     pub summary: String,
     /// Whether an invariant is violated at this observation.
-    pub breach: bool,
+    pub is_violation: bool,
     /// Whether the observation comes after the playhead.
-    pub later: bool,
+    pub is_future: bool,
     /// Whether the playhead is at this observation.
-    pub now: bool,
+    pub is_current: bool,
 }
 
 /// Returns the known state after the observation at `index`. The log window starts at log index
 /// `first`, or shows the end of the logs if `first` is `None`.
-pub fn moment(trace: &Trace, place: usize, first: Option<u64>, columns: u64) -> MomentView {
-    let place = place.min(trace.total().saturating_sub(1));
-    let servers = trace.at(place);
-    let longest = servers.iter().map(end_of).max().unwrap_or(0);
+pub fn trace_state(
+    trace: &Trace,
+    index: usize,
+    first: Option<u64>,
+    columns: u64,
+) -> TraceStateView {
+    let index = index.min(trace.total().saturating_sub(1));
+    let servers = trace.state_after(index);
+    let longest = servers.iter().map(last_known_index).max().unwrap_or(0);
     let last_first = (longest + 1).saturating_sub(columns).max(1);
     let first = first.unwrap_or(last_first).clamp(1, last_first);
-    let told = trace.told.get(place);
-    let shown = trace.order.iter().take(MOST_SERVERS);
+    let observation = trace.observations.get(index);
+    let shown = trace.order.iter().take(MAX_SERVERS);
     let rows = shown.filter_map(|&at| {
         let (name, known) = (trace.names.get(at)?, servers.get(at)?);
-        let is_told = told.is_some_and(|told| told.seen.server == *name);
-        Some(row(name, known, is_told, first..first + columns))
+        let is_observed =
+            observation.is_some_and(|observation| observation.observation.server == *name);
+        Some(row(name, known, is_observed, first..first + columns))
     });
-    let line = told.map_or(0, |told| told.line);
-    MomentView {
-        place,
+    let line = observation.map_or(0, |observation| observation.line);
+    TraceStateView {
+        index,
         total: trace.total(),
         line,
-        time: told.and_then(|told| told.seen.time_us).map(i18n::time),
-        summary: told.map(words::told).unwrap_or_default(),
+        time: observation
+            .and_then(|observation| observation.observation.time_us)
+            .map(i18n::time),
+        summary: observation.map(words::told).unwrap_or_default(),
         evidence: trace.evidence(line),
         first,
         columns,
         longest,
         servers: rows.collect(),
-        more: trace.order.len().saturating_sub(MOST_SERVERS),
+        omitted_servers: trace.order.len().saturating_sub(MAX_SERVERS),
     }
 }
 
 /// Returns the rows for the observations in `indexes`, with the playhead at observation `playhead`.
-pub fn lines(trace: &Trace, places: Range<usize>, now: usize) -> Vec<LineRow> {
-    let all = trace.told.get(places.clone()).into_iter().flatten();
-    let rows = all.zip(places).map(|(told, place)| LineRow {
-        place,
-        line: told.line,
-        server: told.seen.server.clone(),
-        summary: words::told(told),
-        breach: trace.breaches.binary_search(&place).is_ok(),
-        later: place > now,
-        now: place == now,
+pub fn observation_rows(
+    trace: &Trace,
+    indexes: Range<usize>,
+    playhead: usize,
+) -> Vec<ObservationRow> {
+    let all = trace
+        .observations
+        .get(indexes.clone())
+        .into_iter()
+        .flatten();
+    let rows = all.zip(indexes).map(|(observation, index)| ObservationRow {
+        index,
+        line: observation.line,
+        server: observation.observation.server.clone(),
+        summary: words::told(observation),
+        is_violation: trace.violations.binary_search(&index).is_ok(),
+        is_future: index > playhead,
+        is_current: index == playhead,
     });
     rows.collect()
 }
 
 /// Returns the highest log index that a server is known to have.
-fn end_of(known: &Known) -> u64 {
+fn last_known_index(known: &ObservedServer) -> u64 {
     let commit = known.commit_index.unwrap_or(0);
-    known.last().unwrap_or(0).max(commit)
+    known.last_index().unwrap_or(0).max(commit)
 }
 
-fn row(name: &Name, known: &Known, told: bool, columns: Range<u64>) -> ServerRow {
+fn row(
+    name: &ServerName,
+    known: &ObservedServer,
+    is_observed: bool,
+    columns: Range<u64>,
+) -> TraceServerRow {
     let class = |term: u64| term_class(Term(term));
-    let end = end_of(known);
+    let end = last_known_index(known);
     let cell = |index: u64| {
-        let what = match known.entry(index) {
-            Some(term) => What::Entry(term, class(term)),
-            None if known.in_snapshot(index) => What::InSnapshot,
-            None if index <= end => What::Unknown,
-            None => What::Nothing,
+        let content = match known.entry_term(index) {
+            Some(term) => TraceCellContent::Entry(term, class(term)),
+            None if known.in_snapshot(index) => TraceCellContent::InSnapshot,
+            None if index <= end => TraceCellContent::Unknown,
+            None => TraceCellContent::Empty,
         };
-        Cell {
+        TraceCell {
             index,
-            what,
+            content,
             committed: known.commit_index.is_some_and(|commit| index <= commit),
             is_commit: known.commit_index == Some(index),
             is_applied: known.last_applied == Some(index),
         }
     };
-    ServerRow {
+    TraceServerRow {
         name: name.clone(),
-        told,
+        is_observed,
         role: known.role,
         term: known.term,
         term_class: known.term.map(class).unwrap_or_default(),
@@ -199,13 +222,13 @@ mod tests {
     use std::fmt::Write as _;
     use std::rc::Rc;
 
-    use super::super::reader::{Found, read};
+    use super::super::reader::{LoadedTrace, read};
     use super::*;
     use crate::i18n::Language;
 
     fn trace(text: &str) -> Rc<Trace> {
         match read(text) {
-            Ok(Found::Other(trace)) => trace,
+            Ok(LoadedTrace::External(trace)) => trace,
             _ => panic!("a trace of another program"),
         }
     }
@@ -225,48 +248,53 @@ mod tests {
 "#;
 
     #[test]
-    fn what_is_known_is_shown_and_what_is_not_is_a_gap() {
+    fn shows_known_state_and_leaves_gaps_for_the_rest() {
         let trace = trace(TWO_LEADERS);
-        let view = moment(&trace, 99, None, 4);
-        assert_eq!((view.place, view.total, view.line), (4, 5, 5));
+        let view = trace_state(&trace, 99, None, 4);
+        assert_eq!((view.index, view.total, view.line), (4, 5, 5));
         let names: Vec<&str> = view.servers.iter().map(|row| &*row.name).collect();
         assert_eq!(names, ["9", "10", "a", "b"]);
-        let whats = |row: usize| -> Vec<String> {
+        let contents = |row: usize| -> Vec<String> {
             let cells = view.servers[row].cells.iter();
-            let what = cells.map(|cell| match &cell.what {
-                What::Entry(term, class) => format!("{term}{class}"),
-                What::Unknown => "?".to_owned(),
-                What::InSnapshot => "s".to_owned(),
-                What::Nothing => "-".to_owned(),
+            let content = cells.map(|cell| match &cell.content {
+                TraceCellContent::Entry(term, class) => format!("{term}{class}"),
+                TraceCellContent::Unknown => "?".to_owned(),
+                TraceCellContent::InSnapshot => "s".to_owned(),
+                TraceCellContent::Empty => "-".to_owned(),
             });
-            what.collect()
+            content.collect()
         };
-        assert_eq!(whats(0), ["s", "s", "2t2", "-"]);
-        assert_eq!(whats(1), ["-", "-", "-", "-"]);
-        assert_eq!(whats(2), ["?", "1t1", "?", "-"]);
-        assert_eq!(whats(3), ["1t1", "1t1", "-", "-"]);
+        assert_eq!(contents(0), ["s", "s", "2t2", "-"]);
+        assert_eq!(contents(1), ["-", "-", "-", "-"]);
+        assert_eq!(contents(2), ["?", "1t1", "?", "-"]);
+        assert_eq!(contents(3), ["1t1", "1t1", "-", "-"]);
         let b = &view.servers[3];
-        assert!(b.told && b.role == Some(ObservedRole::Leader) && b.term == Some(2));
+        assert!(b.is_observed && b.role == Some(ObservedRole::Leader) && b.term == Some(2));
         assert!(b.cells[0].is_commit && b.cells[0].committed && !b.cells[1].committed);
         assert_eq!(view.servers[2].vote, Some(Some("a".into())));
-        let earlier = moment(&trace, 1, None, 4);
+        let earlier = trace_state(&trace, 1, None, 4);
         assert_eq!(earlier.servers[3].role, Some(ObservedRole::Follower));
         assert_eq!(earlier.servers[1].role, None, "nobody heard of it yet");
-        let evidence: Vec<Claim> = view.evidence.iter().map(|(claim, _)| *claim).collect();
-        assert_eq!(evidence, [Claim::ElectionSafety]);
-        assert_eq!(trace.next_breach(0), Some(4));
+        let evidence: Vec<Invariant> = view.evidence.iter().map(|(claim, _)| *claim).collect();
+        assert_eq!(evidence, [Invariant::ElectionSafety]);
+        assert_eq!(trace.next_violation(0), Some(4));
         assert_eq!(
-            (trace.next_breach(4), trace.previous_breach(4)),
+            (trace.next_violation(4), trace.previous_violation(4)),
             (None, None)
         );
-        let rows = lines(&trace, 3..5, 3);
-        assert!(rows[0].now && !rows[0].breach && rows[1].later && rows[1].breach);
+        let rows = observation_rows(&trace, 3..5, 3);
+        assert!(
+            rows[0].is_current
+                && !rows[0].is_violation
+                && rows[1].is_future
+                && rows[1].is_violation
+        );
     }
 
     #[test]
-    fn a_line_is_said_in_the_language_of_the_reader() {
+    fn observation_summary_is_localized() {
         let trace = trace(TWO_LEADERS);
-        let summary = |place| moment(&trace, place, None, 4).summary;
+        let summary = |index| trace_state(&trace, index, None, 4).summary;
         assert_eq!(
             summary(0),
             "starts, is a follower, is in term 1, its log from 1 on has terms 1 1, calls entry 1 committed"
@@ -275,12 +303,12 @@ mod tests {
             in_german(|| summary(1)),
             "ist Leader, ist in Term 2, hat für a gestimmt, sein Log endet bei 3, hat Eintrag 2 aus Term 1"
         );
-        assert!(moment(&trace, 2, None, 4).time.is_some());
+        assert!(trace_state(&trace, 2, None, 4).time.is_some());
     }
 
     /// Seeking through checkpoints must give the same state as reading from the start.
     #[test]
-    fn every_moment_of_a_long_trace_is_the_same_from_any_side() {
+    fn seeking_in_a_long_trace_gives_the_correct_state() {
         let mut text = String::new();
         for number in 0_u64..10_000 {
             let (server, term) = (number % 25, number / 100);
@@ -291,21 +319,21 @@ mod tests {
             );
         }
         let trace = trace(&text);
-        assert!(trace.stops.kept.len() <= super::super::MOST_STOPS);
-        for place in [0, 63, 64, 65, 127, 128, 5_000, 9_999] {
-            let view = moment(&trace, place, None, 9);
-            let told = view.servers.iter().find(|row| row.told).unwrap();
-            assert_eq!(told.term, Some(place as u64 / 100), "{place}");
+        assert!(trace.checkpoints.states.len() <= super::super::MAX_CHECKPOINTS);
+        for index in [0, 63, 64, 65, 127, 128, 5_000, 9_999] {
+            let view = trace_state(&trace, index, None, 9);
+            let told = view.servers.iter().find(|row| row.is_observed).unwrap();
+            assert_eq!(told.term, Some(index as u64 / 100), "{index}");
             assert_eq!(view.servers.len(), 25);
-            assert_eq!(view.longest, place as u64 / 50);
+            assert_eq!(view.longest, index as u64 / 50);
         }
     }
 
     #[test]
-    fn the_events_of_etcd_raft_are_called_as_it_calls_them() {
+    fn etcd_raft_events_keep_their_names() {
         let text = r#"{"tag":"trace","event":{"name":"SendRequestVoteRequest","nid":"1","state":{"term":1,"vote":"1","commit":0},"role":"StateCandidate","log":0,"msg":{"type":"MsgVote","from":"1","to":"2"}}}"#;
         let trace = trace(text);
-        let summary = moment(&trace, 0, None, 4).summary;
+        let summary = trace_state(&trace, 0, None, 4).summary;
         assert!(
             summary.starts_with("SendRequestVoteRequest MsgVote 1 \u{2192} 2: is a candidate"),
             "{summary}"

@@ -5,23 +5,23 @@
 
 use form_urlencoded::Serializer;
 
-use super::{Branch, Fork, MOST_BRANCHES, SavedRun, Tree};
-use crate::link::{Link, decode, encode, pairs, value};
+use super::{Branch, BranchTree, Fork, MAX_BRANCHES, SavedRun};
+use crate::link::{ShareLink, decode, encode, pairs, value};
 
-impl Tree<SavedRun> {
+impl BranchTree<SavedRun> {
     /// Serializes all branches. `current_run` is the state of the current branch.
-    pub fn save(&self, played: &SavedRun) -> String {
+    pub fn save(&self, current_run: &SavedRun) -> String {
         let lines = self.branches.iter().map(|branch| {
-            let mut place = Serializer::new(String::new());
-            place.append_pair("branch", &branch.id.to_string());
-            place.append_pair("name", &branch.name);
+            let mut metadata = Serializer::new(String::new());
+            metadata.append_pair("branch", &branch.id.to_string());
+            metadata.append_pair("name", &branch.name);
             if let Some(fork) = branch.fork {
-                place.append_pair("of", &fork.of.to_string());
-                place.append_pair("left", &fork.moment.to_string());
+                metadata.append_pair("of", &fork.parent.to_string());
+                metadata.append_pair("left", &fork.moment.to_string());
             }
-            let SavedRun { run, source, .. } = branch.stored.as_ref().unwrap_or(played);
-            let link = Link::to(run, source.clone(), run.world().now().0);
-            [place.finish(), encode(&link)].join("&")
+            let SavedRun { run, source, .. } = branch.stored.as_ref().unwrap_or(current_run);
+            let link = ShareLink::from_run(run, source.clone(), run.world().now().0);
+            [metadata.finish(), encode(&link)].join("&")
         });
         let lines: Vec<String> = lines.collect();
         format!("{}\n{}", self.current, lines.join("\n"))
@@ -32,23 +32,24 @@ impl Tree<SavedRun> {
     ///
     /// Returns `None` if `text` is malformed, or if the saved current branch has a different
     /// scenario or seed than `current_run`.
-    pub fn read(text: &str, played: &SavedRun) -> Option<Tree<SavedRun>> {
+    pub fn restore(text: &str, current_run: &SavedRun) -> Option<BranchTree<SavedRun>> {
         let (current, lines) = text.split_once('\n')?;
         let current = current.parse().ok()?;
         let mut branches: Vec<Branch<SavedRun>> = Vec::new();
-        for line in lines.lines().take(MOST_BRANCHES) {
+        for line in lines.lines().take(MAX_BRANCHES) {
             let (pairs, link) = (pairs(line).ok()?, decode(line).ok()?);
             let number = |name| value(&pairs, name)?.parse::<u64>().ok();
             let id = u32::try_from(number("branch")?).ok()?;
             let stored = if id == current {
-                let is_same = link.source == played.source && link.seed == played.run.seed();
+                let is_same =
+                    link.source == current_run.source && link.seed == current_run.run.seed();
                 is_same.then_some(None)?
             } else {
                 let run = link.run().ok()?;
                 Some(SavedRun::new(run, link.source))
             };
             let fork = number("of").zip(number("left")).map(|(of, moment)| Fork {
-                of: of as u32,
+                parent: of as u32,
                 moment,
             });
             branches.push(Branch {
@@ -58,12 +59,12 @@ impl Tree<SavedRun> {
                 stored,
             });
         }
-        let played = branches.iter().filter(|branch| branch.stored.is_none());
+        let current_run = branches.iter().filter(|branch| branch.stored.is_none());
         let next = branches.iter().map(|branch| branch.id).max()? + 1;
-        (played.count() == 1).then_some(Tree {
+        (current_run.count() == 1).then_some(BranchTree {
             branches,
             current,
-            next,
+            next_id: next,
         })
     }
 }
@@ -71,22 +72,25 @@ impl Tree<SavedRun> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::link::Source;
+    use crate::link::ScenarioSource;
     use crate::run_of;
 
     #[test]
-    fn branches_are_the_same_when_the_page_was_loaded_anew() {
+    fn branches_round_trip_through_text() {
         let stored = |text: &str, until_us| {
-            SavedRun::new(run_of(text, until_us), Source::Text(text.to_owned()))
+            SavedRun::new(
+                run_of(text, until_us),
+                ScenarioSource::Text(text.to_owned()),
+            )
         };
         let (three, five) = ("servers 3\nclient pause 20ms\n", "servers 5\n");
-        let mut tree = Tree::new("");
+        let mut tree = BranchTree::new("");
         tree.fork("crash 1 & more".to_owned(), 100, stored(three, 900_000));
         tree.fork("other servers".to_owned(), 0, stored(three, 700_000));
         let played = stored(five, 500_000);
         let text = tree.save(&played);
-        let read = Tree::read(&text, &played).unwrap();
-        assert_eq!((read.current, read.next), (tree.current, tree.next));
+        let read = BranchTree::restore(&text, &played).unwrap();
+        assert_eq!((read.current, read.next_id), (tree.current, tree.next_id));
         for (branch, before) in read.branches.iter().zip(&tree.branches) {
             assert_eq!((branch.id, &branch.name), (before.id, &before.name));
             assert_eq!(branch.fork, before.fork);
@@ -97,7 +101,7 @@ mod tests {
             );
         }
         assert!(
-            Tree::read(&text, &stored(three, 0)).is_none(),
+            BranchTree::restore(&text, &stored(three, 0)).is_none(),
             "another run"
         );
         for broken in [
@@ -106,7 +110,7 @@ mod tests {
             "9\nbranch=1",
             &text.replace("branch=0", "branch=2"),
         ] {
-            assert!(Tree::read(broken, &played).is_none(), "{broken}");
+            assert!(BranchTree::restore(broken, &played).is_none(), "{broken}");
         }
     }
 }

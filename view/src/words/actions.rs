@@ -3,7 +3,7 @@
 
 use std::fmt::Display;
 
-use raftworks_sim::{Action, Attack, MemberChange, ReadMode, Selector, ServerId, Skipped};
+use raftworks_sim::{Action, Attack, MemberChange, ReadMode, Selector, ServerId, SkipReason};
 
 use super::Sentence;
 use super::names::value_or_nothing;
@@ -15,7 +15,7 @@ use crate::t;
 pub(super) fn acted(
     action: &Action,
     groups: &[Vec<ServerId>],
-    skipped: Option<&Skipped>,
+    skipped: Option<&SkipReason>,
 ) -> Sentence {
     if let Some(skipped) = skipped {
         return sentence!("action-skipped", action, reason = why_skipped(skipped));
@@ -100,7 +100,7 @@ pub(super) fn done(
         Action::Duplicate(id) => t!("action-duplicated", message = id),
         Action::Hold(id) => t!("action-held", message = id),
         Action::Release(id) => t!("action-released", message = id),
-        Action::Fault(fault) if fault.is_outside_the_contract() => {
+        Action::Fault(fault) if fault.is_outside_fault_model() => {
             t!("action-outside-contract", fault)
         }
         Action::Fault(fault) => t!("action-fault", fault),

@@ -1,64 +1,66 @@
 //! What went wrong in a run, and the fault of which that came.
 
-use raftworks_sim::{Detail, Property, Rule};
+use raftworks_sim::{Property, Rule, ViolationDetail};
 
 use super::{detail, rule_text};
 use crate::t;
 
 /// What is wrong, and what comes of it.
-pub fn failure(seen: &Detail) -> (String, &'static str) {
+pub fn failure(seen: &ViolationDetail) -> (String, &'static str) {
     match seen {
-        Detail::TwoLeaders { term, .. } => (
+        ViolationDetail::TwoLeaders { term, .. } => (
             t!("counterexample-two-leaders", term),
             t!("counterexample-two-leaders.consequence"),
         ),
-        Detail::LeaderLacks { index, .. } => (
+        ViolationDetail::LeaderLacks { index, .. } => (
             t!("counterexample-leader-lacks", index),
             t!("counterexample-leader-lacks.consequence"),
         ),
-        Detail::AppliedDifferently { index, .. }
-        | Detail::StatesDiffer { index, .. }
-        | Detail::CommittedTwice { index, .. } => (
+        ViolationDetail::AppliedDifferently { index, .. }
+        | ViolationDetail::StatesDiffer { index, .. }
+        | ViolationDetail::CommittedTwice { index, .. } => (
             t!("counterexample-disagree", index),
             t!("counterexample-disagree.consequence"),
         ),
-        Detail::CommittedRemoved { index, .. } | Detail::GivenUp { first: index, .. } => (
+        ViolationDetail::CommittedRemoved { index, .. }
+        | ViolationDetail::LostByForcedReconfiguration { first: index, .. } => (
             t!("counterexample-committed-removed", index),
             t!("counterexample-committed-removed.consequence"),
         ),
-        Detail::CommitUnjustified { server, .. } => (
+        ViolationDetail::CommitUnjustified { server, .. } => (
             t!("counterexample-committed-early", server),
             t!("counterexample-committed-early.consequence"),
         ),
-        Detail::LogsDiffer { index, .. } => (
+        ViolationDetail::LogsDiffer { index, .. } => (
             t!("counterexample-logs-differ", index),
             t!("counterexample-logs-differ.consequence"),
         ),
-        Detail::LeaderRemoved { leader, .. } => (
+        ViolationDetail::LeaderRemoved { leader, .. } => (
             t!("counterexample-leader-removed", leader),
             t!("counterexample-leader-removed.consequence"),
         ),
-        Detail::AckUntrue { server, .. } => (
+        ViolationDetail::FalseAck { server, .. } => (
             t!("counterexample-copy-missing", follower = server),
             t!("counterexample-copy-missing.consequence"),
         ),
-        Detail::MatchUntrue { follower, .. } => (
+        ViolationDetail::MatchUnacknowledged { follower, .. } => (
             t!("counterexample-copy-missing", follower),
             t!("counterexample-copy-missing.consequence"),
         ),
-        Detail::MatchWentBack { follower, .. } | Detail::NextOutOfRange { follower, .. } => (
+        ViolationDetail::MatchDecreased { follower, .. }
+        | ViolationDetail::NextOutOfRange { follower, .. } => (
             t!("counterexample-loses-track", follower),
             t!("counterexample-loses-track.consequence"),
         ),
-        Detail::StaleRead { .. } => (
+        ViolationDetail::StaleRead { .. } => (
             t!("counterexample-old-value").to_owned(),
             t!("counterexample-old-value.consequence"),
         ),
-        Detail::WrongAnswer { .. } | Detail::NoOrder { .. } => (
+        ViolationDetail::WrongResponse { .. } | ViolationDetail::NotLinearizable { .. } => (
             t!("counterexample-impossible").to_owned(),
             t!("counterexample-impossible.consequence"),
         ),
-        Detail::ChangedTwice { .. } => (
+        ViolationDetail::AppliedTwice { .. } => (
             t!("counterexample-twice").to_owned(),
             t!("counterexample-twice.consequence"),
         ),

@@ -23,25 +23,28 @@ fn chance(ppm: u32) -> String {
 pub fn consequence(consequence: &Consequence) -> String {
     match consequence {
         Consequence::RoundTrip { .. }
-        | Consequence::Missing { .. }
-        | Consequence::Overtakes { .. }
-        | Consequence::Late { .. }
-        | Consequence::Twice { .. }
-        | Consequence::Leaves { .. }
+        | Consequence::HeartbeatLoss { .. }
+        | Consequence::Reordering { .. }
+        | Consequence::Stragglers { .. }
+        | Consequence::Duplication { .. }
+        | Consequence::TransmissionTime { .. }
         | Consequence::Capacity { .. }
         | Consequence::Flaps { .. } => of_links(consequence),
-        Consequence::Writes { .. }
+        Consequence::DiskLatency { .. }
         | Consequence::Disk(_)
-        | Consequence::Slow { .. }
+        | Consequence::ProcessingDelay { .. }
         | Consequence::Clock { .. } => of_servers(consequence),
         _ => of_settings(consequence),
     }
 }
 
 fn of_links(consequence: &Consequence) -> String {
-    let warns = consequence.warns();
+    let warns = consequence.is_warning();
     match *consequence {
-        Consequence::RoundTrip { us, shortest_us } => {
+        Consequence::RoundTrip {
+            us,
+            min_timeout_us: shortest_us,
+        } => {
             if warns {
                 t!(
                     "consequence-round-trip-near",
@@ -56,17 +59,17 @@ fn of_links(consequence: &Consequence) -> String {
                 )
             }
         }
-        Consequence::Missing {
+        Consequence::HeartbeatLoss {
             one_ppm: 0,
-            damaged: true,
+            corrupt: true,
             ..
         } => t!("consequence-whole").to_owned(),
-        Consequence::Missing { one_ppm: 0, .. } => t!("consequence-none-lost").to_owned(),
-        Consequence::Missing {
+        Consequence::HeartbeatLoss { one_ppm: 0, .. } => t!("consequence-none-lost").to_owned(),
+        Consequence::HeartbeatLoss {
             one_ppm,
-            fit,
+            heartbeats: fit,
             all_ppm,
-            damaged,
+            corrupt: damaged,
         } => {
             if damaged {
                 t!(
@@ -84,10 +87,10 @@ fn of_links(consequence: &Consequence) -> String {
                 )
             }
         }
-        Consequence::Overtakes { us: 0 } => t!("consequence-in-order").to_owned(),
-        Consequence::Overtakes { us } => t!("consequence-overtakes", duration = span(us)),
-        Consequence::Late { ppm: 0, .. } => t!("consequence-none-late").to_owned(),
-        Consequence::Late { ppm, by_us, .. } => {
+        Consequence::Reordering { us: 0 } => t!("consequence-in-order").to_owned(),
+        Consequence::Reordering { us } => t!("consequence-overtakes", duration = span(us)),
+        Consequence::Stragglers { ppm: 0, .. } => t!("consequence-none-late").to_owned(),
+        Consequence::Stragglers { ppm, by_us, .. } => {
             if warns {
                 t!(
                     "consequence-late-old",
@@ -102,21 +105,21 @@ fn of_links(consequence: &Consequence) -> String {
                 )
             }
         }
-        Consequence::Twice { ppm: 0 } => t!("consequence-once").to_owned(),
-        Consequence::Twice { ppm } => t!("consequence-twice", chance = chance(ppm)),
-        Consequence::Leaves { us: None, .. } => t!("consequence-at-once").to_owned(),
-        Consequence::Leaves { us: Some(us), .. } => {
+        Consequence::Duplication { ppm: 0 } => t!("consequence-once").to_owned(),
+        Consequence::Duplication { ppm } => t!("consequence-twice", chance = chance(ppm)),
+        Consequence::TransmissionTime { us: None, .. } => t!("consequence-at-once").to_owned(),
+        Consequence::TransmissionTime { us: Some(us), .. } => {
             if warns {
                 t!("consequence-leaves-near", duration = span(us))
             } else {
                 t!("consequence-leaves", duration = span(us))
             }
         }
-        Consequence::Capacity { most: 0 } => t!("consequence-any-number").to_owned(),
-        Consequence::Capacity { most } => t!("consequence-crowded", count = most),
+        Consequence::Capacity { max_messages: 0 } => t!("consequence-any-number").to_owned(),
+        Consequence::Capacity { max_messages: most } => t!("consequence-crowded", count = most),
         Consequence::Flaps {
             down_us,
-            shortest_us,
+            min_timeout_us: shortest_us,
         } => {
             if warns {
                 t!(
@@ -137,12 +140,12 @@ fn of_links(consequence: &Consequence) -> String {
 }
 
 fn of_servers(consequence: &Consequence) -> String {
-    let warns = consequence.warns();
+    let warns = consequence.is_warning();
     match *consequence {
-        Consequence::Writes {
+        Consequence::DiskLatency {
             us,
             commit_us,
-            shortest_us,
+            min_timeout_us: shortest_us,
         } => {
             let (us, commit) = (span(us), span(commit_us));
             if warns {
@@ -157,11 +160,13 @@ fn of_servers(consequence: &Consequence) -> String {
             }
         }
         Consequence::Disk(condition) => super::disk_condition(condition).consequence.to_owned(),
-        Consequence::Slow { us: 0 } => t!("consequence-handles-at-once").to_owned(),
-        Consequence::Slow { us } => t!("consequence-handles", count = 1_000_000 / us.max(1)),
+        Consequence::ProcessingDelay { us: 0 } => t!("consequence-handles-at-once").to_owned(),
+        Consequence::ProcessingDelay { us } => {
+            t!("consequence-handles", count = 1_000_000 / us.max(1))
+        }
         Consequence::Clock {
             timeout_us,
-            beyond_ppm,
+            excess_drift_ppm: beyond_ppm,
             ..
         } => match (timeout_us, beyond_ppm) {
             (None, _) => t!("consequence-stands-still").to_owned(),
@@ -179,11 +184,16 @@ fn of_servers(consequence: &Consequence) -> String {
 }
 
 fn of_settings(consequence: &Consequence) -> String {
-    let warns = consequence.warns();
+    let warns = consequence.is_warning();
     match *consequence {
-        Consequence::Fit { .. } if warns => t!("options-few-heartbeats").to_owned(),
-        Consequence::Fit { fit } => t!("consequence-fit", count = fit),
-        Consequence::Spread { us, times } => {
+        Consequence::HeartbeatsPerTimeout { .. } if warns => {
+            t!("options-few-heartbeats").to_owned()
+        }
+        Consequence::HeartbeatsPerTimeout { heartbeats: fit } => t!("consequence-fit", count = fit),
+        Consequence::TimeoutRange {
+            us,
+            round_trips: times,
+        } => {
             if warns {
                 t!(
                     "consequence-spread-narrow",
@@ -201,7 +211,7 @@ fn of_settings(consequence: &Consequence) -> String {
         Consequence::Lease { us: None, .. } => t!("consequence-no-lease").to_owned(),
         Consequence::Lease {
             us: Some(us),
-            beyond_ppm,
+            excess_drift_ppm: beyond_ppm,
             round_trip_us,
         } => match beyond_ppm {
             Some(beyond) => drifts(beyond),
@@ -212,10 +222,12 @@ fn of_settings(consequence: &Consequence) -> String {
             ),
             None => t!("consequence-lease", duration = span(us)),
         },
-        Consequence::NobodyLeads => t!("members-nobody-is-asked").to_owned(),
-        Consequence::Entries { per_second } => t!("consequence-entries", rate = per_second),
-        Consequence::Again { us: None, .. } => t!("consequence-again-usual").to_owned(),
-        Consequence::Again {
+        Consequence::NoLeader => t!("members-nobody-is-asked").to_owned(),
+        Consequence::ReplicationThroughput { per_second } => {
+            t!("consequence-entries", rate = per_second)
+        }
+        Consequence::ElectionRetry { us: None, .. } => t!("consequence-again-usual").to_owned(),
+        Consequence::ElectionRetry {
             us: Some(us),
             round_trip_us,
         } => {
@@ -233,17 +245,17 @@ fn of_settings(consequence: &Consequence) -> String {
                 )
             }
         }
-        Consequence::Asks { in_ten_seconds } => {
+        Consequence::RequestRate { in_ten_seconds } => {
             let (whole, tenth) = (in_ten_seconds / 10, in_ten_seconds % 10);
             t!(
                 "consequence-asks",
                 rate = format!("{whole}{}{tenth}", t!("format-decimal-separator"))
             )
         }
-        Consequence::Reach {
+        Consequence::LeaderReach {
             leader,
-            reaches,
-            needs,
+            reachable: reaches,
+            quorum: needs,
         } => {
             if warns {
                 t!("consequence-reach-few", leader, reaches, needs)

@@ -1,6 +1,6 @@
 //! What can be done to the cluster: the names of all controls and of their values.
 
-use crate::controls::{ControlId, DiskCondition, LatencyModel, Scope, Topic};
+use crate::controls::{ControlId, ControlTopic, DiskCondition, LatencyModel, LinkScope};
 use crate::t;
 
 /// What a control is called.
@@ -128,37 +128,37 @@ pub fn control_text(id: ControlId) -> ControlText {
 }
 
 /// What controls that belong together are about.
-pub fn topic(topic: Topic) -> &'static str {
+pub fn topic(topic: ControlTopic) -> &'static str {
     match topic {
-        Topic::Network => t!("controls-topic-network"),
-        Topic::Partitions => t!("controls-topic-partitions"),
-        Topic::Damage => t!("controls-topic-damage"),
-        Topic::Disk => t!("controls-topic-disk"),
-        Topic::Clock => t!("controls-topic-clock"),
-        Topic::Timers => t!("controls-topic-timers"),
-        Topic::Setup => t!("controls-topic-setup"),
+        ControlTopic::Network => t!("controls-topic-network"),
+        ControlTopic::Partitions => t!("controls-topic-partitions"),
+        ControlTopic::Damage => t!("controls-topic-damage"),
+        ControlTopic::Disk => t!("controls-topic-disk"),
+        ControlTopic::Clock => t!("controls-topic-clock"),
+        ControlTopic::Timers => t!("controls-topic-timers"),
+        ControlTopic::Setup => t!("controls-topic-setup"),
     }
 }
 
 /// The condition of a disk.
 pub fn disk_condition(condition: DiskCondition) -> DiskText {
     match condition {
-        DiskCondition::Well => disk_text!("controls-disk-healthy"),
+        DiskCondition::Healthy => disk_text!("controls-disk-healthy"),
         DiskCondition::Stuck => disk_text!("controls-disk-stuck"),
         DiskCondition::Full => disk_text!("controls-disk-full"),
         DiskCondition::Failing => disk_text!("controls-disk-failing"),
         DiskCondition::Lying => disk_text!("controls-disk-lying"),
-        DiskCondition::Rotten => disk_text!("controls-disk-rotten"),
+        DiskCondition::Corrupt => disk_text!("controls-disk-rotten"),
     }
 }
 
 /// Which links the dials turn, of a link between these two.
-pub fn scope(scope: Scope, a: u64, b: u64) -> String {
+pub fn scope(scope: LinkScope, a: u64, b: u64) -> String {
     match scope {
-        Scope::There => format!("{a} → {b}"),
-        Scope::Back => format!("{b} → {a}"),
-        Scope::Both => t!("controls-both-ways").to_owned(),
-        Scope::All => t!("controls-all-links").to_owned(),
+        LinkScope::Forward => format!("{a} → {b}"),
+        LinkScope::Reverse => format!("{b} → {a}"),
+        LinkScope::Both => t!("controls-both-ways").to_owned(),
+        LinkScope::All => t!("controls-all-links").to_owned(),
     }
 }
 

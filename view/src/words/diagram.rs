@@ -1,9 +1,9 @@
 //! The space-time diagram.
 
-use raftworks_sim::{Brief, Event, Marks, MessageKind};
+use raftworks_sim::{Event, EventFlags, EventSummary, MessageKind};
 
 use super::event_sentence;
-use crate::diagram::Kind;
+use crate::diagram::EventCategory;
 use crate::i18n::{decimal, time};
 use crate::t;
 
@@ -49,9 +49,9 @@ pub fn axis_time(time_us: u64, step_us: u64) -> String {
 }
 
 /// What a message carries, along its arrow. Heartbeats carry nothing.
-pub fn carries(brief: &Brief) -> String {
+pub fn carries(brief: &EventSummary) -> String {
     let (index, count) = (brief.index(), u64::from(brief.count()));
-    let no = brief.marks.has(Marks::NEGATIVE);
+    let no = brief.flags.intersects(EventFlags::NEGATIVE);
     let Some(kind) = brief.message() else {
         return String::new();
     };
@@ -95,15 +95,15 @@ pub fn cut_or_healed(cut: bool) -> &'static str {
 }
 
 /// What can be left out.
-pub fn kind(kind: Kind) -> &'static str {
+pub fn kind(kind: EventCategory) -> &'static str {
     match kind {
-        Kind::Votes => t!("sequence-votes"),
-        Kind::Entries => t!("sequence-entries"),
-        Kind::Heartbeats => t!("sequence-heartbeats"),
-        Kind::Snapshots => t!("sequence-snapshots"),
-        Kind::Reads => t!("sequence-reads"),
-        Kind::Clients => t!("sequence-clients"),
-        Kind::Disks => t!("sequence-disks"),
+        EventCategory::Votes => t!("sequence-votes"),
+        EventCategory::Entries => t!("sequence-entries"),
+        EventCategory::Heartbeats => t!("sequence-heartbeats"),
+        EventCategory::Snapshots => t!("sequence-snapshots"),
+        EventCategory::Reads => t!("sequence-reads"),
+        EventCategory::Clients => t!("sequence-clients"),
+        EventCategory::Disks => t!("sequence-disks"),
     }
 }
 

@@ -1,8 +1,8 @@
 //! What happened, in one plain sentence, and the paper's words for it.
 
 use raftworks_sim::{
-    Address, Answer, Body, Effect, Event, EventKind, Invocation, LossReason, MessageId, Outcome,
-    Packet, ServerId, World,
+    Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,
+    Packet, ResponseBody, ServerId, World,
 };
 
 use super::Sentence;
@@ -102,7 +102,9 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                 Invocation::Read { key, .. } => read_of(key),
             };
             let refused = event.effects.iter().find_map(|effect| match effect {
-                Effect::Refused { by, why, .. } => Some((by, why)),
+                Effect::Refused {
+                    by, reason: why, ..
+                } => Some((by, why)),
                 _ => None,
             });
             if let Some((by, why)) = refused {
@@ -125,7 +127,7 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                 None => sentence!("event-takes", server = subject(to), request = what),
             }
         }
-        Packet::Response(response) => answered(&subject(to), &response.answer),
+        Packet::Response(response) => answered(&subject(to), &response.body),
         Packet::Key { .. } => sentence!(
             "event-agree-on-key",
             from = address(id.from),
@@ -135,28 +137,28 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
 }
 
 /// What a client hears.
-fn answered(who: &str, answer: &Answer) -> Sentence {
+fn answered(who: &str, answer: &ResponseBody) -> Sentence {
     match answer {
-        Answer::Value { value, applied } => {
+        ResponseBody::Value { value, applied } => {
             let value = value_or_nothing(value.as_deref());
             sentence!("event-reads", client = who, value, applied)
         }
-        Answer::Done {
-            outcome: Outcome::Unequal { current },
+        ResponseBody::Done {
+            outcome: CommandResult::Mismatch { current },
             ..
         } => {
             let current = value_or_nothing(current.as_deref());
             sentence!("event-not-set", client = who, current)
         }
-        Answer::Done { .. } => sentence!("event-write-done", client = who),
-        Answer::NotLeader {
+        ResponseBody::Done { .. } => sentence!("event-write-done", client = who),
+        ResponseBody::NotLeader {
             leader: Some(leader),
         } => sentence!("event-sent-on", client = who, leader),
-        Answer::NotLeader { leader: None } | Answer::Busy => {
+        ResponseBody::NotLeader { leader: None } | ResponseBody::Busy => {
             sentence!("event-try-later", client = who)
         }
-        Answer::Overwritten => sentence!("event-overwritten", client = who),
-        Answer::Failed => sentence!("event-failed", client = who),
+        ResponseBody::Overwritten => sentence!("event-overwritten", client = who),
+        ResponseBody::Failed => sentence!("event-failed", client = who),
     }
 }
 
@@ -182,9 +184,9 @@ fn lost(id: MessageId, reason: LossReason) -> Sentence {
         LossReason::LinkFull => t!("event-link-full", message = what),
         LossReason::Corrupt => t!("event-corrupt", message = what),
         LossReason::Forged => t!("event-forged", message = what),
-        LossReason::Repeated => t!("event-repeated", message = what),
+        LossReason::Replayed => t!("event-repeated", message = what),
         LossReason::TooOld => t!("event-too-old", message = what),
-        LossReason::TooMany => t!("event-too-many", message = what),
+        LossReason::RateLimited => t!("event-too-many", message = what),
     };
     sentence!("event-lost", description = became)
 }
@@ -192,7 +194,7 @@ fn lost(id: MessageId, reason: LossReason) -> Sentence {
 fn client_acted(event: &Event) -> Sentence {
     for effect in &event.effects {
         match effect {
-            Effect::Asked { client, to, .. } => {
+            Effect::Invoked { client, to, .. } => {
                 return sentence!("event-asks", client = client_name(client.0), server = to);
             }
             Effect::Retried { client, to, .. } => {

@@ -2,7 +2,7 @@
 
 use super::mistake;
 use crate::i18n::span;
-use crate::link::{LinkError, MAX_ACTIONS, MAX_BYTES, VERSION, Wanted};
+use crate::link::{ExpectedValue, LinkError, MAX_ACTIONS, MAX_BYTES, VERSION};
 use crate::scenarios;
 use crate::t;
 
@@ -13,14 +13,14 @@ pub fn link_error(error: &LinkError) -> String {
         LinkError::UnknownVersion { version } => {
             t!("link-unknown-version", version, supported = VERSION)
         }
-        LinkError::CutOff => t!("link-cut-off").to_owned(),
+        LinkError::Truncated => t!("link-cut-off").to_owned(),
         LinkError::Missing { name } => t!("link-missing", name),
-        LinkError::BadPart {
+        LinkError::BadParameter {
             name,
             found,
             expected,
         } => t!("link-bad-part", name, found, expected = wanted(*expected)),
-        LinkError::BadText(error) => t!("link-bad-text", error = mistake(error)),
+        LinkError::BadScenario(error) => t!("link-bad-text", error = mistake(error)),
         LinkError::BadAction { number, error } => {
             t!("link-bad-action", number, error = mistake(error))
         }
@@ -29,20 +29,22 @@ pub fn link_error(error: &LinkError) -> String {
 }
 
 /// What a part of it should have said.
-fn wanted(expected: Wanted) -> String {
+fn wanted(expected: ExpectedValue) -> String {
     match expected {
-        Wanted::Scenario => {
+        ExpectedValue::Scenario => {
             let keys: Vec<&str> = scenarios::LIST.iter().map(|file| file.key).collect();
             t!("link-one-of", choices = keys.join(", "))
         }
-        Wanted::NumberBetween(least, most) => t!("link-number-between", min = least, max = most),
-        Wanted::TimeBetween(least, most) => {
+        ExpectedValue::NumberBetween(least, most) => {
+            t!("link-number-between", min = least, max = most)
+        }
+        ExpectedValue::TimeBetween(least, most) => {
             t!("link-time-between", min = span(least), max = span(most))
         }
-        Wanted::TimeAfter(time_us) => t!("link-time-after", duration = span(time_us)),
-        Wanted::TimeOrCaption => t!("link-time-or-caption").to_owned(),
-        Wanted::OneOf(known) => t!("link-one-of", choices = known),
-        Wanted::NumberLike(example) => t!("link-number-like", example),
-        Wanted::ActionsInOrder => t!("link-in-order").to_owned(),
+        ExpectedValue::TimeAfter(time_us) => t!("link-time-after", duration = span(time_us)),
+        ExpectedValue::TimeOrCaption => t!("link-time-or-caption").to_owned(),
+        ExpectedValue::OneOf(known) => t!("link-one-of", choices = known),
+        ExpectedValue::NumberLike(example) => t!("link-number-like", example),
+        ExpectedValue::ActionsInOrder => t!("link-in-order").to_owned(),
     }
 }

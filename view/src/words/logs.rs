@@ -1,6 +1,6 @@
 //! The logs, and the journey of an entry.
 
-use crate::journey::Stand;
+use crate::journey::EntryStatus;
 use crate::t;
 
 /// No value.
@@ -12,12 +12,12 @@ pub fn entry_title(index: u64, term: u64, what: &str) -> String {
 }
 
 /// What a server has of an entry, when it is not known since when.
-pub fn stand(stand: Stand) -> String {
+pub fn stand(stand: EntryStatus) -> String {
     match stand {
-        Stand::Durable => t!("log-from-the-beginning").to_owned(),
-        Stand::Memory => t!("log-in-memory").to_owned(),
-        Stand::Other(term) => t!("log-of-term", term),
-        Stand::Nothing => NO_VALUE.to_owned(),
+        EntryStatus::Durable => t!("log-from-the-beginning").to_owned(),
+        EntryStatus::InMemory => t!("log-in-memory").to_owned(),
+        EntryStatus::Conflicting(term) => t!("log-of-term", term),
+        EntryStatus::Absent => NO_VALUE.to_owned(),
     }
 }
 

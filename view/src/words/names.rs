@@ -1,8 +1,8 @@
 //! Names and labels: roles, messages, answers, members, times.
 
 use raftworks_sim::{
-    Answer, Change, Command, Configuration, Fate, FollowerProgress, MessageKind, Mode, Outcome,
-    Payload, ReadMode, Role, ServerId,
+    Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, FollowerProgress,
+    MessageKind, Mode, Payload, ReadMode, ResponseBody, Role, ServerId,
 };
 
 use super::link_error;
@@ -65,40 +65,40 @@ pub fn value_or_nothing(value: Option<&str>) -> &str {
 }
 
 /// What a server answers.
-pub fn answer_name(answer: &Answer) -> String {
+pub fn answer_name(answer: &ResponseBody) -> String {
     match answer {
-        Answer::Done { index, outcome } => match outcome {
-            Outcome::Unequal { current } => {
+        ResponseBody::Done { index, outcome } => match outcome {
+            CommandResult::Mismatch { current } => {
                 let current = value_or_nothing(current.as_deref());
                 t!("label-unequal", index, current)
             }
-            Outcome::Forgotten => t!("label-forgotten", index),
-            Outcome::Done | Outcome::Value { .. } => t!("label-done", index),
+            CommandResult::Expired => t!("label-forgotten", index),
+            CommandResult::Done | CommandResult::Value { .. } => t!("label-done", index),
         },
-        Answer::Value {
+        ResponseBody::Value {
             value: Some(value), ..
         } => t!("label-value-is", value),
-        Answer::Value { value: None, .. } => t!("label-no-value").to_owned(),
-        Answer::NotLeader {
+        ResponseBody::Value { value: None, .. } => t!("label-no-value").to_owned(),
+        ResponseBody::NotLeader {
             leader: Some(leader),
         } => t!("label-ask-server", leader),
-        Answer::NotLeader { leader: None } => t!("label-ask-nobody").to_owned(),
-        Answer::Overwritten => t!("label-overwritten").to_owned(),
-        Answer::Busy => t!("label-busy").to_owned(),
-        Answer::Failed => t!("label-failed").to_owned(),
+        ResponseBody::NotLeader { leader: None } => t!("label-ask-nobody").to_owned(),
+        ResponseBody::Overwritten => t!("label-overwritten").to_owned(),
+        ResponseBody::Busy => t!("label-busy").to_owned(),
+        ResponseBody::Failed => t!("label-failed").to_owned(),
     }
 }
 
 /// What a client wants done.
 pub fn command(command: &Command) -> String {
     let key = command.key();
-    match command.change() {
-        Change::Set { value } => format!("{key} = {value}"),
-        Change::CompareAndSet { expected, value } => {
+    match command.kind() {
+        CommandKind::Set { value } => format!("{key} = {value}"),
+        CommandKind::CompareAndSet { expected, value } => {
             let expected = value_or_nothing(expected.as_deref());
             t!("label-set-if", key, value, expected)
         }
-        Change::Get => read_of(key),
+        CommandKind::Get => read_of(key),
     }
 }
 
@@ -178,13 +178,13 @@ pub fn mode(progress: &FollowerProgress) -> String {
 }
 
 /// What will become of a message.
-pub fn fate_name(fate: Fate) -> &'static str {
+pub fn fate_name(fate: DeliveryOutcome) -> &'static str {
     match fate {
-        Fate::Arrives => t!("label-arrives"),
-        Fate::Lost => t!("label-lost"),
-        Fate::Cut => t!("label-cut"),
-        Fate::Corrupt => t!("label-corrupt"),
-        Fate::Crowded => t!("label-crowded"),
+        DeliveryOutcome::Arrives => t!("label-arrives"),
+        DeliveryOutcome::Lost => t!("label-lost"),
+        DeliveryOutcome::Cut => t!("label-cut"),
+        DeliveryOutcome::Corrupt => t!("label-corrupt"),
+        DeliveryOutcome::Evicted => t!("label-crowded"),
     }
 }
 

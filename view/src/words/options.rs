@@ -1,11 +1,11 @@
 //! The options of Raft, each with what it is good for.
 
-use raftworks_sim::{Limit, Own, Rule, Setting};
+use raftworks_sim::{Limit, Rule, ServerOverride, Setting};
 
 use super::rule_text;
 use crate::controls::OptionGroup;
 use crate::i18n::span;
-use crate::settings::Warning;
+use crate::settings::TimerWarning;
 use crate::t;
 
 /// What an option is called.
@@ -52,7 +52,7 @@ pub fn option_text(setting: Setting) -> OptionText {
             Limit::LogEntries => option_text!("option-limit-log-entries"),
             Limit::CommandBytes => option_text!("option-limit-command-bytes"),
             Limit::MessageBytes => option_text!("option-limit-message-bytes"),
-            Limit::FlightBytes => option_text!("option-limit-flight-bytes"),
+            Limit::InFlightBytes => option_text!("option-limit-flight-bytes"),
             Limit::Reads => option_text!("option-limit-reads"),
             Limit::Snapshots => option_text!("option-limit-snapshots-sent"),
             Limit::SnapshotBytes => option_text!("option-limit-snapshot-bytes"),
@@ -64,16 +64,16 @@ pub fn option_text(setting: Setting) -> OptionText {
         Setting::Apply(_) => option_text!("option-apply"),
         Setting::Load(_) => option_text!("option-load"),
         Setting::Protection(_) => option_text!("option-protection"),
-        Setting::Own(_, own) => match own {
-            Own::ElectionTimeout(_) => option_text!("option-election-timeout"),
-            Own::Heartbeat(_) => option_text!("option-heartbeat"),
-            Own::PreVote(_) => option_text!("option-pre-vote"),
-            Own::CheckQuorum(_) => option_text!("option-check-quorum"),
-            Own::Stickiness(_) => option_text!("option-stickiness"),
-            Own::Campaign(_) => option_text!("option-campaign"),
-            Own::Apply(_) => option_text!("option-apply"),
-            Own::Load(_) => option_text!("option-load"),
-            Own::Rule(which, _) => rule_option(Rule::Raft(which)),
+        Setting::Override(_, own) => match own {
+            ServerOverride::ElectionTimeout(_) => option_text!("option-election-timeout"),
+            ServerOverride::Heartbeat(_) => option_text!("option-heartbeat"),
+            ServerOverride::PreVote(_) => option_text!("option-pre-vote"),
+            ServerOverride::CheckQuorum(_) => option_text!("option-check-quorum"),
+            ServerOverride::Stickiness(_) => option_text!("option-stickiness"),
+            ServerOverride::Campaign(_) => option_text!("option-campaign"),
+            ServerOverride::Apply(_) => option_text!("option-apply"),
+            ServerOverride::Load(_) => option_text!("option-load"),
+            ServerOverride::Rule(which, _) => rule_option(Rule::Raft(which)),
         },
         Setting::Rule(which, _) => rule_option(which),
     }
@@ -100,12 +100,12 @@ pub fn option_group(group: OptionGroup) -> &'static str {
 }
 
 /// Timers that cannot work.
-pub fn timer_warning(warning: Warning) -> String {
+pub fn timer_warning(warning: TimerWarning) -> String {
     match warning {
-        Warning::Heartbeat => t!("options-few-heartbeats").to_owned(),
-        Warning::RoundTrip {
+        TimerWarning::Heartbeat => t!("options-few-heartbeats").to_owned(),
+        TimerWarning::RoundTrip {
             round_trip_us,
-            shortest_us,
+            min_timeout_us: shortest_us,
         } => {
             t!(
                 "options-slow-votes",

@@ -1,30 +1,32 @@
 //! Messages for unmet scenario expectations and failed liveness checks.
 
-use raftworks_sim::check::liveness::Missing;
-use raftworks_sim::scenario::{Instead, Seen, Stage, State};
-use raftworks_sim::{ServerId, Span};
+use raftworks_sim::check::liveness::LivenessFailure;
+use raftworks_sim::scenario::{
+    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
+};
+use raftworks_sim::{DelayDistribution, ServerId};
 
 use super::{role_name, servers, violation};
 use crate::i18n::{join, span, time};
 use crate::t;
 
 /// Describes when an expectation failed, and the actual state.
-pub fn seen(seen: &Seen) -> String {
+pub fn seen(seen: &ExpectationFailure) -> String {
     match seen {
-        Seen::At(at, actual) => t!(
+        ExpectationFailure::At(at, actual) => t!(
             "outcome-at",
             time = format_time(at.0),
             actual = describe_actual(actual)
         ),
-        Seen::ToTheEnd(actual) => t!("outcome-at-end", actual = describe_actual(actual)),
-        Seen::TooShort(end) => t!("outcome-too-short", time = format_time(end.0)),
+        ExpectationFailure::AtEnd(actual) => t!("outcome-at-end", actual = describe_actual(actual)),
+        ExpectationFailure::RunTooShort(end) => t!("outcome-too-short", time = format_time(end.0)),
     }
 }
 
 /// Describes what a healed cluster failed to achieve in time.
-pub fn missing(missing: &Missing) -> String {
+pub fn missing(missing: &LivenessFailure) -> String {
     match missing {
-        Missing::Leader {
+        LivenessFailure::Leader {
             within_us,
             returns,
             roles,
@@ -45,14 +47,14 @@ pub fn missing(missing: &Missing) -> String {
             });
             format!("{problem}; {}", join(roles, t!("outcome-separator")))
         }
-        Missing::Answers { asked, within_us } => {
+        LivenessFailure::Responses { asked, within_us } => {
             t!(
                 "outcome-missing-answers",
                 time = format_time(asked.0),
                 duration = format_duration(*within_us)
             )
         }
-        Missing::Convergence { last, applied } => {
+        LivenessFailure::Convergence { last, applied } => {
             let problem = t!("outcome-missing-convergence", index = last);
             if applied.is_empty() {
                 return problem;
@@ -63,14 +65,14 @@ pub fn missing(missing: &Missing) -> String {
             let servers = join(applied, t!("outcome-separator"));
             t!("outcome-applied-list", problem, servers)
         }
-        Missing::LeavesJoint(leader) => t!("outcome-still-joint", leader),
+        LivenessFailure::LeavesJoint(leader) => t!("outcome-still-joint", leader),
     }
 }
 
 fn format_time(us: u64) -> String {
     t!(
         "outcome-time",
-        literal = Span::exactly(us),
+        literal = DelayDistribution::exactly(us),
         localized = time(us)
     )
 }
@@ -78,29 +80,29 @@ fn format_time(us: u64) -> String {
 fn format_duration(us: u64) -> String {
     t!(
         "outcome-time",
-        literal = Span::exactly(us),
+        literal = DelayDistribution::exactly(us),
         localized = span(us)
     )
 }
 
-fn describe_actual(actual: &Instead) -> String {
+fn describe_actual(actual: &ActualState) -> String {
     match actual {
-        Instead::Leader(Some(leader)) => t!("outcome-leader", leader),
-        Instead::Leader(None) => t!("outcome-no-leader").to_owned(),
-        Instead::Servers(states) => describe_servers(states),
-        Instead::Leaderless(states) => {
+        ActualState::Leader(Some(leader)) => t!("outcome-leader", leader),
+        ActualState::Leader(None) => t!("outcome-no-leader").to_owned(),
+        ActualState::Servers(states) => describe_servers(states),
+        ActualState::Leaderless(states) => {
             format!("{}; {}", t!("outcome-no-leader"), describe_servers(states))
         }
-        Instead::Wrote(write) => t!("outcome-wrote", write),
-        Instead::Answer(Some(answer)) => answer.clone(),
-        Instead::Answer(None) => t!("outcome-no-answer").to_owned(),
-        Instead::Violations(all) if all.is_empty() => t!("outcome-no-violation").to_owned(),
-        Instead::Violations(all) => join(all.iter().map(violation), "; "),
-        Instead::Happened(count) => t!("outcome-happened", count),
+        ActualState::Wrote(write) => t!("outcome-wrote", write),
+        ActualState::Answer(Some(answer)) => answer.clone(),
+        ActualState::Answer(None) => t!("outcome-no-answer").to_owned(),
+        ActualState::Violations(all) if all.is_empty() => t!("outcome-no-violation").to_owned(),
+        ActualState::Violations(all) => join(all.iter().map(violation), "; "),
+        ActualState::EventCount(count) => t!("outcome-happened", count),
     }
 }
 
-fn describe_servers(states: &[(ServerId, Option<State>)]) -> String {
+fn describe_servers(states: &[(ServerId, Option<ActualServerState>)]) -> String {
     let each = states.iter().map(|(server, state)| match state {
         Some(state) => t!("outcome-server", server, state = describe_state(state)),
         None => t!("outcome-server", server, state = t!("outcome-down")),
@@ -108,26 +110,26 @@ fn describe_servers(states: &[(ServerId, Option<State>)]) -> String {
     join(each, "; ")
 }
 
-fn describe_state(state: &State) -> String {
+fn describe_state(state: &ActualServerState) -> String {
     match state {
-        State::Committed(index) => t!("outcome-committed", index),
-        State::Value(value) => value.clone(),
-        State::Log(last, applied) => t!(
+        ActualServerState::Committed(index) => t!("outcome-committed", index),
+        ActualServerState::Value(value) => value.clone(),
+        ActualServerState::Log(last, applied) => t!(
             "outcome-log-end",
             index = last.index,
             term = last.term,
             applied
         ),
-        State::Terms(terms) if terms.is_empty() => t!("outcome-empty-log").to_owned(),
-        State::Terms(terms) => t!("outcome-log", terms = join(terms, " ")),
-        State::Term(term) => t!("outcome-term", term),
-        State::Voters(voters, stage) => {
+        ActualServerState::Terms(terms) if terms.is_empty() => t!("outcome-empty-log").to_owned(),
+        ActualServerState::Terms(terms) => t!("outcome-log", terms = join(terms, " ")),
+        ActualServerState::Term(term) => t!("outcome-term", term),
+        ActualServerState::Voters(voters, stage) => {
             let ids = join(voters.iter().map(|id| format!(" {id}")), "");
             let voters = t!("outcome-voters", ids, servers = servers(voters));
             match stage {
-                Stage::Committed => voters,
-                Stage::Uncommitted => t!("outcome-uncommitted", voters),
-                Stage::Joint => t!("outcome-joint", voters),
+                ConfigurationStatus::Committed => voters,
+                ConfigurationStatus::Uncommitted => t!("outcome-uncommitted", voters),
+                ConfigurationStatus::Joint => t!("outcome-joint", voters),
             }
         }
     }
@@ -141,9 +143,9 @@ mod tests {
     use crate::words::tests::in_german;
 
     /// What was seen with servers of which one is down.
-    fn with_states(state: State) -> Seen {
+    fn with_states(state: ActualServerState) -> ExpectationFailure {
         let servers = vec![(ServerId(1), Some(state)), (ServerId(2), None)];
-        Seen::ToTheEnd(Instead::Servers(servers))
+        ExpectationFailure::AtEnd(ActualState::Servers(servers))
     }
 
     #[test]
@@ -154,47 +156,50 @@ mod tests {
         };
         for (what, english, german) in [
             (
-                Seen::At(Time(1_500_000), Instead::Leader(None)),
+                ExpectationFailure::At(Time(1_500_000), ActualState::Leader(None)),
                 "at 1500ms: there is no leader",
                 "bei 1,500 s: niemand führt",
             ),
             (
-                Seen::TooShort(Time(1_500_000)),
+                ExpectationFailure::RunTooShort(Time(1_500_000)),
                 "the run ended at 1500ms, before the result was known",
                 "der Lauf endete nach 1,500 s, bevor dies sicher war",
             ),
             (
-                Seen::ToTheEnd(Instead::Happened(1)),
+                ExpectationFailure::AtEnd(ActualState::EventCount(1)),
                 "at the end: it happened once",
                 "bis zum Ende: es geschah 1-mal",
             ),
             (
-                Seen::ToTheEnd(Instead::Violations(Vec::new())),
+                ExpectationFailure::AtEnd(ActualState::Violations(Vec::new())),
                 "at the end: no violation",
                 "bis zum Ende: keine Verletzung",
             ),
             (
-                Seen::ToTheEnd(Instead::Answer(None)),
+                ExpectationFailure::AtEnd(ActualState::Answer(None)),
                 "at the end: no answer",
                 "bis zum Ende: keine Antwort",
             ),
             (
-                with_states(State::Committed(Index(4))),
+                with_states(ActualServerState::Committed(Index(4))),
                 "at the end: server 1: committed 4; server 2: down",
                 "bis zum Ende: Server 1: committet bis 4; Server 2: aus",
             ),
             (
-                with_states(State::Log(position, Index(6))),
+                with_states(ActualServerState::Log(position, Index(6))),
                 "at the end: server 1: log to 7 of term 3, applied 6; server 2: down",
                 "bis zum Ende: Server 1: Log bis 7 aus Term 3, angewendet bis 6; Server 2: aus",
             ),
             (
-                with_states(State::Terms(vec![Term(1), Term(3)])),
+                with_states(ActualServerState::Terms(vec![Term(1), Term(3)])),
                 "at the end: server 1: log 1 3; server 2: down",
                 "bis zum Ende: Server 1: Log 1 3; Server 2: aus",
             ),
             (
-                with_states(State::Voters(vec![ServerId(1), ServerId(3)], Stage::Joint)),
+                with_states(ActualServerState::Voters(
+                    vec![ServerId(1), ServerId(3)],
+                    ConfigurationStatus::Joint,
+                )),
                 "at the end: server 1: voters 1 3, joint; server 2: down",
                 "bis zum Ende: Server 1: Wähler: Server 1 und 3, gemeinsam; Server 2: aus",
             ),
@@ -208,7 +213,7 @@ mod tests {
     fn what_is_missing_is_said_in_both_languages() {
         for (what, english, german) in [
             (
-                Missing::Leader {
+                LivenessFailure::Leader {
                     within_us: 500_000,
                     returns: Some(4),
                     roles: vec![(ServerId(2), Role::Candidate, Term(9))],
@@ -217,7 +222,7 @@ mod tests {
                 "kein Leader innerhalb von 500 ms, und ein Livelock: der Cluster kam 4-mal in einen Zustand zurück; Server 2: Kandidat in Term 9",
             ),
             (
-                Missing::Convergence {
+                LivenessFailure::Convergence {
                     last: Index(8),
                     applied: vec![(ServerId(1), Index(8)), (ServerId(2), Index(5))],
                 },
@@ -225,7 +230,7 @@ mod tests {
                 "Eintrag 8 ist nicht überall angewendet, oder Zustandsmaschinen sind verschieden; Server 1: bis 8; Server 2: bis 5",
             ),
             (
-                Missing::LeavesJoint(ServerId(3)),
+                LivenessFailure::LeavesJoint(ServerId(3)),
                 "server 3 is still joint",
                 "die Konfiguration von Server 3 ist noch gemeinsam",
             ),

@@ -1,14 +1,16 @@
 //! Panels the state: events and their search, what comes next, operations, state,
 //! metrics.
 
-use raftworks_sim::check::history::{End, Record};
-use raftworks_sim::{Address, Answer, Body, Change, Fate, Flight, Packet, ServerId};
+use raftworks_sim::check::history::{OperationRecord, OperationStatus};
+use raftworks_sim::{
+    Address, Body, CommandKind, DeliveryOutcome, InFlightMessage, Packet, ResponseBody, ServerId,
+};
 
 use super::{client_name, lane, message_name, outcome};
 use crate::i18n::{decimal, span, time};
-use crate::metrics::Chart;
-use crate::next::NextAct;
-use crate::query::{KEYS, Key, Problem, QueryError};
+use crate::metrics::Metric;
+use crate::next::UpcomingButton;
+use crate::query::{FILTER_KEYS, FilterKey, QueryError, QueryErrorKind};
 use crate::t;
 
 /// Searches to begin with: the line, and what it finds.
@@ -35,16 +37,16 @@ pub fn searches() -> [(&'static str, &'static str); 8] {
 }
 
 /// A key of the form.
-pub fn query_key(key: Key) -> &'static str {
+pub fn query_key(key: FilterKey) -> &'static str {
     match key {
-        Key::Kind => t!("panel-query-key-kind"),
-        Key::Server => t!("panel-query-key-server"),
-        Key::Partner => t!("panel-query-key-partner"),
-        Key::Client => t!("panel-query-key-client"),
-        Key::Term => t!("panel-query-key-term"),
-        Key::Index => t!("panel-query-key-index"),
-        Key::Reason => t!("panel-query-key-reason"),
-        Key::Refusal => t!("panel-query-key-refusal"),
+        FilterKey::Kind => t!("panel-query-key-kind"),
+        FilterKey::Server => t!("panel-query-key-server"),
+        FilterKey::Partner => t!("panel-query-key-partner"),
+        FilterKey::Client => t!("panel-query-key-client"),
+        FilterKey::Term => t!("panel-query-key-term"),
+        FilterKey::Index => t!("panel-query-key-index"),
+        FilterKey::Reason => t!("panel-query-key-reason"),
+        FilterKey::Refusal => t!("panel-query-key-refusal"),
     }
 }
 
@@ -61,18 +63,18 @@ pub fn found_events(found: usize, percent: u64) -> String {
 /// What is wrong with a line, and where.
 pub fn query_error(error: &QueryError) -> String {
     let (at, part) = (error.from + 1, &error.part);
-    let expected = match error.problem {
-        Problem::NoSuchKey => {
-            let keys = KEYS.map(|(name, _)| name).join(", ");
+    let expected = match error.kind {
+        QueryErrorKind::UnknownKey => {
+            let keys = FILTER_KEYS.map(|(name, _)| name).join(", ");
             return t!("panel-no-such-key", column = at, input = part, keys);
         }
-        Problem::NoSuchValue(key) => {
+        QueryErrorKind::UnknownValue(key) => {
             return t!("panel-no-such-value", column = at, input = part, key);
         }
-        Problem::NoNumber => t!("panel-a-number"),
-        Problem::Nothing => t!("panel-a-value"),
-        Problem::Unclosed => t!("panel-a-quotation-mark"),
-        Problem::TooLong => t!("panel-a-shorter-line"),
+        QueryErrorKind::ExpectedNumber => t!("panel-a-number"),
+        QueryErrorKind::MissingValue => t!("panel-a-value"),
+        QueryErrorKind::UnclosedQuote => t!("panel-a-quotation-mark"),
+        QueryErrorKind::TooLong => t!("panel-a-shorter-line"),
     };
     t!("panel-expected", column = at, expected)
 }
@@ -101,20 +103,20 @@ pub fn coming_client(client: u32, waits: bool) -> String {
 }
 
 /// A message that will meet its fate.
-pub fn coming_message(flight: &Flight) -> String {
+pub fn coming_message(flight: &InFlightMessage) -> String {
     let id = flight.id;
     let end = |address: Address| match address {
         Address::Server(server) => format!("S{server}"),
         Address::Client(client) => lane(client.0 as usize, 0),
     };
-    let fate = match (flight.held_at, flight.clogged, flight.fate) {
+    let fate = match (flight.held_at, flight.clogged, flight.outcome) {
         (Some(_), ..) => t!("panel-held"),
         (_, true, _) => t!("panel-clogged"),
-        (_, _, Fate::Arrives) => t!("panel-arrives"),
-        (_, _, Fate::Lost) => t!("panel-lost"),
-        (_, _, Fate::Cut) => t!("panel-cut"),
-        (_, _, Fate::Corrupt) => t!("panel-corrupt"),
-        (_, _, Fate::Crowded) => t!("panel-crowded"),
+        (_, _, DeliveryOutcome::Arrives) => t!("panel-arrives"),
+        (_, _, DeliveryOutcome::Lost) => t!("panel-lost"),
+        (_, _, DeliveryOutcome::Cut) => t!("panel-cut"),
+        (_, _, DeliveryOutcome::Corrupt) => t!("panel-corrupt"),
+        (_, _, DeliveryOutcome::Evicted) => t!("panel-crowded"),
     };
     let ends = end(id.from) + "→" + &end(id.to);
     let carries = carried(&flight.packet);
@@ -163,24 +165,24 @@ fn carried(packet: &Packet) -> String {
 }
 
 /// What can be done to something that will happen, and what that means.
-pub fn next_act(act: NextAct) -> (&'static str, &'static str) {
+pub fn next_act(act: UpcomingButton) -> (&'static str, &'static str) {
     match act {
-        NextAct::Now => (t!("panel-action-now"), t!("panel-action-now.description")),
-        NextAct::Hold => (t!("panel-action-hold"), t!("panel-action-hold.description")),
-        NextAct::Release => (
+        UpcomingButton::Now => (t!("panel-action-now"), t!("panel-action-now.description")),
+        UpcomingButton::Hold => (t!("panel-action-hold"), t!("panel-action-hold.description")),
+        UpcomingButton::Release => (
             t!("panel-action-release"),
             t!("panel-action-release.description"),
         ),
-        NextAct::Drop => (t!("panel-action-drop"), t!("panel-action-drop.description")),
+        UpcomingButton::Drop => (t!("panel-action-drop"), t!("panel-action-drop.description")),
     }
 }
 
 /// What a write that is not applied yet will do.
-pub fn pending(change: &Change) -> String {
+pub fn pending(change: &CommandKind) -> String {
     match change {
-        Change::Set { value } => value.to_string(),
-        Change::CompareAndSet { value, .. } => format!("{value}?"),
-        Change::Get => t!("panel-pending-read").to_owned(),
+        CommandKind::Set { value } => value.to_string(),
+        CommandKind::CompareAndSet { value, .. } => format!("{value}?"),
+        CommandKind::Get => t!("panel-pending-read").to_owned(),
     }
 }
 
@@ -202,17 +204,17 @@ pub fn session(last: u64, answer: Option<&str>) -> String {
 }
 
 /// An operation in one sentence; `point` is when it took effect.
-pub fn operation(record: &Record, point: Option<u64>) -> String {
+pub fn operation(record: &OperationRecord, point: Option<u64>) -> String {
     let effect = match (point, &record.effect) {
         (Some(at), Some(effect)) => t!("panel-took-effect", time = time(at), index = effect.index),
         (Some(at), None) => t!("panel-saw", time = time(at)),
         (None, _) => String::new(),
     };
-    let end = match &record.end {
-        End::Open => t!("panel-no-answer").to_owned(),
-        End::GivenUp { at } => t!("panel-given-up", time = time(at.time.0)),
-        End::Failed { at, by } => {
-            let failed = super::answer_name(&Answer::Failed);
+    let end = match &record.status {
+        OperationStatus::Pending => t!("panel-no-answer").to_owned(),
+        OperationStatus::Abandoned { at } => t!("panel-given-up", time = time(at.time.0)),
+        OperationStatus::Failed { at, by } => {
+            let failed = super::answer_name(&ResponseBody::Failed);
             t!(
                 "panel-answered",
                 server = by,
@@ -220,7 +222,7 @@ pub fn operation(record: &Record, point: Option<u64>) -> String {
                 outcome = failed
             )
         }
-        End::Answered {
+        OperationStatus::Completed {
             at,
             by,
             outcome: told,
@@ -245,25 +247,25 @@ pub fn operation(record: &Record, point: Option<u64>) -> String {
 }
 
 /// The name of a chart, and what it means.
-pub fn chart(chart: Chart) -> (&'static str, &'static str) {
+pub fn chart(chart: Metric) -> (&'static str, &'static str) {
     match chart {
-        Chart::Leader => (
+        Metric::Leader => (
             t!("panel-chart-leader"),
             t!("panel-chart-leader.description"),
         ),
-        Chart::Availability => (
+        Metric::Availability => (
             t!("panel-chart-availability"),
             t!("panel-chart-availability.description"),
         ),
-        Chart::Latency => (
+        Metric::Latency => (
             t!("panel-chart-latency"),
             t!("panel-chart-latency.description"),
         ),
-        Chart::Elections => (
+        Metric::Elections => (
             t!("panel-chart-elections"),
             t!("panel-chart-elections.description"),
         ),
-        Chart::Messages => (
+        Metric::Messages => (
             t!("panel-chart-messages"),
             t!("panel-chart-messages.description"),
         ),
@@ -271,11 +273,11 @@ pub fn chart(chart: Chart) -> (&'static str, &'static str) {
 }
 
 /// A value of a chart.
-pub fn measure(chart: Chart, value: f64) -> String {
+pub fn measure(chart: Metric, value: f64) -> String {
     match chart {
-        Chart::Leader | Chart::Availability => decimal(value * 100.0, 1) + " %",
-        Chart::Latency => span(value as u64),
-        Chart::Elections => decimal(value, 1) + "/min",
-        Chart::Messages => decimal(value, 0) + "/min",
+        Metric::Leader | Metric::Availability => decimal(value * 100.0, 1) + " %",
+        Metric::Latency => span(value as u64),
+        Metric::Elections => decimal(value, 1) + "/min",
+        Metric::Messages => decimal(value, 0) + "/min",
     }
 }

@@ -1,6 +1,6 @@
 //! Messages for errors in the scenario language.
 
-use raftworks_sim::Span;
+use raftworks_sim::DelayDistribution;
 use raftworks_sim::scenario::{Expected, Limit, ParseError, Thing};
 
 use super::refusals::no_members;
@@ -27,7 +27,7 @@ pub fn problem(error: &ParseError) -> String {
         expected = describe_expected(&error.expected),
         found
     );
-    match &error.nearest {
+    match &error.suggestion {
         Some(word) => t!("parse-suggestion", problem, word),
         None => problem,
     }
@@ -39,7 +39,10 @@ fn describe_expected(expected: &Expected) -> String {
         Expected::Once(word) => t!("parse-expected-once", word),
         Expected::Thing(thing) => describe_thing(*thing).to_owned(),
         Expected::Within(kind, limit) => describe_limit(*kind, *limit),
-        Expected::BeforeTheEnd(end) => t!("parse-expected-before-end", end = Span::exactly(end.0)),
+        Expected::NotAfter(end) => t!(
+            "parse-expected-before-end",
+            end = DelayDistribution::exactly(end.0)
+        ),
         Expected::Members(error) => t!("parse-expected-members", reason = no_members(error)),
     }
 }
@@ -169,7 +172,7 @@ mod tests {
                 column: 34,
                 found: Some("crsh".to_owned()),
                 expected,
-                nearest: Some("crash".to_owned()),
+                suggestion: Some("crash".to_owned()),
             };
             let (english, german) = (mistake(&error), in_german(|| mistake(&error)));
             assert_eq!(numbers(&english), numbers(&german), "{german}");

@@ -1,6 +1,6 @@
 //! What is going to be done to the cluster, as long as nobody knows whom it will meet.
 
-use raftworks_sim::scenario::{Order, Step, When};
+use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, Selector};
 
 use super::actions::{done, meant};
@@ -12,23 +12,23 @@ pub fn your_action(action: &Action) -> String {
 }
 
 /// A line of the scenario; what it tells the reader is `told` in their language.
-pub fn planned_step(step: &Step, told: impl Fn(&str) -> std::sync::Arc<str>) -> String {
-    match &step.order {
-        Order::Act(action) => {
+pub fn planned_step(step: &ScenarioStep, told: impl Fn(&str) -> std::sync::Arc<str>) -> String {
+    match &step.directive {
+        Directive::Act(action) => {
             let said = said(action);
             // A time stands before the line.
-            if matches!(step.when, When::At(_)) {
+            if matches!(step.when, Schedule::At(_)) {
                 return t!("planned-scenario", description = said);
             }
             let (line, what) = (step.to_string(), action.to_string());
             let when = line.strip_suffix(&what).unwrap_or_default().trim();
             t!("planned-scenario-when", trigger = when, description = said)
         }
-        Order::Say { text, .. } | Order::Remember(text) => {
+        Directive::Say { text, .. } | Directive::Remember(text) => {
             t!("planned-scenario-says", text = told(text))
         }
-        Order::Ask(question) => t!("planned-scenario-asks", text = told(&question.text)),
-        Order::Invite(_) | Order::Name { .. } => t!("planned-scenario-line", step),
+        Directive::Ask(question) => t!("planned-scenario-asks", text = told(&question.text)),
+        Directive::Invite(_) | Directive::Name { .. } => t!("planned-scenario-line", step),
     }
 }
 
@@ -98,7 +98,7 @@ mod tests {
         for file in crate::scenarios::LIST {
             let run = run_of(file.text(), 0);
             for step in &run.scenario().steps {
-                let say = || planned_step(step, |text| crate::told(run.world(), text));
+                let say = || planned_step(step, |text| crate::localize(run.world(), text));
                 let (english, german) = (say(), in_german(say));
                 assert_ne!(english, german, "{}", file.key);
                 for said in [english, german] {

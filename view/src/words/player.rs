@@ -3,13 +3,13 @@
 use raftworks_sim::ServerId;
 
 use crate::Selection;
-use crate::command::Kind;
+use crate::command::CommandCategory;
 use crate::i18n::{decimal, speed};
-use crate::pace::Pace;
-use crate::page::{Panel, Room};
-use crate::scenarios::Shelf;
+use crate::pace::PlaybackRate;
+use crate::page::{Panel, Tab};
+use crate::scenarios::ScenarioCategory;
 use crate::t;
-use crate::timeline::BeatKind;
+use crate::timeline::MilestoneKind;
 
 /// A shape that stands in the picture for a word.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,11 +39,11 @@ pub fn words_with_shapes() -> Vec<(&'static str, Shape)> {
 }
 
 /// The name of a room.
-pub fn room(room: Room) -> &'static str {
+pub fn room(room: Tab) -> &'static str {
     match room {
-        Room::Learn => t!("player-learn"),
-        Room::Explore => t!("player-explore"),
-        Room::BreakIt => t!("player-break-it"),
+        Tab::Learn => t!("player-learn"),
+        Tab::Explore => t!("player-explore"),
+        Tab::BreakIt => t!("player-break-it"),
         _ => t!("player-labs"),
     }
 }
@@ -74,25 +74,25 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
 }
 
 /// A heading in the search.
-pub fn heading(kind: Kind) -> &'static str {
+pub fn heading(kind: CommandCategory) -> &'static str {
     match kind {
-        Kind::Do => t!("player-to-do"),
-        Kind::Show => t!("player-to-show"),
-        Kind::Learn => t!("player-learn"),
-        Kind::BreakIt => t!("player-break-it"),
-        Kind::Scenario => t!("player-scenarios"),
+        CommandCategory::Action => t!("player-to-do"),
+        CommandCategory::View => t!("player-to-show"),
+        CommandCategory::Chapter => t!("player-learn"),
+        CommandCategory::Rule => t!("player-break-it"),
+        CommandCategory::Scenario => t!("player-scenarios"),
     }
 }
 
 /// What scenarios that belong together are about.
-pub fn shelf(shelf: Shelf) -> &'static str {
+pub fn shelf(shelf: ScenarioCategory) -> &'static str {
     match shelf {
-        Shelf::Course => t!("player-learn"),
-        Shelf::Elections => t!("player-elections"),
-        Shelf::Logs => t!("player-logs"),
-        Shelf::Members => t!("player-membership"),
-        Shelf::Clients => t!("player-clients"),
-        Shelf::Faults => t!("player-faults"),
+        ScenarioCategory::Course => t!("player-learn"),
+        ScenarioCategory::Elections => t!("player-elections"),
+        ScenarioCategory::Logs => t!("player-logs"),
+        ScenarioCategory::Members => t!("player-membership"),
+        ScenarioCategory::Clients => t!("player-clients"),
+        ScenarioCategory::Faults => t!("player-faults"),
     }
 }
 
@@ -118,29 +118,29 @@ pub fn bet_outcome(bet: ServerId, winners: &[ServerId]) -> String {
 }
 
 /// How fast time passes.
-pub fn pace(pace: Pace) -> String {
+pub fn pace(pace: PlaybackRate) -> String {
     match pace {
-        Pace::Reading => t!("player-reading-pace").to_owned(),
-        Pace::Fixed(fast) if (fast - 1.0).abs() < 0.01 => t!("player-real-time").to_owned(),
-        Pace::Fixed(fast) if fast < 1.0 => {
+        PlaybackRate::Reading => t!("player-reading-pace").to_owned(),
+        PlaybackRate::Fixed(fast) if (fast - 1.0).abs() < 0.01 => t!("player-real-time").to_owned(),
+        PlaybackRate::Fixed(fast) if fast < 1.0 => {
             let times = 1.0 / fast;
             let digits = u32::from(times < 3.0);
             t!("player-slower", times = decimal(times, digits))
         }
-        Pace::Fixed(fast) => t!("player-faster", speed = speed(fast).trim_end_matches('×')),
+        PlaybackRate::Fixed(fast) => t!("player-faster", speed = speed(fast).trim_end_matches('×')),
     }
 }
 
 /// The name of an event on the bar of time.
-pub fn beat(kind: BeatKind) -> &'static str {
+pub fn beat(kind: MilestoneKind) -> &'static str {
     match kind {
-        BeatKind::FirstLeader => t!("player-first-leader"),
-        BeatKind::Crash => t!("player-crash"),
-        BeatKind::Election => t!("player-election"),
-        BeatKind::Restart => t!("player-restart"),
-        BeatKind::Cut => t!("player-network-cut"),
-        BeatKind::Heal => t!("player-network-healed"),
-        BeatKind::Violation => t!("player-violation"),
+        MilestoneKind::FirstLeader => t!("player-first-leader"),
+        MilestoneKind::Crash => t!("player-crash"),
+        MilestoneKind::Election => t!("player-election"),
+        MilestoneKind::Restart => t!("player-restart"),
+        MilestoneKind::Partition => t!("player-network-cut"),
+        MilestoneKind::Heal => t!("player-network-healed"),
+        MilestoneKind::Violation => t!("player-violation"),
     }
 }
 

@@ -1,49 +1,52 @@
 //! Why something was refused, or changed nothing.
 
 use raftworks_sim::{
-    ChangeRefusal, ConfigError, ConfigurationError, Denial, DisjointQuorums, Hindrance,
-    ProposeRefusal, ReadRefusal, Refusal, ServerId, Skipped, TransferRefusal,
+    AdminRefusal, ChangeRefusal, ConfigError, ConfigurationError, DisjointQuorums,
+    FailedPrecondition, ProposeRefusal, ReadRefusal, RequestRefusal, ServerId, SkipReason,
+    TransferRefusal,
 };
 
 use crate::i18n;
 use crate::t;
 
 /// Why an action changes nothing.
-pub fn why_skipped(skipped: &Skipped) -> String {
+pub fn why_skipped(skipped: &SkipReason) -> String {
     match skipped {
-        Skipped::Nobody(who) => t!("refusal-means-nobody", selector = who),
-        Skipped::Several(who) => t!("refusal-means-several", selector = who),
-        Skipped::NoSuchServer(id) => t!("refusal-no-such-server", server = id),
-        Skipped::NoSuchMessage(id) => t!("refusal-no-such-message", message = id),
-        Skipped::NothingToDo => t!("refusal-nothing-to-do").to_owned(),
-        Skipped::NotPossible(hindrance) => match hindrance {
-            Hindrance::Down(id) => t!("refusal-is-down", server = id),
-            Hindrance::Paused(id) => t!("refusal-is-paused", server = id),
-            Hindrance::Leads(id) => t!("refusal-leads", server = id),
-            Hindrance::MayNotLead(id) => t!("refusal-may-not-lead", server = id),
-            Hindrance::Promised(id) => t!("refusal-promised", server = id),
-            Hindrance::NothingApplied(id) => t!("refusal-nothing-applied", server = id),
-            Hindrance::NoLink(id) => t!("refusal-no-link", server = id),
-            Hindrance::TooFewMayLead => t!("refusal-too-few-may-lead").to_owned(),
-            Hindrance::NoCopy(id) => t!("refusal-no-copy", server = id),
-            Hindrance::NothingAsked => t!("refusal-nothing-asked").to_owned(),
-            Hindrance::NoSuchMessage => t!("refusal-nothing-to-attack").to_owned(),
-            Hindrance::NotSigned => t!("refusal-not-signed").to_owned(),
+        SkipReason::NoMatch(who) => t!("refusal-means-nobody", selector = who),
+        SkipReason::Ambiguous(who) => t!("refusal-means-several", selector = who),
+        SkipReason::NoSuchServer(id) => t!("refusal-no-such-server", server = id),
+        SkipReason::NoSuchMessage(id) => t!("refusal-no-such-message", message = id),
+        SkipReason::NothingToDo => t!("refusal-nothing-to-do").to_owned(),
+        SkipReason::NotPossible(hindrance) => match hindrance {
+            FailedPrecondition::Down(id) => t!("refusal-is-down", server = id),
+            FailedPrecondition::Paused(id) => t!("refusal-is-paused", server = id),
+            FailedPrecondition::IsLeader(id) => t!("refusal-leads", server = id),
+            FailedPrecondition::MayNotLead(id) => t!("refusal-may-not-lead", server = id),
+            FailedPrecondition::LeaseActive(id) => t!("refusal-promised", server = id),
+            FailedPrecondition::NothingApplied(id) => t!("refusal-nothing-applied", server = id),
+            FailedPrecondition::SelfLink(id) => t!("refusal-no-link", server = id),
+            FailedPrecondition::NoViableQuorum => t!("refusal-too-few-may-lead").to_owned(),
+            FailedPrecondition::NoBackup(id) => t!("refusal-no-copy", server = id),
+            FailedPrecondition::NoRequest => t!("refusal-nothing-asked").to_owned(),
+            FailedPrecondition::NoSuchMessage => t!("refusal-nothing-to-attack").to_owned(),
+            FailedPrecondition::NotSigned => t!("refusal-not-signed").to_owned(),
         },
-        Skipped::Unreadable(id) => t!("refusal-unreadable", server = id),
-        Skipped::ClientBusy => t!("refusal-client-busy").to_owned(),
-        Skipped::Refused(why) => refusal(why),
+        SkipReason::CorruptDisk(id) => t!("refusal-unreadable", server = id),
+        SkipReason::ClientBusy => t!("refusal-client-busy").to_owned(),
+        SkipReason::Refused(why) => refusal(why),
     }
 }
 
-fn refusal(refusal: &Refusal) -> String {
+fn refusal(refusal: &AdminRefusal) -> String {
     match refusal {
-        Refusal::Transfer(TransferRefusal::NotLeader { leader }) => not_leader(*leader),
-        Refusal::Transfer(TransferRefusal::LeadsAlready) => t!("refusal-leads-already").to_owned(),
-        Refusal::Transfer(TransferRefusal::CannotLead) => t!("refusal-cannot-lead").to_owned(),
-        Refusal::Change(refusal) => no_change(refusal),
-        Refusal::Members(error) => no_members(error),
-        Refusal::Settings(error) => no_settings(*error).to_owned(),
+        AdminRefusal::Transfer(TransferRefusal::NotLeader { leader }) => not_leader(*leader),
+        AdminRefusal::Transfer(TransferRefusal::LeadsAlready) => {
+            t!("refusal-leads-already").to_owned()
+        }
+        AdminRefusal::Transfer(TransferRefusal::CannotLead) => t!("refusal-cannot-lead").to_owned(),
+        AdminRefusal::Change(refusal) => no_change(refusal),
+        AdminRefusal::Members(error) => no_members(error),
+        AdminRefusal::Settings(error) => no_settings(*error).to_owned(),
     }
 }
 
@@ -116,22 +119,24 @@ fn no_settings(error: ConfigError) -> &'static str {
 }
 
 /// Why a client gets no answer.
-pub(super) fn denial(why: &Denial) -> String {
+pub(super) fn denial(why: &RequestRefusal) -> String {
     let text = match why {
-        Denial::Read(refusal) => return read_refusal(refusal),
-        Denial::Write(ProposeRefusal::NotLeader { leader }) => return not_leader(*leader),
-        Denial::Write(ProposeRefusal::TooLarge { size_bytes }) => {
+        RequestRefusal::Read(refusal) => return read_refusal(refusal),
+        RequestRefusal::Write(ProposeRefusal::NotLeader { leader }) => return not_leader(*leader),
+        RequestRefusal::Write(ProposeRefusal::TooLarge { size_bytes }) => {
             return t!("refusal-too-large", size_bytes);
         }
-        Denial::Write(ProposeRefusal::TooManyUncommittedBytes) => {
+        RequestRefusal::Write(ProposeRefusal::TooManyUncommittedBytes) => {
             t!("refusal-too-many-uncommitted-bytes")
         }
-        Denial::Write(ProposeRefusal::TooManyUncommitted) => t!("refusal-too-many-uncommitted"),
-        Denial::Write(ProposeRefusal::LogFull) => t!("refusal-log-full"),
-        Denial::Write(ProposeRefusal::TransferUnderWay { target }) => {
+        RequestRefusal::Write(ProposeRefusal::TooManyUncommitted) => {
+            t!("refusal-too-many-uncommitted")
+        }
+        RequestRefusal::Write(ProposeRefusal::LogFull) => t!("refusal-log-full"),
+        RequestRefusal::Write(ProposeRefusal::TransferUnderWay { target }) => {
             return t!("refusal-transfer-to", target);
         }
-        Denial::DiskFull => t!("refusal-disk-full"),
+        RequestRefusal::DiskFull => t!("refusal-disk-full"),
     };
     text.to_owned()
 }

@@ -120,7 +120,7 @@ pub fn remedy(action: &Action) -> String {
         Action::Fault(Fault::Unclog { .. }) => t!("status-release").to_owned(),
         Action::Fault(Fault::Disk {
             who,
-            fault: DiskFault::Well,
+            fault: DiskFault::Healthy,
         }) => match who {
             Selector::Server(id) => t!("status-repair-disk", server = id),
             _ => t!("status-repair-all-disks").to_owned(),

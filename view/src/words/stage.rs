@@ -3,7 +3,7 @@
 use raftworks_sim::{Address, Index, MessageId, Role, ServerId, Term};
 
 use super::{address, message_name, role_name};
-use crate::settings::Part;
+use crate::settings::MemberRole;
 use crate::t;
 
 /// A server for those who hear the page: what it is, what else there is to say of it, and
@@ -58,11 +58,11 @@ pub fn message(id: MessageId) -> String {
 }
 
 /// What a server is in a configuration.
-pub fn part_name(part: Part) -> &'static str {
+pub fn part_name(part: MemberRole) -> &'static str {
     match part {
-        Part::Voter => t!("cluster-voter"),
-        Part::Witness => t!("cluster-witness"),
-        Part::Learner => t!("cluster-learner"),
-        Part::Outside => t!("cluster-outside"),
+        MemberRole::Voter => t!("cluster-voter"),
+        MemberRole::Witness => t!("cluster-witness"),
+        MemberRole::Learner => t!("cluster-learner"),
+        MemberRole::NonMember => t!("cluster-outside"),
     }
 }

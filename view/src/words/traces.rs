@@ -5,8 +5,8 @@ mod wrong;
 use std::fmt::Display;
 
 use raftworks_sim::Role;
-use raftworks_sim::trace::json::{Differs, Replay, Told};
-use raftworks_sim::trace::{Applied, Claim, Evidence, ObservedRole};
+use raftworks_sim::trace::json::{ImportedObservation, MismatchKind, ReplayResult};
+use raftworks_sim::trace::{AppliedCommand, Invariant, ObservedRole, ViolationEvidence};
 
 use crate::t;
 
@@ -36,8 +36,8 @@ fn some<T: Display>(all: &[T]) -> String {
 }
 
 /// What a line says, without the server, whose name stands before it.
-pub fn told(told: &Told) -> String {
-    let seen = &told.seen;
+pub fn told(told: &ImportedObservation) -> String {
+    let seen = &told.observation;
     let mut all: Vec<String> = Vec::new();
     if seen.wiped {
         all.push(t!("trace-wiped").to_owned());
@@ -71,7 +71,7 @@ pub fn told(told: &Told) -> String {
     );
     all.extend(seen.last_applied.map(|last| t!("trace-applied-to", last)));
     if !seen.applied.is_empty() {
-        let value = |entry: &Applied| {
+        let value = |entry: &AppliedCommand| {
             let value: String = entry.value.chars().take(40).collect();
             format!("{}: {value}", entry.index)
         };
@@ -86,14 +86,14 @@ pub fn told(told: &Told) -> String {
 }
 
 /// What was seen where a claim did not hold.
-pub fn evidence(evidence: &Evidence) -> String {
+pub fn evidence(evidence: &ViolationEvidence) -> String {
     match evidence {
-        Evidence::TwoLeaders {
+        ViolationEvidence::TwoLeaders {
             term,
             first,
             second,
         } => t!("evidence-two-leaders", term, first, second),
-        Evidence::NotElected {
+        ViolationEvidence::NotElected {
             server,
             term,
             without,
@@ -102,7 +102,7 @@ pub fn evidence(evidence: &Evidence) -> String {
             let (names, count) = (without.join(", "), without.len());
             t!("evidence-not-elected", server, term, names, count, voters)
         }
-        Evidence::NotOnMajority {
+        ViolationEvidence::NotOnMajority {
             server,
             index,
             without,
@@ -118,23 +118,23 @@ pub fn evidence(evidence: &Evidence) -> String {
                 voters
             )
         }
-        Evidence::TwoVotes {
+        ViolationEvidence::TwoVotes {
             server,
             term,
             first,
             second,
         } => t!("evidence-two-votes", server, term, first, second),
-        Evidence::OlderTerm {
+        ViolationEvidence::TermDecreased {
             server,
             before,
             term,
         } => t!("evidence-older-term", server, before, term),
-        Evidence::LeaderRemoved {
+        ViolationEvidence::LeaderRemovedEntry {
             server,
             term,
             index,
         } => t!("evidence-leader-removed", server, term, index),
-        Evidence::LogsDiffer {
+        ViolationEvidence::LogsDiffer {
             server,
             index,
             term,
@@ -149,13 +149,13 @@ pub fn evidence(evidence: &Evidence) -> String {
             before,
             elsewhere
         ),
-        Evidence::LeaderLacks {
+        ViolationEvidence::LeaderMissingEntry {
             server,
             term,
             index,
             in_term,
         } => t!("evidence-leader-lacks", server, term, index, in_term),
-        Evidence::CommitsDiffer {
+        ViolationEvidence::CommitsDiffer {
             server,
             index,
             term,
@@ -169,27 +169,27 @@ pub fn evidence(evidence: &Evidence) -> String {
             other,
             other_term
         ),
-        Evidence::CommitFell {
+        ViolationEvidence::CommitDecreased {
             server,
             before,
             commit,
         } => t!("evidence-commit-fell", server, before, commit),
-        Evidence::CommittedNotThere {
+        ViolationEvidence::CommitBeyondLog {
             server,
             commit,
             last,
         } => t!("evidence-committed-not-there", server, commit, last),
-        Evidence::AppliedNotCommitted {
+        ViolationEvidence::AppliedNotCommitted {
             server,
             applied,
             commit,
         } => t!("evidence-applied-not-committed", server, applied, commit),
-        Evidence::AppliedFell {
+        ViolationEvidence::AppliedDecreased {
             server,
             before,
             applied,
         } => t!("evidence-applied-fell", server, before, applied),
-        Evidence::AppliedDiffer {
+        ViolationEvidence::AppliedDiffer {
             server,
             index,
             other,
@@ -198,28 +198,28 @@ pub fn evidence(evidence: &Evidence) -> String {
 }
 
 /// What a trace would have to say for a claim to be judged.
-pub fn not_judged(claim: Claim) -> String {
+pub fn not_judged(claim: Invariant) -> String {
     t!(
         "trace-not-checked",
         requirement = match claim {
-            Claim::ElectionSafety => t!("trace-needs-election-safety"),
-            Claim::ElectedByMajority => t!("trace-needs-elected-by-majority"),
-            Claim::OneVote => t!("trace-needs-one-vote"),
-            Claim::TermsGrow => t!("trace-needs-terms-grow"),
-            Claim::LeaderAppendOnly => t!("trace-needs-leader-append-only"),
-            Claim::LogMatching => t!("trace-needs-log-matching"),
-            Claim::LeaderCompleteness => t!("trace-needs-leader-completeness"),
-            Claim::CommittedByMajority => t!("trace-needs-committed-by-majority"),
-            Claim::CommitsAgree => t!("trace-needs-commits-agree"),
-            Claim::CommitGrows => t!("trace-needs-commit-grows"),
-            Claim::IndicesInOrder => t!("trace-needs-indices-in-order"),
-            Claim::StateMachineSafety => t!("trace-needs-state-machine-safety"),
+            Invariant::ElectionSafety => t!("trace-needs-election-safety"),
+            Invariant::ElectedByMajority => t!("trace-needs-elected-by-majority"),
+            Invariant::OneVote => t!("trace-needs-one-vote"),
+            Invariant::TermMonotonic => t!("trace-needs-terms-grow"),
+            Invariant::LeaderAppendOnly => t!("trace-needs-leader-append-only"),
+            Invariant::LogMatching => t!("trace-needs-log-matching"),
+            Invariant::LeaderCompleteness => t!("trace-needs-leader-completeness"),
+            Invariant::CommittedByMajority => t!("trace-needs-committed-by-majority"),
+            Invariant::CommitsAgree => t!("trace-needs-commits-agree"),
+            Invariant::CommitIndexMonotonic => t!("trace-needs-commit-grows"),
+            Invariant::IndicesInOrder => t!("trace-needs-indices-in-order"),
+            Invariant::StateMachineSafety => t!("trace-needs-state-machine-safety"),
         }
     )
 }
 
 /// Which run a trace is of.
-pub fn traced_run(replay: &Replay) -> String {
+pub fn traced_run(replay: &ReplayResult) -> String {
     let title = match replay.title.as_str() {
         "" => t!("trace-untitled"),
         title => title,
@@ -228,11 +228,11 @@ pub fn traced_run(replay: &Replay) -> String {
 }
 
 /// What came of replaying it.
-pub fn replayed(replay: &Replay) -> String {
-    match &replay.difference {
+pub fn replayed(replay: &ReplayResult) -> String {
+    match &replay.mismatch {
         None => t!("trace-same", events = replay.events),
         Some(difference) => {
-            let what = differs(&difference.what);
+            let what = differs(&difference.kind);
             t!(
                 "trace-differs",
                 line = difference.line,
@@ -243,12 +243,12 @@ pub fn replayed(replay: &Replay) -> String {
     }
 }
 
-fn differs(what: &Differs) -> String {
+fn differs(what: &MismatchKind) -> String {
     match what {
-        Differs::BreaksOff => t!("trace-breaks-off").to_owned(),
-        Differs::RunIsOver => t!("trace-run-is-over").to_owned(),
-        Differs::EventFollows => t!("trace-event-follows").to_owned(),
-        Differs::Value {
+        MismatchKind::Truncated => t!("trace-breaks-off").to_owned(),
+        MismatchKind::ReplayEnded => t!("trace-run-is-over").to_owned(),
+        MismatchKind::TraceEnded => t!("trace-event-follows").to_owned(),
+        MismatchKind::Value {
             path,
             found,
             expected,

@@ -1,44 +1,48 @@
 //! What is said of a whole run.
 
-use raftworks_sim::check::liveness::Demand;
-use raftworks_sim::{Outcome, Told};
+use raftworks_sim::check::liveness::LivenessRequirement;
+use raftworks_sim::{CommandResult, LinearizabilityResult};
 
-use crate::verdicts::{Heard, KeyOrder, Linear, Recovery, RecoveryEnd};
+use crate::verdicts::{
+    KeyLinearization, LinearizabilityView, ObservedOperation, RecoveryOutcome, RecoveryView,
+};
 
 use super::{missing, servers};
 use crate::i18n::{span, time};
 use crate::t;
 
 /// What came to an operation, as its client was told.
-pub fn outcome(outcome: &Outcome) -> String {
+pub fn outcome(outcome: &CommandResult) -> String {
     let or_nothing = |value: &Option<std::sync::Arc<str>>| match value {
         Some(value) => value.to_string(),
         None => t!("verdict-nothing").to_owned(),
     };
     match outcome {
-        Outcome::Done => t!("verdict-done").to_owned(),
-        Outcome::Value { value } => or_nothing(value),
-        Outcome::Unequal { current } => t!("verdict-not-set", value = or_nothing(current)),
-        Outcome::Forgotten => t!("verdict-done-long-ago").to_owned(),
+        CommandResult::Done => t!("verdict-done").to_owned(),
+        CommandResult::Value { value } => or_nothing(value),
+        CommandResult::Mismatch { current } => t!("verdict-not-set", value = or_nothing(current)),
+        CommandResult::Expired => t!("verdict-done-long-ago").to_owned(),
     }
 }
 
 /// Whether clients could tell that something is wrong.
-pub fn linear(view: &Linear) -> String {
-    match view.told {
-        Told::Linearizable if view.keys.is_empty() => {
+pub fn linear(view: &LinearizabilityView) -> String {
+    match view.result {
+        LinearizabilityResult::Linearizable if view.keys.is_empty() => {
             t!("verdict-by-log", operations = view.operations)
         }
-        Told::Linearizable => t!("verdict-by-search", operations = view.operations),
-        Told::NotLinearizable => t!("verdict-not-linear").to_owned(),
-        Told::Unknown => t!("verdict-unknown-linear").to_owned(),
+        LinearizabilityResult::Linearizable => {
+            t!("verdict-by-search", operations = view.operations)
+        }
+        LinearizabilityResult::NotLinearizable => t!("verdict-not-linear").to_owned(),
+        LinearizabilityResult::Unknown => t!("verdict-unknown-linear").to_owned(),
     }
 }
 
 /// An operation, as its client would tell it.
-fn heard(operation: &Heard) -> String {
+fn heard(operation: &ObservedOperation) -> String {
     let (client, invocation) = (&operation.client, &operation.invocation);
-    match &operation.answer {
+    match &operation.response {
         Some(answer) if answer == t!("verdict-done") => t!("verdict-asked", client, invocation),
         Some(answer) => t!("verdict-answered", client, invocation, answer),
         None => t!("verdict-unanswered", client, invocation),
@@ -46,9 +50,9 @@ fn heard(operation: &Heard) -> String {
 }
 
 /// What a search found about a key.
-pub fn key_order(view: &KeyOrder) -> String {
+pub fn key_order(view: &KeyLinearization) -> String {
     let order: Vec<String> = view.order.iter().map(heard).collect();
-    let dots = if view.before > 0 { "… " } else { "" };
+    let dots = if view.omitted > 0 { "… " } else { "" };
     let tried = t!(
         "verdict-order",
         key = view.key,
@@ -72,25 +76,25 @@ pub fn key_order(view: &KeyOrder) -> String {
 }
 
 /// Whether a healed core recovered.
-pub fn recovery(view: &Recovery) -> String {
-    let core = servers(&view.core);
+pub fn recovery(view: &RecoveryView) -> String {
+    let core = servers(&view.healed);
     match &view.end {
-        RecoveryEnd::Recovered => t!("verdict-recovered", core),
-        RecoveryEnd::Missing(what) => t!("verdict-missing", core, missing = missing(what)),
-        RecoveryEnd::NotPromised => t!("verdict-not-promised", core),
-        RecoveryEnd::NoCore => t!("verdict-no-core").to_owned(),
-        RecoveryEnd::Unknown => t!("verdict-unknown-recovery", core),
+        RecoveryOutcome::Recovered => t!("verdict-recovered", core),
+        RecoveryOutcome::Failed(what) => t!("verdict-missing", core, missing = missing(what)),
+        RecoveryOutcome::NotGuaranteed => t!("verdict-not-promised", core),
+        RecoveryOutcome::NoQuorum => t!("verdict-no-core").to_owned(),
+        RecoveryOutcome::Unknown => t!("verdict-unknown-recovery", core),
     }
 }
 
 /// What is demanded of a healed core.
-pub fn demand(demand: Demand) -> &'static str {
+pub fn demand(demand: LivenessRequirement) -> &'static str {
     match demand {
-        Demand::Leader => t!("verdict-liveness-leader"),
-        Demand::StableLeader => t!("verdict-liveness-stable-leader"),
-        Demand::Answers => t!("verdict-liveness-answers"),
-        Demand::Convergence => t!("verdict-liveness-convergence"),
-        Demand::LeavesJoint => t!("verdict-liveness-leaves-joint"),
+        LivenessRequirement::Leader => t!("verdict-liveness-leader"),
+        LivenessRequirement::StableLeader => t!("verdict-liveness-stable-leader"),
+        LivenessRequirement::Responses => t!("verdict-liveness-answers"),
+        LivenessRequirement::Convergence => t!("verdict-liveness-convergence"),
+        LivenessRequirement::LeavesJoint => t!("verdict-liveness-leaves-joint"),
     }
 }
 

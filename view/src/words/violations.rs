@@ -1,6 +1,8 @@
 //! What was seen when a property failed, and why a run was stopped.
 
-use raftworks_sim::{ConfigurationRule, Detail, Finding, Property, SnapshotFault, Violation};
+use raftworks_sim::{
+    AbortReason, ConfigurationRule, Property, SnapshotFault, Violation, ViolationDetail,
+};
 
 use super::address;
 use crate::t;
@@ -12,66 +14,66 @@ pub fn violation(violation: &Violation) -> String {
 }
 
 /// What was seen when a property failed.
-pub fn detail(detail: &Detail) -> String {
+pub fn detail(detail: &ViolationDetail) -> String {
     match detail {
-        Detail::Stopped(finding) => stopped(finding),
-        Detail::TwoLeaders { .. }
-        | Detail::TwoVotes { .. }
-        | Detail::VoteNotDurable { .. }
-        | Detail::VoteForOutdated { .. }
-        | Detail::LeadsWithoutQuorum { .. }
-        | Detail::TermWrong { .. }
-        | Detail::TermNotDurable { .. } => of_elections(detail),
-        Detail::LeaderRemoved { .. }
-        | Detail::LogsDiffer { .. }
-        | Detail::LeaderLacks { .. }
-        | Detail::GivenUp { .. }
-        | Detail::CommittedTwice { .. }
-        | Detail::CommitUnjustified { .. }
-        | Detail::CommittedRemoved { .. }
-        | Detail::IndicesOutOfOrder { .. }
-        | Detail::IndexWentBack { .. } => of_logs(detail),
-        Detail::AckUntrue { .. }
-        | Detail::MatchUntrue { .. }
-        | Detail::MatchWentBack { .. }
-        | Detail::NextOutOfRange { .. }
-        | Detail::AppendFromStranger { .. }
-        | Detail::AppendNotInLog { .. } => of_replication(detail),
-        Detail::ConfigurationBreaksRule { .. }
-        | Detail::DisjointQuorums { .. }
-        | Detail::SnapshotWrong { .. } => of_members(detail),
-        Detail::AppliedDifferently { .. }
-        | Detail::StatesDiffer { .. }
-        | Detail::AppliedOutOfTurn { .. }
-        | Detail::ChangedTwice { .. }
-        | Detail::AnsweredDifferently { .. }
-        | Detail::AnsweredWithoutEffect { .. }
-        | Detail::WriteOutOfOrder { .. }
-        | Detail::WrongAnswer { .. }
-        | Detail::NoOrder { .. }
-        | Detail::StaleRead { .. } => of_clients(detail),
+        ViolationDetail::Aborted(finding) => stopped(finding),
+        ViolationDetail::TwoLeaders { .. }
+        | ViolationDetail::TwoVotes { .. }
+        | ViolationDetail::VoteNotDurable { .. }
+        | ViolationDetail::VoteForOutdated { .. }
+        | ViolationDetail::LeadsWithoutQuorum { .. }
+        | ViolationDetail::TermWrong { .. }
+        | ViolationDetail::TermNotDurable { .. } => of_elections(detail),
+        ViolationDetail::LeaderRemoved { .. }
+        | ViolationDetail::LogsDiffer { .. }
+        | ViolationDetail::LeaderLacks { .. }
+        | ViolationDetail::LostByForcedReconfiguration { .. }
+        | ViolationDetail::CommittedTwice { .. }
+        | ViolationDetail::CommitUnjustified { .. }
+        | ViolationDetail::CommittedRemoved { .. }
+        | ViolationDetail::IndicesOutOfOrder { .. }
+        | ViolationDetail::IndexDecreased { .. } => of_logs(detail),
+        ViolationDetail::FalseAck { .. }
+        | ViolationDetail::MatchUnacknowledged { .. }
+        | ViolationDetail::MatchDecreased { .. }
+        | ViolationDetail::NextOutOfRange { .. }
+        | ViolationDetail::AppendFromNonLeader { .. }
+        | ViolationDetail::AppendNotInLog { .. } => of_replication(detail),
+        ViolationDetail::ConfigurationBreaksRule { .. }
+        | ViolationDetail::DisjointQuorums { .. }
+        | ViolationDetail::SnapshotWrong { .. } => of_members(detail),
+        ViolationDetail::AppliedDifferently { .. }
+        | ViolationDetail::StatesDiffer { .. }
+        | ViolationDetail::AppliedOutOfOrder { .. }
+        | ViolationDetail::AppliedTwice { .. }
+        | ViolationDetail::ResponsesDiffer { .. }
+        | ViolationDetail::AcknowledgedButNotApplied { .. }
+        | ViolationDetail::WriteOutOfOrder { .. }
+        | ViolationDetail::WrongResponse { .. }
+        | ViolationDetail::NotLinearizable { .. }
+        | ViolationDetail::StaleRead { .. } => of_clients(detail),
     }
 }
 
-fn of_elections(detail: &Detail) -> String {
+fn of_elections(detail: &ViolationDetail) -> String {
     match detail {
-        Detail::TwoLeaders {
+        ViolationDetail::TwoLeaders {
             term,
             first,
             second,
         } => t!("violation-two-leaders", first, second, term),
-        Detail::TwoVotes {
+        ViolationDetail::TwoVotes {
             voter,
             term,
             first,
             second,
         } => t!("violation-two-votes", voter, first, second, term),
-        Detail::VoteNotDurable {
+        ViolationDetail::VoteNotDurable {
             voter,
             candidate,
             term,
         } => t!("violation-vote-not-durable", voter, candidate, term),
-        Detail::VoteForOutdated {
+        ViolationDetail::VoteForOutdated {
             voter,
             candidate,
             theirs,
@@ -85,7 +87,7 @@ fn of_elections(detail: &Detail) -> String {
             candidate_index = theirs.index,
             candidate_term = theirs.term
         ),
-        Detail::LeadsWithoutQuorum {
+        ViolationDetail::LeadsWithoutQuorum {
             leader,
             term,
             votes,
@@ -103,12 +105,12 @@ fn of_elections(detail: &Detail) -> String {
                 )
             }
         }
-        Detail::TermWrong {
+        ViolationDetail::TermWrong {
             server,
             term,
             before,
         } => t!("violation-term-wrong", server, term, before),
-        Detail::TermNotDurable {
+        ViolationDetail::TermNotDurable {
             server,
             term,
             durable,
@@ -117,36 +119,38 @@ fn of_elections(detail: &Detail) -> String {
     }
 }
 
-fn of_logs(detail: &Detail) -> String {
+fn of_logs(detail: &ViolationDetail) -> String {
     match detail {
-        Detail::LeaderRemoved {
+        ViolationDetail::LeaderRemoved {
             leader,
             term,
             index,
         } => t!("violation-leader-removed", leader, term, index),
-        Detail::LogsDiffer {
+        ViolationDetail::LogsDiffer {
             server,
             index,
             term,
         } => t!("violation-logs-differ", server, index, term),
-        Detail::LeaderLacks {
+        ViolationDetail::LeaderLacks {
             leader,
             term,
             index,
             committed_in,
         } => t!("violation-leader-lacks", leader, term, index, committed_in),
-        Detail::CommittedTwice { index, term } => t!("violation-committed-twice", index, term),
-        Detail::CommitUnjustified {
+        ViolationDetail::CommittedTwice { index, term } => {
+            t!("violation-committed-twice", index, term)
+        }
+        ViolationDetail::CommitUnjustified {
             server,
             commit,
             committed,
         } => t!("violation-commit-unjustified", server, commit, committed),
-        Detail::GivenUp {
+        ViolationDetail::LostByForcedReconfiguration {
             server,
             first,
             last,
         } => t!("violation-given-up", first = first.previous(), last, server),
-        Detail::CommittedRemoved {
+        ViolationDetail::CommittedRemoved {
             server,
             index,
             commit,
@@ -160,26 +164,28 @@ fn of_logs(detail: &Detail) -> String {
                 committed
             )
         }
-        Detail::IndicesOutOfOrder {
+        ViolationDetail::IndicesOutOfOrder {
             server,
             applied,
             commit,
             last,
         } => t!("violation-out-of-order", server, applied, commit, last),
-        Detail::IndexWentBack { server, from, to } => t!("violation-went-back", server, from, to),
+        ViolationDetail::IndexDecreased { server, from, to } => {
+            t!("violation-went-back", server, from, to)
+        }
         _ => String::new(),
     }
 }
 
-fn of_replication(detail: &Detail) -> String {
+fn of_replication(detail: &ViolationDetail) -> String {
     match detail {
-        Detail::AckUntrue {
+        ViolationDetail::FalseAck {
             server,
             leader,
             term,
             claimed,
         } => t!("violation-ack-untrue", server, leader, term, claimed),
-        Detail::MatchUntrue {
+        ViolationDetail::MatchUnacknowledged {
             leader,
             follower,
             match_index,
@@ -193,13 +199,13 @@ fn of_replication(detail: &Detail) -> String {
                 acknowledged
             )
         }
-        Detail::MatchWentBack {
+        ViolationDetail::MatchDecreased {
             leader,
             follower,
             from,
             to,
         } => t!("violation-match-went-back", leader, follower, from, to),
-        Detail::NextOutOfRange {
+        ViolationDetail::NextOutOfRange {
             leader,
             follower,
             next_index,
@@ -215,10 +221,10 @@ fn of_replication(detail: &Detail) -> String {
                 match_index
             )
         }
-        Detail::AppendFromStranger { server, term } => {
+        ViolationDetail::AppendFromNonLeader { server, term } => {
             t!("violation-append-from-stranger", server, term)
         }
-        Detail::AppendNotInLog {
+        ViolationDetail::AppendNotInLog {
             server,
             term,
             index,
@@ -227,9 +233,9 @@ fn of_replication(detail: &Detail) -> String {
     }
 }
 
-fn of_members(detail: &Detail) -> String {
+fn of_members(detail: &ViolationDetail) -> String {
     match detail {
-        Detail::ConfigurationBreaksRule {
+        ViolationDetail::ConfigurationBreaksRule {
             server,
             index,
             rule,
@@ -239,7 +245,7 @@ fn of_members(detail: &Detail) -> String {
                 ConfigurationRule::OwnTermFirst => t!("violation-own-term-first"),
                 ConfigurationRule::OneVoter => t!("violation-one-voter"),
                 ConfigurationRule::JointCommitted => t!("violation-joint-committed"),
-                ConfigurationRule::CountsWhenAppended => t!("violation-counts-when-appended"),
+                ConfigurationRule::EffectiveOnAppend => t!("violation-counts-when-appended"),
             };
             t!(
                 "violation-configuration-wrong",
@@ -248,7 +254,7 @@ fn of_members(detail: &Detail) -> String {
                 problem = wrong
             )
         }
-        Detail::DisjointQuorums {
+        ViolationDetail::DisjointQuorums {
             server,
             index,
             other,
@@ -262,7 +268,11 @@ fn of_members(detail: &Detail) -> String {
                 other
             )
         }
-        Detail::SnapshotWrong { server, last, what } => {
+        ViolationDetail::SnapshotWrong {
+            server,
+            last,
+            fault: what,
+        } => {
             let wrong = match what {
                 SnapshotFault::LastEntry => t!("violation-last-entry"),
                 SnapshotFault::Configuration => t!("violation-configuration"),
@@ -282,18 +292,20 @@ fn of_members(detail: &Detail) -> String {
     }
 }
 
-fn of_clients(detail: &Detail) -> String {
+fn of_clients(detail: &ViolationDetail) -> String {
     match detail {
-        Detail::AppliedDifferently { server, index } => {
+        ViolationDetail::AppliedDifferently { server, index } => {
             t!("violation-applied-differently", server, index)
         }
-        Detail::StatesDiffer { server, index } => t!("violation-states-differ", server, index),
-        Detail::AppliedOutOfTurn {
+        ViolationDetail::StatesDiffer { server, index } => {
+            t!("violation-states-differ", server, index)
+        }
+        ViolationDetail::AppliedOutOfOrder {
             server,
             index,
             before,
         } => t!("violation-applied-out-of-turn", server, index, before),
-        Detail::ChangedTwice {
+        ViolationDetail::AppliedTwice {
             client,
             sequence,
             index,
@@ -303,7 +315,7 @@ fn of_clients(detail: &Detail) -> String {
             sequence,
             index
         ),
-        Detail::AnsweredDifferently {
+        ViolationDetail::ResponsesDiffer {
             client,
             sequence,
             index,
@@ -313,14 +325,14 @@ fn of_clients(detail: &Detail) -> String {
             sequence,
             index
         ),
-        Detail::AnsweredWithoutEffect { client, sequence } => {
+        ViolationDetail::AcknowledgedButNotApplied { client, sequence } => {
             t!(
                 "violation-answered-without-effect",
                 client = client.0,
                 sequence
             )
         }
-        Detail::WriteOutOfOrder {
+        ViolationDetail::WriteOutOfOrder {
             client,
             sequence,
             index,
@@ -334,15 +346,15 @@ fn of_clients(detail: &Detail) -> String {
                 after
             )
         }
-        Detail::WrongAnswer {
+        ViolationDetail::WrongResponse {
             client,
             sequence,
             index,
         } => t!("violation-wrong-answer", client = client.0, sequence, index),
-        Detail::NoOrder { client, sequence } => {
+        ViolationDetail::NotLinearizable { client, sequence } => {
             t!("violation-no-order", client = client.0, sequence)
         }
-        Detail::StaleRead {
+        ViolationDetail::StaleRead {
             client,
             missed,
             applied,
@@ -352,16 +364,16 @@ fn of_clients(detail: &Detail) -> String {
 }
 
 /// Why a run was stopped.
-pub fn finding(finding: &Finding) -> String {
-    detail(&Detail::Stopped(*finding))
+pub fn finding(finding: &AbortReason) -> String {
+    detail(&ViolationDetail::Aborted(*finding))
 }
 
-fn stopped(finding: &Finding) -> String {
+fn stopped(finding: &AbortReason) -> String {
     match finding {
-        Finding::StandsStill { time, events } => {
+        AbortReason::TimeStalled { time, events } => {
             t!("violation-stands-still", events, time = time.0)
         }
-        Finding::LinkFlooded { from, to, messages } => {
+        AbortReason::LinkFlooded { from, to, messages } => {
             let (from, to) = (address(*from), address(*to));
             t!("violation-link-flooded", messages, from, to)
         }

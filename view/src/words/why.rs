@@ -1,7 +1,7 @@
 //! Questions that begin with why, and the facts of the answers.
 
 use raftworks_sim::ServerId;
-use raftworks_sim::analysis::causes::{Fact, Need, Obstacle, Question};
+use raftworks_sim::analysis::causes::{CausalFact, CausalQuery, Obstacle, QuorumPurpose};
 
 use super::Sentence;
 use super::sentence::sentence;
@@ -19,62 +19,62 @@ fn client(id: u32, first: bool) -> String {
 }
 
 /// A question, as it follows after “Why”.
-pub fn question(question: Question) -> String {
+pub fn question(question: CausalQuery) -> String {
     match question {
-        Question::Event(_) => t!("why-event").to_owned(),
-        Question::Election(id) => t!("why-election", server = id),
-        Question::Refusal(id) => t!("why-refusal", server = id),
-        Question::NotElected(id) => t!("why-not-elected", server = id),
-        Question::SteppedDown(id) => t!("why-stepped-down", server = id),
-        Question::Overwritten(id) => t!("why-entries-overwritten", server = id),
-        Question::Down(id) => t!("why-server-down", server = id),
-        Question::Entry(index) => t!("why-not-committed", index),
-        Question::Waiting(id) => t!("why-waiting", client = client(id.0, false)),
-        Question::Stale(id) => t!("why-so-old", client = client(id.0, false)),
-        Question::Silence => t!("why-silence").to_owned(),
+        CausalQuery::Event(_) => t!("why-event").to_owned(),
+        CausalQuery::Election(id) => t!("why-election", server = id),
+        CausalQuery::Refusal(id) => t!("why-refusal", server = id),
+        CausalQuery::NotElected(id) => t!("why-not-elected", server = id),
+        CausalQuery::SteppedDown(id) => t!("why-stepped-down", server = id),
+        CausalQuery::Overwritten(id) => t!("why-entries-overwritten", server = id),
+        CausalQuery::Down(id) => t!("why-server-down", server = id),
+        CausalQuery::Entry(index) => t!("why-not-committed", index),
+        CausalQuery::Waiting(id) => t!("why-waiting", client = client(id.0, false)),
+        CausalQuery::Stale(id) => t!("why-so-old", client = client(id.0, false)),
+        CausalQuery::NoProgress => t!("why-silence").to_owned(),
     }
 }
 
 /// A fact.
-pub fn fact(fact: &Fact) -> Sentence {
+pub fn fact(fact: &CausalFact) -> Sentence {
     match fact {
-        Fact::Happened(event) => event_sentence(event),
-        Fact::HeardNothing { server, since } => {
+        CausalFact::Happened(event) => event_sentence(event),
+        CausalFact::TimedOut { server, since } => {
             sentence!("why-heard-nothing", server, time = time(since.0))
         }
-        Fact::Quorum {
+        CausalFact::Quorum {
             need,
             have,
             missing,
             needed,
         } => quorum(*need, have, missing, *needed),
-        Fact::Missing { server, obstacle } => Sentence {
+        CausalFact::Missing { server, obstacle } => Sentence {
             text: t!("why-missing", server, obstacle = obstacle_text(*obstacle)),
             paper: "",
             section: obstacle_section(*obstacle),
         },
-        Fact::OldTerm {
+        CausalFact::OldTerm {
             index,
             term,
             waits_for,
         } => sentence!("why-old-term", index, term, waits_for),
-        Fact::Committed { index } => sentence!("why-committed", index),
-        Fact::NoSuchEntry { index } => sentence!("why-no-such-entry", index),
-        Fact::Works { leader } => sentence!("why-works", leader),
-        Fact::NoLeader => sentence!("why-no-leader"),
-        Fact::MayNotLead(server) => sentence!("why-never-leads", server),
-        Fact::NobodyCanWin => sentence!("why-nobody-can-win"),
-        Fact::ElectionComes { server, at } => {
+        CausalFact::Committed { index } => sentence!("why-committed", index),
+        CausalFact::NoSuchEntry { index } => sentence!("why-no-such-entry", index),
+        CausalFact::Available { leader } => sentence!("why-works", leader),
+        CausalFact::NoLeader => sentence!("why-no-leader"),
+        CausalFact::MayNotLead(server) => sentence!("why-never-leads", server),
+        CausalFact::NoElectableServer => sentence!("why-nobody-can-win"),
+        CausalFact::ElectionPending { server, at } => {
             sentence!("why-election-comes", server, time = time(at.0))
         }
-        Fact::LogBehind { candidate, voter } => sentence!("why-log-behind", voter, candidate),
+        CausalFact::LogBehind { candidate, voter } => sentence!("why-log-behind", voter, candidate),
         other => of_client(other),
     }
 }
 
-fn of_client(fact: &Fact) -> Sentence {
+fn of_client(fact: &CausalFact) -> Sentence {
     match fact {
-        Fact::Asked {
+        CausalFact::RequestPending {
             client: id,
             server,
             since,
@@ -93,16 +93,16 @@ fn of_client(fact: &Fact) -> Sentence {
                 attempt = times
             )
         }
-        Fact::InLog { server, index } => sentence!("why-in-log", server, index),
-        Fact::ReadWaits { server } => sentence!("why-read-waits", server),
-        Fact::WaitsToApply {
+        CausalFact::InLog { server, index } => sentence!("why-in-log", server, index),
+        CausalFact::ReadWaits { server } => sentence!("why-read-waits", server),
+        CausalFact::WaitsToApply {
             server,
             index,
             applied,
         } => sentence!("why-waits-to-apply", server, index, applied),
-        Fact::StillTravelling => sentence!("why-travelling"),
-        Fact::AsksAgain { at } => sentence!("why-asks-again", time = time(at.0)),
-        Fact::ReadSaw {
+        CausalFact::InFlight => sentence!("why-travelling"),
+        CausalFact::WillRetry { at } => sentence!("why-asks-again", time = time(at.0)),
+        CausalFact::ReadObserved {
             applied,
             committed,
             unconfirmed,
@@ -113,7 +113,7 @@ fn of_client(fact: &Fact) -> Sentence {
                 sentence!("why-read-saw", applied, committed)
             }
         }
-        Fact::Remedy {
+        CausalFact::Remedy {
             servers: ids,
             enough,
         } => {
@@ -131,12 +131,12 @@ fn of_client(fact: &Fact) -> Sentence {
     }
 }
 
-fn quorum(need: Need, have: &[ServerId], missing: &[ServerId], needed: usize) -> Sentence {
+fn quorum(need: QuorumPurpose, have: &[ServerId], missing: &[ServerId], needed: usize) -> Sentence {
     let (have, missing) = (servers(have), servers(missing));
     match need {
-        Need::Elect(id) => sentence!("why-elect", server = id, needed, have, missing),
-        Need::Commit(index) => sentence!("why-commit", index, needed, have, missing),
-        Need::Lead(id) => sentence!("why-lead", server = id, needed, have, missing),
+        QuorumPurpose::Elect(id) => sentence!("why-elect", server = id, needed, have, missing),
+        QuorumPurpose::Commit(index) => sentence!("why-commit", index, needed, have, missing),
+        QuorumPurpose::Lead(id) => sentence!("why-lead", server = id, needed, have, missing),
     }
 }
 
@@ -150,10 +150,10 @@ fn obstacle_text(obstacle: Obstacle) -> &'static str {
         Obstacle::CutFrom => t!("why-cut-from"),
         Obstacle::Regressed => t!("why-regressed"),
         Obstacle::Writing => t!("why-writing"),
-        Obstacle::Travelling => t!("why-not-arrived"),
+        Obstacle::InFlight => t!("why-not-arrived"),
         Obstacle::Probing => t!("why-probing"),
         Obstacle::Refused => t!("why-refused"),
-        Obstacle::Silent => t!("why-silent"),
+        Obstacle::NoResponse => t!("why-silent"),
     }
 }
 
@@ -161,7 +161,7 @@ fn obstacle_section(obstacle: Obstacle) -> &'static str {
     match obstacle {
         Obstacle::Writing => t!("why-figure-2"),
         Obstacle::Probing => "§5.3",
-        Obstacle::Down | Obstacle::CutTo | Obstacle::CutFrom | Obstacle::Silent => "§5.1",
+        Obstacle::Down | Obstacle::CutTo | Obstacle::CutFrom | Obstacle::NoResponse => "§5.1",
         _ => "",
     }
 }

@@ -4,44 +4,44 @@ use std::cell::RefCell;
 use std::mem::{Discriminant, discriminant};
 use std::rc::Rc;
 
-use raftworks_labs::quorum::view::Asked;
-use raftworks_labs::security::view::Tested;
+use raftworks_labs::quorum::view::QuorumQuestion;
+use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LAB_ROOMS, LabParameters};
-use raftworks_view::command::Command;
+use raftworks_view::command::UiCommand;
 use raftworks_view::link;
-use raftworks_view::page::{Change, Page, Room};
+use raftworks_view::page::{AppState, Tab, UiChange};
 use wasm_bindgen::JsCast as _;
 use web_sys::HashChangeEvent;
 use yew::prelude::*;
 
-use crate::browser::{self, BRANCHES, Listener, Turns, UNDONE};
-use crate::player::{Notice, Pace, Player};
+use crate::browser::{self, BRANCHES_KEY, Listener, REDO_KEY, Turns};
+use crate::player::{Notice, Player, UpdateRate};
 use crate::rooms::learn;
-use crate::ui::Ui;
+use crate::ui::UiContext;
 
 /// Delay between a change and the URL update, in milliseconds.
 ///
 /// Browsers reject more than a few hundred history updates a minute. The first update is not
 /// delayed, so that Back returns to the initial state even if the user acts immediately.
-const AFTER_MS: u32 = 700;
+const UPDATE_DELAY_MS: u32 = 700;
 
 /// The state whose change creates a history entry: run generation, number of actions, tab, kind of
 /// lab query, and selected attack and protection.
-type Step = (u64, usize, Room, Discriminant<Asked>, Tested);
+type HistoryKey = (u64, usize, Tab, Discriminant<QuorumQuestion>, AttackCase);
 
 /// The history key and fragment most recently written to the URL.
 #[derive(Default)]
-struct Written {
-    step: Option<Step>,
+struct LastUrl {
+    history_key: Option<HistoryKey>,
     fragment: String,
 }
 
 /// Returns the tab that a fragment names, and a state change that queues its lab query, if any, for
 /// parsing.
-pub(crate) fn place_in(fragment: &str) -> (Room, Change) {
-    let room = link::room(fragment, &LAB_ROOMS).unwrap_or(Room::Explore);
-    let lab_query = room.is_in(Room::Labs).then(|| fragment.into());
-    (room, Change::Follow(lab_query))
+pub(crate) fn tab_and_lab_query(fragment: &str) -> (Tab, UiChange) {
+    let room = link::tab(fragment, &LAB_ROOMS).unwrap_or(Tab::Explore);
+    let lab_query = room.belongs_to(Tab::Labs).then(|| fragment.into());
+    (room, UiChange::SetPendingLabQuery(lab_query))
 }
 
 /// Opens the run that a fragment describes, or returns a notice that explains why it is invalid.
@@ -49,15 +49,15 @@ pub(crate) fn place_in(fragment: &str) -> (Room, Change) {
 /// A fragment that names only a tab keeps the current run, or opens the tutorial if nothing has
 /// been simulated yet.
 pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
-    if !link::names_room_alone(fragment, &LAB_ROOMS) {
+    if !link::names_only_a_tab(fragment, &LAB_ROOMS) {
         player.open_fragment(fragment)?;
-        if link::plays(fragment) {
-            player.after_replay(learn::begin);
+        if link::requests_autoplay(fragment) {
+            player.after_replay(learn::start_playback);
         }
         return Ok(());
     }
     if player.with(|run, _| run.frontier() == 0) {
-        learn::enter(player, Room::Learn);
+        learn::enter_tab(player, Tab::Learn);
     }
     Ok(())
 }
@@ -65,18 +65,18 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
 /// Updates the URL when the state changes, and updates the state when the user navigates back or
 /// forward.
 #[hook]
-pub(crate) fn use_address(ui: &Ui) {
-    let written = use_mut_ref(Written::default);
+pub(crate) fn use_url_sync(ui: &UiContext) {
+    let written = use_mut_ref(LastUrl::default);
     let turns = use_mut_ref(Turns::default);
-    let place = use_mut_ref(Place::default);
+    let url_state = use_mut_ref(UrlState::default);
     let lab_query = ui.page.lab_query().to_owned();
-    *place.borrow_mut() = Place {
+    *url_state.borrow_mut() = UrlState {
         page: Rc::clone(&ui.page),
         lab_query: lab_query.clone(),
     };
     {
         let (written, run) = (Rc::clone(&written), ui.run.clone());
-        let (turns, place) = (Rc::clone(&turns), Rc::clone(&place));
+        let (turns, url_state) = (Rc::clone(&turns), Rc::clone(&url_state));
         use_effect_with(ui.player.clone(), move |player| {
             let (player, kept) = (player.clone(), player.clone());
             let follow = move |event: &web_sys::Event| {
@@ -87,71 +87,72 @@ pub(crate) fn use_address(ui: &Ui) {
                     return;
                 }
                 // Make the next update replace this history entry. Pushing one would break Forward.
-                *written.borrow_mut() = Written::default();
+                *written.borrow_mut() = LastUrl::default();
                 turns.borrow().cancel();
                 match open(&player, &fragment) {
                     Ok(()) => {
-                        let (room, lab_query) = place_in(&fragment);
-                        let was_lecture = place.borrow().page.is_lecture;
-                        if link::is_lecture(&fragment) != was_lecture {
-                            run.emit(Command::Page(Change::Lecture));
+                        let (room, lab_query) = tab_and_lab_query(&fragment);
+                        let was_lecture = url_state.borrow().page.is_presenting;
+                        if link::is_presentation(&fragment) != was_lecture {
+                            run.emit(UiCommand::Ui(UiChange::TogglePresentation));
                         }
-                        run.emit(Command::Page(Change::Room(room)));
-                        run.emit(Command::Page(lab_query));
+                        run.emit(UiCommand::Ui(UiChange::SwitchTab(room)));
+                        run.emit(UiCommand::Ui(lab_query));
                     }
                     Err(refused) => player.notify(refused),
                 }
             };
             // The URL cannot hold other branches or the redo stack, so save them for a reload.
-            let left = move |_: &web_sys::Event| {
-                browser::store_for_session(BRANCHES, kept.save_branches().as_deref());
-                browser::store_for_session(UNDONE, kept.save_undone().as_deref());
+            let on_page_hide = move |_: &web_sys::Event| {
+                browser::store_for_session(BRANCHES_KEY, kept.save_branches().as_deref());
+                browser::store_for_session(REDO_KEY, kept.save_redo_stack().as_deref());
             };
             let listeners = browser::window().map(|window| {
                 let follow = Listener::new(&window, "hashchange", follow);
-                (follow, Listener::new(&window, "pagehide", left))
+                (follow, Listener::new(&window, "pagehide", on_page_hide))
             });
             move || drop(listeners)
         });
     }
-    let is_read = ui.page.followed.is_none();
-    let shown = (ui.page.room, ui.page.is_lecture);
+    let is_read = ui.page.pending_lab_query.is_none();
+    let shown = (ui.page.tab, ui.page.is_presenting);
     let key = (ui.player.clone(), shown, lab_query, is_read);
     use_effect_with(key, move |(player, ..)| {
         let shown = player.clone();
         let follow = move || {
-            let (player, place) = (shown.clone(), Rc::clone(&place));
+            let (player, url_state) = (shown.clone(), Rc::clone(&url_state));
             let written = Rc::clone(&written);
-            let is_first = written.borrow().step.is_none();
-            let write = move || write(&player, &place.borrow(), &written);
+            let is_first = written.borrow().history_key.is_none();
+            let write = move || write(&player, &url_state.borrow(), &written);
             turns
                 .borrow()
-                .next(if is_first { 0 } else { AFTER_MS }, write);
+                .next(if is_first { 0 } else { UPDATE_DELAY_MS }, write);
         };
         follow();
-        let subscription = player.on_change(Pace::Calm, Callback::from(move |_| follow()));
+        let subscription =
+            player.on_change(UpdateRate::Throttled, Callback::from(move |_| follow()));
         move || drop(subscription)
     });
 }
 
 /// The UI state that is encoded in the URL.
 #[derive(Default)]
-struct Place {
-    page: Rc<Page>,
+struct UrlState {
+    page: Rc<AppState>,
     lab_query: String,
 }
 
-fn write(player: &Player, Place { page, lab_query }: &Place, written: &Rc<RefCell<Written>>) {
+fn write(player: &Player, UrlState { page, lab_query }: &UrlState, written: &Rc<RefCell<LastUrl>>) {
     // Do not overwrite the URL before the lab has parsed its query, or while a replay is still
     // heading for the position that it names.
-    if page.followed.is_some() || player.replay_progress().is_some() {
+    if page.pending_lab_query.is_some() || player.replay_progress().is_some() {
         return;
     }
     let link = player.link();
     let moment = link.split_once('#').map_or("", |(_, moment)| moment);
-    let mut fragment = link::in_room(page.room, lab_query, moment);
-    if page.is_lecture {
-        fragment.push_str(link::LECTURE);
+    let mut fragment = link::with_tab(page.tab, lab_query, moment);
+    if page.is_presenting {
+        fragment.push_str(link::PRESENTATION_SUFFIX);
     }
     let mut written = written.borrow_mut();
     if fragment == written.fragment || fragment.len() > link::MAX_BYTES {
@@ -161,14 +162,14 @@ fn write(player: &Player, Place { page, lab_query }: &Place, written: &Rc<RefCel
     let step = (
         player.generation(),
         actions,
-        page.room,
-        discriminant(&Asked::of(page)),
-        Tested::of(page),
+        page.tab,
+        discriminant(&QuorumQuestion::of(page)),
+        AttackCase::of(page),
     );
-    let is_new = written.step.is_some_and(|before| before != step);
+    let is_new = written.history_key.is_some_and(|before| before != step);
     browser::set_fragment(&fragment, is_new);
-    *written = Written {
-        step: Some(step),
+    *written = LastUrl {
+        history_key: Some(step),
         fragment,
     };
 }

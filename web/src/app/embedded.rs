@@ -2,42 +2,48 @@
 
 use std::rc::Rc;
 
-use raftworks_view::embedding::{Controls, Embedding, View};
-use raftworks_view::page::{Change, Projection};
+use raftworks_view::embedding::{EmbedControls, EmbedView, Embedding};
+use raftworks_view::page::{MainView, UiChange};
 use raftworks_view::words;
 use yew::prelude::*;
 
-use crate::player::Pace;
-use crate::rooms::lazy::{Lazy, use_lazy};
-use crate::ui::cluster::Cluster;
+use crate::player::UpdateRate;
+use crate::rooms::lazy::{LazyModule, use_lazy};
+use crate::ui::cluster::ClusterPane;
 use crate::ui::icons::{Icon, icon};
-use crate::ui::invitation::{BetOutcome, Invited, Prompt};
-use crate::ui::time::Time;
-use crate::ui::transport::Transport;
-use crate::ui::words::Words;
-use crate::ui::{Ui, use_view};
+use crate::ui::invitation::{BetOutcome, InvitationButtons, Prompt};
+use crate::ui::time::Timeline;
+use crate::ui::transport::PlaybackControls;
+use crate::ui::words::CaptionPane;
+use crate::ui::{UiContext, use_view_model};
 
 /// Properties of [`EmbeddedPlayer`].
 #[derive(PartialEq, Properties)]
-pub(super) struct EmbeddedProps {
-    pub(super) ui: Ui,
+pub(super) struct EmbeddedPlayerProps {
+    pub(super) ui: UiContext,
     pub(super) embedding: Embedding,
 }
 
 /// The root component of `embed.html`.
 #[component]
-pub(super) fn Embedded(props: &EmbeddedProps) -> Html {
-    let EmbeddedProps { ui, embedding } = props;
+pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
+    let EmbeddedPlayerProps { ui, embedding } = props;
     let player = &ui.player;
-    let lazy = use_lazy(ui, embedding.views.iter().any(|it| *it != View::Picture));
-    let link = use_view(player, Pace::Calm, player.clone(), |player, _, _| {
-        player.link()
-    });
+    let lazy = use_lazy(
+        ui,
+        embedding.views.iter().any(|it| *it != EmbedView::Picture),
+    );
+    let link = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, _, _| player.link(),
+    );
     // Without a hosted playground, the link is only a fragment.
     let has_playground = !link.starts_with('#');
-    let has_controls = embedding.controls != Controls::None;
-    let is_interactive = embedding.controls == Controls::Full;
-    let has_picture = embedding.views.contains(&View::Picture);
+    let has_controls = embedding.controls != EmbedControls::None;
+    let is_interactive = embedding.controls == EmbedControls::Full;
+    let has_picture = embedding.views.contains(&EmbedView::Picture);
     let outcome = is_interactive.then(|| html! { <BetOutcome player={player.clone()} /> });
     let class = classes!(
         "player",
@@ -48,21 +54,21 @@ pub(super) fn Embedded(props: &EmbeddedProps) -> Html {
     html! {
         <div class="room-for-it">
             <main {class}>
-                if let Some(lazy) = lazy.filter(|_| embedding.views == [View::Worlds]) {
+                if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Worlds]) {
                     { (lazy.worlds)(ui) }
                 } else {
-                    <Words ui={ui.clone()} after={outcome}>
+                    <CaptionPane ui={ui.clone()} after={outcome}>
                         if is_interactive {
                             <Prompt player={player.clone()} {has_picture} />
                         }
-                    </Words>
+                    </CaptionPane>
                     <div class="views">{ for embedding.views.iter().map(|it| view(ui, *it, lazy, is_interactive)) }</div>
                 }
                 if has_controls {
-                    <Transport ..ui.clone() />
-                    <Time ui={ui.clone()} />
+                    <PlaybackControls ..ui.clone() />
+                    <Timeline ui={ui.clone()} />
                     if has_playground {
-                        <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ words::NAME }{ icon(Icon::Out) }</a>
+                        <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ words::NAME }{ icon(Icon::ExternalLink) }</a>
                     }
                 }
             </main>
@@ -71,23 +77,23 @@ pub(super) fn Embedded(props: &EmbeddedProps) -> Html {
 }
 
 /// Renders one view. All views except the cluster view are in the lazily loaded module.
-fn view(ui: &Ui, view: View, lazy: Option<Lazy>, is_interactive: bool) -> Html {
-    let with = |change| Ui {
-        page: Rc::new(ui.page.after(&change)),
+fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactive: bool) -> Html {
+    let with = |change| UiContext {
+        page: Rc::new(ui.page.with_change(&change)),
         ..ui.clone()
     };
     match (view, lazy) {
-        (View::Picture, _) => html! {
-            <Cluster ui={ui.clone()}>
+        (EmbedView::Picture, _) => html! {
+            <ClusterPane ui={ui.clone()}>
                 if is_interactive {
-                    <Invited player={ui.player.clone()} />
+                    <InvitationButtons player={ui.player.clone()} />
                 }
-            </Cluster>
+            </ClusterPane>
         },
-        (View::Sequence, Some(lazy)) => {
-            (lazy.projection)(&with(Change::Projection(Projection::Sequence)))
+        (EmbedView::Sequence, Some(lazy)) => {
+            (lazy.projection)(&with(UiChange::SetMainView(MainView::Sequence)))
         }
-        (View::Panel(panel), Some(lazy)) => (lazy.panel)(&with(Change::Panel(panel))),
-        (View::Worlds, _) | (_, None) => Html::default(),
+        (EmbedView::Panel(panel), Some(lazy)) => (lazy.panel)(&with(UiChange::ShowPanel(panel))),
+        (EmbedView::Worlds, _) | (_, None) => Html::default(),
     }
 }

@@ -8,23 +8,23 @@ use std::rc::Rc;
 
 use raftworks_sim::ServerId;
 use raftworks_view::Selection;
-use raftworks_view::command::{Command, always, verbs};
-use raftworks_view::page::{Change, Dialog, Room};
+use raftworks_view::command::{UiCommand, context_commands, global_commands};
+use raftworks_view::page::{Dialog, Tab, UiChange};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 use crate::browser::{self, Listener};
-use crate::ui::Ui;
+use crate::ui::UiContext;
 
 /// Selectors for messages and links. There are too many of these for the Tab order, so they have
 /// their own shortcuts.
-const MESSAGES: &str = ".cluster .message";
-const LINKS: &str = ".cluster .link";
+const MESSAGE_SELECTOR: &str = ".cluster .message";
+const LINK_SELECTOR: &str = ".cluster .link";
 
 /// Installs the keyboard listener for the lifetime of the component.
 #[hook]
-pub(crate) fn use_keys(ui: &Ui) {
+pub(crate) fn use_shortcuts(ui: &UiContext) {
     let latest = use_mut_ref(|| ui.clone());
     *latest.borrow_mut() = ui.clone();
     use_effect_with((), move |()| {
@@ -34,7 +34,7 @@ pub(crate) fn use_keys(ui: &Ui) {
             Listener::new_with_options(&document, "keydown", options, move |event| {
                 let ui = latest.borrow().clone();
                 if let Some(event) = event.dyn_ref::<KeyboardEvent>()
-                    && press(&ui, event)
+                    && handle_key(&ui, event)
                 {
                     event.prevent_default();
                 }
@@ -45,89 +45,95 @@ pub(crate) fn use_keys(ui: &Ui) {
 }
 
 /// Handles a key press. Returns `false` to leave the key to the browser.
-fn press(ui: &Ui, event: &KeyboardEvent) -> bool {
+fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     let control = event.ctrl_key() || event.meta_key();
     let key = event.key();
-    let run = |command: Command| {
+    let run = |command: UiCommand| {
         ui.run.emit(command);
         true
     };
-    let change = |change: Change| run(Command::Page(change));
+    let change = |change: UiChange| run(UiCommand::Ui(change));
     let find = || {
-        browser::await_field();
-        change(Change::Open(Dialog::Find))
+        browser::start_type_ahead();
+        change(UiChange::OpenDialog(Dialog::Palette))
     };
     if control && matches!(key.as_str(), "k" | "K") {
         return find();
     }
-    if is_typing(event) {
+    if target_handles_key(event) {
         return false;
     }
-    if (ui.page.dialog.is_some() || browser::awaits_field()) && key != "Escape" {
+    if (ui.page.dialog.is_some() || browser::is_typing_ahead()) && key != "Escape" {
         // The dialog is still loading. Buffer the key for its input field.
-        return !control && browser::type_ahead(&key);
+        return !control && browser::push_type_ahead(&key);
     }
     let name = if control && matches!(key.as_str(), "z" | "Z") {
         if event.shift_key() { "Shift+U" } else { "U" }.to_owned()
     } else if control || event.alt_key() {
         return false;
     } else {
-        name_of(&key, event.shift_key())
+        shortcut_name(&key, event.shift_key())
     };
     let selection = ui.page.selection;
-    let mut offers = ui.player.with(|run, _| verbs(run.world(), selection));
-    offers.extend(always());
-    if let Some(offer) = offers.into_iter().find(|offer| offer.key == name) {
+    let mut commands = ui
+        .player
+        .with(|run, _| context_commands(run.world(), selection));
+    commands.extend(global_commands());
+    if let Some(offer) = commands.into_iter().find(|offer| offer.shortcut == name) {
         return run(offer.command);
     }
     match name.as_str() {
         "/" => find(),
         "Escape" => {
-            browser::typed_ahead();
+            browser::take_type_ahead();
             browser::close_menus(None);
-            ui.player.dismiss();
+            ui.player.dismiss_notice();
             ui.player.cancel_replay();
-            change(Change::Back)
+            change(UiChange::Back)
         }
-        "Enter" if selection != Selection::Nothing => change(Change::Controls(selection)),
-        "Enter" => do_what_is_asked(ui),
-        "PageDown" => run(Command::Time(raftworks_view::command::Move::Forward)),
-        "PageUp" => run(Command::Time(raftworks_view::command::Move::Back)),
+        "Enter" if selection != Selection::Nothing => change(UiChange::ShowControls(selection)),
+        "Enter" => perform_invited_action(ui),
+        "PageDown" => run(UiCommand::Playback(
+            raftworks_view::command::PlaybackCommand::Forward,
+        )),
+        "PageUp" => run(UiCommand::Playback(
+            raftworks_view::command::PlaybackCommand::Back,
+        )),
         "M" | "Shift+M" => {
-            browser::go_on(MESSAGES, event.shift_key());
+            browser::cycle_focus(MESSAGE_SELECTOR, event.shift_key());
             true
         }
         "L" | "Shift+L" => {
-            browser::go_on(LINKS, event.shift_key());
+            browser::cycle_focus(LINK_SELECTOR, event.shift_key());
             true
         }
         digit => {
             let id = digit.parse::<u64>().ok().filter(|id| *id > 0).map(ServerId);
             let exists = |id: &ServerId| ui.player.with(|run, _| run.world().host(*id).is_some());
             id.filter(exists)
-                .is_some_and(|id| change(Change::Select(Selection::Server(id))))
+                .is_some_and(|id| change(UiChange::Select(Selection::Server(id))))
         }
     }
 }
 
 /// Performs the action that the current chapter asks for, unless there are several possible
 /// targets. Returns whether it did.
-fn do_what_is_asked(ui: &Ui) -> bool {
-    let asked = ui.player.with(|run, _| run.world().invitation());
-    let asked = asked.filter(|_| ui.page.room == Room::Learn);
-    let action = asked.and_then(|asked| match asked.servers[..] {
-        [] => Some(asked.action),
-        [one] => Some(asked.action.aimed_at(one)),
+fn perform_invited_action(ui: &UiContext) -> bool {
+    let invitation = ui.player.with(|run, _| run.world().invitation());
+    let invitation = invitation.filter(|_| ui.page.tab == Tab::Learn);
+    let action = invitation.and_then(|invitation| match invitation.servers[..] {
+        [] => Some(invitation.action),
+        [one] => Some(invitation.action.with_target(one)),
         _ => None,
     });
     action.is_some_and(|action| {
-        ui.run.emit(Command::Act(vec![action]));
+        ui.run.emit(UiCommand::Act(vec![action]));
         true
     })
 }
 
 /// Converts a `KeyboardEvent.key` value to the shortcut name used in the command table.
-fn name_of(key: &str, shift: bool) -> String {
+fn shortcut_name(key: &str, shift: bool) -> String {
     let name = match key {
         " " => "Space",
         "ArrowLeft" => "←",
@@ -140,8 +146,8 @@ fn name_of(key: &str, shift: bool) -> String {
     } else {
         name.to_owned()
     };
-    let is_long = is_letter || name == "←" || name == "→";
-    if shift && is_long {
+    let has_shift_variant = is_letter || name == "←" || name == "→";
+    if shift && has_shift_variant {
         ["Shift+", &name].concat()
     } else {
         name
@@ -149,7 +155,7 @@ fn name_of(key: &str, shift: bool) -> String {
 }
 
 /// Returns whether the focused element handles this key itself.
-fn is_typing(event: &KeyboardEvent) -> bool {
+fn target_handles_key(event: &KeyboardEvent) -> bool {
     let target = event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok());

@@ -6,11 +6,11 @@
 
 use form_urlencoded::{Serializer, parse};
 
-use super::Mode;
+use super::AppMode;
 use crate::browser;
 use crate::player::Player;
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::link::{LANGUAGE, language as asked_for};
+use raftworks_view::link::{LANGUAGE_PARAMETER, language as asked_for};
 use raftworks_view::t;
 
 /// Returns the language in the query, else the first supported one in `preferred`, else English.
@@ -20,21 +20,21 @@ pub(crate) fn first(query: &str, preferred: &[String]) -> Language {
 }
 
 /// Returns `query` with its language parameter set to `language`.
-pub(crate) fn query_with(query: &str, language: Language) -> String {
+pub(crate) fn query_with_language(query: &str, language: Language) -> String {
     let mut pairs = Serializer::new(String::new());
-    pairs.extend_pairs(parse(query.as_bytes()).filter(|(name, _)| name != LANGUAGE));
-    pairs.append_pair(LANGUAGE, language.code());
+    pairs.extend_pairs(parse(query.as_bytes()).filter(|(name, _)| name != LANGUAGE_PARAMETER));
+    pairs.append_pair(LANGUAGE_PARAMETER, language.code());
     pairs.finish()
 }
 
 /// Loads the initial language, then calls `show`. If the download fails, the page starts in
 /// English and switches when a retry succeeds.
-pub(crate) fn begin(mode: Mode, player: &Player, show: impl AsyncFnOnce() + 'static) {
+pub(crate) fn init(mode: AppMode, player: &Player, show: impl AsyncFnOnce() + 'static) {
     let first = first(&browser::query(), &browser::preferred_languages());
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
-        let is_loaded = choose(first).await.is_some();
-        announce(mode);
+        let is_loaded = load(first).await.is_some();
+        localize_document(mode);
         show().await;
         if !is_loaded {
             switch(mode, &player, first).await;
@@ -43,31 +43,29 @@ pub(crate) fn begin(mode: Mode, player: &Player, show: impl AsyncFnOnce() + 'sta
 }
 
 /// Switches the language, and records the choice in the URL.
-pub(crate) fn speak(player: &Player, language: Language) {
+pub(crate) fn select(player: &Player, language: Language) {
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
-        switch(Mode::Page, &player, language).await;
-        browser::set_query(&query_with(&browser::query(), language));
+        switch(AppMode::Playground, &player, language).await;
+        browser::set_query(&query_with_language(&browser::query(), language));
     });
 }
 
-async fn switch(mode: Mode, player: &Player, language: Language) {
-    player
-        .download(async || choose(language).await, || {})
-        .await;
-    announce(mode);
-    player.say_anew();
+async fn switch(mode: AppMode, player: &Player, language: Language) {
+    player.download(async || load(language).await, || {}).await;
+    localize_document(mode);
+    player.notify_language_changed();
 }
 
 /// Updates the document's language and title, and the strings of the crash guard, which outlives
 /// this WebAssembly instance.
-fn announce(mode: Mode) {
+fn localize_document(mode: AppMode) {
     let title = match mode {
-        Mode::Page => t!("page-document"),
-        Mode::Embed => t!("page-embed"),
+        AppMode::Playground => t!("page-document"),
+        AppMode::Embed => t!("page-embed"),
     };
     browser::set_language(i18n::language().code(), title);
-    browser::teach_guard(&[
+    browser::set_guard_strings(&[
         t!("page-guard-head"),
         t!("page-guard-what"),
         t!("page-guard-link-leads"),
@@ -79,7 +77,7 @@ fn announce(mode: Mode) {
 
 /// Makes `language` the current one. Returns `None` if its download failed.
 #[cfg_attr(not(feature = "split"), expect(clippy::unused_async))]
-async fn choose(language: Language) -> Option<()> {
+async fn load(language: Language) -> Option<()> {
     #[cfg(feature = "split")]
     if language != Language::English {
         fetch_translations().await.ok()?;
@@ -102,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_address_decides_before_the_browser() {
+    fn url_language_overrides_browser_preference() {
         let german = ["fr".to_owned(), "de-AT".to_owned(), "en".to_owned()];
         assert_eq!(first("", &german), Language::German);
         assert_eq!(first("lang=en", &german), Language::English);
@@ -111,9 +109,9 @@ mod tests {
     }
 
     #[test]
-    fn a_choice_leaves_the_rest_of_the_address_alone() {
-        assert_eq!(query_with("", Language::German), "lang=de");
-        let query = query_with("lang=de&seed=7&x=a+b", Language::English);
+    fn setting_language_preserves_other_query_parameters() {
+        assert_eq!(query_with_language("", Language::German), "lang=de");
+        let query = query_with_language("lang=de&seed=7&x=a+b", Language::English);
         assert_eq!(query, "seed=7&x=a+b&lang=en");
         assert_eq!(asked_for(&query), Some(Language::English));
     }

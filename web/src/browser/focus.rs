@@ -14,31 +14,31 @@ pub fn focus(element: &Element) {
 
 thread_local! {
     /// Characters typed for an input field that has not been rendered yet.
-    static TYPED: RefCell<Option<String>> = const { RefCell::new(None) };
+    static TYPE_AHEAD: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
 /// Starts buffering typed characters for an input field that is about to appear.
-pub fn await_field() {
-    TYPED.set(Some(String::new()));
+pub fn start_type_ahead() {
+    TYPE_AHEAD.set(Some(String::new()));
 }
 
 /// Returns whether typed characters are being buffered.
-pub fn awaits_field() -> bool {
-    TYPED.with_borrow(Option::is_some)
+pub fn is_typing_ahead() -> bool {
+    TYPE_AHEAD.with_borrow(Option::is_some)
 }
 
 /// Buffers `key` if it is a single character. Returns whether it was buffered.
-pub fn type_ahead(key: &str) -> bool {
+pub fn push_type_ahead(key: &str) -> bool {
     let is_letter = key.chars().count() == 1;
     if is_letter {
-        TYPED.with_borrow_mut(|typed| typed.get_or_insert_default().push_str(key));
+        TYPE_AHEAD.with_borrow_mut(|typed| typed.get_or_insert_default().push_str(key));
     }
     is_letter
 }
 
 /// Returns the buffered characters and stops buffering.
-pub fn typed_ahead() -> String {
-    TYPED.take().unwrap_or_default()
+pub fn take_type_ahead() -> String {
+    TYPE_AHEAD.take().unwrap_or_default()
 }
 
 /// Returns whether the focused element matches `:focus-visible`, which indicates keyboard use.
@@ -48,7 +48,7 @@ pub fn has_visible_focus() -> bool {
 }
 
 /// Removes the focus from the focused button, unless it is inside a dialog.
-pub fn let_go_of_buttons() {
+pub fn blur_focused_button() {
     let active = document().and_then(|document| document.active_element());
     let button = active.filter(|active| matches!(active.tag_name().as_str(), "BUTTON" | "SUMMARY"));
     if let Some(button) = button
@@ -61,15 +61,15 @@ pub fn let_go_of_buttons() {
 /// Focuses the next element that matches `selector`, or the previous one if `back` is set.
 ///
 /// Wraps around. If no matching element has the focus, starts at the first or the last one.
-pub fn go_on(selector: &str, back: bool) {
+pub fn cycle_focus(selector: &str, back: bool) {
     let Some(document) = document() else { return };
     let Ok(found) = document.query_selector_all(selector) else {
         return;
     };
-    let item = |place: u32| found.item(place)?.dyn_into::<Element>().ok();
+    let item = |index: u32| found.item(index)?.dyn_into::<Element>().ok();
     let active = document.active_element();
     let count = found.length();
-    let now = (0..count).find(|&place| active.is_some() && item(place) == active);
+    let now = (0..count).find(|&index| active.is_some() && item(index) == active);
     let next = match now {
         Some(now) if back => now + count - 1,
         Some(now) => now + 1,
@@ -84,13 +84,13 @@ pub fn go_on(selector: &str, back: bool) {
 /// Closes all open menus except the one that contains `except`.
 ///
 /// If a closed menu contained the focus, the focus moves to the button that opens it.
-pub fn close_menus(but: Option<&web_sys::Node>) {
+pub fn close_menus(except: Option<&web_sys::Node>) {
     let Some(document) = document() else { return };
     let Ok(open) = document.query_selector_all(".menu[open]") else {
         return;
     };
-    let menus = (0..open.length()).filter_map(|place| open.item(place)?.dyn_into::<Element>().ok());
-    for menu in menus.filter(|menu| !menu.contains(but)) {
+    let menus = (0..open.length()).filter_map(|index| open.item(index)?.dyn_into::<Element>().ok());
+    for menu in menus.filter(|menu| !menu.contains(except)) {
         let active = document.active_element();
         let inside = active.is_some_and(|active| menu.contains(Some(&active)));
         let _ = menu.remove_attribute("open");
@@ -105,7 +105,7 @@ pub fn close_menus(but: Option<&web_sys::Node>) {
 ///
 /// That is its current contents while it has the focus, and `value` otherwise, so that a re-render
 /// never overwrites what the user is typing.
-pub fn unless_typed(id: &str, value: &str) -> String {
+pub fn value_unless_focused(id: &str, value: &str) -> String {
     let active = document().and_then(|document| document.active_element());
     let field = active.filter(|element| element.id() == id);
     let field = field.and_then(|element| element.dyn_into::<HtmlInputElement>().ok());

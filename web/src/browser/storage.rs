@@ -8,47 +8,47 @@ fn storage() -> Option<web_sys::Storage> {
 }
 
 /// Local storage key for the chapter that the user has reached.
-pub const CHAPTER: &str = "raftworks-chapter";
+pub const CHAPTER_KEY: &str = "raftworks-chapter";
 
 /// Writes a value to local storage.
-pub fn store(name: &str, word: &str) {
+pub fn store(key: &str, value: &str) {
     if let Some(storage) = storage() {
-        let _ = storage.set_item(name, word);
+        let _ = storage.set_item(key, value);
     }
 }
 
 /// Removes a value from local storage.
-pub fn forget(name: &str) {
+pub fn remove(key: &str) {
     if let Some(storage) = storage() {
-        let _ = storage.remove_item(name);
+        let _ = storage.remove_item(key);
     }
 }
 
 /// Reads a value from local storage.
-pub fn load(name: &str) -> Option<String> {
-    storage()?.get_item(name).ok().flatten()
+pub fn load(key: &str) -> Option<String> {
+    storage()?.get_item(key).ok().flatten()
 }
 
 /// Session storage key for the branches of the run that was open when the page was unloaded.
-pub const BRANCHES: &str = "raftworks-branches";
+pub const BRANCHES_KEY: &str = "raftworks-branches";
 /// Session storage key for the redo stack of that run.
-pub const UNDONE: &str = "raftworks-undone";
+pub const REDO_KEY: &str = "raftworks-undone";
 
-fn window_storage() -> Option<web_sys::Storage> {
+fn session_storage() -> Option<web_sys::Storage> {
     window()?.session_storage().ok().flatten()
 }
 
 /// Writes a value to session storage, or removes it if `text` is `None`.
-pub fn store_for_session(name: &str, text: Option<&str>) {
-    if let Some(storage) = window_storage() {
+pub fn store_for_session(key: &str, text: Option<&str>) {
+    if let Some(storage) = session_storage() {
         let _ = match text {
-            Some(text) => storage.set_item(name, text),
-            None => storage.remove_item(name),
+            Some(text) => storage.set_item(key, text),
+            None => storage.remove_item(key),
         };
     }
 }
 
 /// Reads a value from session storage.
-pub fn load_for_session(name: &str) -> Option<String> {
-    window_storage()?.get_item(name).ok().flatten()
+pub fn load_for_session(key: &str) -> Option<String> {
+    session_storage()?.get_item(key).ok().flatten()
 }

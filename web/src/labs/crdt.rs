@@ -9,12 +9,13 @@ use std::sync::Arc;
 
 use raftworks_labs::crdt;
 use raftworks_labs::crdt::view::{
-    App, Fact, ORDER, Outcome, Row, WorldsView, cues, draw, outcome, view,
+    APP_ORDER, ComparisonCell, ComparisonRow, ComparisonView, CrdtComparison, ExampleApp,
+    comparison, cues, draw, view,
 };
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
-use raftworks_view::command::Command;
+use raftworks_view::command::UiCommand;
 use raftworks_view::i18n;
-use raftworks_view::pace::Pace as Speed;
+use raftworks_view::pace::PlaybackRate as Speed;
 use raftworks_view::pace::application_speed;
 use raftworks_view::t;
 use web_sys::{Element, HtmlSelectElement};
@@ -22,41 +23,41 @@ use yew::prelude::*;
 
 use super::{Notice, questions};
 use crate::browser::{prefers_reduced_motion, scroll_into_view};
-use crate::player::{Pace, Player};
-use crate::ui::words::{Words, headline};
-use crate::ui::{Ui, use_size, use_view};
+use crate::player::{Player, UpdateRate};
+use crate::ui::words::{CaptionPane, headline};
+use crate::ui::{UiContext, use_size, use_view_model};
 
 /// Renders the Raft vs. CRDTs lab.
-pub(crate) fn room(ui: &Ui) -> Html {
-    html! { <Worlds ..ui.clone() /> }
+pub(crate) fn render(ui: &UiContext) -> Html {
+    html! { <CrdtLab ..ui.clone() /> }
 }
 
 /// The inputs that identify a run, and its results with and without Raft.
-struct Played {
+struct CachedComparison {
     scenario: Arc<Scenario>,
     seed: u64,
     actions: Vec<RunAction>,
-    outcome: Option<Rc<Outcome>>,
+    outcome: Option<Rc<CrdtComparison>>,
 }
 
 /// Cache for the comparison of the most recent run.
 #[derive(Default)]
-struct Known(RefCell<Option<Played>>);
+struct ComparisonCache(RefCell<Option<CachedComparison>>);
 
-impl Known {
+impl ComparisonCache {
     /// Returns the results with and without Raft, or `None` if the run has no application.
-    fn outcome(&self, run: &Run) -> Option<Rc<Outcome>> {
-        let mut known = self.0.borrow_mut();
-        let is_same = |it: &&Played| {
+    fn outcome(&self, run: &Run) -> Option<Rc<CrdtComparison>> {
+        let mut cache = self.0.borrow_mut();
+        let is_same = |it: &&CachedComparison| {
             let is_same_run = Arc::ptr_eq(&it.scenario, run.scenario()) && it.seed == run.seed();
             is_same_run && it.actions == run.actions()
         };
-        if let Some(played) = known.as_ref().filter(is_same) {
+        if let Some(played) = cache.as_ref().filter(is_same) {
             return played.outcome.clone();
         }
         let (scenario, seed, actions) = (run.scenario(), run.seed(), run.actions().to_vec());
-        let outcome = outcome(run).map(Rc::new);
-        *known = Some(Played {
+        let outcome = comparison(run).map(Rc::new);
+        *cache = Some(CachedComparison {
             scenario: Arc::clone(scenario),
             seed,
             actions,
@@ -67,11 +68,11 @@ impl Known {
 }
 
 /// Starts an application on a new branch.
-fn begin(player: &Player, app: App) {
-    let own = player.with(|run, _| app.on(run.world()));
+fn start_application(player: &Player, app: ExampleApp) {
+    let own = player.with(|run, _| app.adapt_to(run.world()));
     if let Some(scenario) = own.map(Arc::new).or_else(|| app.scenario().ok()) {
-        let title = scenario.in_language(i18n::language().code(), &scenario.title);
-        player.play_apart((*scenario).clone(), title);
+        let title = scenario.localize(i18n::language().code(), &scenario.title);
+        player.open_on_new_branch((*scenario).clone(), title);
         // Start shortly before the network partition.
         player.seek_time(scenario.until.0 / 12);
         player.set_playing(!prefers_reduced_motion());
@@ -79,30 +80,31 @@ fn begin(player: &Player, app: App) {
 }
 
 #[component]
-fn Worlds(ui: &Ui) -> Html {
+fn CrdtLab(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let known = use_memo((), |()| Known::default());
-    let outcome = player.with(|run, _| known.outcome(run));
+    let cache = use_memo((), |()| ComparisonCache::default());
+    let outcome = player.with(|run, _| cache.outcome(run));
     use_effect_with((player.clone(), outcome), |(player, outcome)| {
         player.set_cues(outcome.as_deref().map(cues).unwrap_or_default());
         let player = player.clone();
         move || player.set_cues(Vec::new())
     });
     // The scenario's own captions take precedence.
-    let has_caption = use_view(player, Pace::Calm, (), |(), run, _| {
+    let has_caption = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         run.world().caption().is_some()
     });
-    let shown = use_view(player, Pace::Calm, known, |known, run, head| {
-        let outcome = known.outcome(run)?;
+    let shown = use_view_model(player, UpdateRate::Throttled, cache, |cache, run, head| {
+        let outcome = cache.outcome(run)?;
         Some(view(&outcome, Time(head.time_us)))
     });
     let is_embed = ui.page.is_embed();
-    let pace =
-        player.with(|run, _| App::of(run.scenario()).map(|_| application_speed(run.scenario())));
+    let pace = player.with(|run, _| {
+        ExampleApp::from_scenario(run.scenario()).map(|_| application_speed(run.scenario()))
+    });
     use_effect_with((player.clone(), pace), move |(player, pace)| match pace {
         _ if is_embed => {}
-        Some(pace) => player.set_pace(Speed::Fixed(*pace)),
-        None => begin(player, ORDER[0]),
+        Some(pace) => player.set_playback_rate(Speed::Fixed(*pace)),
+        None => start_application(player, APP_ORDER[0]),
     });
     let is_over = shown.as_ref().as_ref().is_some_and(|view| view.is_over);
     use_effect_with((player.clone(), is_over), |(player, is_over)| {
@@ -111,7 +113,7 @@ fn Worlds(ui: &Ui) -> Html {
         }
     });
     let (said, more) = match &*shown {
-        Some(view) => (view.headline, view.more.as_str()),
+        Some(view) => (view.headline, view.explanation.as_str()),
         None if pace.is_some() => (raftworks_labs::t!("crdt-too-long"), ""),
         None => return Html::default(),
     };
@@ -120,7 +122,7 @@ fn Worlds(ui: &Ui) -> Html {
     html! {
         <>
             if *has_caption {
-                <Words ui={ui.clone()} />
+                <CaptionPane ui={ui.clone()} />
             } else {
                 <section class="words" aria-label={t!("player-words")}>
                     <div class="where">{ questions(ui, raftworks_labs::t!("crdt-question")) }{ choice }</div>
@@ -132,51 +134,51 @@ fn Worlds(ui: &Ui) -> Html {
                 </section>
             }
             { facts }
-            <section class="picture"><Picture view={Rc::clone(&shown)} /></section>
+            <section class="picture"><ComparisonChart view={Rc::clone(&shown)} /></section>
         </>
     }
 }
 
 /// Renders the application selector, and the results below the caption.
-fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
+fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     let player = &ui.player;
     let change_to = {
         let player = player.clone();
-        Callback::from(move |app: App| {
+        Callback::from(move |app: ExampleApp| {
             player.leave_application();
-            begin(&player, app);
+            start_application(&player, app);
         })
     };
     let onchange = change_to.reform(|event: Event| {
         let list = event.target_dyn_into::<HtmlSelectElement>();
-        let place = list.map_or(0, |list| list.selected_index());
-        let app = usize::try_from(place)
+        let index = list.map_or(0, |list| list.selected_index());
+        let app = usize::try_from(index)
             .ok()
-            .and_then(|place| ORDER.get(place));
-        app.copied().unwrap_or(ORDER[0])
+            .and_then(|index| APP_ORDER.get(index));
+        app.copied().unwrap_or(APP_ORDER[0])
     });
     let next = {
         let app = view.next.0;
         change_to.reform(move |_: MouseEvent| app)
     };
-    let option = |app: App| {
+    let option = |app: ExampleApp| {
         let name = crdt::words::app_words(app).is;
         html! { <option selected={name == view.app}>{ name }</option> }
     };
-    let choice = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for ORDER.map(option) }</select> };
-    let mend = ui.press(Command::Act(vec![Action::Heal]));
+    let choice = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };
+    let heal = ui.run_on_click(UiCommand::Act(vec![Action::Heal]));
     let facts = html! {
         <section class="facts lab" data-part="worlds">
             { table(&view.rows) }
             <div class="do">
-                if view.is_cut {
-                    <button type="button" class={weight(view.is_told)} data-does="mend" onclick={mend}>{ raftworks_labs::t!("crdt-mend") }</button>
+                if view.is_partitioned {
+                    <button type="button" class={button_class(view.awaits_healing)} data-does="mend" onclick={heal}>{ raftworks_labs::t!("crdt-mend") }</button>
                 }
-                <button type="button" class={weight(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
+                <button type="button" class={button_class(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
             </div>
             <details class="folded" data-part="ending" ontoggle={|_| scroll_into_view("[data-part=ending]")}>
                 <summary>{ raftworks_labs::t!("crdt-verdicts") }</summary>
-                { table(&view.verdicts) }
+                { table(&view.results) }
                 { for view.conflicts.iter().map(|conflict| html! { <p class="quiet">{ conflict }</p> }) }
                 <a class="plain" href="book/crdts.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
             </details>
@@ -186,16 +188,15 @@ fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
 }
 
 /// Returns the CSS class for a primary or a secondary button.
-fn weight(leads_on: bool) -> &'static str {
-    if leads_on { "pill" } else { "plain" }
+fn button_class(is_primary: bool) -> &'static str {
+    if is_primary { "pill" } else { "plain" }
 }
 
 /// Renders a table that compares the results with and without Raft.
-fn table(rows: &[Row]) -> Html {
-    let cell =
-        |fact: &Fact| html! { <td class={fact.is_bad.then_some("is-bad")}>{ &fact.text }</td> };
-    let row = |(place, row): (usize, &Row)| {
-        html! { <tr key={place}><th scope="row">{ &row.name }</th>{ for row.cells.iter().map(cell) }</tr> }
+fn table(rows: &[ComparisonRow]) -> Html {
+    let cell = |fact: &ComparisonCell| html! { <td class={fact.is_violation.then_some("is-bad")}>{ &fact.text }</td> };
+    let row = |(index, row): (usize, &ComparisonRow)| {
+        html! { <tr key={index}><th scope="row">{ &row.name }</th>{ for row.cells.iter().map(cell) }</tr> }
     };
     html! {
         <table class="two-worlds">
@@ -206,23 +207,23 @@ fn table(rows: &[Row]) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct PictureProps {
-    view: Rc<Option<WorldsView>>,
+struct ComparisonChartProps {
+    view: Rc<Option<ComparisonView>>,
 }
 
 /// Chart of both runs, sized to fill its container.
 #[component]
-fn Picture(props: &PictureProps) -> Html {
-    let place = use_node_ref();
-    let size = use_size(&place);
+fn ComparisonChart(props: &ComparisonChartProps) -> Html {
+    let svg_ref = use_node_ref();
+    let size = use_size(&svg_ref);
     {
-        let place = place.clone();
+        let svg_ref = svg_ref.clone();
         use_effect_with((Rc::clone(&props.view), size), move |(view, size)| {
-            if let (Some(drawing), Some(view)) = (place.cast::<Element>(), &**view) {
+            if let (Some(drawing), Some(view)) = (svg_ref.cast::<Element>(), &**view) {
                 drawing.set_inner_html(&draw(view, *size).drawing);
             }
         });
     }
     let said = props.view.as_ref().as_ref().map(|view| view.headline);
-    html! { <svg class="chart worlds" ref={place} role="img" aria-label={said} /> }
+    html! { <svg class="chart worlds" ref={svg_ref} role="img" aria-label={said} /> }
 }

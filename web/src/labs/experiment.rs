@@ -13,9 +13,9 @@ use yew::prelude::*;
 use super::save::SaveMenu;
 use super::scheduler::use_experiment;
 use super::{Notice, questions};
-use crate::player::{Pace, Player};
+use crate::player::{Player, UpdateRate};
 use crate::ui::words::headline;
-use crate::ui::{Ui, use_size, use_view};
+use crate::ui::{UiContext, use_size, use_view_model};
 
 /// The parts of the page that are specific to one lab.
 pub(super) trait LabControls: MeasuringLab + Sized {
@@ -25,31 +25,34 @@ pub(super) trait LabControls: MeasuringLab + Sized {
     const BOOK_PAGE: &str;
 
     /// Renders the inputs, and any results that are not in the chart.
-    fn form(&self, ui: &Ui, report: Option<&Self::Report>) -> Html;
+    fn form(&self, ui: &UiContext, report: Option<&Self::Report>) -> Html;
 
     /// Renders the buttons that precede the Save menu.
-    fn buttons(self: &Rc<Self>, _ui: &Ui, _report: Option<&Self::Report>) -> Html {
+    fn buttons(self: &Rc<Self>, _ui: &UiContext, _report: Option<&Self::Report>) -> Html {
         Html::default()
     }
 
     /// Renders interactive elements on top of the chart.
-    fn overlay(_ui: &Ui, _evaluation: &Rc<Evaluation<Self>>, _size: ChartSize) -> Html {
+    fn overlay(_ui: &UiContext, _evaluation: &Rc<Evaluation<Self>>, _size: ChartSize) -> Html {
         Html::default()
     }
 }
 
 /// Runs a lab's experiment and shows the results as they arrive.
 #[component]
-pub(super) fn ExperimentPage<L>(ui: &Ui) -> Html
+pub(super) fn ExperimentPage<L>(ui: &UiContext) -> Html
 where
     L: LabControls,
 {
     // The cluster is hidden while the lab is open.
     use_effect_with(ui.player.clone(), Player::pause);
     let parameters = L::Parameters::of(&ui.page);
-    let lab = use_view(&ui.player, Pace::Calm, parameters, |parameters, run, _| {
-        L::new(parameters, run)
-    });
+    let lab = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        parameters,
+        |parameters, run, _| L::new(parameters, run),
+    );
     // Stopping applies to one experiment, so changing the parameters starts measuring again.
     let stopped = use_state(|| None::<Rc<L>>);
     let is_stopped = stopped.as_ref() == Some(&lab);

@@ -17,20 +17,20 @@ use raftworks_labs::performance::{
     PerformanceGoal, PerformanceLab, PerformanceParameters, PerformanceReport,
 };
 use raftworks_sim::Action;
-use raftworks_view::command::Command;
-use raftworks_view::page::{Change, Room};
+use raftworks_view::command::UiCommand;
+use raftworks_view::page::{Tab, UiChange};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::experiment::{ExperimentPage, LabControls};
-use crate::browser::unless_typed;
-use crate::ui::Ui;
+use crate::browser::value_unless_focused;
+use crate::ui::UiContext;
 
 /// Renders the measuring lab that is open.
-pub(super) fn page(ui: &Ui) -> Html {
+pub(super) fn page(ui: &UiContext) -> Html {
     let ui = ui.clone();
-    match ui.page.room {
+    match ui.page.tab {
         PerformanceParameters::ROOM => html! { <ExperimentPage<PerformanceLab> ..ui /> },
         ElectionParameters::ROOM => html! { <ExperimentPage<ElectionLab> ..ui /> },
         TimeoutParameters::ROOM => html! { <ExperimentPage<TimeoutLab> ..ui /> },
@@ -41,11 +41,11 @@ pub(super) fn page(ui: &Ui) -> Html {
 
 /// Returns a callback that sets a lab's parameters from an event.
 fn set_parameters<E: 'static, P: LabParameters>(
-    ui: &Ui,
+    ui: &UiContext,
     from_event: impl Fn(E) -> P + 'static,
 ) -> Callback<E> {
     ui.run
-        .reform(move |event| Command::Page(from_event(event).into_change()))
+        .reform(move |event| UiCommand::Ui(from_event(event).into_change()))
 }
 
 fn input_value(event: &Event) -> String {
@@ -54,11 +54,12 @@ fn input_value(event: &Event) -> String {
 }
 
 /// Renders the button that applies timeouts to the user's cluster and shows it.
-fn apply_timeouts_button(ui: &Ui, actions: Vec<Action>) -> Html {
+fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
     let ui = ui.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
-        ui.run.emit(Command::Page(Change::Room(Room::Explore)));
-        ui.run.emit(Command::Act(actions.clone()));
+        ui.run
+            .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
+        ui.run.emit(UiCommand::Act(actions.clone()));
         ui.player
             .notify(|| raftworks_labs::t!("elections-in-use").to_owned());
     });
@@ -82,7 +83,7 @@ impl LabControls for PerformanceLab {
     const DATA_PART: &str = "speed";
     const BOOK_PAGE: &str = "book/measure.html";
 
-    fn form(&self, ui: &Ui, report: Option<&PerformanceReport>) -> Html {
+    fn form(&self, ui: &UiContext, report: Option<&PerformanceReport>) -> Html {
         let goal = self.parameters.goal;
         let parameters = self.parameters.clone();
         let on_goal = set_parameters(ui, move |event: Event| {
@@ -113,7 +114,7 @@ impl LabControls for PerformanceLab {
                         <label>
                             <span>{ raftworks_labs::t!("performance-settings") }</span>
                             <input type="text" id={OVERRIDES_ID} list="often-asked" placeholder={raftworks_labs::t!("performance-example")} autocomplete="off" spellcheck="false"
-                                value={unless_typed(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
+                                value={value_unless_focused(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
                         </label>
                         <datalist id="often-asked">{ for SUGGESTED_OVERRIDES.map(|line| html! { <option value={line} /> }) }</datalist>
                     }
@@ -129,15 +130,16 @@ impl LabControls for PerformanceLab {
     }
 
     /// Offers to tune the settings, and afterwards to play the scenario with the best ones.
-    fn buttons(self: &Rc<Self>, ui: &Ui, report: Option<&PerformanceReport>) -> Html {
+    fn buttons(self: &Rc<Self>, ui: &UiContext, report: Option<&PerformanceReport>) -> Html {
         if let Some(PerformanceReport::Tuning(tuning)) = report
             && let Some(overrides) = tuning.best_overrides()
         {
             let (ui, lab) = (ui.clone(), Rc::clone(self));
             let onclick = Callback::from(move |_: MouseEvent| {
                 if let Some(scenario) = lab.scenario_with(&overrides) {
-                    ui.player.play_apart(scenario, &overrides);
-                    ui.run.emit(Command::Page(Change::Room(Room::Explore)));
+                    ui.player.open_on_new_branch(scenario, &overrides);
+                    ui.run
+                        .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
                 }
             });
             return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ raftworks_labs::t!("performance-use-them") }</button> };
@@ -145,7 +147,7 @@ impl LabControls for PerformanceLab {
         let Some(tuned) = self.parameters.tuned() else {
             return Html::default();
         };
-        html! { <button type="button" class="pill" data-does="find-better" onclick={ui.change(tuned.into_change())}>{ raftworks_labs::t!("performance-find-better") }</button> }
+        html! { <button type="button" class="pill" data-does="find-better" onclick={ui.change_on_click(tuned.into_change())}>{ raftworks_labs::t!("performance-find-better") }</button> }
     }
 }
 
@@ -153,28 +155,29 @@ impl LabControls for ElectionLab {
     const DATA_PART: &str = "elections";
     const BOOK_PAGE: &str = "book/failover.html";
 
-    fn form(&self, ui: &Ui, _: Option<&ElectionReport>) -> Html {
+    fn form(&self, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
         html! { <div class="knobs">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self.0)) }</div> }
     }
 
-    fn buttons(self: &Rc<Self>, ui: &Ui, _: Option<&ElectionReport>) -> Html {
+    fn buttons(self: &Rc<Self>, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
         let timing = self.0.timing;
         let (label, baseline) = match self.0.baseline {
             None => (raftworks_labs::t!("elections-compare"), Some(timing)),
             Some(_) => (raftworks_labs::t!("elections-compare-no-more"), None),
         };
-        let toggle_baseline = ui.change(ElectionParameters { timing, baseline }.into_change());
+        let toggle_baseline =
+            ui.change_on_click(ElectionParameters { timing, baseline }.into_change());
         html! {
             <>
                 { apply_timeouts_button(ui, self.actions()) }
                 <button type="button" class="plain" data-does="compare" onclick={toggle_baseline}>{ label }</button>
-                <button type="button" class="plain" data-does="figure-16" onclick={ui.change(Change::Room(Figure16Parameters::ROOM))}>{ Reproduction::question() }</button>
+                <button type="button" class="plain" data-does="figure-16" onclick={ui.change_on_click(UiChange::SwitchTab(Figure16Parameters::ROOM))}>{ Reproduction::question() }</button>
             </>
         }
     }
 
     /// Makes the chart clickable: each point replays the crash with the nearest failover time.
-    fn overlay(ui: &Ui, evaluation: &Rc<Evaluation<Self>>, size: ChartSize) -> Html {
+    fn overlay(ui: &UiContext, evaluation: &Rc<Evaluation<Self>>, size: ChartSize) -> Html {
         let replay = {
             let (ui, evaluation) = (ui.clone(), Rc::clone(evaluation));
             Callback::from(move |seed: u64| {
@@ -209,7 +212,7 @@ impl LabControls for ElectionLab {
     }
 }
 
-fn timing_slider(ui: &Ui, slider: TimingSlider, parameters: ElectionParameters) -> Html {
+fn timing_slider(ui: &UiContext, slider: TimingSlider, parameters: ElectionParameters) -> Html {
     let (steps_us, timing) = (slider.steps_us(), parameters.timing);
     let last = steps_us.len() - 1;
     // A link may set a value between two steps.
@@ -257,7 +260,7 @@ fn crash_marker(CrashMarker { at, seed, label }: CrashMarker, replay: &Callback<
 
 /// Opens a crash in Explore, on a new branch so that the user's own run is kept.
 fn play_crash(
-    ui: &Ui,
+    ui: &UiContext,
     CrashReplay {
         scenario,
         crash_time,
@@ -265,21 +268,22 @@ fn play_crash(
 ) {
     let name = scenario.title.clone();
     ui.player.pause();
-    ui.player.play_apart(scenario, &name);
+    ui.player.open_on_new_branch(scenario, &name);
     ui.player.seek_time(crash_time.0);
-    ui.run.emit(Command::Page(Change::Room(Room::Explore)));
+    ui.run
+        .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
 }
 
 impl LabControls for TimeoutLab {
     const DATA_PART: &str = "timeouts";
     const BOOK_PAGE: &str = "book/election-timeouts.html";
 
-    fn form(&self, ui: &Ui, _: Option<&TimeoutReport>) -> Html {
+    fn form(&self, ui: &UiContext, _: Option<&TimeoutReport>) -> Html {
         let input = |field: ConditionField| {
             let parameters = TimeoutParameters::of(&ui.page);
             let value = match parameters.text(field) {
-                "" => unless_typed(field.name(), &self.value(field)),
-                text => unless_typed(field.name(), text),
+                "" => value_unless_focused(field.name(), &self.value(field)),
+                text => value_unless_focused(field.name(), text),
             };
             let onchange = set_parameters(ui, move |event: Event| {
                 parameters.clone().with(field, &input_value(&event))
@@ -301,7 +305,7 @@ impl LabControls for TimeoutLab {
         }
     }
 
-    fn buttons(self: &Rc<Self>, ui: &Ui, report: Option<&TimeoutReport>) -> Html {
+    fn buttons(self: &Rc<Self>, ui: &UiContext, report: Option<&TimeoutReport>) -> Html {
         let actions = report.and_then(TimeoutReport::actions);
         actions.map_or_else(Html::default, |actions| apply_timeouts_button(ui, actions))
     }
@@ -311,7 +315,7 @@ impl LabControls for Reproduction {
     const DATA_PART: &str = "figure";
     const BOOK_PAGE: &str = "book/failover.html";
 
-    fn form(&self, _: &Ui, report: Option<&ReproductionReport>) -> Html {
+    fn form(&self, _: &UiContext, report: Option<&ReproductionReport>) -> Html {
         let halves = report
             .into_iter()
             .flat_map(ReproductionReport::figure_16_halves);

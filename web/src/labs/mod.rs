@@ -9,52 +9,59 @@ mod save;
 mod scheduler;
 mod security;
 
-use raftworks_labs::security::view::Tested;
+use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LabParameters, recall};
-use raftworks_view::command::Command;
-use raftworks_view::page::Change;
+use raftworks_view::command::UiCommand;
+use raftworks_view::page::UiChange;
 use raftworks_view::words;
 use yew::prelude::*;
 
-use crate::player::Pace;
+use crate::player::UpdateRate;
 use crate::ui::icons::{Icon, icon};
 use crate::ui::menu::menu;
 use crate::ui::words::notices;
-use crate::ui::{Ui, use_view};
+use crate::ui::{UiContext, use_view_model};
 
 /// Renders the open lab, which must be one that replaces the cluster view.
-pub(crate) fn page(ui: &Ui) -> Html {
-    match ui.page.room {
-        raftworks_labs::crdt::ROOM => crdt::room(ui),
-        Tested::ROOM => security::room(ui),
+pub(crate) fn page(ui: &UiContext) -> Html {
+    match ui.page.tab {
+        raftworks_labs::crdt::ROOM => crdt::render(ui),
+        AttackCase::ROOM => security::render(ui),
         _ => measuring::page(ui),
     }
 }
 
 /// The question that is answered, and the others behind it.
-fn questions(ui: &Ui, question: &'static str) -> Html {
+fn questions(ui: &UiContext, question: &'static str) -> Html {
     let all = ui.player.with(|run, _| raftworks_labs::menu(run.world()));
-    let summary = html! { <><b>{ question }</b>{ icon(Icon::Down) }</> };
+    let summary = html! { <><b>{ question }</b>{ icon(Icon::ChevronDown) }</> };
     menu(ui, "questions", question, summary, &all)
 }
 
 /// What the reader should be told: a link that was refused, or an action. What a link asks that
 /// they followed is asked here.
 #[component]
-fn Notice(ui: &Ui) -> Html {
+fn Notice(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let key = (ui.page.followed.clone(), player.clone(), ui.run.clone());
+    let key = (
+        ui.page.pending_lab_query.clone(),
+        player.clone(),
+        ui.run.clone(),
+    );
     use_effect_with(key, |(followed, player, run)| {
         let Some(link) = followed else { return };
         let asks = player.with(|run, _| recall(link, run.world()));
         let asks = asks.unwrap_or_else(|refused| {
             player.notify(move || words::link_refused(&refused));
-            Change::Follow(None)
+            UiChange::SetPendingLabQuery(None)
         });
-        run.emit(Command::Page(asks));
+        run.emit(UiCommand::Ui(asks));
     });
-    let told = use_view(player, Pace::Calm, player.clone(), |player, _, _| {
-        player.notice()
-    });
+    let told = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, _, _| player.notice(),
+    );
     notices(player, told.as_deref(), None)
 }

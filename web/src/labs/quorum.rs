@@ -6,9 +6,12 @@
 use std::rc::Rc;
 
 use raftworks_labs::LabParameters;
-use raftworks_labs::quorum::view::{Asked, Button, Facts, LabView, StepView, advised, outages};
+use raftworks_labs::quorum::view::{
+    LabButton, LabDetails, PlanStepView, QuorumLabView, QuorumQuestion, annual_downtimes,
+    voter_advice,
+};
 use raftworks_sim::Quorums;
-use raftworks_view::command::Command;
+use raftworks_view::command::UiCommand;
 use raftworks_view::i18n;
 use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -16,32 +19,32 @@ use yew::prelude::*;
 
 use super::{Notice, questions};
 use crate::browser;
-use crate::player::Pace;
+use crate::player::UpdateRate;
 use crate::ui::words::headline;
-use crate::ui::{Ui, use_view};
+use crate::ui::{UiContext, use_view_model};
 
 /// Selectable fractions of time for which each server is down.
-const DOWN: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];
+const DOWN_FRACTIONS: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];
 /// Index of the default entry in `DOWN_FRACTIONS`.
-const FIRST: usize = 2;
+const DEFAULT_DOWN_INDEX: usize = 2;
 /// Largest cluster size offered when the user guesses which size has the most downtime.
-const GUESSED: u64 = 5;
+const MAX_QUIZ_SERVERS: u64 = 5;
 /// Local storage key that records that the user has guessed, so that the quiz is shown only once.
-const HAS_GUESSED: &str = "guessed";
+const HAS_GUESSED_KEY: &str = "guessed";
 
 /// Renders the quorum lab.
-pub(crate) fn room(ui: &Ui, lab: Rc<LabView>) -> Html {
-    html! { <Laboratory ui={ui.clone()} {lab} /> }
+pub(crate) fn render(ui: &UiContext, lab: Rc<QuorumLabView>) -> Html {
+    html! { <QuorumLab ui={ui.clone()} {lab} /> }
 }
 
 #[derive(Properties, PartialEq)]
-struct LaboratoryProps {
-    ui: Ui,
-    lab: Rc<LabView>,
+struct QuorumLabProps {
+    ui: UiContext,
+    lab: Rc<QuorumLabView>,
 }
 
 #[component]
-fn Laboratory(props: &LaboratoryProps) -> Html {
+fn QuorumLab(props: &QuorumLabProps) -> Html {
     let (ui, lab) = (&props.ui, &props.lab);
     html! {
         <>
@@ -49,25 +52,25 @@ fn Laboratory(props: &LaboratoryProps) -> Html {
                 <div class="where">{ questions(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
                 <div class="sentence" data-part="sentence" aria-live="polite">
                     { headline(&lab.headline) }
-                    <p class="more">{ &lab.more }</p>
+                    <p class="more">{ &lab.explanation }</p>
                 </div>
                 <Notice ..ui.clone() />
             </section>
             <section class="facts lab" data-part="lab">
-                { match &lab.facts {
-                    Facts::Outages => html! { <Outages ui={ui.clone()} voters={lab.voters} is_real={lab.main.is_none()} /> },
-                    Facts::Steps { ways, steps } => way(ui, ways, steps),
-                    Facts::Nothing => Html::default(),
-                    Facts::Sizes(sizes) => dials(ui, *sizes, lab.voters),
+                { match &lab.details {
+                    LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.voters} is_real={lab.primary.is_none()} /> },
+                    LabDetails::Steps { strategies: ways, steps } => way(ui, ways, steps),
+                    LabDetails::Nothing => Html::default(),
+                    LabDetails::Sizes(sizes) => quorum_sliders(ui, *sizes, lab.voters),
                 } }
                 <div class="do">
-                    if let Some(main) = &lab.main {
-                        { button(ui, main, "pill", lab.waits.is_some()) }
+                    if let Some(main) = &lab.primary {
+                        { button(ui, main, "pill", lab.disabled_reason.is_some()) }
                     }
-                    { for lab.others.iter().map(|other| button(ui, other, "plain", false)) }
+                    { for lab.secondary.iter().map(|other| button(ui, other, "plain", false)) }
                     <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
-                if let Some(waits) = &lab.waits {
+                if let Some(waits) = &lab.disabled_reason {
                     <p class="quiet" role="status">{ waits }</p>
                 }
             </section>
@@ -75,24 +78,24 @@ fn Laboratory(props: &LaboratoryProps) -> Html {
     }
 }
 
-fn button(ui: &Ui, it: &Button, class: &'static str, disabled: bool) -> Html {
+fn button(ui: &UiContext, it: &LabButton, class: &'static str, disabled: bool) -> Html {
     html! {
-        <button key={it.name} type="button" {class} data-does={it.name} {disabled} onclick={ui.press(it.command.clone())}>{ &it.label }</button>
+        <button key={it.name} type="button" {class} data-does={it.name} {disabled} onclick={ui.run_on_click(it.command.clone())}>{ &it.label }</button>
     }
 }
 
 /// Renders the choice of membership change method, and the steps of the selected one.
-fn way(ui: &Ui, ways: &[(Button, bool)], steps: &[StepView]) -> Html {
-    let choice = |(way, chosen): &(Button, bool)| {
+fn way(ui: &UiContext, ways: &[(LabButton, bool)], steps: &[PlanStepView]) -> Html {
+    let choice = |(way, chosen): &(LabButton, bool)| {
         html! {
-            <button key={way.name} type="button" data-does={way.name} aria-pressed={chosen.to_string()} onclick={ui.press(way.command.clone())}>{ &way.label }</button>
+            <button key={way.name} type="button" data-does={way.name} aria-pressed={chosen.to_string()} onclick={ui.run_on_click(way.command.clone())}>{ &way.label }</button>
         }
     };
-    let step = |(place, step): (usize, &StepView)| {
+    let step = |(index, step): (usize, &PlanStepView)| {
         html! {
-            <li key={place}>
-                <span>{ &step.does }</span>
-                <small>{ &step.tolerates }if let Some(warning) = step.warning { <b>{ ", " }{ warning }</b> }</small>
+            <li key={index}>
+                <span>{ &step.description }</span>
+                <small>{ &step.fault_tolerance }if let Some(warning) = step.warning { <b>{ ", " }{ warning }</b> }</small>
             </li>
         }
     };
@@ -108,14 +111,14 @@ fn way(ui: &Ui, ways: &[(Button, bool)], steps: &[StepView]) -> Html {
 }
 
 /// Renders sliders for the election and commit quorum sizes.
-fn dials(ui: &Ui, sizes: Quorums, voters: usize) -> Html {
+fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
     let dial = |name: &'static str, value: usize, with: fn(Quorums, usize) -> Quorums| {
         let run = ui.run.clone();
         let oninput = Callback::from(move |event: InputEvent| {
             let slider = event.target_dyn_into::<HtmlInputElement>();
             if let Some(size) = slider.and_then(|slider| slider.value().parse().ok()) {
-                let asked = Asked::Sizes(with(sizes, size));
-                run.emit(Command::Page(asked.into_change()));
+                let asked = QuorumQuestion::Sizes(with(sizes, size));
+                run.emit(UiCommand::Ui(asked.into_change()));
             }
         });
         html! {
@@ -135,8 +138,8 @@ fn dials(ui: &Ui, sizes: Quorums, voters: usize) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct OutagesProps {
-    ui: Ui,
+struct DowntimeChartProps {
+    ui: UiContext,
     voters: usize,
     /// Whether the lab shows the actual cluster, with no hypothetical change.
     is_real: bool,
@@ -145,37 +148,45 @@ struct OutagesProps {
 /// Chart of the expected downtime by cluster size. On the first visit, the user must first guess
 /// which size is the worst.
 #[component]
-fn Outages(props: &OutagesProps) -> Html {
-    let chosen = use_state(|| FIRST);
-    let asks = use_state(|| browser::load(HAS_GUESSED).is_none());
+fn DowntimeChart(props: &DowntimeChartProps) -> Html {
+    let chosen = use_state(|| DEFAULT_DOWN_INDEX);
+    let asks = use_state(|| browser::load(HAS_GUESSED_KEY).is_none());
     let answered = use_state(|| false);
     let onchange = {
         let chosen = chosen.clone();
         Callback::from(move |event: Event| {
             let select = event.target_dyn_into::<HtmlSelectElement>();
-            chosen.set(select.map_or(FIRST, |select| select.selected_index() as usize));
+            chosen.set(select.map_or(DEFAULT_DOWN_INDEX, |select| {
+                select.selected_index() as usize
+            }));
         })
     };
-    let down = DOWN.get(*chosen).copied().unwrap_or(DOWN[FIRST]);
-    let advice = use_view(&props.ui.player, Pace::Calm, down, |down, run, _| {
-        advised(run.world(), *down)
-    });
-    let option = |(place, part): (usize, f64)| {
+    let down = DOWN_FRACTIONS
+        .get(*chosen)
+        .copied()
+        .unwrap_or(DOWN_FRACTIONS[DEFAULT_DOWN_INDEX]);
+    let advice = use_view_model(
+        &props.ui.player,
+        UpdateRate::Throttled,
+        down,
+        |down, run, _| voter_advice(run.world(), *down),
+    );
+    let option = |(index, part): (usize, f64)| {
         let percent = i18n::decimal(part * 100.0, 1);
-        html! { <option key={percent.clone()} selected={place == *chosen}>{ raftworks_labs::t!("quorum-percent", percent) }</option> }
+        html! { <option key={percent.clone()} selected={index == *chosen}>{ raftworks_labs::t!("quorum-percent", percent) }</option> }
     };
     let guess = {
         let (asks, answered) = (asks.setter(), answered.setter());
         Callback::from(move |_: MouseEvent| {
-            browser::store(HAS_GUESSED, "1");
+            browser::store(HAS_GUESSED_KEY, "1");
             asks.set(false);
             answered.set(true);
         })
     };
-    let all = outages(down).into_iter();
-    let rows = all.filter(|outage| !*asks || outage.servers <= GUESSED).map(|outage| {
+    let all = annual_downtimes(down).into_iter();
+    let rows = all.filter(|outage| !*asks || outage.servers <= MAX_QUIZ_SERVERS).map(|outage| {
         let is_yours = outage.servers as usize == props.voters;
-        let part = format!("{:.0}%", 100.0 * outage.part);
+        let part = format!("{:.0}%", 100.0 * outage.log_fraction);
         let size = raftworks_labs::t!("quorum-of-servers", servers = outage.servers);
         if *asks {
             return html! { <li key={outage.servers.to_string()}><button type="button" class="pill is-line" data-guess={outage.servers.to_string()} onclick={guess.clone()}>{ size }</button></li> };
@@ -184,7 +195,7 @@ fn Outages(props: &OutagesProps) -> Html {
             <li key={outage.servers.to_string()} class={is_yours.then_some("is-yours")}>
                 <span>{ size }</span>
                 <svg aria-hidden="true"><line x2={part.clone()} y1="50%" y2="50%" /><circle cx={part} cy="50%" r={if is_yours { "7" } else { "5" }} /></svg>
-                <span>{ outage.length }if let Some(better) = outage.longer_than { <small>{ raftworks_labs::t!("quorum-longer-than", duration = better) }</small> }</span>
+                <span>{ outage.duration }if let Some(better) = outage.worse_than { <small>{ raftworks_labs::t!("quorum-longer-than", duration = better) }</small> }</span>
             </li>
         }
     });
@@ -192,7 +203,7 @@ fn Outages(props: &OutagesProps) -> Html {
         <section class={classes!("outages", asks.then_some("asks"))}>
             <div class="panel-head">
                 <h2>{ if *asks { raftworks_labs::t!("quorum-guess") } else { raftworks_labs::t!("quorum-outage") } }</h2>
-                <select aria-label={raftworks_labs::t!("quorum-each-down")} {onchange}>{ for DOWN.into_iter().enumerate().map(option) }</select>
+                <select aria-label={raftworks_labs::t!("quorum-each-down")} {onchange}>{ for DOWN_FRACTIONS.into_iter().enumerate().map(option) }</select>
             </div>
             <ul>{ for rows }</ul>
             if *answered {

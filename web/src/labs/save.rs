@@ -50,7 +50,7 @@ where
         let (copied, command) = (copied.setter(), command.clone());
         Callback::from(move |()| {
             // The command is also shown, in case the clipboard is unavailable.
-            browser::copy(&command, |_| ());
+            browser::copy_to_clipboard(&command, |_| ());
             copied.set(Some(command.clone()));
         })
     };

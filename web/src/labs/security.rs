@@ -7,100 +7,101 @@ use std::rc::Rc;
 use raftworks_labs::LabParameters;
 use raftworks_labs::security;
 use raftworks_labs::security::view::{
-    Attacker, FIRST, Outcome, THREATS, Tested, Threat, Trial, missing, played, try_out, view,
+    AttackCase, AttackOutcome, AttackResult, Attacker, FEATURED_THREATS, THREATS, Threat,
+    captioned_scenario, describe_precondition, run_attack, view,
 };
 use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
-use raftworks_view::command::Command;
+use raftworks_view::command::UiCommand;
 use raftworks_view::i18n;
-use raftworks_view::page::{Change, Room};
+use raftworks_view::page::{Tab, UiChange};
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::proof::{Conviction, convict};
+use super::proof::{ProofView, prove_equivocation};
 use super::{Notice, questions};
 use crate::browser::{self, Turns, now_ms, prefers_reduced_motion};
 use crate::player::Player;
-use crate::ui::Ui;
+use crate::ui::UiContext;
 use crate::ui::words::headline;
 
 /// Time budget for running attacks before yielding to the browser, in milliseconds.
-const TURN_MS: f64 = 10.0;
+const SLICE_MS: f64 = 10.0;
 
 /// Renders the threat lab.
-pub(crate) fn room(ui: &Ui) -> Html {
-    html! { <Threats ..ui.clone() /> }
+pub(crate) fn render(ui: &UiContext) -> Html {
+    html! { <ThreatLab ..ui.clone() /> }
 }
 
 /// Results of the attacks run so far, with one trial per protection.
-type Tried = Vec<(Threat, Rc<Vec<Trial>>)>;
+type TrialResults = Vec<(Threat, Rc<Vec<AttackResult>>)>;
 
 thread_local! {
     /// Trials are deterministic, so their results are cached across visits.
-    static TRIED: RefCell<Tried> = const { RefCell::new(Vec::new()) };
+    static RESULT_CACHE: RefCell<TrialResults> = const { RefCell::new(Vec::new()) };
 }
 
 #[derive(Default)]
-struct Trying {
-    turns: Turns,
+struct TrialRunner {
+    scheduler: Turns,
 }
 
-impl Trying {
+impl TrialRunner {
     /// Runs the attacks that are not cached yet, in time slices, and publishes the results after
     /// each slice.
-    fn go_on(self: &Rc<Self>, threats: Vec<Threat>, tell: UseStateSetter<Rc<Tried>>) {
+    fn run(self: &Rc<Self>, threats: Vec<Threat>, set_results: UseStateSetter<Rc<TrialResults>>) {
         let this = Rc::clone(self);
-        self.turns.next(0, move || {
+        self.scheduler.next(0, move || {
             let started = now_ms();
-            let mut tried = TRIED.take();
-            let is_new = |threat: &&Threat| !tried.iter().any(|(known, _)| known == *threat);
+            let mut results = RESULT_CACHE.take();
+            let is_new = |threat: &&Threat| !results.iter().any(|(known, _)| known == *threat);
             let fresh: Vec<Threat> = threats.iter().filter(is_new).copied().collect();
             let mut fresh = fresh.into_iter();
             for threat in fresh.by_ref() {
                 let trials = PROTECTIONS.into_iter().filter_map(|protection| {
                     let scenario = threat.scenario(protection).ok()?;
-                    Some(try_out(&scenario, scenario.seed))
+                    Some(run_attack(&scenario, scenario.seed))
                 });
-                tried.push((threat, Rc::new(trials.collect())));
-                if now_ms() - started > TURN_MS {
+                results.push((threat, Rc::new(trials.collect())));
+                if now_ms() - started > SLICE_MS {
                     break;
                 }
             }
-            tell.set(Rc::new(tried.clone()));
-            TRIED.set(tried);
+            set_results.set(Rc::new(results.clone()));
+            RESULT_CACHE.set(results);
             if fresh.next().is_some() {
-                this.go_on(threats, tell);
+                this.run(threats, set_results);
             }
         });
     }
 }
 
 #[component]
-fn Threats(ui: &Ui) -> Html {
-    let tested = Tested::of(&ui.page);
+fn ThreatLab(ui: &UiContext) -> Html {
+    let tested = AttackCase::of(&ui.page);
     let shows_all = use_state_eq(|| false);
-    let tried = use_state(|| Rc::new(TRIED.with_borrow(Clone::clone)));
-    let trying = use_memo((), |()| Trying::default());
-    let Tested { threat, protection } = tested;
+    let results = use_state(|| Rc::new(RESULT_CACHE.with_borrow(Clone::clone)));
+    let runner = use_memo((), |()| TrialRunner::default());
+    let AttackCase { threat, protection } = tested;
     // The cluster view is hidden in this lab.
     use_effect_with(ui.player.clone(), Player::pause);
     // Always list the selected attack, which a link may have chosen.
-    let is_shown = |it: &Threat| *shows_all || FIRST.contains(it) || *it == threat;
+    let is_shown = |it: &Threat| *shows_all || FEATURED_THREATS.contains(it) || *it == threat;
     let shown: Vec<Threat> = THREATS.iter().copied().filter(is_shown).collect();
     {
-        let (trying, tell) = (Rc::clone(&trying), tried.setter());
+        let (runner, set_results) = (Rc::clone(&runner), results.setter());
         use_effect_with(shown.clone(), move |shown| {
             // Run the selected attack first.
             let mut order = shown.clone();
             order.sort_by_key(|it| *it != threat);
-            trying.go_on(order, tell);
-            move || trying.turns.cancel()
+            runner.run(order, set_results);
+            move || runner.scheduler.cancel()
         });
     }
-    let known = tried.iter().find(|(it, _)| *it == threat);
+    let known = results.iter().find(|(it, _)| *it == threat);
     let about = known.and_then(|(_, trials)| view(threat, protection, trials));
     let choose = ui
         .run
-        .reform(|tested: Tested| Command::Page(tested.into_change()));
+        .reform(|tested: AttackCase| UiCommand::Ui(tested.into_change()));
     let outcome = known.and_then(|(_, trials)| trials.get(protection as usize));
     // The button that suggests a stronger protection can select a cell that is out of view.
     let seen = use_mut_ref(|| tested);
@@ -113,25 +114,25 @@ fn Threats(ui: &Ui) -> Html {
         let (ui, trial) = (ui.clone(), outcome.cloned());
         Callback::from(move |_: MouseEvent| {
             let Some(trial) = &trial else { return };
-            if let Some(scenario) = played(tested, trial) {
+            if let Some(scenario) = captioned_scenario(tested, trial) {
                 play_from(&ui, &scenario, None);
             }
         })
     };
     let here = {
         let ui = ui.clone();
-        Callback::from(move |_: MouseEvent| play_here(&ui, tested))
+        Callback::from(move |_: MouseEvent| play_on_own_cluster(&ui, tested))
     };
     let toggle = {
         let shows_all = shows_all.clone();
         Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
-    let better = about.as_ref().and_then(|about| about.better);
+    let better = about.as_ref().and_then(|about| about.mitigation);
     let better = better.map(|(better, label)| {
         let onclick = choose.reform(move |_: MouseEvent| better);
         html! { <button type="button" class="plain" data-does="protect" {onclick}>{ label }</button> }
     });
-    let is_caught = outcome.is_some_and(|trial| trial.outcome == Outcome::Caught);
+    let is_caught = outcome.is_some_and(|trial| trial.outcome == AttackOutcome::Caught);
     html! {
         <>
             <section class="words" aria-label={t!("player-words")}>
@@ -139,8 +140,8 @@ fn Threats(ui: &Ui) -> Html {
                 if let Some(about) = &about {
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(&about.headline) }
-                        <p class="more">{ &about.about }</p>
-                        <p class="more">{ about.why }</p>
+                        <p class="more">{ &about.description }</p>
+                        <p class="more">{ about.reason }</p>
                     </div>
                 }
                 <Notice ..ui.clone() />
@@ -156,7 +157,7 @@ fn Threats(ui: &Ui) -> Html {
             </section>
             <section class="facts lab" data-part="threats">
                 if is_caught {
-                    <Proof key={threat.name()} ui={ui.clone()} {threat} />
+                    <ProofPanel key={threat.name()} ui={ui.clone()} {threat} />
                 }
                 <p class="quiet">{ raftworks_labs::t!("security-legend") }</p>
                 <div class="do">
@@ -164,50 +165,55 @@ fn Threats(ui: &Ui) -> Html {
                     <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
-            <section class="picture">{ matrix(&shown, &tried, tested, &choose) }</section>
+            <section class="picture">{ matrix(&shown, &results, tested, &choose) }</section>
         </>
     }
 }
 
 /// Plays the attack on the user's cluster, starting at the playhead.
-fn play_here(ui: &Ui, Tested { threat, protection }: Tested) {
-    let now_us = ui.player.head().time_us;
-    let here = |run: &Run, _| threat.here(run, Time(now_us), protection);
+fn play_on_own_cluster(ui: &UiContext, AttackCase { threat, protection }: AttackCase) {
+    let now_us = ui.player.playhead().time_us;
+    let here = |run: &Run, _| threat.adapt_to(run, Time(now_us), protection);
     match ui.player.with(here) {
         Ok(scenario) => play_from(ui, &scenario, Some(now_us)),
-        Err(it) => ui.player.notify(move || missing(it)),
+        Err(it) => ui.player.notify(move || describe_precondition(it)),
     }
 }
 
 /// Opens `scenario` on a new branch in the Explore tab, at `time_us` or else at its first caption.
-fn play_from(ui: &Ui, scenario: &Scenario, time_us: Option<u64>) {
-    let title = scenario.in_language(i18n::language().code(), &scenario.title);
-    ui.player.play_apart(scenario.clone(), title);
+fn play_from(ui: &UiContext, scenario: &Scenario, time_us: Option<u64>) {
+    let title = scenario.localize(i18n::language().code(), &scenario.title);
+    ui.player.open_on_new_branch(scenario.clone(), title);
     match time_us {
         Some(time_us) => ui.player.seek_time(time_us),
-        None => ui.player.next_sentence(),
+        None => ui.player.next_caption(),
     }
-    let explore = Change::Room(Room::Explore);
-    ui.run.emit(Command::Page(explore));
+    let explore = UiChange::SwitchTab(Tab::Explore);
+    ui.run.emit(UiCommand::Ui(explore));
     ui.player.set_playing(!prefers_reduced_motion());
 }
 
 /// Renders the result matrix, with one row per attack and one column per protection.
-fn matrix(shown: &[Threat], tried: &Tried, tested: Tested, choose: &Callback<Tested>) -> Html {
+fn matrix(
+    shown: &[Threat],
+    results: &TrialResults,
+    tested: AttackCase,
+    choose: &Callback<AttackCase>,
+) -> Html {
     // Each protection includes the ones before it.
     let head = |it: Protection| {
-        let plus = if it > Protection::Keys { "+ " } else { "" };
+        let plus = if it > Protection::Mac { "+ " } else { "" };
         html! { <th scope="col" title={security::words::protection_description(it)}>{ plus }{ security::words::protection_name(it) }</th> }
     };
     let heads = PROTECTIONS.map(head);
     let group = |attacker: Attacker, name: &'static str| {
         let rows = shown.iter().filter(|threat| threat.attacker() == attacker);
         let rows = rows.map(|&threat| {
-            let trials = tried.iter().find(|(known, _)| *known == threat);
+            let trials = results.iter().find(|(known, _)| *known == threat);
             let cells = PROTECTIONS.into_iter().map(|protection| {
                 let trial = trials.and_then(|(_, trials)| trials.get(protection as usize));
-                let is_chosen = tested == Tested { threat, protection };
-                let onclick = choose.reform(move |_: MouseEvent| Tested { threat, protection });
+                let is_chosen = tested == AttackCase { threat, protection };
+                let onclick = choose.reform(move |_: MouseEvent| AttackCase { threat, protection });
                 let outcome = trial.map(|trial| trial.outcome);
                 html! {
                     <td data-column={security::words::protection_name(protection)}>if let Some(outcome) = outcome {
@@ -223,28 +229,28 @@ fn matrix(shown: &[Threat], tried: &Tried, tested: Tested, choose: &Callback<Tes
         <div class="attacks"><table>
             <caption>{ raftworks_labs::t!("security-lesson") }</caption>
             <thead><tr><td></td>{ for heads }</tr></thead>
-            { group(Attacker::Stranger, raftworks_labs::t!("security-stranger")) }
+            { group(Attacker::Network, raftworks_labs::t!("security-stranger")) }
             { group(Attacker::Insider, raftworks_labs::t!("security-insider")) }
         </table></div>
     }
 }
 
 #[derive(Properties, PartialEq)]
-struct ProofProps {
-    ui: Ui,
+struct ProofPanelProps {
+    ui: UiContext,
     threat: Threat,
 }
 
 /// Shows two contradictory signed messages. Downloads the signature code on demand.
 #[component]
-fn Proof(props: &ProofProps) -> Html {
-    let found = use_state(|| None::<Conviction>);
+fn ProofPanel(props: &ProofPanelProps) -> Html {
+    let found = use_state(|| None::<ProofView>);
     let Some(conviction) = &*found else {
         let (threat, found) = (props.threat, found.setter());
         let player = props.ui.player.clone();
         let onclick = Callback::from(move |_: MouseEvent| {
             let found = found.clone();
-            convict(&player, threat, move |it| found.set(Some(it)));
+            prove_equivocation(&player, threat, move |it| found.set(Some(it)));
         });
         return html! {
             <div class="do"><button type="button" class="plain" data-does="proof" {onclick}>{ raftworks_labs::t!("security-evidence") }</button></div>
@@ -259,7 +265,7 @@ fn Proof(props: &ProofProps) -> Html {
     html! {
         <div class="proof" role="status">
             <p>{ raftworks_labs::t!("security-convicted", server = conviction.server) }</p>
-            { for conviction.said.iter().map(|said| html! { <blockquote>{ said }</blockquote> }) }
+            { for conviction.statements.iter().map(|said| html! { <blockquote>{ said }</blockquote> }) }
             <button type="button" class="plain" data-does="save-evidence" {onclick}>{ raftworks_labs::t!("security-save-evidence") }</button>
         </div>
     }

@@ -4,20 +4,23 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::browser;
-use crate::player::{Pace, Player};
-use crate::ui::{Ui, button, use_view};
+use crate::player::{Player, UpdateRate};
+use crate::ui::{UiContext, button, use_view_model};
 use raftworks_view::compare::{BranchView, branches};
-use raftworks_view::page::{Change, Projection};
+use raftworks_view::page::{MainView, UiChange};
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// The branch menu. Renders nothing until there are at least two branches.
 #[component]
-pub(crate) fn Branches(ui: &Ui) -> Html {
+pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let list = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        player.with_tree(|tree| branches(tree, run))
-    });
+    let list = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| player.with_tree(|tree| branches(tree, run)),
+    );
     if list.len() < 2 {
         return Html::default();
     }
@@ -32,15 +35,15 @@ pub(crate) fn Branches(ui: &Ui) -> Html {
             </summary>
             <div class="menu-body branch-list">
                 <h2>{ t!("branch-title") }</h2>
-                <ul>{ for list.iter().map(|branch| one(player, branch, list.len())) }</ul>
+                <ul>{ for list.iter().map(|branch| branch_row(player, branch, list.len())) }</ul>
                 <p class="quiet">{ t!("branch-hint") }</p>
-                <button type="button" class="plain" data-does="compare" onclick={ui.change(Change::Projection(Projection::Compare))}>{ t!("branch-compare") }</button>
+                <button type="button" class="plain" data-does="compare" onclick={ui.change_on_click(UiChange::SetMainView(MainView::Compare))}>{ t!("branch-compare") }</button>
             </div>
         </details>
     }
 }
 
-fn one(player: &Player, branch: &BranchView, count: usize) -> Html {
+fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
     let id = branch.id;
     let field = format!("branch-name-{id}");
     let onchange = {
@@ -61,13 +64,13 @@ fn one(player: &Player, branch: &BranchView, count: usize) -> Html {
         t!("branch-play")
     };
     let left = branch
-        .left
+        .forked_from
         .as_ref()
         .map(|(name, at)| words::branch_left(name, *at));
     html! {
         <li key={id} class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}>
             <label><span class="hidden">{ t!("branch-name") }</span>
-                <input type="text" value={browser::unless_typed(&field, &branch.name)} id={field} data-branch={id.to_string()} {onchange} maxlength="40" spellcheck="false" /></label>
+                <input type="text" value={browser::value_unless_focused(&field, &branch.name)} id={field} data-branch={id.to_string()} {onchange} maxlength="40" spellcheck="false" /></label>
             // The active branch keeps this button, so that switching does not lose the focus.
             { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
             if !branch.current {

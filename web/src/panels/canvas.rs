@@ -10,44 +10,46 @@ use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 use yew::Callback;
 
 use crate::browser;
-use crate::player::{Pace, Player, Subscription};
-use raftworks_view::diagram::picture::{Around, Label, PAINTS, Paint, Picture, Shape};
+use crate::player::{Player, Subscription, UpdateRate};
+use raftworks_view::diagram::picture::{
+    DiagramShape, DisplayList, LabelBackground, PAINTS, Paint, TextLabel,
+};
 
 const FONT: &str = "600 11px Inter, \"Segoe UI\", system-ui, sans-serif";
 
 /// Zoom factor per button press.
-pub(super) const ZOOM: f64 = 1.6;
+pub(super) const ZOOM_STEP: f64 = 1.6;
 /// Pan distance per button press, as a fraction of the visible range.
-pub(super) const PAN: f64 = 0.35;
+pub(super) const PAN_STEP: f64 = 0.35;
 /// Distance beyond which a pointer movement is a drag instead of a click, in CSS pixels.
-pub(super) const CLICK: f64 = 4.0;
+pub(super) const DRAG_THRESHOLD_PX: f64 = 4.0;
 
 /// Subscriptions that keep a canvas up to date with the player, the system theme and its
 /// container's size.
-pub(super) struct Upkeep {
+pub(super) struct RedrawSubscriptions {
     player: Player,
     _subscriptions: [Subscription; 2],
     _theme: Option<browser::Listener>,
-    resized: Option<browser::Resized>,
+    resized: Option<browser::SizeWatcher>,
 }
 
-impl Upkeep {
+impl RedrawSubscriptions {
     /// Calls `draw` on every frame with the simulated time in microseconds, and `changed` when the
     /// run changes.
-    pub(super) fn begin(
+    pub(super) fn new(
         player: &Player,
         draw: impl Fn(&Run, u64) + 'static,
         changed: Callback<u64>,
-    ) -> Upkeep {
+    ) -> RedrawSubscriptions {
         let theme = {
             let player = player.clone();
-            browser::on_system_theme(move || player.animate())
+            browser::on_system_theme(move || player.request_redraw())
         };
-        Upkeep {
+        RedrawSubscriptions {
             player: player.clone(),
             _subscriptions: [
                 player.on_frame(Rc::new(draw)),
-                player.on_change(Pace::Calm, changed),
+                player.on_change(UpdateRate::Throttled, changed),
             ],
             _theme: theme,
             resized: None,
@@ -56,20 +58,24 @@ impl Upkeep {
 
     /// Passes the width and height of `element` to `on_resize` whenever they change, and requests a
     /// redraw.
-    pub(super) fn measure(&mut self, place: &Element, take: impl Fn((f64, f64)) + 'static) {
+    pub(super) fn watch_size(
+        &mut self,
+        element: &Element,
+        on_resize: impl Fn((f64, f64)) + 'static,
+    ) {
         let player = self.player.clone();
-        self.resized = browser::Resized::watch(place, move |width, height| {
-            take((width, height));
-            player.animate();
+        self.resized = browser::SizeWatcher::watch(element, move |width, height| {
+            on_resize((width, height));
+            player.request_redraw();
         });
     }
 }
 
 /// Cached palette, keyed by the theme that it was read for.
-pub(super) type Colours = ((Option<String>, bool), Vec<String>);
+pub(super) type PaletteCache = ((Option<String>, bool), Vec<String>);
 
 /// Re-reads the palette from CSS if the cache is empty or the theme has changed.
-pub(super) fn look_up(element: &Element, colours: &mut Colours) {
+pub(super) fn refresh_palette(element: &Element, colours: &mut PaletteCache) {
     let theme = browser::theme();
     if colours.1.is_empty() || colours.0 != theme {
         *colours = (theme, browser::custom_properties(element, &PAINTS));
@@ -82,15 +88,15 @@ pub(super) fn look_up(element: &Element, colours: &mut Colours) {
 /// Returns `None` if the canvas has no 2D context.
 pub(super) fn paint(
     canvas: &HtmlCanvasElement,
-    picture: &Picture,
+    picture: &DisplayList,
     colours: &[String],
     ratio: f64,
 ) -> Option<()> {
     let context = canvas.get_context("2d").ok().flatten()?;
     let context: CanvasRenderingContext2d = context.dyn_into().ok()?;
-    let whole = picture.width + picture.margin;
+    let total_width = picture.width + picture.margin;
     let (width, height) = (
-        (whole * ratio).round() as u32,
+        (total_width * ratio).round() as u32,
         (picture.height * ratio).round() as u32,
     );
     // Resizing clears and reallocates the canvas, so only do it when necessary.
@@ -98,26 +104,26 @@ pub(super) fn paint(
         canvas.set_width(width);
         canvas.set_height(height);
     }
-    let colour = |paint: Paint| colours.get(paint.place()).map_or("", String::as_str);
+    let colour = |paint: Paint| colours.get(paint.index()).map_or("", String::as_str);
     let _ = context.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0);
     context.set_global_alpha(1.0);
     context.set_fill_style_str(colour(Paint::Surface));
-    context.fill_rect(0.0, 0.0, whole, picture.height);
+    context.fill_rect(0.0, 0.0, total_width, picture.height);
     let _ = context.translate(picture.margin, 0.0);
-    let (solid, broken) = (dashes(&[]), dashes(&[4.0, 3.0]));
+    let (solid, dashed) = (dashes(&[]), dashes(&[4.0, 3.0]));
     for (style, shapes) in picture.batches() {
-        context.set_global_alpha(f64::from(style.percent) / 100.0);
+        context.set_global_alpha(f64::from(style.opacity_percent) / 100.0);
         context.begin_path();
         for shape in shapes {
-            trace(&context, shape);
+            add_to_path(&context, shape);
         }
-        if style.width == 0 {
+        if style.width_tenths == 0 {
             context.set_fill_style_str(colour(style.paint));
             context.fill();
         } else {
             context.set_stroke_style_str(colour(style.paint));
-            context.set_line_width(f64::from(style.width) / 10.0);
-            let _ = context.set_line_dash(if style.dashed { &broken } else { &solid });
+            context.set_line_width(f64::from(style.width_tenths) / 10.0);
+            let _ = context.set_line_dash(if style.dashed { &dashed } else { &solid });
             context.stroke();
         }
     }
@@ -129,13 +135,13 @@ pub(super) fn paint(
     context.set_stroke_style_str(colour(Paint::Surface));
     for label in &picture.labels {
         context.set_text_align(if label.centred { "center" } else { "start" });
-        if let Some([x, y, width, height]) = label.ground() {
-            context.set_global_alpha(f64::from(Label::GROUND_PERCENT) / 100.0);
+        if let Some([x, y, width, height]) = label.plate_rect() {
+            context.set_global_alpha(f64::from(TextLabel::PLATE_OPACITY_PERCENT) / 100.0);
             context.set_fill_style_str(colour(Paint::Surface));
             context.fill_rect(x, y, width, height);
             context.set_global_alpha(1.0);
         }
-        if label.around != Around::Nothing {
+        if label.background != LabelBackground::Transparent {
             let _ = context.stroke_text(&label.text, label.x, label.y);
         }
         context.set_fill_style_str(colour(label.paint));
@@ -152,20 +158,20 @@ fn dashes(lengths: &[f64]) -> js_sys::Array {
         .collect()
 }
 
-fn trace(context: &CanvasRenderingContext2d, shape: &Shape) {
+fn add_to_path(context: &CanvasRenderingContext2d, shape: &DiagramShape) {
     match shape {
-        Shape::Line([x1, y1, x2, y2]) => {
+        DiagramShape::Line([x1, y1, x2, y2]) => {
             context.move_to(*x1, *y1);
             context.line_to(*x2, *y2);
         }
-        Shape::Rect([x, y, w, h]) => context.rect(*x, *y, *w, *h),
-        Shape::Dot([x, y, r]) => {
+        DiagramShape::Rect([x, y, w, h]) => context.rect(*x, *y, *w, *h),
+        DiagramShape::Dot([x, y, r]) => {
             context.move_to(x + r, *y);
             let _ = context.arc(*x, *y, *r, 0.0, std::f64::consts::TAU);
         }
-        Shape::Poly(corners) => {
-            for (place, (x, y)) in corners.iter().enumerate() {
-                if place == 0 {
+        DiagramShape::Poly(corners) => {
+            for (index, (x, y)) in corners.iter().enumerate() {
+                if index == 0 {
                     context.move_to(*x, *y);
                 } else {
                     context.line_to(*x, *y);

@@ -6,9 +6,9 @@ use raftworks_sim::Run;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::player::{Pace, Player};
-use crate::ui::picture::{Looks, Picture};
-use crate::ui::{button, use_view};
+use crate::player::{Player, UpdateRate};
+use crate::ui::picture::{ClusterSvg, DisplayOptions};
+use crate::ui::{button, use_view_model};
 use raftworks_view::Selection;
 use raftworks_view::compare::{BranchView, CompareView, branches, compare, variants};
 use raftworks_view::controls::SetupChange;
@@ -18,7 +18,7 @@ use raftworks_view::words;
 
 /// Properties of [`BranchComparison`].
 #[derive(Properties, PartialEq)]
-pub(crate) struct CompareProps {
+pub(crate) struct BranchComparisonProps {
     pub player: Player,
     pub selection: Selection,
     /// Called when the user selects something.
@@ -27,11 +27,14 @@ pub(crate) struct CompareProps {
 
 /// Shows the active branch next to another one, and lists their differences.
 #[component]
-pub(crate) fn Compare(props: &CompareProps) -> Html {
+pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
     let player = &props.player;
-    let list = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        player.with_tree(|tree| branches(tree, run))
-    });
+    let list = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| player.with_tree(|tree| branches(tree, run)),
+    );
     let wanted = use_state_eq(|| None::<u32>);
     let others: Vec<&BranchView> = list.iter().filter(|branch| !branch.current).collect();
     let exists = |id: u32| others.iter().any(|branch| branch.id == id);
@@ -44,12 +47,12 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
     let mirror = use_memo(about, |(other, ..)| {
         other.and_then(|other| player.mirror(other))
     });
-    use_reflection(player, &mirror);
+    use_mirror_sync(player, &mirror);
     let Some(there) = &*mirror else {
         return html! {
             <section class="compare" data-part="compare" aria-label={t!("branch-compare")}>
                 <div class="compare-views"><p>{ t!("branch-compare-hint") }</p></div>
-                { variation(player) }
+                { variant_buttons(player) }
             </section>
         };
     };
@@ -60,9 +63,9 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
             wanted.set(select.and_then(|select| select.value().parse().ok()));
         })
     };
-    let looks = Rc::new(Looks {
+    let looks = Rc::new(DisplayOptions {
         selection: props.selection,
-        ..Looks::default()
+        ..DisplayOptions::default()
     });
     let name = current.map_or(String::new(), |branch| branch.name.clone());
     html! {
@@ -71,7 +74,7 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
                 <div class="compare-stages">
                     <div class="compare-side" data-part="compare-here">
                         <h2>{ words::here(&name) }</h2>
-                        <Picture player={player.clone()} looks={looks.clone()} select={props.select.clone()} />
+                        <ClusterSvg player={player.clone()} looks={looks.clone()} select={props.select.clone()} />
                     </div>
                     <div class="compare-side" data-part="compare-there">
                         <h2><label>{ t!("branch-with") }<select data-part="compare-with" {onchange}>
@@ -79,23 +82,23 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
                                 <option key={branch.id} value={branch.id.to_string()} selected={other == Some(branch.id)}>{ &branch.name }</option>
                             }) }
                         </select></label></h2>
-                        <Picture player={there.clone()} looks={looks} select={props.select.clone()} />
+                        <ClusterSvg player={there.clone()} looks={looks} select={props.select.clone()} />
                     </div>
                 </div>
                 <Differences player={player.clone()} other={there.clone()} />
             </div>
-            { variation(player) }
+            { variant_buttons(player) }
         </section>
     }
 }
 
 /// Keeps a mirror player at the same simulated time as `player`.
 #[hook]
-fn use_reflection(player: &Player, mirror: &Rc<Option<Player>>) {
+fn use_mirror_sync(player: &Player, mirror: &Rc<Option<Player>>) {
     let mirror = (**mirror).clone();
     use_effect_with((player.clone(), mirror), |(player, mirror)| {
         let subscription = mirror.clone().map(|mirror| {
-            let sink = move |_: &Run, now_us: u64| mirror.reflect(now_us);
+            let sink = move |_: &Run, now_us: u64| mirror.sync_mirror(now_us);
             player.on_frame(Rc::new(sink))
         });
         move || drop(subscription)
@@ -105,23 +108,23 @@ fn use_reflection(player: &Player, mirror: &Rc<Option<Player>>) {
 /// Renders buttons that rerun the same seed with one setting toggled.
 ///
 /// The buttons are keyed by position, so that each keeps the focus when its label flips.
-fn variation(player: &Player) -> Html {
+fn variant_buttons(player: &Player) -> Html {
     let settings = player.with(|run, _| variants(run.world().settings()));
     html! {
         <div class="actions variants" role="group" aria-label={t!("branch-variants")}>
             <span class="quiet">{ t!("branch-variants") }</span>
-            <span class="contents">{ for settings.into_iter().enumerate().map(|(place, setting)| {
+            <span class="contents">{ for settings.into_iter().enumerate().map(|(index, setting)| {
                 let player = player.clone();
                 let label = setting.to_string();
                 let name = format!("vary-{}", label.replace([' ', '.'], "-"));
                 let change = SetupChange::Setting(setting);
                 let branch = label.clone();
                 let vary = Callback::from(move |()| {
-                    if let Err(error) = player.restart_with(change, branch.clone()) {
+                    if let Err(error) = player.rerun_with(change, branch.clone()) {
                         player.notify(move || words::problem(&error));
                     }
                 });
-                html! { <span key={place}>{ button(&label, &name, t!("branch-vary-title"), vary) }</span> }
+                html! { <span key={index}>{ button(&label, &name, t!("branch-vary-title"), vary) }</span> }
             }) }</span>
         </div>
     }
@@ -137,15 +140,18 @@ struct DifferencesProps {
 /// Shows the first event at which the runs diverge, and the differences in their current state.
 #[component]
 fn Differences(props: &DifferencesProps) -> Html {
-    let view = use_view(
+    let view = use_view_model(
         &props.player,
-        Pace::Calm,
+        UpdateRate::Throttled,
         props.other.clone(),
         |other, run, _| other.with(|there, _| compare(run, there)),
     );
-    let CompareView { first, now } = &*view;
+    let CompareView {
+        first_divergence: first,
+        differences: now,
+    } = &*view;
     let about = (*first, props.other.clone(), i18n::language());
-    let told = use_memo(about, |(first, other, _)| {
+    let descriptions = use_memo(about, |(first, other, _)| {
         let of = |player: &Player| {
             player.with(|run, _| Some(words::at_event(&run.event_at((*first)?)?)))
         };
@@ -169,7 +175,7 @@ fn Differences(props: &DifferencesProps) -> Html {
     html! {
         <div class="differences" data-part="differences">
             <div>
-                if let Some((here, there)) = &*told {
+                if let Some((here, there)) = &*descriptions {
                     <p><b>{ t!("branch-first-difference") }</b>{ " " }{ button(t!("branch-go-there"), "first-difference", "", go) }</p>
                     <p>{ t!("branch-here") }{ here }</p>
                     <p>{ t!("branch-there") }{ there }</p>

@@ -2,24 +2,26 @@
 //!
 //! Each completed edit, such as releasing a slider, is recorded as one action in the run.
 
-use raftworks_view::command::Command;
-use raftworks_view::page::{Change, Projection};
+use raftworks_view::command::UiCommand;
+use raftworks_view::page::{MainView, UiChange};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::browser::{self, Timeout};
-use crate::ui::Ui;
-use raftworks_view::controls::{Choice, Control, Effect, Group, Input, SetupChange, place_among};
+use crate::ui::UiContext;
+use raftworks_view::controls::{
+    Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, slider_values,
+};
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// Debounce interval for sliders, so that repeated arrow keys produce one action.
-const QUIET_MS: u32 = 250;
+const DEBOUNCE_MS: u32 = 250;
 
 /// Properties of [`ControlRow`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct ControlProps {
-    pub ui: Ui,
+    pub ui: UiContext,
     pub control: Control,
     /// Whether a change reruns the scenario from the start on a new branch, instead of applying
     /// now.
@@ -28,14 +30,14 @@ pub(crate) struct ControlProps {
 }
 
 /// Renders either the initially expanded control groups or the collapsed ones, depending on `open`.
-pub(crate) fn groups(ui: &Ui, groups: &[Group], open: bool) -> Html {
+pub(crate) fn groups(ui: &UiContext, groups: &[ControlGroup], open: bool) -> Html {
     let shown = groups
         .iter()
         .enumerate()
-        .filter(|(_, group)| group.open == open);
-    let draw = |(place, group): (usize, &Group)| {
+        .filter(|(_, group)| group.expanded == open);
+    let draw = |(index, group): (usize, &ControlGroup)| {
         let simple = |control: &&Control| {
-            matches!(control.input, Input::Button(_)) && control.consequence.is_none()
+            matches!(control.input, ControlInput::Button(_)) && control.consequence.is_none()
         };
         let (buttons, others): (Vec<&Control>, Vec<&Control>) =
             group.controls.iter().partition(simple);
@@ -46,9 +48,9 @@ pub(crate) fn groups(ui: &Ui, groups: &[Group], open: bool) -> Html {
             </>
         };
         match group.topic {
-            None => html! { <div key={place}>{ body }</div> },
+            None => html! { <div key={index}>{ body }</div> },
             Some(topic) => html! {
-                <details class="folded" key={place} {open} data-group={topic.key()}>
+                <details class="folded" key={index} {open} data-group={topic.key()}>
                     <summary>{ words::topic(topic) }</summary>
                     { body }
                 </details>
@@ -60,7 +62,7 @@ pub(crate) fn groups(ui: &Ui, groups: &[Group], open: bool) -> Html {
 
 /// Pairs of an inverse action and the action that it undoes. Both get the same Yew key, so that the
 /// button keeps the focus when it flips.
-const UNDOES: [(&str, &str); 5] = [
+const INVERSE_ACTIONS: [(&str, &str); 5] = [
     ("restart-server", "crash"),
     ("resume", "pause"),
     ("release", "hold"),
@@ -70,16 +72,16 @@ const UNDOES: [(&str, &str); 5] = [
 
 /// Returns the Yew key for a control. An inverse action shares the key of the action that it
 /// undoes.
-fn place_of(key: &str) -> String {
-    let undone = UNDOES
+fn stable_key(key: &str) -> String {
+    let undone = INVERSE_ACTIONS
         .iter()
         .find_map(|(undoes, what)| Some((what, key.strip_prefix(undoes)?)));
     undone.map_or_else(|| key.to_owned(), |(what, of)| format!("{what}{of}"))
 }
 
-fn rows(ui: &Ui, controls: &[&Control]) -> Html {
+fn rows(ui: &UiContext, controls: &[&Control]) -> Html {
     let draw = |&control: &&Control| {
-        html! { <ControlRow key={place_of(&control.key)} ui={ui.clone()} control={control.clone()} /> }
+        html! { <ControlRow key={stable_key(&control.key)} ui={ui.clone()} control={control.clone()} /> }
     };
     controls.iter().map(draw).collect()
 }
@@ -104,7 +106,7 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
         let (ui, control, beside) = (props.ui.clone(), control.clone(), props.beside);
         let (refused, moved) = (refused.setter(), moved.setter());
         Callback::from(move |value: String| {
-            let outcome = perform(&ui, &control, &value, beside);
+            let outcome = apply_value(&ui, &control, &value, beside);
             if outcome.is_err() || beside {
                 moved.set(None);
             }
@@ -112,21 +114,28 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
         })
     };
     let input = match &control.input {
-        Input::Button(_) => button(control, &act),
-        Input::Field(given) => field(control, &given.value, &act),
-        Input::Checkbox { on, .. } => checkbox(control, *on, &act),
-        Input::Select { now, choices } => select(control, now, choices, &act),
-        Input::Slider { now, choices } => {
-            let later = {
+        ControlInput::Button(_) => button(control, &act),
+        ControlInput::Field(given) => field(control, &given.value, &act),
+        ControlInput::Checkbox { on, .. } => checkbox(control, *on, &act),
+        ControlInput::Select {
+            current: now,
+            choices,
+        } => select(control, now, choices, &act),
+        ControlInput::Slider {
+            current: now,
+            choices,
+        } => {
+            let debounced = {
                 let (act, moved) = (act.clone(), moved.setter());
-                Callback::from(move |(place, value): (usize, String)| {
-                    moved.set(Some(place));
+                Callback::from(move |(index, value): (usize, String)| {
+                    moved.set(Some(index));
                     let act = act.clone();
-                    *pending.borrow_mut() = Some(Timeout::new(QUIET_MS, move || act.emit(value)));
+                    *pending.borrow_mut() =
+                        Some(Timeout::new(DEBOUNCE_MS, move || act.emit(value)));
                 })
             };
             let moved = (*moved, moved.setter());
-            slider(control, (now, choices), moved, &act, &later)
+            slider(control, (now, choices), moved, &act, &debounced)
         }
     };
     html! {
@@ -141,12 +150,12 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
 
 /// Applies a control's new value. Returns an error message if the value is invalid or none of its
 /// actions succeeded.
-fn perform(ui: &Ui, control: &Control, value: &str, beside: bool) -> Result<(), String> {
+fn apply_value(ui: &UiContext, control: &Control, value: &str, beside: bool) -> Result<(), String> {
     let effect = control.effect_of(value);
     let effect = effect.map_err(|error| words::problem(&error))?;
     let change = match &effect {
-        Effect::Act(_) if !beside => None,
-        effect => effect.from_start(),
+        ControlEffect::Act(_) if !beside => None,
+        effect => effect.as_setup_change(),
     };
     match (change, effect) {
         (Some(change), _) => {
@@ -154,9 +163,9 @@ fn perform(ui: &Ui, control: &Control, value: &str, beside: bool) -> Result<(), 
                 SetupChange::Setting(setting) => setting.to_string(),
                 _ => format!("{} {value}", control.label),
             };
-            show_beside(ui, change, name)
+            rerun_and_compare(ui, change, name)
         }
-        (None, Effect::Act(actions)) => {
+        (None, ControlEffect::Act(actions)) => {
             let outcomes = actions
                 .into_iter()
                 .map(|action| ui.player.try_action(action))
@@ -164,20 +173,20 @@ fn perform(ui: &Ui, control: &Control, value: &str, beside: bool) -> Result<(), 
             let done = outcomes.iter().any(Result::is_ok);
             let refused = outcomes.into_iter().find_map(Result::err);
             match refused {
-                Some(refused) if !done => Err(refused.told()),
+                Some(refused) if !done => Err(refused.localize()),
                 _ => Ok(()),
             }
         }
-        (None, Effect::Restart(_)) => Ok(()),
+        (None, ControlEffect::Restart(_)) => Ok(()),
     }
 }
 
 /// Reruns the same seed from the start with `change` applied, and opens the comparison view.
-fn show_beside(ui: &Ui, change: SetupChange, name: String) -> Result<(), String> {
-    let played = ui.player.restart_with(change, name);
+fn rerun_and_compare(ui: &UiContext, change: SetupChange, name: String) -> Result<(), String> {
+    let played = ui.player.rerun_with(change, name);
     played.map_err(|error| words::problem(&error))?;
     ui.run
-        .emit(Command::Page(Change::Projection(Projection::Compare)));
+        .emit(UiCommand::Ui(UiChange::SetMainView(MainView::Compare)));
     Ok(())
 }
 
@@ -200,7 +209,7 @@ fn consequence(control: &Control) -> Html {
     let Some(consequence) = &control.consequence else {
         return Html::default();
     };
-    let warns = consequence.warns();
+    let warns = consequence.is_warning();
     html! {
         <p class={classes!("says", warns.then_some("warns"))} data-says={control.key.clone()}>
             if warns {
@@ -211,28 +220,28 @@ fn consequence(control: &Control) -> Html {
     }
 }
 
-fn id_of(control: &Control) -> String {
+fn element_id(control: &Control) -> String {
     format!("dial-{}", control.key.replace(' ', "-"))
 }
 
 /// Renders a button with a text field for its argument.
 fn field(control: &Control, given: &str, act: &Callback<String>) -> Html {
-    let id = id_of(control);
+    let id = element_id(control);
     let onclick = {
         let (act, id) = (act.clone(), id.clone());
-        Callback::from(move |()| act.emit(typed(&id)))
+        Callback::from(move |()| act.emit(input_value(&id)))
     };
     html! {
         <div class="dial give">
             { crate::ui::button(&control.label, &control.key, control.title, onclick) }
-            <input type="text" id={id.clone()} size="12" value={browser::unless_typed(&id, given)} aria-label={control.label.clone()}
+            <input type="text" id={id.clone()} size="12" value={browser::value_unless_focused(&id, given)} aria-label={control.label.clone()}
                 data-setting={control.key.clone()} autocomplete="off" spellcheck="false" />
             { consequence(control) }
         </div>
     }
 }
 
-fn typed(id: &str) -> String {
+fn input_value(id: &str) -> String {
     use wasm_bindgen::JsCast;
     let element = browser::document().and_then(|document| document.get_element_by_id(id));
     let input = element.and_then(|element: Element| element.dyn_into::<HtmlInputElement>().ok());
@@ -248,7 +257,7 @@ fn checkbox(control: &Control, on: bool, act: &Callback<String>) -> Html {
             act.emit(String::new());
         }
     });
-    let id = id_of(control);
+    let id = element_id(control);
     html! {
         <div class="dial">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
@@ -258,7 +267,7 @@ fn checkbox(control: &Control, on: bool, act: &Callback<String>) -> Html {
     }
 }
 
-fn select(control: &Control, now: &str, choices: &[Choice], act: &Callback<String>) -> Html {
+fn select(control: &Control, now: &str, choices: &[ControlChoice], act: &Callback<String>) -> Html {
     let (act, before) = (act.clone(), now.to_owned());
     let onchange = Callback::from(move |event: Event| {
         if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
@@ -268,7 +277,7 @@ fn select(control: &Control, now: &str, choices: &[Choice], act: &Callback<Strin
         }
     });
     let known = choices.iter().any(|choice| choice.value == now);
-    let id = id_of(control);
+    let id = element_id(control);
     html! {
         <div class="dial">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
@@ -276,7 +285,7 @@ fn select(control: &Control, now: &str, choices: &[Choice], act: &Callback<Strin
                 if !known {
                     <option value={now.to_owned()} selected=true>{ if now.is_empty() { t!("controls-differs") } else { now } }</option>
                 }
-                { for choices.iter().map(|Choice { value, name, .. }| html! {
+                { for choices.iter().map(|ControlChoice { value, name, .. }| html! {
                     <option key={value.clone()} value={value.clone()} selected={value == now}>{ name }</option>
                 }) }
             </select>
@@ -287,45 +296,45 @@ fn select(control: &Control, now: &str, choices: &[Choice], act: &Callback<Strin
 
 fn slider(
     control: &Control,
-    (now, choices): (&str, &[Choice]),
+    (now, choices): (&str, &[ControlChoice]),
     (moved, set_moved): (Option<usize>, UseStateSetter<Option<usize>>),
     act: &Callback<String>,
-    later: &Callback<(usize, String)>,
+    debounced: &Callback<(usize, String)>,
 ) -> Html {
-    let (values, place) = place_among(now, choices);
-    let shown = moved.unwrap_or(place).min(values.len() - 1);
+    let (values, index) = slider_values(now, choices);
+    let shown = moved.unwrap_or(index).min(values.len() - 1);
     let value = values[shown].clone();
     let onchange = {
         let (act, before) = (act.clone(), now.to_owned());
         Callback::from(move |event: Event| {
             let input = event.target_dyn_into::<HtmlInputElement>();
-            let typed = input.map_or(String::new(), |input| input.value().trim().to_owned());
-            if typed != before && !typed.is_empty() {
-                act.emit(typed);
+            let typed_value = input.map_or(String::new(), |input| input.value().trim().to_owned());
+            if typed_value != before && !typed_value.is_empty() {
+                act.emit(typed_value);
             }
         })
     };
-    let place_of = |input: Option<HtmlInputElement>| {
-        let place = input.and_then(|input| input.value().parse::<usize>().ok());
-        place.unwrap_or_default()
+    let slider_index = |input: Option<HtmlInputElement>| {
+        let index = input.and_then(|input| input.value().parse::<usize>().ok());
+        index.unwrap_or_default()
     };
     let oninput = Callback::from(move |event: InputEvent| {
-        set_moved.set(Some(place_of(event.target_dyn_into())));
+        set_moved.set(Some(slider_index(event.target_dyn_into())));
     });
     let onmoved = {
-        let (later, values) = (later.clone(), values.clone());
+        let (debounced, values) = (debounced.clone(), values.clone());
         Callback::from(move |event: Event| {
-            let place = place_of(event.target_dyn_into());
-            if let Some(value) = values.get(place) {
-                later.emit((place, value.clone()));
+            let index = slider_index(event.target_dyn_into());
+            if let Some(value) = values.get(index) {
+                debounced.emit((index, value.clone()));
             }
         })
     };
-    let (id, last) = (id_of(control), values.len() - 1);
+    let (id, last) = (element_id(control), values.len() - 1);
     html! {
         <div class="dial turn">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
-            <input type="text" id={id.clone()} data-setting={control.key.clone()} value={browser::unless_typed(&id, &value)} size="12"
+            <input type="text" id={id.clone()} data-setting={control.key.clone()} value={browser::value_unless_focused(&id, &value)} size="12"
                 placeholder={t!("controls-differs")} autocomplete="off" spellcheck="false" {onchange} />
             <input type="range" data-dial={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
                 step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={onmoved} />

@@ -13,29 +13,29 @@ use raftworks_sim::{EventKind, MessageId, Run};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
-use super::canvas::{CLICK, Upkeep};
+use super::canvas::{DRAG_THRESHOLD_PX, RedrawSubscriptions};
 use crate::browser;
 use crate::player::Player;
 use crate::ui::pointing;
 use raftworks_view::Selection;
-use raftworks_view::diagram::{Kind, lane_of};
+use raftworks_view::diagram::{EventCategory, lane_of};
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::pointed::Pointed;
+use raftworks_view::pointed::HoverTarget;
 use raftworks_view::t;
 use raftworks_view::words;
-use surface::{Surface, chosen_by};
+use surface::{DiagramSurface, highlight_for};
 
 /// Hit-test radius for a mouse, in CSS pixels.
-const REACH: f64 = 9.0;
+const HIT_RADIUS_PX: f64 = 9.0;
 /// Hit-test radius for touch input, in CSS pixels.
-const REACH_OF_FINGERS: f64 = 18.0;
+const TOUCH_HIT_RADIUS_PX: f64 = 18.0;
 
 /// Maximum number of events in an exported `ShiViz` log. `ShiViz` cannot display more.
-const MOST_LOGGED: u64 = 100_000;
+const MAX_SHIVIZ_EVENTS: u64 = 100_000;
 
 /// Properties of [`SequenceDiagram`].
 #[derive(Properties, PartialEq)]
-pub(crate) struct DiagramProps {
+pub(crate) struct SequenceDiagramProps {
     pub player: Player,
     pub selection: Selection,
     /// Called when the user selects something.
@@ -43,7 +43,7 @@ pub(crate) struct DiagramProps {
 }
 
 /// Component messages of [`SequenceDiagram`].
-pub(crate) enum Msg {
+pub(crate) enum DiagramMsg {
     /// Zooms by this factor around the playhead.
     Zoom(f64),
     /// Zooms around the pointer, or pans, in response to the mouse wheel.
@@ -53,19 +53,19 @@ pub(crate) enum Msg {
     /// Zooms to fit the whole run.
     Fit,
     /// Toggles following the playhead.
-    Follow,
+    ToggleFollow,
     /// Sets the axis to event indexes (`true`) or time (`false`).
     Compact(bool),
     /// Toggles the visibility of an event category.
-    Kind(Kind),
+    ToggleCategory(EventCategory),
     /// Toggles the visibility of a lane.
-    Lane(usize),
+    ToggleLane(usize),
     /// Toggles showing only the events that involve the selected server.
-    Partner,
-    Down(PointerEvent),
-    Move(PointerEvent),
-    Up(PointerEvent),
-    Leave,
+    ToggleSelectedOnly,
+    PointerDown(PointerEvent),
+    PointerMove(PointerEvent),
+    PointerUp(PointerEvent),
+    PointerLeave,
     /// Exports the visible range as SVG.
     SaveSvg,
     /// Exports the visible range as PNG.
@@ -73,56 +73,56 @@ pub(crate) enum Msg {
     /// Exports the run up to the playhead as a `ShiViz` log.
     SaveShiViz,
     /// The run has changed, and with it possibly the number of lanes.
-    Changed,
+    RunChanged,
 }
 
 /// State of a pressed pointer, which may turn out to be a click or a drag.
-struct Grip {
+struct Drag {
     at: (f64, f64),
-    last: f64,
+    last_x: f64,
     moved: bool,
 }
 
 /// The sequence diagram component.
-pub(crate) struct Diagram {
-    surface: Rc<Surface>,
-    grip: Option<Grip>,
+pub(crate) struct SequenceDiagram {
+    surface: Rc<DiagramSurface>,
+    drag: Option<Drag>,
     lanes: (usize, usize),
     language: Language,
     hovered: Option<(u64, String)>,
-    upkeep: Upkeep,
+    subscriptions: RedrawSubscriptions,
 }
 
-fn lanes_of(run: &Run) -> (usize, usize) {
+fn lane_counts(run: &Run) -> (usize, usize) {
     (run.world().hosts().len(), run.world().clients().len())
 }
 
-impl Component for Diagram {
-    type Message = Msg;
-    type Properties = DiagramProps;
+impl Component for SequenceDiagram {
+    type Message = DiagramMsg;
+    type Properties = SequenceDiagramProps;
 
-    fn create(ctx: &Context<Self>) -> Diagram {
+    fn create(ctx: &Context<Self>) -> SequenceDiagram {
         let player = &ctx.props().player;
-        let surface = Rc::new(Surface::default());
+        let surface = Rc::new(DiagramSurface::default());
         let draw = {
             let surface = Rc::clone(&surface);
             move |run: &Run, now_us: u64| surface.draw(run, now_us)
         };
-        let changed = ctx.link().callback(|_: u64| Msg::Changed);
-        let diagram = Diagram {
+        let changed = ctx.link().callback(|_: u64| DiagramMsg::RunChanged);
+        let diagram = SequenceDiagram {
             surface,
-            grip: None,
-            lanes: player.with(|run, _| lanes_of(run)),
+            drag: None,
+            lanes: player.with(|run, _| lane_counts(run)),
             language: i18n::language(),
             hovered: None,
-            upkeep: Upkeep::begin(player, draw, changed),
+            subscriptions: RedrawSubscriptions::new(player, draw, changed),
         };
-        diagram.choose(ctx);
+        diagram.sync_selection(ctx);
         diagram
     }
 
-    fn changed(&mut self, ctx: &Context<Self>, _: &DiagramProps) -> bool {
-        self.choose(ctx);
+    fn changed(&mut self, ctx: &Context<Self>, _: &SequenceDiagramProps) -> bool {
+        self.sync_selection(ctx);
         true
     }
 
@@ -130,60 +130,64 @@ impl Component for Diagram {
         let canvas = self.surface.canvas.cast::<Element>();
         if let Some(canvas) = canvas.filter(|_| first) {
             let surface = Rc::clone(&self.surface);
-            self.upkeep
-                .measure(&canvas, move |size| surface.size.set(size));
+            self.subscriptions
+                .watch_size(&canvas, move |size| surface.size.set(size));
         }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, message: Msg) -> bool {
+    fn update(&mut self, ctx: &Context<Self>, message: DiagramMsg) -> bool {
         let player = &ctx.props().player;
         let surface = &self.surface;
         let mut render = true;
         match message {
-            Msg::Zoom(factor) => player.with(|run, head| surface.zoom(factor, None, run, head)),
-            Msg::Wheel(event) => render = self.wheel(ctx, &event),
-            Msg::Pan(part) => player.with(|run, _| surface.pan(part, run)),
-            Msg::Fit => player.with(|run, _| surface.fit(run)),
-            Msg::Follow => surface.follow(),
-            Msg::Compact(compact) => {
-                player.with(|run, head| surface.turn(compact, run, head));
+            DiagramMsg::Zoom(factor) => {
+                player.with(|run, head| surface.zoom(factor, None, run, head))
             }
-            Msg::Kind(kind) => surface.choice.borrow_mut().toggle(kind),
-            Msg::Lane(lane) => surface.choice.borrow_mut().toggle_lane(lane),
-            Msg::Partner => {
-                let mut choice = surface.choice.borrow_mut();
-                choice.partner = !choice.partner;
+            DiagramMsg::Wheel(event) => render = self.on_wheel(ctx, &event),
+            DiagramMsg::Pan(fraction) => player.with(|run, _| surface.pan(fraction, run)),
+            DiagramMsg::Fit => player.with(|run, _| surface.fit(run)),
+            DiagramMsg::ToggleFollow => surface.toggle_follow(),
+            DiagramMsg::Compact(compact) => {
+                player.with(|run, head| surface.set_compact(compact, run, head));
             }
-            Msg::Down(event) => render = self.press(&event),
-            Msg::Move(event) => render = self.moved(ctx, &event),
-            Msg::Up(event) => render = self.release(ctx, &event),
-            Msg::Leave => {
+            DiagramMsg::ToggleCategory(kind) => surface.filter.borrow_mut().toggle(kind),
+            DiagramMsg::ToggleLane(lane) => surface.filter.borrow_mut().toggle_lane(lane),
+            DiagramMsg::ToggleSelectedOnly => {
+                let mut choice = surface.filter.borrow_mut();
+                choice.selected_lane_only = !choice.selected_lane_only;
+            }
+            DiagramMsg::PointerDown(event) => render = self.on_pointer_down(&event),
+            DiagramMsg::PointerMove(event) => render = self.on_pointer_move(ctx, &event),
+            DiagramMsg::PointerUp(event) => render = self.on_pointer_up(ctx, &event),
+            DiagramMsg::PointerLeave => {
                 self.surface.hover.set(None);
-                pointing::point(None);
+                pointing::set_hovered(None);
                 render = self.hovered.take().is_some();
             }
-            Msg::SaveSvg => {
+            DiagramMsg::SaveSvg => {
                 let svg = player.with(|run, head| surface.svg(run, head.time_us));
                 browser::save_text("raftworks.svg", "image/svg+xml", &svg);
             }
-            Msg::SavePng => {
-                if let Some(canvas) = player.with(|run, head| surface.copy(run, head.time_us)) {
-                    browser::save_picture("raftworks.png", &canvas);
+            DiagramMsg::SavePng => {
+                if let Some(canvas) =
+                    player.with(|run, head| surface.export_canvas(run, head.time_us))
+                {
+                    browser::save_png("raftworks.png", &canvas);
                 }
             }
-            Msg::SaveShiViz => {
+            DiagramMsg::SaveShiViz => {
                 let log = player.with(|run, _| shiviz_log(run));
                 browser::save_text("raftworks-shiviz.log", "text/plain", &log);
             }
-            Msg::Changed => {
-                let lanes = player.with(|run, _| lanes_of(run));
+            DiagramMsg::RunChanged => {
+                let lanes = player.with(|run, _| lane_counts(run));
                 let language = i18n::language();
                 render = lanes != self.lanes || language != self.language;
                 self.lanes = lanes;
                 self.language = language;
             }
         }
-        player.animate();
+        player.request_redraw();
         render
     }
 
@@ -203,9 +207,9 @@ impl Component for Diagram {
                         { for (0..servers + clients).filter(|lane| !self.surface.is_hidden(*lane)).map(|lane| self.lane_name(ctx, lane)) }
                     </div>
                     <div class="diagram-surface"
-                        onpointerdown={link.callback(Msg::Down)} onpointermove={link.callback(Msg::Move)}
-                        onpointerup={link.callback(Msg::Up)} onpointercancel={link.callback(|_: PointerEvent| Msg::Leave)}
-                        onpointerleave={link.callback(|_: PointerEvent| Msg::Leave)} onwheel={link.callback(wheel)}>
+                        onpointerdown={link.callback(DiagramMsg::PointerDown)} onpointermove={link.callback(DiagramMsg::PointerMove)}
+                        onpointerup={link.callback(DiagramMsg::PointerUp)} onpointercancel={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)}
+                        onpointerleave={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)} onwheel={link.callback(wheel)}>
                         <canvas ref={self.surface.canvas.clone()} role="img"
                             aria-label={words::diagram_name(servers + clients, events)}></canvas>
                     </div>
@@ -216,45 +220,46 @@ impl Component for Diagram {
     }
 }
 
-impl Diagram {
+impl SequenceDiagram {
     /// Highlights the application's current selection.
-    fn choose(&self, ctx: &Context<Self>) {
+    fn sync_selection(&self, ctx: &Context<Self>) {
         let (player, selection) = (&ctx.props().player, ctx.props().selection);
-        let chosen = player.with(|run, _| chosen_by(selection, run, self.surface.message.get()));
+        let chosen =
+            player.with(|run, _| highlight_for(selection, run, self.surface.last_message.get()));
         self.surface
-            .message
-            .set(chosen.message.and(self.surface.message.get()));
+            .last_message
+            .set(chosen.message.and(self.surface.last_message.get()));
         if let (Selection::Message(id), Some(message)) = (selection, chosen.message) {
-            self.surface.message.set(Some((id, message)));
+            self.surface.last_message.set(Some((id, message)));
         }
-        self.surface.chosen.set(chosen);
-        player.animate();
+        self.surface.highlight.set(chosen);
+        player.request_redraw();
     }
 
     fn lane_name(&self, ctx: &Context<Self>, lane: usize) -> Html {
         let (servers, _) = self.lanes;
-        let selection = Selection::lane(lane, servers);
+        let selection = Selection::from_lane(lane, servers);
         let pressed = ctx.props().selection == selection;
         let onclick = ctx.props().select.reform(move |_: MouseEvent| selection);
         html! {
-            <button type="button" key={lane} class="bare" data-lane={lane.to_string()} data-of={Pointed::lane(lane).to_string()}
+            <button type="button" key={lane} class="bare" data-lane={lane.to_string()} data-of={HoverTarget::lane(lane).to_string()}
                 aria-pressed={pressed.to_string()} {onclick}><b>{ words::lane(lane, servers) }</b></button>
         }
     }
 
     /// Zooms on Ctrl+wheel and pans on horizontal scrolling. Vertical scrolling is left to the
     /// page.
-    fn wheel(&mut self, ctx: &Context<Self>, event: &WheelEvent) -> bool {
+    fn on_wheel(&mut self, ctx: &Context<Self>, event: &WheelEvent) -> bool {
         let (dx, dy) = (event.delta_x(), event.delta_y());
         let player = &ctx.props().player;
         let (width, _) = self.surface.size.get();
         if event.ctrl_key() {
             // Approximates an exponential. This is close enough and compiles to less code.
-            let part = (dy / 300.0).clamp(-0.5, 0.5);
-            let factor = if part >= 0.0 {
-                1.0 + part
+            let fraction = (dy / 300.0).clamp(-0.5, 0.5);
+            let factor = if fraction >= 0.0 {
+                1.0 + fraction
             } else {
-                1.0 / (1.0 - part)
+                1.0 / (1.0 - fraction)
             };
             let x = f64::from(event.offset_x());
             player.with(|run, head| self.surface.zoom(factor, Some(x), run, head));
@@ -264,12 +269,12 @@ impl Diagram {
         false
     }
 
-    fn press(&mut self, event: &PointerEvent) -> bool {
+    fn on_pointer_down(&mut self, event: &PointerEvent) -> bool {
         if event.button() == 0 {
             let at = (f64::from(event.offset_x()), f64::from(event.offset_y()));
-            self.grip = Some(Grip {
+            self.drag = Some(Drag {
                 at,
-                last: at.0,
+                last_x: at.0,
                 moved: false,
             });
             if let Some(canvas) = self.surface.canvas.cast::<HtmlCanvasElement>() {
@@ -279,28 +284,28 @@ impl Diagram {
         false
     }
 
-    fn moved(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
+    fn on_pointer_move(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let (x, y) = (f64::from(event.offset_x()), f64::from(event.offset_y()));
         let player = &ctx.props().player;
-        if let Some(grip) = &mut self.grip {
-            grip.moved |= (x - grip.at.0).abs() > CLICK;
-            if grip.moved {
-                let part = (grip.last - x) / self.surface.size.get().0.max(1.0);
-                grip.last = x;
-                player.with(|run, _| self.surface.pan(part, run));
+        if let Some(drag) = &mut self.drag {
+            drag.moved |= (x - drag.at.0).abs() > DRAG_THRESHOLD_PX;
+            if drag.moved {
+                let fraction = (drag.last_x - x) / self.surface.size.get().0.max(1.0);
+                drag.last_x = x;
+                player.with(|run, _| self.surface.pan(fraction, run));
             }
             return false;
         }
-        let found = player.with(|run, _| self.surface.nearest(run, x, y, REACH));
+        let found = player.with(|run, _| self.surface.nearest(run, x, y, HIT_RADIUS_PX));
         if self.surface.hover.replace(found) == found {
             return false;
         }
-        pointing::point(found.and_then(|number| {
-            let brief = |run: &Run| run.outline()?.briefs().get(number as usize).copied();
+        pointing::set_hovered(found.and_then(|number| {
+            let brief = |run: &Run| run.event_index()?.summaries().get(number as usize).copied();
             player
                 .with(|run, _| brief(run))
                 .as_ref()
-                .map(Pointed::event)
+                .map(HoverTarget::from_event)
         }));
         self.hovered = found.and_then(|number| {
             player.with(|run, _| Some((number, words::at_event(&run.event_at(number)?))))
@@ -312,18 +317,18 @@ impl Diagram {
     ///
     /// A click on an arrow also selects its message. On the first half of the arrow, it seeks to
     /// the send event.
-    fn release(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
-        let Some(grip) = self.grip.take().filter(|grip| !grip.moved) else {
+    fn on_pointer_up(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
+        let Some(drag) = self.drag.take().filter(|drag| !drag.moved) else {
             return false;
         };
         let player = &ctx.props().player;
-        let (x, y) = grip.at;
-        let reach = if event.pointer_type() == "touch" {
-            REACH_OF_FINGERS
+        let (x, y) = drag.at;
+        let radius = if event.pointer_type() == "touch" {
+            TOUCH_HIT_RADIUS_PX
         } else {
-            REACH
+            HIT_RADIUS_PX
         };
-        let found = player.with(|run, _| self.surface.nearest(run, x, y, reach));
+        let found = player.with(|run, _| self.surface.nearest(run, x, y, radius));
         let Some(number) = found else {
             let time = player.with(|run, _| self.surface.time_at(run, x));
             player.pause();
@@ -339,9 +344,10 @@ impl Diagram {
                 EventKind::Delivered { message, .. } | EventKind::Lost { message, .. },
                 Some(cause),
             ) => {
-                self.surface
-                    .message
-                    .set(Some((*message, (cause, receiver(*message, self.lanes.0)))));
+                self.surface.last_message.set(Some((
+                    *message,
+                    (cause, receiver_lane(*message, self.lanes.0)),
+                )));
                 let moment = if near_start { cause + 1 } else { number + 1 };
                 (moment, Some(Selection::Message(*message)))
             }
@@ -370,11 +376,11 @@ impl Diagram {
 /// Replays the run up to the playhead and returns it as a `ShiViz` log with vector clocks.
 fn shiviz_log(run: &Run) -> String {
     let actions = run.actions().to_vec();
-    let mut again = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
+    let mut replay = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
     let mut shiviz = ShiViz::new();
     let mut log = SHIVIZ_HEADER.to_owned();
-    while again.moment() < run.moment().min(MOST_LOGGED) && again.step_forward().is_some() {
-        log.push_str(&shiviz.observe(again.world()));
+    while replay.moment() < run.moment().min(MAX_SHIVIZ_EVENTS) && replay.step_forward().is_some() {
+        log.push_str(&shiviz.observe(replay.world()));
     }
     log
 }
@@ -382,15 +388,15 @@ fn shiviz_log(run: &Run) -> String {
 /// Prevents the default scrolling for wheel events that the diagram handles.
 ///
 /// This must happen in the listener, because Yew processes the message later.
-fn wheel(event: WheelEvent) -> Msg {
+fn wheel(event: WheelEvent) -> DiagramMsg {
     if event.ctrl_key() || event.delta_x().abs() > event.delta_y().abs() {
         event.prevent_default();
     }
-    Msg::Wheel(event)
+    DiagramMsg::Wheel(event)
 }
 
 /// Returns the lane of a message's receiver.
-fn receiver(id: MessageId, servers: usize) -> usize {
+fn receiver_lane(id: MessageId, servers: usize) -> usize {
     match id.to {
         raftworks_sim::Address::Server(server) => lane_of(server),
         raftworks_sim::Address::Client(client) => servers + client.0 as usize,

@@ -2,10 +2,10 @@
 //!
 //! Opening a dialog pauses playback.
 
-use raftworks_view::command::{Command, always};
+use raftworks_view::command::{UiCommand, global_commands};
 use raftworks_view::escape;
-use raftworks_view::link::{decode, from_start, in_room};
-use raftworks_view::page::{Change, Dialog, Room};
+use raftworks_view::link::{decode, from_start, with_tab};
+use raftworks_view::page::{Dialog, Tab, UiChange};
 use raftworks_view::t;
 use raftworks_view::words;
 use web_sys::{HtmlDialogElement, HtmlInputElement};
@@ -13,18 +13,18 @@ use yew::prelude::*;
 
 use super::contents::Contents;
 use super::editor::{Draft, Editor};
-use super::find::Find;
+use super::find::CommandPalette;
 use super::inspector;
-use super::traces::Traces;
-use super::tracing::{Source, Tracing, Wish};
+use super::traces::TraceDialog;
+use super::tracing::{TraceInput, TraceIo, TraceTask};
 use crate::browser;
 use crate::ui::icons::{Icon, icon};
-use crate::ui::{Ui, button, use_words};
+use crate::ui::{UiContext, button, use_language};
 
 /// Properties of [`Dialogs`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct DialogsProps {
-    pub(crate) ui: Ui,
+    pub(crate) ui: UiContext,
     /// The file that was last dropped on the page.
     pub(crate) dropped: Option<web_sys::File>,
 }
@@ -34,17 +34,19 @@ pub(crate) struct DialogsProps {
 pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let DialogsProps { ui, dropped } = props;
     let player = &ui.player;
-    use_words(player);
-    let place = use_node_ref();
+    use_language(player);
+    let dialog_ref = use_node_ref();
     let draft = use_state(Draft::default);
-    let tracing = use_memo(player.clone(), |player| Tracing::new(player.clone()));
-    let open = ui.run.reform(|dialog| Command::Page(Change::Open(dialog)));
-    let close = ui.run.reform(|()| Command::Page(Change::Close));
+    let tracing = use_memo(player.clone(), |player| TraceIo::new(player.clone()));
+    let open = ui
+        .run
+        .reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
+    let close = ui.run.reform(|()| UiCommand::Ui(UiChange::CloseDialog));
     {
         let tracing = (*tracing).clone();
         use_effect_with(dropped.clone(), move |dropped| {
             if let Some(file) = dropped {
-                tracing.wish(Wish::Read(Source::File(file.clone())));
+                tracing.queue(TraceTask::Read(TraceInput::File(file.clone())));
             }
         });
     }
@@ -52,16 +54,16 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
     let closing = use_mut_ref(|| false);
     {
-        let (place, player, closing) = (place.clone(), player.clone(), closing.clone());
+        let (dialog_ref, player, closing) = (dialog_ref.clone(), player.clone(), closing.clone());
         use_effect_with(shown, move |shown| {
-            let Some(dialog) = place.cast::<HtmlDialogElement>() else {
+            let Some(dialog) = dialog_ref.cast::<HtmlDialogElement>() else {
                 return;
             };
             if shown.is_some() && !dialog.open() {
                 player.pause();
                 if !browser::has_visible_focus() {
                     // The browser would restore the focus to this button when the dialog closes.
-                    browser::let_go_of_buttons();
+                    browser::blur_focused_button();
                 }
                 let _ = dialog.show_modal();
             } else if shown.is_none() && dialog.open() {
@@ -73,10 +75,10 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     // Route Escape through our own close command, so that the state is already updated if another
     // dialog is opened at once. Ignore `cancel` events that bubble from file inputs.
     let oncancel = {
-        let (place, close) = (place.clone(), close.clone());
+        let (dialog_ref, close) = (dialog_ref.clone(), close.clone());
         Callback::from(move |event: Event| {
             let from = event.target_dyn_into::<HtmlDialogElement>();
-            if from.is_some() && from == place.cast::<HtmlDialogElement>() {
+            if from.is_some() && from == dialog_ref.cast::<HtmlDialogElement>() {
                 event.prevent_default();
                 close.emit(());
             }
@@ -94,32 +96,35 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     };
     // A click on the backdrop closes the dialog.
     let onclick = {
-        let (place, close) = (place.clone(), close.clone());
+        let (dialog_ref, close) = (dialog_ref.clone(), close.clone());
         Callback::from(move |event: MouseEvent| {
-            let beside = event.target_dyn_into::<web_sys::Element>();
-            if beside.is_some() && beside == place.cast::<web_sys::Element>() {
+            let target = event.target_dyn_into::<web_sys::Element>();
+            if target.is_some() && target == dialog_ref.cast::<web_sys::Element>() {
                 close.emit(());
             }
         })
     };
     let title = shown.map_or("", title);
     let inside = match shown {
-        Some(Dialog::Find) => html! { <Find ..ui.clone() /> },
+        Some(Dialog::Palette) => html! { <CommandPalette ..ui.clone() /> },
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
         Some(Dialog::Edit) => {
             html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} tracing={(*tracing).clone()} {open} /> }
         }
-        Some(Dialog::Share) => html! { <Share ..ui.clone() /> },
+        Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
         Some(Dialog::Help) => help(),
         Some(Dialog::Traces) => {
-            html! { <Traces player={player.clone()} tracing={(*tracing).clone()} close={close.clone()} /> }
+            html! { <TraceDialog player={player.clone()} tracing={(*tracing).clone()} close={close.clone()} /> }
         }
         None => Html::default(),
     };
-    let class = classes!("dialog", (shown == Some(Dialog::Find)).then_some("is-find"));
+    let class = classes!(
+        "dialog",
+        (shown == Some(Dialog::Palette)).then_some("is-find")
+    );
     html! {
-        <dialog ref={place} {class} data-part="dialog" aria-label={title} {oncancel} {onclose} {onclick}>
-            if shown != Some(Dialog::Find) {
+        <dialog ref={dialog_ref} {class} data-part="dialog" aria-label={title} {oncancel} {onclose} {onclick}>
+            if shown != Some(Dialog::Palette) {
                 <div class="panel-title">
                     <h2>{ title }</h2>
                     <button type="button" data-action="close-dialog" aria-label={t!("page-close")} onclick={close.reform(|_: MouseEvent| ())}>{ icon(Icon::Cross) }</button>
@@ -132,7 +137,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
 
 fn title(dialog: Dialog) -> &'static str {
     match dialog {
-        Dialog::Find => t!("palette-title"),
+        Dialog::Palette => t!("palette-title"),
         Dialog::Contents => words::contents(),
         Dialog::Edit => t!("editor-title"),
         Dialog::Share => t!("page-share-moment"),
@@ -144,12 +149,12 @@ fn title(dialog: Dialog) -> &'static str {
 /// The share dialog: links and embed code for the current state. Copies the link on opening, if the
 /// browser allows it.
 #[component]
-fn Share(ui: &Ui) -> Html {
+fn ShareDialog(ui: &UiContext) -> Html {
     // Embeds have no tabs, so their snippets use the link without one.
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
-        Some((address, moment)) if ui.page.room.is_in(Room::Labs) => {
-            let moment = in_room(ui.page.room, ui.page.lab_query(), moment);
+        Some((address, moment)) if ui.page.tab.belongs_to(Tab::Labs) => {
+            let moment = with_tab(ui.page.tab, ui.page.lab_query(), moment);
             [address, "#", &moment].concat()
         }
         _ => (*bare).clone(),
@@ -159,14 +164,14 @@ fn Share(ui: &Ui) -> Html {
         let (link, copied) = (link.clone(), copied.clone());
         Callback::from(move |()| {
             let copied = copied.clone();
-            browser::copy(&link, move |worked| copied.set(Some(worked)));
+            browser::copy_to_clipboard(&link, move |worked| copied.set(Some(worked)));
         })
     };
     {
         let copy = copy.clone();
         use_effect_with((), move |()| copy.emit(()));
     }
-    let said = match *copied {
+    let status = match *copied {
         Some(true) => t!("page-copied"),
         Some(false) => t!("page-copy-this"),
         None => "",
@@ -177,7 +182,7 @@ fn Share(ui: &Ui) -> Html {
         }
     });
     let (page, moment) = bare.split_once('#').unwrap_or((&bare, ""));
-    let from_start = decode(moment).map(|link| from_start(ui.page.room, link));
+    let from_start = decode(moment).map(|link| from_start(ui.page.tab, link));
     let from_start = [page, "#", &from_start.unwrap_or_default()].concat();
     let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
     let (folder, moment) = (escape::html(folder), escape::html(moment));
@@ -193,7 +198,7 @@ fn Share(ui: &Ui) -> Html {
     };
     html! {
         <div class="share-form">
-            <p aria-live="polite" data-part="copied">{ said }</p>
+            <p aria-live="polite" data-part="copied">{ status }</p>
             { snippet(t!("page-link"), "link", (*link).clone()) }
             <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
             { snippet(t!("page-link-from-start"), "link-from-start", from_start) }
@@ -205,14 +210,14 @@ fn Share(ui: &Ui) -> Html {
 
 /// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
 fn help() -> Html {
-    let offers = always();
-    let keys = offers.iter().filter(|offer| !offer.key.is_empty());
+    let commands = global_commands();
+    let keys = commands.iter().filter(|offer| !offer.shortcut.is_empty());
     html! {
         <div class="help">
             <h3>{ t!("help-keys-title") }</h3>
             <dl class="keys">
                 { for keys.map(|offer| html! {
-                    <div key={offer.key}><dt><kbd>{ offer.key }</kbd></dt><dd>{ &offer.name }</dd></div>
+                    <div key={offer.shortcut}><dt><kbd>{ offer.shortcut }</kbd></dt><dd>{ &offer.name }</dd></div>
                 }) }
             </dl>
             { inspector::legend() }

@@ -13,18 +13,20 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::tracing::{Tracing, Wish};
+use super::tracing::{TraceIo, TraceTask};
 use crate::browser;
 use crate::player::Player;
 use crate::ui::{button, button_if};
-use raftworks_view::editor::{EditorView, editor, offered, place_of, rest_of};
+use raftworks_view::editor::{
+    EditorView, completion_suffix, completions, editor, error_range_utf16,
+};
 use raftworks_view::page::Dialog;
 use raftworks_view::t;
-use raftworks_view::trial::{Tried, trial};
+use raftworks_view::trial::{SeedCheckResult, check_with_seeds};
 use raftworks_view::words;
 
 /// Maximum number of errors listed.
-const MAX_LISTED: usize = 6;
+const MAX_LISTED_ERRORS: usize = 6;
 /// Idle time after typing before errors are announced to screen readers, in milliseconds.
 const ANNOUNCE_AFTER_MS: u32 = 900;
 
@@ -39,26 +41,28 @@ const STORAGE_KEYS: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
 
 impl Default for Draft {
     fn default() -> Draft {
-        let [began, text] = STORAGE_KEYS.map(browser::load);
-        Draft(Rc::new(RefCell::new(began.zip(text))))
+        let [original, text] = STORAGE_KEYS.map(browser::load);
+        Draft(Rc::new(RefCell::new(original.zip(text))))
     }
 }
 
 impl Draft {
-    fn of(&self, scenario: &str) -> Option<String> {
-        let kept = self.0.borrow();
-        let kept = kept.as_ref().filter(|(began, _)| began == scenario);
-        kept.map(|(_, text)| text.clone())
+    fn edits_for(&self, scenario: &str) -> Option<String> {
+        let saved_edits = self.0.borrow();
+        let saved_edits = saved_edits
+            .as_ref()
+            .filter(|(original, _)| original == scenario);
+        saved_edits.map(|(_, text)| text.clone())
     }
 
-    fn keep(&self, began: String, text: String) {
-        browser::store(STORAGE_KEYS[0], &began);
+    fn save(&self, original: String, text: String) {
+        browser::store(STORAGE_KEYS[0], &original);
         browser::store(STORAGE_KEYS[1], &text);
-        *self.0.borrow_mut() = Some((began, text));
+        *self.0.borrow_mut() = Some((original, text));
     }
 
-    fn forget(&self) {
-        STORAGE_KEYS.into_iter().for_each(browser::forget);
+    fn clear(&self) {
+        STORAGE_KEYS.into_iter().for_each(browser::remove);
         self.0.take();
     }
 }
@@ -72,23 +76,23 @@ pub(crate) struct EditorProps {
     /// Edits from an earlier opening of the dialog.
     pub draft: Draft,
     /// Handle for importing and exporting traces.
-    pub tracing: Tracing,
+    pub tracing: TraceIo,
     /// Opens another dialog.
     pub open: Callback<Dialog>,
 }
 
 /// Handle to the text area and the editor state derived from it.
 #[derive(Clone, PartialEq)]
-struct Field {
+struct EditorState {
     area: NodeRef,
     /// Text and cursor position as of the last sync.
-    typed: UseStateHandle<(Rc<str>, u32)>,
+    contents: UseStateHandle<(Rc<str>, u32)>,
     /// Results of the last trial run of the text.
-    tried: UseStateHandle<Vec<Tried>>,
-    refused: UseStateHandle<Option<String>>,
+    trial_results: UseStateHandle<Vec<SeedCheckResult>>,
+    error_message: UseStateHandle<Option<String>>,
 }
 
-impl Field {
+impl EditorState {
     fn area(&self) -> Option<HtmlTextAreaElement> {
         self.area.cast::<HtmlTextAreaElement>()
     }
@@ -98,15 +102,15 @@ impl Field {
     }
 
     /// Copies the text and cursor position from the DOM into the component state.
-    fn look(&self) {
+    fn sync(&self) {
         if let Some(area) = self.area() {
             let cursor = area.selection_end().ok().flatten().unwrap_or(0);
             let text = area.value();
-            if *text != *self.typed.0 {
-                self.refused.set(None);
-                self.tried.set(Vec::new());
+            if *text != *self.contents.0 {
+                self.error_message.set(None);
+                self.trial_results.set(Vec::new());
             }
-            self.typed.set((text.into(), cursor));
+            self.contents.set((text.into(), cursor));
         }
     }
 
@@ -119,7 +123,7 @@ impl Field {
             if !browser::insert_text(text) {
                 let _ = area.set_range_text(text);
             }
-            self.look();
+            self.sync();
         }
     }
 
@@ -127,19 +131,19 @@ impl Field {
         self.replace(0, u32::MAX, text);
     }
 
-    fn show(&self, error: &ParseError) {
+    fn select_error(&self, error: &ParseError) {
         if let Some(area) = self.area() {
-            let (from, to) = place_of(&area.value(), error);
+            let (from, to) = error_range_utf16(&area.value(), error);
             let _ = area.focus();
             let _ = area.set_selection_range(from, to);
-            self.look();
+            self.sync();
         }
     }
 
     /// Inserts the remainder of the completion `word` at the cursor.
     fn complete(&self, word: &str) {
-        let (text, cursor) = &*self.typed;
-        let rest = rest_of(&offered(text, *cursor), word);
+        let (text, cursor) = &*self.contents;
+        let rest = completion_suffix(&completions(text, *cursor), word);
         self.replace(*cursor, *cursor, &rest);
     }
 }
@@ -147,54 +151,54 @@ impl Field {
 /// The scenario editor component.
 #[component]
 pub(crate) fn Editor(props: &EditorProps) -> Html {
-    let field = Field {
+    let field = EditorState {
         area: use_node_ref(),
-        typed: use_state_eq(|| (Rc::from(""), 0)),
-        tried: use_state_eq(Vec::new),
-        refused: use_state_eq(|| None),
+        contents: use_state_eq(|| (Rc::from(""), 0)),
+        trial_results: use_state_eq(Vec::new),
+        error_message: use_state_eq(|| None),
     };
     {
         let (field, props) = (field.clone(), (props.player.clone(), props.draft.clone()));
         use_effect_with((), move |()| {
             let (player, draft) = props;
             let shown = player.scenario_text();
-            let kept = draft.of(&shown);
+            let saved_edits = draft.edits_for(&shown);
             if let Some(area) = field.area() {
-                area.set_value(&kept.unwrap_or(shown));
+                area.set_value(&saved_edits.unwrap_or(shown));
                 let _ = area.set_selection_range(0, 0);
-                field.look();
+                field.sync();
             }
         });
     }
-    let view = use_memo(Rc::clone(&field.typed.0), |text| editor(text));
-    let said = use_announcement(&view);
+    let view = use_memo(Rc::clone(&field.contents.0), |text| editor(text));
+    let announcement = use_announcement(&view);
     let run = {
         let (field, player) = (field.clone(), props.player.clone());
         let (close, draft) = (props.close.clone(), props.draft.clone());
         Callback::from(move |()| match player.open_text(&field.text()) {
             Ok(()) => {
-                draft.forget();
+                draft.clear();
                 player.set_playing(!browser::prefers_reduced_motion());
                 close.emit(());
             }
             Err(error) => {
-                field.show(&error);
-                field.refused.set(Some(words::mistake(&error)));
+                field.select_error(&error);
+                field.error_message.set(Some(words::mistake(&error)));
             }
         })
     };
     let oninput = {
         let (field, player, draft) = (field.clone(), props.player.clone(), props.draft.clone());
         Callback::from(move |_: InputEvent| {
-            field.look();
-            draft.keep(player.scenario_text(), field.text());
+            field.sync();
+            draft.save(player.scenario_text(), field.text());
         })
     };
     let look = {
         let field = field.clone();
-        Callback::from(move |()| field.look())
+        Callback::from(move |()| field.sync())
     };
-    let onkeydown = use_keys(&field, &run);
+    let onkeydown = use_editor_keys(&field, &run);
     html! {
         <div class="editor">
             <p class="quiet">{ t!("editor-hint") }{ " " }
@@ -203,58 +207,58 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 }) }</p>
             <div class="editor-box">
                 <div class="editor-sheet">
-                    <pre class="editor-numbers" aria-hidden="true">{ for pieces(&view.numbers) }</pre>
-                    <pre class="editor-marks" aria-hidden="true">{ for pieces(&view.pieces) }</pre>
+                    <pre class="editor-numbers" aria-hidden="true">{ for pieces(&view.line_numbers) }</pre>
+                    <pre class="editor-marks" aria-hidden="true">{ for pieces(&view.segments) }</pre>
                     <textarea ref={field.area.clone()} data-part="scenario-text" spellcheck="false" autocomplete="off"
-                        autofocus={!browser::is_touched()} autocapitalize="off" wrap="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
+                        autofocus={!browser::has_coarse_pointer()} autocapitalize="off" wrap="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
                         {oninput} {onkeydown} onkeyup={look.reform(|_: KeyboardEvent| ())} onclick={look.reform(|_: MouseEvent| ())} />
                 </div>
             </div>
-            { offers(&field) }
-            <p id="editor-said" class="hidden" role="status" data-part="editor-said">{ said }</p>
+            { render_completions(&field) }
+            <p id="editor-said" class="hidden" role="status" data-part="editor-said">{ announcement }</p>
             { errors(&field, &view) }
             <div class="error-place" role="alert">
-                if let Some(refused) = &*field.refused {
+                if let Some(refused) = &*field.error_message {
                     <p class="notice" data-part="scenario-error">{ refused }</p>
                 }
             </div>
             { actions(&field, &view, run) }
             <ul class="editor-tried" aria-live="polite" data-part="tried">
-                { for field.tried.iter().enumerate().map(|(place, tried)| html! {
-                    <li key={place} class={if tried.good { "holds" } else { "fails" }}>
-                        { if tried.good { "\u{2713} " } else { "\u{2717} " } }{ &tried.text }
+                { for field.trial_results.iter().enumerate().map(|(index, tried)| html! {
+                    <li key={index} class={if tried.passed { "holds" } else { "fails" }}>
+                        { if tried.passed { "\u{2713} " } else { "\u{2717} " } }{ &tried.text }
                     </li>
                 }) }
             </ul>
-            { what_was_done(&field, props) }
+            { export_buttons(&field, props) }
         </div>
     }
 }
 
 fn pieces(pieces: &[(String, bool)]) -> impl Iterator<Item = Html> {
-    pieces.iter().enumerate().map(|(place, (text, wrong))| {
+    pieces.iter().enumerate().map(|(index, (text, wrong))| {
         let class = wrong.then_some("wrong");
-        html! { <span key={place} {class}>{ text }</span> }
+        html! { <span key={index} {class}>{ text }</span> }
     })
 }
 
 /// Returns the error summary for screen readers, updated once the user stops typing.
 #[hook]
 fn use_announcement(view: &Rc<EditorView>) -> String {
-    let said = use_state_eq(String::new);
-    let told = said.setter();
+    let announcement = use_state_eq(String::new);
+    let setter = announcement.setter();
     use_effect_with(Rc::clone(view), move |view| {
         let text = words::errors(&view.errors);
-        let wait = browser::Timeout::new(ANNOUNCE_AFTER_MS, move || told.set(text));
+        let wait = browser::Timeout::new(ANNOUNCE_AFTER_MS, move || setter.set(text));
         move || drop(wait)
     });
-    (*said).clone()
+    (*announcement).clone()
 }
 
 /// Returns the key handler: Ctrl+Enter runs and Ctrl+Space completes. Tab keeps its default
 /// behaviour.
 #[hook]
-fn use_keys(field: &Field, run: &Callback<()>) -> Callback<KeyboardEvent> {
+fn use_editor_keys(field: &EditorState, run: &Callback<()>) -> Callback<KeyboardEvent> {
     let (field, run) = (field.clone(), run.clone());
     Callback::from(move |event: KeyboardEvent| {
         if !event.ctrl_key() && !event.meta_key() {
@@ -263,9 +267,9 @@ fn use_keys(field: &Field, run: &Callback<()>) -> Callback<KeyboardEvent> {
         match event.key().as_str() {
             "Enter" => run.emit(()),
             " " => {
-                field.look();
-                let (text, cursor) = &*field.typed;
-                let first = offered(text, *cursor).words.into_iter().next();
+                field.sync();
+                let (text, cursor) = &*field.contents;
+                let first = completions(text, *cursor).words.into_iter().next();
                 if let Some(word) = first {
                     field.complete(&word);
                 }
@@ -277,9 +281,9 @@ fn use_keys(field: &Field, run: &Callback<()>) -> Callback<KeyboardEvent> {
 }
 
 /// Renders the completions for the cursor position.
-fn offers(field: &Field) -> Html {
-    let (text, cursor) = &*field.typed;
-    let offered = offered(text, *cursor);
+fn render_completions(field: &EditorState) -> Html {
+    let (text, cursor) = &*field.contents;
+    let offered = completions(text, *cursor);
     html! {
         <div class="offers" role="group" aria-label={t!("editor-may-follow")} data-part="offers">
             if offered.words.is_empty() {
@@ -296,39 +300,39 @@ fn offers(field: &Field) -> Html {
 }
 
 /// Renders the error list. Clicking an error selects its span in the text.
-fn errors(field: &Field, view: &EditorView) -> Html {
+fn errors(field: &EditorState, view: &EditorView) -> Html {
     let count = view.errors.len();
     html! {
         <ul class="editor-errors" data-part="editor-errors">
             if count == 0 {
                 <li class="holds">{ "\u{2713} " }{ t!("editor-no-errors") }</li>
             }
-            { for view.errors.iter().take(MAX_LISTED).map(|error| {
+            { for view.errors.iter().take(MAX_LISTED_ERRORS).map(|error| {
                 let field = field.clone();
                 let wrong = error.clone();
-                let onclick = Callback::from(move |_: MouseEvent| field.show(&wrong));
+                let onclick = Callback::from(move |_: MouseEvent| field.select_error(&wrong));
                 html! { <li key={error.line}><button type="button" class="bare" {onclick}>{ words::mistake(error) }</button></li> }
             }) }
-            if count > MAX_LISTED {
-                <li class="quiet">{ words::more_errors(count - MAX_LISTED) }</li>
+            if count > MAX_LISTED_ERRORS {
+                <li class="quiet">{ words::more_errors(count - MAX_LISTED_ERRORS) }</li>
             }
         </ul>
     }
 }
 
-fn actions(field: &Field, view: &EditorView, run: Callback<()>) -> Html {
+fn actions(field: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
     let tidy = {
         let field = field.clone();
         Callback::from(move |()| match format(&field.text()) {
             Ok(tidy) => field.replace_all(&tidy),
-            Err(error) => field.show(&error),
+            Err(error) => field.select_error(&error),
         })
     };
     let attempt = {
         let field = field.clone();
         Callback::from(move |()| match Scenario::parse(&field.text()) {
-            Ok(scenario) => field.tried.set(trial(scenario)),
-            Err(error) => field.show(&error),
+            Ok(scenario) => field.trial_results.set(check_with_seeds(scenario)),
+            Err(error) => field.select_error(&error),
         })
     };
     let save = {
@@ -344,13 +348,13 @@ fn actions(field: &Field, view: &EditorView, run: Callback<()>) -> Html {
             { button_if(view.errors.is_empty(), t!("editor-attempt"), "try-text", t!("editor-attempt-title"), attempt) }
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
-                <input type="file" class="hidden" accept=".raft,text/plain" onchange={load(field)} /></label>
+                <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(field)} /></label>
         </div>
     }
 }
 
 /// Renders buttons that export the current run as a scenario, a Rust test or a trace.
-fn what_was_done(field: &Field, props: &EditorProps) -> Html {
+fn export_buttons(field: &EditorState, props: &EditorProps) -> Html {
     let player = &props.player;
     let as_text = {
         let (field, player) = (field.clone(), player.clone());
@@ -370,7 +374,7 @@ fn what_was_done(field: &Field, props: &EditorProps) -> Html {
     let as_trace = {
         let (tracing, open) = (props.tracing.clone(), open_trace.clone());
         Callback::from(move |()| {
-            tracing.wish(Wish::Save);
+            tracing.queue(TraceTask::Save);
             open.emit(());
         })
     };
@@ -386,7 +390,7 @@ fn what_was_done(field: &Field, props: &EditorProps) -> Html {
 }
 
 /// Returns a handler that loads the selected file into the editor.
-fn load(field: &Field) -> Callback<Event> {
+fn on_file_selected(field: &EditorState) -> Callback<Event> {
     let field = field.clone();
     Callback::from(move |event: Event| {
         let input = event.target_dyn_into::<HtmlInputElement>();
@@ -398,7 +402,7 @@ fn load(field: &Field) -> Callback<Event> {
         wasm_bindgen_futures::spawn_local(async move {
             match read_file(&file).await {
                 Ok(text) => field.replace_all(&text),
-                Err(message) => field.refused.set(Some(message)),
+                Err(message) => field.error_message.set(Some(message)),
             }
         });
     })
@@ -406,9 +410,9 @@ fn load(field: &Field) -> Callback<Event> {
 
 /// Reads a scenario file. Returns an error message if it is too large or unreadable.
 async fn read_file(file: &web_sys::File) -> Result<String, String> {
-    let (bytes, most) = (file.size() as u64, MAX_TEXT_BYTES as u64);
-    if bytes > most {
-        return Err(words::file_too_large(bytes, most));
+    let (bytes, max_bytes) = (file.size() as u64, MAX_TEXT_BYTES as u64);
+    if bytes > max_bytes {
+        return Err(words::file_too_large(bytes, max_bytes));
     }
     let text = wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text());
     let text = text.await.ok().and_then(|text| text.as_string());

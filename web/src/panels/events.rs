@@ -9,22 +9,22 @@ use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::next::SelectingProps;
-use super::rows::{List, use_list, use_settled};
+use super::next::SelectablePanelProps;
+use super::rows::{ListHandle, use_list, use_scroll_sync};
 use crate::browser;
-use crate::player::{Pace, Player, SearchView};
-use crate::ui::{button, button_if, use_view};
+use crate::player::{Player, SearchStatus, UpdateRate};
+use crate::ui::{button, button_if, use_view_model};
 use raftworks_view::Selection;
-use raftworks_view::events::{EventRow, EventsView, Sentences, events};
+use raftworks_view::events::{CaptionCache, EventRow, EventsView, events};
 use raftworks_view::query::{
-    KEYS, Key, QueryError, classes, complete, decisions, reasons, value_of, with_value,
+    FILTER_KEYS, FilterKey, QueryError, classes, complete, decisions, reasons, value_of, with_value,
 };
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// Row height in CSS pixels, which must match the style sheet. It fits two lines and a touch
 /// target.
-pub(crate) const ROW: f64 = 44.0;
+pub(crate) const EVENT_ROW_PX: f64 = 44.0;
 
 /// Properties of panels that only need the player.
 #[derive(Properties, PartialEq)]
@@ -34,18 +34,18 @@ pub(crate) struct PanelProps {
 
 /// The event list panel.
 #[component]
-pub(crate) fn Events(props: &SelectingProps) -> Html {
+pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
     let player = &props.player;
     use_effect_with(player.clone(), |player| {
-        player.show_search(true);
+        player.set_search_visible(true);
         let player = player.clone();
-        move || player.show_search(false)
+        move || player.set_search_visible(false)
     });
-    let list = use_list(ROW);
-    let sentences = use_memo((), |()| RefCell::new(Sentences::default()));
+    let list = use_list(EVENT_ROW_PX);
+    let sentences = use_memo((), |()| RefCell::new(CaptionCache::default()));
     let row_px = list.rows(0).row_px;
     let key = (player.clone(), sentences, (*list.first, list.count, row_px));
-    let view = use_view(player, Pace::Calm, key, |key, run, _| {
+    let view = use_view_model(player, UpdateRate::Throttled, key, |key, run, _| {
         let (player, sentences, window) = key;
         let generation = player.generation();
         player.with_matches(|matches| {
@@ -58,7 +58,7 @@ pub(crate) fn Events(props: &SelectingProps) -> Html {
             )
         })
     });
-    use_settled(&list, view.total, view.first);
+    use_scroll_sync(&list, view.total, view.first);
     let cursor = use_state_eq(|| None::<u64>);
     let go = {
         let (player, select) = (player.clone(), props.select.clone());
@@ -71,15 +71,15 @@ pub(crate) fn Events(props: &SelectingProps) -> Html {
             }
         })
     };
-    let onkeydown = keys(&go, &list, &view, &cursor);
+    let onkeydown = list_key_handler(&go, &list, &view, &cursor);
     let chosen = cursor.or(view.current);
     let id = chosen.map(|row| format!("event-row-{row}"));
     html! {
         <section class="panel events" data-part="events" aria-label={t!("panel-events")}>
-            <Line player={player.clone()} />
-            <div class="rows" ref={list.place.clone()} role="listbox" tabindex="0" aria-label={t!("panel-events")}
+            <SearchBar player={player.clone()} />
+            <div class="rows" ref={list.container.clone()} role="listbox" tabindex="0" aria-label={t!("panel-events")}
                 aria-activedescendant={id} onscroll={list.onscroll(view.total)} {onkeydown}>
-                { list.scrolled(view.rows.iter().map(|row| draw(&go, row, *cursor)).collect()) }
+                { list.wrap_rows(view.rows.iter().map(|row| event_row(&go, row, *cursor)).collect()) }
             </div>
             <div class="panel-foot">
                 <span class="quiet">{ t!("panel-events-hint") }</span>
@@ -93,20 +93,20 @@ pub(crate) fn Events(props: &SelectingProps) -> Html {
 }
 
 /// Callback that seeks to an event and selects the place where it happened.
-type Go = Callback<(u64, Selection)>;
+type SeekCallback = Callback<(u64, Selection)>;
 
-fn draw(go: &Go, row: &EventRow, cursor: Option<u64>) -> Html {
+fn event_row(go: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
     let to = (row.number, row.selection);
     let onclick = go.reform(move |_: MouseEvent| to);
     let class = classes!(
         "event-row",
-        row.now.then_some("now"),
-        row.later.then_some("later"),
+        row.is_current.then_some("now"),
+        row.is_future.then_some("later"),
         (cursor == Some(row.row)).then_some("cursor"),
     );
     html! {
-        <div key={row.number} id={format!("event-row-{}", row.row)} {class} role="option" aria-selected={row.now.to_string()}
-            data-event={row.number.to_string()} data-of={row.of.to_string()} {onclick}>
+        <div key={row.number} id={format!("event-row-{}", row.row)} {class} role="option" aria-selected={row.is_current.to_string()}
+            data-event={row.number.to_string()} data-of={row.hover_target.to_string()} {onclick}>
             <span class="event-number">{ row.number }</span>
             <span class="event-time">{ &row.time }</span>
             <span class="event-class" lang="en">{ row.class }</span>
@@ -118,9 +118,9 @@ fn draw(go: &Go, row: &EventRow, cursor: Option<u64>) -> Html {
 
 /// Returns the list's key handler: Up, Down, Page Up, Page Down, Home and End move the cursor, and
 /// Enter seeks.
-fn keys(
-    go: &Go,
-    list: &List,
+fn list_key_handler(
+    go: &SeekCallback,
+    list: &ListHandle,
     view: &Rc<EventsView>,
     cursor: &UseStateHandle<Option<u64>>,
 ) -> Callback<KeyboardEvent> {
@@ -129,7 +129,7 @@ fn keys(
     Callback::from(move |event: KeyboardEvent| {
         let at = cursor.or(view.current).unwrap_or(view.first);
         let last = view.total.saturating_sub(1);
-        let page = rows.count.saturating_sub(2).max(1);
+        let page = rows.visible.saturating_sub(2).max(1);
         let next = match event.key().as_str() {
             "ArrowDown" => (at + 1).min(last),
             "ArrowUp" => at.saturating_sub(1),
@@ -157,11 +157,14 @@ fn keys(
 
 /// The search bar: query field, completions, filter form, examples and progress.
 #[component]
-fn Line(props: &PanelProps) -> Html {
+fn SearchBar(props: &PanelProps) -> Html {
     let player = &props.player;
-    let view = use_view(player, Pace::Calm, player.clone(), |player, _, _| {
-        player.search()
-    });
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, _, _| player.search_status(),
+    );
     let focused = use_state_eq(|| false);
     let field = use_node_ref();
     // Index of the completion highlighted with the arrow keys.
@@ -181,8 +184,8 @@ fn Line(props: &PanelProps) -> Html {
             }
         })
     };
-    let lines = offered(&view);
-    let onkeydown = write_by_keys(player, &write, &chosen, lines.clone());
+    let lines = completed_queries(&view);
+    let onkeydown = query_key_handler(player, &write, &chosen, lines.clone());
     let watch = |on: bool| {
         let focused = focused.setter();
         Callback::from(move |_: FocusEvent| focused.set(on))
@@ -196,11 +199,11 @@ fn Line(props: &PanelProps) -> Html {
             <div class="search-row">
                 <input ref={field.clone()} type="text" data-part="search" aria-label={t!("panel-search")} placeholder={t!("panel-search-hint")}
                     aria-invalid={view.error.is_some().to_string()} aria-describedby="search-status" role="combobox" aria-expanded={(*focused && !lines.is_empty()).to_string()} aria-controls="search-offers"
-                    aria-activedescendant={chosen.map(|place| format!("offer-{place}"))}
-                    autocomplete="off" autocapitalize="off" spellcheck="false" value={view.line.to_string()}
+                    aria-activedescendant={chosen.map(|index| format!("offer-{index}"))}
+                    autocomplete="off" autocapitalize="off" spellcheck="false" value={view.query.to_string()}
                     {oninput} {onkeydown} onfocus={watch(true)} onblur={watch(false)} />
-                { form(&view, &write, player) }
-                { searches(&write) }
+                { filter_form(&view, &write, player) }
+                { example_menu(&write) }
                 <div class="joined">
                     { button_if(view.active, "‹", "match-previous", t!("panel-previous-match"), act(Player::previous_match)) }
                     { button_if(view.active, "›", "match-next", t!("panel-next-match"), act(Player::next_match)) }
@@ -208,13 +211,13 @@ fn Line(props: &PanelProps) -> Html {
             </div>
             <div class="search-status" id="search-status">
                 if *focused && !lines.is_empty() {
-                    { offers(lines, &write, *chosen) }
+                    { completion_list(lines, &write, *chosen) }
                 } else {
                     <span role="status">{ status(&view) }</span>
                 }
-                { stop_or_go_on(&view, player) }
+                { stop_or_resume_button(&view, player) }
             </div>
-            <p class="quiet" role="status" data-part="nothing-found">{ if is_in_vain(&view) { t!("panel-nothing-found") } else { "" } }</p>
+            <p class="quiet" role="status" data-part="nothing-found">{ if found_nothing(&view) { t!("panel-nothing-found") } else { "" } }</p>
         </div>
     }
 }
@@ -223,7 +226,7 @@ fn Line(props: &PanelProps) -> Html {
 ///
 /// Up and Down highlight a completion and Enter accepts it. Without one, Enter seeks to the next
 /// match. Shift+Enter seeks to the previous match.
-fn write_by_keys(
+fn query_key_handler(
     player: &Player,
     write: &Callback<String>,
     chosen: &UseStateHandle<Option<usize>>,
@@ -232,12 +235,12 @@ fn write_by_keys(
     let (player, write, chosen) = (player.clone(), write.clone(), chosen.clone());
     Callback::from(move |event: KeyboardEvent| {
         let last = lines.len().saturating_sub(1);
-        let line = chosen.and_then(|place| lines.get(place));
+        let line = chosen.and_then(|index| lines.get(index));
         match (event.key().as_str(), event.shift_key()) {
             ("ArrowDown", _) => {
-                chosen.set(Some(chosen.map_or(0, |place| (place + 1).min(last))));
+                chosen.set(Some(chosen.map_or(0, |index| (index + 1).min(last))));
             }
-            ("ArrowUp", _) => chosen.set(chosen.and_then(|place| place.checked_sub(1))),
+            ("ArrowUp", _) => chosen.set(chosen.and_then(|index| index.checked_sub(1))),
             ("Enter", false) => match line {
                 Some((_, line)) => write.emit(line.clone()),
                 None => player.next_match(),
@@ -250,12 +253,12 @@ fn write_by_keys(
 }
 
 /// Renders the button that stops or resumes an unfinished search.
-fn stop_or_go_on(view: &SearchView, player: &Player) -> Html {
+fn stop_or_resume_button(view: &SearchStatus, player: &Player) -> Html {
     if !view.active || view.percent >= 100 {
         return Html::default();
     }
     let player = player.clone();
-    if view.goes_on {
+    if view.is_running {
         let stop = Callback::from(move |()| player.stop_search());
         button(
             t!("panel-stop"),
@@ -264,26 +267,26 @@ fn stop_or_go_on(view: &SearchView, player: &Player) -> Html {
             stop,
         )
     } else {
-        let go_on = Callback::from(move |()| player.resume_search());
+        let resume = Callback::from(move |()| player.resume_search());
         button(
             t!("panel-continue"),
             "search-go-on",
             t!("panel-stop-title"),
-            go_on,
+            resume,
         )
     }
 }
 
 /// Returns whether the search finished without a match. 99% counts as finished, because the newest
 /// events are scanned slightly later.
-fn is_in_vain(view: &SearchView) -> bool {
-    view.active && view.error.is_none() && view.found == 0 && view.percent >= 99
+fn found_nothing(view: &SearchStatus) -> bool {
+    view.active && view.error.is_none() && view.match_count == 0 && view.percent >= 99
 }
 
-fn status(view: &SearchView) -> String {
+fn status(view: &SearchStatus) -> String {
     match &view.error {
         Some(error) => words::query_error(error),
-        None if view.active => words::found_events(view.found, view.percent),
+        None if view.active => words::found_events(view.match_count, view.percent),
         None => t!("panel-all-events").to_owned(),
     }
 }
@@ -291,10 +294,10 @@ fn status(view: &SearchView) -> String {
 /// Returns each completion of the last word, paired with the resulting query.
 ///
 /// Returns none while a search is running, or if the query has an error before that word.
-fn offered(view: &SearchView) -> Vec<(String, String)> {
-    let (before, offers) = complete(&view.line);
+fn completed_queries(view: &SearchStatus) -> Vec<(String, String)> {
+    let (before, completion_list) = complete(&view.query);
     let earlier = |error: &QueryError| error.from < before.chars().count();
-    if view.goes_on || view.error.as_ref().is_some_and(earlier) {
+    if view.is_running || view.error.as_ref().is_some_and(earlier) {
         return Vec::new();
     }
     let offer = |offer: String| {
@@ -302,20 +305,24 @@ fn offered(view: &SearchView) -> Vec<(String, String)> {
         let line = format!("{before}{offer}{space}");
         (offer, line)
     };
-    offers.into_iter().map(offer).collect()
+    completion_list.into_iter().map(offer).collect()
 }
 
 /// Renders the completions. They react to `mousedown`, which fires before the field loses the
 /// focus.
-fn offers(lines: Vec<(String, String)>, write: &Callback<String>, chosen: Option<usize>) -> Html {
-    let offer = |(place, (offer, line)): (usize, (String, String))| {
+fn completion_list(
+    lines: Vec<(String, String)>,
+    write: &Callback<String>,
+    chosen: Option<usize>,
+) -> Html {
+    let offer = |(index, (offer, line)): (usize, (String, String))| {
         let write = write.clone();
         let onmousedown = Callback::from(move |event: MouseEvent| {
             event.prevent_default();
             write.emit(line.clone());
         });
         html! {
-            <span key={offer.clone()} id={format!("offer-{place}")} class="offer" role="option" aria-selected={(chosen == Some(place)).to_string()}
+            <span key={offer.clone()} id={format!("offer-{index}")} class="offer" role="option" aria-selected={(chosen == Some(index)).to_string()}
                 data-offer={offer.clone()} {onmousedown}>{ offer }</span>
         }
     };
@@ -327,7 +334,7 @@ fn offers(lines: Vec<(String, String)>, write: &Callback<String>, chosen: Option
 }
 
 /// Renders the menu of example queries.
-fn searches(write: &Callback<String>) -> Html {
+fn example_menu(write: &Callback<String>) -> Html {
     html! {
         <details class="menu">
             <summary class="button" data-action="searches" title={t!("panel-examples-title")}>{ t!("panel-examples") }</summary>
@@ -345,40 +352,42 @@ fn searches(write: &Callback<String>) -> Html {
 }
 
 /// Renders a form that builds the query, with one field per filter key.
-fn form(view: &SearchView, write: &Callback<String>, player: &Player) -> Html {
+fn filter_form(view: &SearchStatus, write: &Callback<String>, player: &Player) -> Html {
     let (servers, clients) = player.with(|run, _| {
         (
             run.world().hosts().len() as u64,
             run.world().clients().len() as u64,
         )
     });
-    let field = |(name, key): (&'static str, Key)| {
-        let value = value_of(&view.line, name).to_owned();
+    let field = |(name, key): (&'static str, FilterKey)| {
+        let value = value_of(&view.query, name).to_owned();
         let values: Vec<String> = match key {
-            Key::Kind => classes().chain(decisions()).map(str::to_owned).collect(),
-            Key::Reason => reasons(false).into_iter().map(str::to_owned).collect(),
-            Key::Refusal => reasons(true).into_iter().map(str::to_owned).collect(),
-            Key::Server | Key::Partner => (1..=servers).map(|id| id.to_string()).collect(),
-            Key::Client => (0..clients).map(|id| id.to_string()).collect(),
-            Key::Term | Key::Index => Vec::new(),
+            FilterKey::Kind => classes().chain(decisions()).map(str::to_owned).collect(),
+            FilterKey::Reason => reasons(false).into_iter().map(str::to_owned).collect(),
+            FilterKey::Refusal => reasons(true).into_iter().map(str::to_owned).collect(),
+            FilterKey::Server | FilterKey::Partner => {
+                (1..=servers).map(|id| id.to_string()).collect()
+            }
+            FilterKey::Client => (0..clients).map(|id| id.to_string()).collect(),
+            FilterKey::Term | FilterKey::Index => Vec::new(),
         };
         let set = {
-            let (write, line) = (write.clone(), Rc::clone(&view.line));
+            let (write, line) = (write.clone(), Rc::clone(&view.query));
             move |value: &str| write.emit(with_value(&line, name, value))
         };
         html! {
-            <label key={name}><span>{ words::query_key(key) }</span>{ control(name, &value, values, set) }</label>
+            <label key={name}><span>{ words::query_key(key) }</span>{ filter_input(name, &value, values, set) }</label>
         }
     };
     html! {
         <details class="menu">
             <summary class="button" data-action="search-form" title={t!("panel-filter-title")}>{ t!("panel-filter") }</summary>
-            <div class="menu-body search-form">{ for KEYS.into_iter().map(field) }</div>
+            <div class="menu-body search-form">{ for FILTER_KEYS.into_iter().map(field) }</div>
         </details>
     }
 }
 
-fn control(
+fn filter_input(
     name: &'static str,
     value: &str,
     values: Vec<String>,
@@ -391,7 +400,7 @@ fn control(
             }
         });
         let id = format!("event-{name}");
-        return html! { <input type="text" data-field={name} placeholder="3..5" value={browser::unless_typed(&id, value)} {id} {onchange} /> };
+        return html! { <input type="text" data-field={name} placeholder="3..5" value={browser::value_unless_focused(&id, value)} {id} {onchange} /> };
     }
     let onchange = Callback::from(move |event: Event| {
         if let Some(field) = event.target_dyn_into::<HtmlSelectElement>() {
@@ -399,11 +408,11 @@ fn control(
         }
     });
     // The user may have typed a value that is not in the list.
-    let own = !value.is_empty() && !values.iter().any(|it| it == value);
+    let is_custom = !value.is_empty() && !values.iter().any(|it| it == value);
     html! {
         <select data-field={name} {onchange}>
             <option value="" selected={value.is_empty()}>{ t!("panel-any") }</option>
-            if own { <option lang="en" value={value.to_owned()} selected=true>{ value }</option> }
+            if is_custom { <option lang="en" value={value.to_owned()} selected=true>{ value }</option> }
             { for values.iter().map(|it| html! { <option lang="en" key={it.clone()} value={it.clone()} selected={it == value}>{ it }</option> }) }
         </select>
     }

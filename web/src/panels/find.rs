@@ -2,34 +2,34 @@
 //!
 //! Commands are matched by name or by synonym, and any scenario action can be typed in full.
 
-use raftworks_view::command::{Command, Offer, all, found};
-use raftworks_view::page::Change;
+use raftworks_view::command::{CommandItem, UiCommand, all_commands, matching_commands};
+use raftworks_view::page::UiChange;
 use raftworks_view::t;
 use raftworks_view::words;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::browser;
-use crate::ui::Ui;
+use crate::ui::UiContext;
 use crate::ui::icons::{Icon, icon};
 
 /// The command palette component.
 #[component]
-pub(crate) fn Find(ui: &Ui) -> Html {
+pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     let (field, list) = (use_node_ref(), use_node_ref());
-    let typed = use_state_eq(browser::typed_ahead);
+    let query = use_state_eq(browser::take_type_ahead);
     let chosen = use_state_eq(|| 0_usize);
     let all = use_memo((), |()| {
         ui.player
-            .with(|run, _| all(run, ui.page.selection, raftworks_labs::commands))
+            .with(|run, _| all_commands(run, ui.page.selection, raftworks_labs::commands))
     });
-    let found = found(&all, &typed);
+    let found = matching_commands(&all, &query);
     let last = found.len().saturating_sub(1);
     {
-        let (field, typed) = (field.clone(), (*typed).clone());
+        let (field, query) = (field.clone(), (*query).clone());
         use_effect_with((), move |()| {
             if let Some(field) = field.cast::<HtmlInputElement>() {
-                field.set_value(&typed);
+                field.set_value(&query);
                 let _ = field.focus();
             }
         });
@@ -45,10 +45,10 @@ pub(crate) fn Find(ui: &Ui) -> Html {
         });
     }
     let oninput = {
-        let (typed, chosen) = (typed.setter(), chosen.setter());
+        let (query, chosen) = (query.setter(), chosen.setter());
         Callback::from(move |event: InputEvent| {
             if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-                typed.set(field.value());
+                query.set(field.value());
                 chosen.set(0);
             }
         })
@@ -62,7 +62,7 @@ pub(crate) fn Find(ui: &Ui) -> Html {
                 "Enter" => {
                     event.prevent_default();
                     if let Some(offer) = found.get((*chosen).min(last)) {
-                        perform(&run, &offer.command);
+                        run_and_close(&run, &offer.command);
                     }
                     return;
                 }
@@ -72,28 +72,28 @@ pub(crate) fn Find(ui: &Ui) -> Html {
             chosen.set(next);
         })
     };
-    let row = |(place, offer): (usize, &Offer)| {
+    let row = |(index, offer): (usize, &CommandItem)| {
         let onclick = {
             let (run, command) = (ui.run.clone(), offer.command.clone());
-            Callback::from(move |_: MouseEvent| perform(&run, &command))
+            Callback::from(move |_: MouseEvent| run_and_close(&run, &command))
         };
-        let before = place.checked_sub(1).and_then(|before| found.get(before));
-        let heading = before.is_none_or(|before| before.kind != offer.kind);
-        let selected = place == (*chosen).min(last);
+        let before = index.checked_sub(1).and_then(|before| found.get(before));
+        let heading = before.is_none_or(|before| before.category != offer.category);
+        let selected = index == (*chosen).min(last);
         html! {
             <>
                 if heading {
-                    <li class="heading" role="presentation">{ words::heading(offer.kind) }</li>
+                    <li class="heading" role="presentation">{ words::heading(offer.category) }</li>
                 }
-                <li id={format!("found-{place}")} role="option" aria-selected={selected.to_string()} {onclick}>
-                    <span>{ &offer.name }</span><kbd aria-hidden="true">{ if selected && offer.key.is_empty() { "↵" } else { offer.key } }</kbd>
+                <li id={format!("found-{index}")} role="option" aria-selected={selected.to_string()} {onclick}>
+                    <span>{ &offer.name }</span><kbd aria-hidden="true">{ if selected && offer.shortcut.is_empty() { "↵" } else { offer.shortcut } }</kbd>
                 </li>
             </>
         }
     };
     html! {
         <div class="palette" data-part="find">
-            <label class="type">{ icon(Icon::Find) }
+            <label class="type">{ icon(Icon::Search) }
                 <input ref={field} type="text" role="combobox" aria-expanded="true" aria-controls="found" aria-label={t!("palette-title")}
                     aria-activedescendant={(!found.is_empty()).then(|| format!("found-{}", (*chosen).min(last)))}
                     placeholder={t!("palette-hint")} autocomplete="off" spellcheck="false" {oninput} {onkeydown} /></label>
@@ -104,9 +104,9 @@ pub(crate) fn Find(ui: &Ui) -> Html {
 }
 
 /// Runs a command and closes the palette, unless the command opens another dialog.
-fn perform(run: &Callback<Command>, command: &Command) {
-    if !matches!(command, Command::Page(Change::Open(_))) {
-        run.emit(Command::Page(Change::Close));
+fn run_and_close(run: &Callback<UiCommand>, command: &UiCommand) {
+    if !matches!(command, UiCommand::Ui(UiChange::OpenDialog(_))) {
+        run.emit(UiCommand::Ui(UiChange::CloseDialog));
     }
     run.emit(command.clone());
 }

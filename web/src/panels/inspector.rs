@@ -3,38 +3,46 @@
 use raftworks_sim::ServerId;
 use yew::prelude::*;
 
-use crate::player::Pace;
-use crate::ui::{Ui, use_view};
-use raftworks_view::controls::{self, Group, SCOPES, Scope};
-use raftworks_view::inspector::{self, Field, InspectorView};
+use crate::player::UpdateRate;
+use crate::ui::{UiContext, use_view_model};
+use raftworks_view::controls::{self, ControlGroup, LINK_SCOPES, LinkScope};
+use raftworks_view::inspector::{self, InspectorField, InspectorView};
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// The inspector panel.
 #[component]
-pub(crate) fn Inspector(ui: &Ui) -> Html {
-    let view = use_view(
+pub(crate) fn Inspector(ui: &UiContext) -> Html {
+    let view = use_view_model(
         &ui.player,
-        Pace::Calm,
+        UpdateRate::Throttled,
         ui.page.selection,
-        |selection, run, head| inspector::inspector(run.world(), head.time_us, *selection),
+        |selection, run, heading| inspector::inspector(run.world(), heading.time_us, *selection),
     );
-    let scope = use_state_eq(Scope::default);
+    let scope = use_state_eq(LinkScope::default);
     let key = (ui.page.selection, *scope);
-    let groups = use_view(&ui.player, Pace::Calm, key, |(selection, scope), run, _| {
-        controls::controls(run, *selection, *scope)
-    });
+    let groups = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        key,
+        |(selection, scope), run, _| controls::controls(run, *selection, *scope),
+    );
     html! {
         <section class="inspector" data-part="inspector" aria-label={t!("inspector-title")}>{ body(ui, &view, &groups, &scope) }</section>
     }
 }
 
 /// Renders the details and controls of the selection.
-fn body(ui: &Ui, view: &InspectorView, groups: &[Group], scope: &UseStateHandle<Scope>) -> Html {
+fn body(
+    ui: &UiContext,
+    view: &InspectorView,
+    groups: &[ControlGroup],
+    scope: &UseStateHandle<LinkScope>,
+) -> Html {
     match view {
         InspectorView::Nothing => Html::default(),
         InspectorView::Gone { title } => html! {
-            <>{ head(title, None) }<p class="quiet">{ t!("inspector-gone") }</p></>
+            <>{ heading(title, None) }<p class="quiet">{ t!("inspector-gone") }</p></>
         },
         InspectorView::Server {
             title,
@@ -45,30 +53,30 @@ fn body(ui: &Ui, view: &InspectorView, groups: &[Group], scope: &UseStateHandle<
         } => {
             html! {
                 <>
-                    { head(title, Some(term_class)) }
-                    { thing(ui, groups, fields) }
+                    { heading(title, Some(term_class)) }
+                    { controls_and_fields(ui, groups, fields) }
                     { state_list(state) }
                 </>
             }
         }
         InspectorView::Message { title, fields } | InspectorView::Client { title, fields } => {
-            html! { <>{ head(title, None) }{ thing(ui, groups, fields) }</> }
+            html! { <>{ heading(title, None) }{ controls_and_fields(ui, groups, fields) }</> }
         }
         InspectorView::Link { a, b } => html! {
             <>
-                { head(&t!("inspector-link-title", a, b), None) }
-                { scopes(scope, *a, *b) }
-                { thing(ui, groups, &[]) }
+                { heading(&t!("inspector-link-title", a, b), None) }
+                { scope_selector(scope, *a, *b) }
+                { controls_and_fields(ui, groups, &[]) }
             </>
         },
         InspectorView::Cluster => html! {
-            <>{ head(t!("controls-cluster"), None) }{ thing(ui, groups, &[]) }</>
+            <>{ heading(t!("controls-cluster"), None) }{ controls_and_fields(ui, groups, &[]) }</>
         },
     }
 }
 
 /// Renders the heading, with an optional swatch in the term's colour.
-fn head(title: &str, colour: Option<&String>) -> Html {
+fn heading(title: &str, colour: Option<&String>) -> Html {
     html! {
         <h2>
             if let Some(colour) = colour {
@@ -80,7 +88,7 @@ fn head(title: &str, colour: Option<&String>) -> Html {
 }
 
 /// Renders the common controls, then the fields, then the collapsed control groups.
-fn thing(ui: &Ui, groups: &[Group], fields: &[Field]) -> Html {
+fn controls_and_fields(ui: &UiContext, groups: &[ControlGroup], fields: &[InspectorField]) -> Html {
     html! {
         <>
             { super::controls::groups(ui, groups, true) }
@@ -91,12 +99,12 @@ fn thing(ui: &Ui, groups: &[Group], fields: &[Field]) -> Html {
 }
 
 /// Renders the selector for the links that the sliders apply to.
-fn scopes(chosen: &UseStateHandle<Scope>, a: ServerId, b: ServerId) -> Html {
+fn scope_selector(chosen: &UseStateHandle<LinkScope>, a: ServerId, b: ServerId) -> Html {
     html! {
         <div class="scopes">
             <span class="quiet">{ t!("controls-scope") }</span>
             <div class="joined" role="group" aria-label={t!("controls-scope")}>
-                { for SCOPES.into_iter().map(|scope| {
+                { for LINK_SCOPES.into_iter().map(|scope| {
                     let setter = chosen.setter();
                     let onclick = Callback::from(move |_: MouseEvent| setter.set(scope));
                     let label = words::scope(scope, a.0, b.0);
@@ -109,7 +117,7 @@ fn scopes(chosen: &UseStateHandle<Scope>, a: ServerId, b: ServerId) -> Html {
         </div>
     }
 }
-fn field_list(fields: &[Field]) -> Html {
+fn field_list(fields: &[InspectorField]) -> Html {
     html! {
         <dl class="fields">
             { for fields.iter().map(|field| html! {
@@ -137,11 +145,11 @@ fn state_list(state: &[(String, String)]) -> Html {
 }
 
 /// Renders the legend entries whose CSS class passes the filter.
-pub(crate) fn samples(wanted: impl Fn(&str) -> bool) -> Html {
+pub(crate) fn legend_entries(filter: impl Fn(&str) -> bool) -> Html {
     let all = words::legend().into_iter();
     html! {
         <ul class="legend">
-            { for all.filter(|(class, _)| wanted(class)).map(|(class, text)| html! {
+            { for all.filter(|(class, _)| filter(class)).map(|(class, text)| html! {
                 <li key={class}><span class={classes!("sample", class)} aria-hidden="true"></span>{ text }</li>
             }) }
         </ul>
@@ -154,7 +162,7 @@ pub(crate) fn legend() -> Html {
         <>
             <h2>{ t!("help-legend-title") }</h2>
             <p class="quiet">{ t!("help-legend-hint") }</p>
-            { samples(|_| true) }
+            { legend_entries(|_| true) }
         </>
     }
 }

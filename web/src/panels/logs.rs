@@ -6,24 +6,24 @@
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::inspector::samples;
+use super::inspector::legend_entries;
 use crate::browser;
-use crate::player::{Pace, Player};
-use crate::ui::{button, button_if, use_size, use_view};
+use crate::player::{Player, UpdateRate};
+use crate::ui::{button, button_if, use_size, use_view_model};
 use raftworks_view::Selection;
 use raftworks_view::diagram::lane_of;
-use raftworks_view::journey::{JourneyView, StopView, journey};
-use raftworks_view::logs::{self, CellView, LogsView, RowView};
-use raftworks_view::pointed::Pointed;
+use raftworks_view::journey::{EntryReplica, EntryReplicationView, entry_replication};
+use raftworks_view::logs::{self, LogCell, LogRow, LogsView};
+use raftworks_view::pointed::HoverTarget;
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// Row height in CSS pixels, which must match the style sheet.
-const ROW: f64 = 30.0;
+const ROW_PX: f64 = 30.0;
 /// Number of rows rendered from the first visible one.
-const ROWS: usize = 14;
+const RENDERED_ROWS: usize = 14;
 /// Wheel delta that scrolls by one column.
-const COLUMN_OF_WHEEL: f64 = 40.0;
+const WHEEL_DELTA_PER_COLUMN: f64 = 40.0;
 
 /// Width of the narrowest readable column, including its spacing, in CSS pixels.
 const MIN_COLUMN_PX: f64 = 19.0;
@@ -31,7 +31,7 @@ const MIN_COLUMN_PX: f64 = 19.0;
 const NAMES_PX: f64 = 84.0;
 
 /// CSS class of the legend entry for the `nextIndex` marker, which is explained below the table.
-const MARK: &str = "legend-next";
+const NEXT_INDEX_LEGEND: &str = "legend-next";
 
 /// Properties of [`Logs`].
 #[derive(Properties, PartialEq)]
@@ -47,7 +47,7 @@ pub(crate) struct LogsProps {
 }
 
 /// Position of a cell: row number and log index.
-type Place = (usize, u64);
+type CellPosition = (usize, u64);
 
 /// The log table panel.
 #[component]
@@ -55,8 +55,8 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     // First visible log index. `None` follows the end of the log.
     let first = use_state_eq(|| None::<u64>);
     let top = use_state_eq(|| 0_usize);
-    let hovered = use_state_eq(|| None::<Place>);
-    let cursor = use_state_eq(|| None::<Place>);
+    let hovered = use_state_eq(|| None::<CellPosition>);
+    let cursor = use_state_eq(|| None::<CellPosition>);
     let section = use_node_ref();
     let (width, _) = use_size(&section);
     let max_columns = if props.compresses {
@@ -66,70 +66,70 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     } else {
         props.columns
     };
-    let view = use_view(
+    let view = use_view_model(
         &props.player,
-        Pace::Calm,
+        UpdateRate::Throttled,
         (*first, (props.columns, max_columns), *top),
         |(first, (min, max), top), run, _| {
             let columns = logs::columns_needed(run.world()).clamp(*min, *max);
-            let shown = top.saturating_sub(2)..top + ROWS;
+            let shown = top.saturating_sub(2)..top + RENDERED_ROWS;
             logs::logs(run.world(), *first, columns, &shown)
         },
     );
-    let told = use_view(
+    let replication = use_view_model(
         &props.player,
-        Pace::Calm,
+        UpdateRate::Throttled,
         hovered.or(*cursor),
         |place, run, _| {
             let (row, index) = (*place)?;
             let id = run.world().hosts().get(row)?.id();
-            journey(run, id, index)
+            entry_replication(run, id, index)
         },
     );
     let onscroll = {
         let top = top.clone();
         Callback::from(move |event: Event| {
             if let Some(place) = event.target_dyn_into::<Element>() {
-                top.set((f64::from(place.scroll_top()) / ROW) as usize);
+                top.set((f64::from(place.scroll_top()) / ROW_PX) as usize);
             }
         })
     };
     // Use event delegation. Per-cell listeners would be replaced by the hundred several times a
     // second.
-    let to_cell = |state: &UseStateHandle<Option<Place>>, cells: &'static str| {
+    let to_cell = |state: &UseStateHandle<Option<CellPosition>>, cells: &'static str| {
         let state = state.setter();
         Callback::from(move |event: MouseEvent| {
-            if let Some(place) = place_of(&event, cells) {
+            if let Some(place) = cell_at(&event, cells) {
                 state.set(Some(place));
             }
         })
     };
     let (onmouseover, onclick) = (to_cell(&hovered, "td"), to_cell(&cursor, "td.entry"));
-    let unpoint = Callback::from(move |()| hovered.set(None));
-    let onkeydown = keys(&view, &first, &cursor, unpoint.clone());
-    let onmouseleave = unpoint.reform(|_: MouseEvent| ());
+    let clear_hover = Callback::from(move |()| hovered.set(None));
+    let onkeydown = key_handler(&view, &first, &cursor, clear_hover.clone());
+    let onmouseleave = clear_hover.reform(|_: MouseEvent| ());
     html! {
         <section ref={section} class="logs" data-part="logs" aria-label={t!("cluster-logs")}>
             <div class="panel-head">
                 <h2>{ t!("cluster-logs") }</h2>
-                <div class="window">{ window(&view, &first) }</div>
+                <div class="window">{ paging_buttons(&view, &first) }</div>
             </div>
-            <div class="log-scroll" tabindex="0" role="group" aria-label={t!("log-grid")} {onscroll} onwheel={wheel(&view, &first)}
+            <div class="log-scroll" tabindex="0" role="group" aria-label={t!("log-grid")} {onscroll} onwheel={wheel_handler(&view, &first)}
                 {onkeydown} {onmouseleave}>
                 <table>
-                    <thead>{ head(&view) }</thead>
+                    <thead>{ header_row(&view) }</thead>
                     <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(|(place, row)| draw_row(props, place, row, *cursor)) }</tbody>
                 </table>
             </div>
-            { samples(|class| class == MARK) }
-            { draw_journey(&props.player, told.as_ref().as_ref()) }
+            { legend_entries(|class| class == NEXT_INDEX_LEGEND) }
+            { replication_history(&props.player, replication.as_ref().as_ref()) }
         </section>
     }
 }
 
 /// Returns the position of the event's target, if it is inside a cell that matches the selector
 /// `cells`.
-fn place_of(event: &MouseEvent, cells: &str) -> Option<Place> {
+fn cell_at(event: &MouseEvent, cells: &str) -> Option<CellPosition> {
     let cell = event.target_dyn_into::<Element>()?.closest(cells).ok()??;
     let row = cell.parent_element()?.get_attribute("data-row")?;
     Some((
@@ -139,7 +139,7 @@ fn place_of(event: &MouseEvent, cells: &str) -> Option<Place> {
 }
 
 /// Renders the buttons that page through the log indexes.
-fn window(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html {
+fn paging_buttons(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html {
     if view.longest < view.columns {
         return Html::default();
     }
@@ -161,7 +161,7 @@ fn window(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html {
 }
 
 /// Returns a handler that scrolls through the indexes on horizontal or Shift+wheel input.
-fn wheel(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Callback<WheelEvent> {
+fn wheel_handler(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Callback<WheelEvent> {
     let (first, at, latest) = (first.clone(), view.first, latest(view));
     Callback::from(move |event: WheelEvent| {
         let (dx, dy) = (event.delta_x(), event.delta_y());
@@ -172,7 +172,7 @@ fn wheel(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Callback<Wheel
         };
         if event.shift_key() || dx.abs() > dy.abs() {
             event.prevent_default();
-            let by = (sideways / COLUMN_OF_WHEEL).round() as i64;
+            let by = (sideways / WHEEL_DELTA_PER_COLUMN).round() as i64;
             first.set(Some(at.saturating_add_signed(by).clamp(1, latest)));
         }
     })
@@ -195,33 +195,38 @@ fn range(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<u64>>)
     });
     html! {
         <span class="range">
-            <input type="text" inputmode="numeric" data-part="log-from" id="log-from" aria-label={t!("log-first-shown")} value={browser::unless_typed("log-from", &view.first.to_string())} {onchange} />
+            <input type="text" inputmode="numeric" data-part="log-from" id="log-from" aria-label={t!("log-first-shown")} value={browser::value_unless_focused("log-from", &view.first.to_string())} {onchange} />
             { t!("cluster-range", first = "", last = last_shown, total = view.longest) }
         </span>
     }
 }
 
-fn head(view: &LogsView) -> Html {
+fn header_row(view: &LogsView) -> Html {
     let columns = view.first..view.first + view.columns;
     html! {
         <tr>
             <th key="who" class="who" scope="col"><span class="hidden">{ t!("cluster-server-head") }</span></th>
-            { for columns.map(|index| html! { <th key={index} scope="col" data-of={Pointed::index(index).to_string()}>{ index }</th> }) }
+            { for columns.map(|index| html! { <th key={index} scope="col" data-of={HoverTarget::index(index).to_string()}>{ index }</th> }) }
         </tr>
     }
 }
 
-fn draw_row(props: &LogsProps, place: usize, row: &RowView, cursor: Option<Place>) -> Html {
+fn draw_row(
+    props: &LogsProps,
+    row_number: usize,
+    row: &LogRow,
+    cursor: Option<CellPosition>,
+) -> Html {
     let selection = Selection::Server(row.id);
-    let of = Pointed::lane(lane_of(row.id));
+    let of = HoverTarget::lane(lane_of(row.id));
     let onclick = props.select.reform(move |_: MouseEvent| selection);
     let class = classes!(
         (!row.up).then_some("down"),
         (props.selection == selection).then_some("selected")
     );
-    let draw = |it: &CellView| cell(it, of, cursor == Some((place, it.index)));
+    let draw = |it: &LogCell| cell(it, of, cursor == Some((row_number, it.index)));
     html! {
-        <tr key={row.id.0.to_string()} {class} data-row={place.to_string()}>
+        <tr key={row.id.0.to_string()} {class} data-row={row_number.to_string()}>
             <th key="who" class="who" scope="row" data-of={of.to_string()}>
                 <button type="button" class="bare" title={row.title.clone()} {onclick}>
                     <b>{ format!("S{}", row.id) }</b>{ " " }<span>{ row.role }</span><span class="hidden">{ &row.title }</span>
@@ -232,7 +237,7 @@ fn draw_row(props: &LogsProps, place: usize, row: &RowView, cursor: Option<Place
     }
 }
 
-fn cell(cell: &CellView, row: Pointed, chosen: bool) -> Html {
+fn cell(cell: &LogCell, row: HoverTarget, chosen: bool) -> Html {
     let marks = classes!(
         cell.is_match.then_some("match"),
         cell.is_next.then_some("next"),
@@ -261,7 +266,7 @@ fn cell(cell: &CellView, row: Pointed, chosen: bool) -> Html {
         entry.kind,
         marks
     );
-    let of = row.with(cell.index, cell.index).to_string();
+    let of = row.with_entries(cell.index, cell.index).to_string();
     html! {
         <td key={cell.index} {class} title={entry.title.clone()} data-index={cell.index.to_string()} data-of={of}><span>{ entry.term }</span></td>
     }
@@ -269,11 +274,11 @@ fn cell(cell: &CellView, row: Pointed, chosen: bool) -> Html {
 
 /// Returns a handler that moves the cursor with the arrow keys, clears the hover and keeps the
 /// cursor in view.
-fn keys(
+fn key_handler(
     view: &LogsView,
     first: &UseStateHandle<Option<u64>>,
-    cursor: &UseStateHandle<Option<Place>>,
-    unpoint: Callback<()>,
+    cursor: &UseStateHandle<Option<CellPosition>>,
+    clear_hover: Callback<()>,
 ) -> Callback<KeyboardEvent> {
     let (first, cursor) = (first.clone(), cursor.clone());
     let (at, columns, longest, latest) = (view.first, view.columns, view.longest, latest(view));
@@ -290,7 +295,7 @@ fn keys(
         event.prevent_default();
         event.stop_propagation();
         cursor.set(Some(next));
-        unpoint.emit(());
+        clear_hover.emit(());
         if next.1 < at {
             first.set(Some(next.1));
         } else if next.1 >= at + columns {
@@ -300,7 +305,7 @@ fn keys(
 }
 
 /// Renders the replication history of an entry. Each time is a button that seeks to that event.
-fn draw_journey(player: &Player, view: Option<&JourneyView>) -> Html {
+fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> Html {
     let moment = |since: &(u64, String)| {
         let (player, number) = (player.clone(), since.0);
         let onclick = Callback::from(move |_: MouseEvent| {
@@ -309,10 +314,10 @@ fn draw_journey(player: &Player, view: Option<&JourneyView>) -> Html {
         });
         html! { <button type="button" class="moment" {onclick}>{ &since.1 }</button> }
     };
-    let stop = |stop: &StopView| {
+    let stop = |stop: &EntryReplica| {
         html! {
             <span key={stop.id.0.to_string()} class="journey-stop"><b>{ format!("S{} ", stop.id) }</b>
-                { stop.since.as_ref().map_or_else(|| html! { { words::stand(stop.stand) } }, moment) }
+                { stop.since.as_ref().map_or_else(|| html! { { words::stand(stop.status) } }, moment) }
             </span>
         }
     };
@@ -320,7 +325,7 @@ fn draw_journey(player: &Player, view: Option<&JourneyView>) -> Html {
         <p class="journey" data-part="journey">
             if let Some(view) = view {
                 <span>{ &view.title }</span>
-                { for view.stops.iter().map(stop) }
+                { for view.replicas.iter().map(stop) }
                 if let Some(committed) = &view.committed {
                     <span class="journey-stop">{ t!("log-committed") }{ " " }{ moment(committed) }</span>
                 }

@@ -4,9 +4,9 @@ use raftworks_sim::{Action, MemberChange, ServerId};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::player::{Pace, Player};
-use crate::ui::{button, button_if, use_view};
-use raftworks_view::settings::{PARTS, Part, chosen_members, members};
+use crate::player::{Player, UpdateRate};
+use crate::ui::{button, button_if, use_view_model};
+use raftworks_view::settings::{MEMBER_ROLES, MemberRole, members, parse_members};
 use raftworks_view::t;
 use raftworks_view::words;
 
@@ -19,28 +19,28 @@ pub(crate) struct MembersProps {
 /// Shows the current configuration and lets the user propose a new one.
 #[component]
 pub(crate) fn MembersForm(props: &MembersProps) -> Html {
-    let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {
+    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
         members(run.world())
     });
-    let wanted = use_state(|| None::<Vec<(ServerId, Part)>>);
-    let said = use_state(|| None::<Result<(), String>>);
+    let wanted = use_state(|| None::<Vec<(ServerId, MemberRole)>>);
+    let result = use_state(|| None::<Result<(), String>>);
     let (election, commit, stay) = (use_node_ref(), use_node_ref(), use_node_ref());
-    let parts = wanted.as_ref().unwrap_or(&view.parts);
+    let parts = wanted.as_ref().unwrap_or(&view.roles);
     let ask = {
-        let (player, said) = (props.player.clone(), said.setter());
+        let (player, result) = (props.player.clone(), result.setter());
         Callback::from(move |change: Result<MemberChange, String>| {
             let done = change.and_then(|change| {
                 let asked = player.try_action(Action::Change { change, by: None });
-                asked.map_err(|refused| refused.told())
+                asked.map_err(|refused| refused.localize())
             });
-            said.set(Some(done));
+            result.set(Some(done));
         })
     };
     let replace = {
         let (parts, ask, wanted) = (parts.clone(), ask.clone(), wanted.setter());
         let (election, commit, stay) = (election.clone(), commit.clone(), stay.clone());
         Callback::from(move |()| {
-            let members = chosen_members(&parts, (&text(&election), &text(&commit)));
+            let members = parse_members(&parts, (&input_value(&election), &input_value(&commit)));
             let stay = stay.cast::<HtmlInputElement>().is_some_and(|b| b.checked());
             ask.emit(members.map(|members| MemberChange::Replace { members, stay }));
             wanted.set(None);
@@ -60,7 +60,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                     { for parts.iter().map(|&(id, part)| {
                         row(id, part, &{
                             let (parts, wanted) = (parts.clone(), wanted.setter());
-                            Callback::from(move |part: Part| {
+                            Callback::from(move |part: MemberRole| {
                                 let mut parts = parts.clone();
                                 for (_, old) in parts.iter_mut().filter(|(other, _)| *other == id) {
                                     *old = part;
@@ -84,7 +84,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                 }
             </div>
             <div role="status" data-part="members-said">
-                { match &*said {
+                { match &*result {
                     None => Html::default(),
                     Some(Ok(())) => html! { <p>{ t!("members-change-taken") }</p> },
                     Some(Err(why)) => html! { <p class="notice">{ why }</p> },
@@ -95,16 +95,17 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     }
 }
 
-fn text(field: &NodeRef) -> String {
+fn input_value(field: &NodeRef) -> String {
     let field = field.cast::<HtmlInputElement>();
     field.map_or(String::new(), |field| field.value().trim().to_owned())
 }
 
-fn row(id: ServerId, part: Part, set: &Callback<Part>) -> Html {
+fn row(id: ServerId, part: MemberRole, set: &Callback<MemberRole>) -> Html {
     let set = set.clone();
     let onchange = Callback::from(move |event: Event| {
         let select = event.target_dyn_into::<HtmlSelectElement>();
-        let chosen = select.and_then(|select| PARTS.get(select.selected_index() as usize).copied());
+        let chosen =
+            select.and_then(|select| MEMBER_ROLES.get(select.selected_index() as usize).copied());
         if let Some(part) = chosen {
             set.emit(part);
         }
@@ -113,7 +114,7 @@ fn row(id: ServerId, part: Part, set: &Callback<Part>) -> Html {
         <tr key={id.0.to_string()}>
             <th scope="row">{ format!("S{id}") }</th>
             <td><select aria-label={t!("members-server-is-to-be", server = id)} data-member={id.0.to_string()} {onchange}>
-                { for PARTS.iter().map(|&other| html! {
+                { for MEMBER_ROLES.iter().map(|&other| html! {
                     <option key={words::part_name(other)} selected={other == part}>{ words::part_name(other) }</option>
                 }) }
             </select></td>

@@ -6,39 +6,44 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::events::PanelProps;
-use crate::player::Pace;
-use crate::ui::time::{use_needle, use_scrubbing};
-use crate::ui::use_view;
+use crate::player::UpdateRate;
+use crate::ui::time::{use_playhead_marker, use_scrubbing};
+use crate::ui::use_view_model;
 use raftworks_view::fixed::tenths;
-use raftworks_view::metrics::{ChartView, HEIGHT, Metrics as Counts, MetricsView};
+use raftworks_view::metrics::{HEIGHT, MetricChart, MetricsCollector as Counts, MetricsView};
 use raftworks_view::t;
-use raftworks_view::timeline::{WIDTH, whole_us};
+use raftworks_view::timeline::{WIDTH, end_us};
 use raftworks_view::words;
 
 /// The metrics panel. Dragging across the charts scrubs through the run.
 #[component]
-pub(crate) fn Metrics(props: &PanelProps) -> Html {
+pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
     let player = &props.player;
     let counts = use_memo((), |()| RefCell::new(Counts::default()));
     let key = (player.clone(), counts);
-    let view: Rc<MetricsView> = use_view(player, Pace::Calm, key, |(player, counts), run, head| {
-        let mut counts = counts.borrow_mut();
-        counts.follow(run, player.generation());
-        counts.view(run, whole_us(run), head.time_us)
-    });
-    let place = use_node_ref();
+    let view: Rc<MetricsView> = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        key,
+        |(player, counts), run, head| {
+            let mut counts = counts.borrow_mut();
+            counts.update(run, player.generation());
+            counts.view(run, end_us(run), head.time_us)
+        },
+    );
+    let charts_ref = use_node_ref();
     let needle = use_node_ref();
-    use_needle(player, &needle, view.whole_us, WIDTH);
+    use_playhead_marker(player, &needle, view.duration_us, WIDTH);
     let named = Callback::from(|_| None);
     let (onpointerdown, onpointermove, onpointerup) =
-        use_scrubbing(player, &place, view.whole_us, &named);
+        use_scrubbing(player, &charts_ref, view.duration_us, &named);
     html! {
         <section class="panel metrics" data-part="metrics" aria-label={t!("panel-metrics")}>
             <div class="metrics-body">
                 <div class="metrics-names">{ for view.charts.iter().map(name) }</div>
-                <div class="metrics-charts" ref={place} {onpointerdown} {onpointermove}
+                <div class="metrics-charts" ref={charts_ref} {onpointerdown} {onpointermove}
                     onpointerup={onpointerup.clone()} onpointercancel={onpointerup}>
-                    { for view.charts.iter().map(draw) }
+                    { for view.charts.iter().map(chart_svg) }
                     <svg class="metrics-needle" viewBox={format!("0 0 {} 1", tenths(WIDTH))} preserveAspectRatio="none" aria-hidden="true">
                         <line ref={needle} class="needle" x1="0" x2="0" y1="0" y2="1" />
                     </svg>
@@ -49,25 +54,25 @@ pub(crate) fn Metrics(props: &PanelProps) -> Html {
     }
 }
 
-fn name(view: &ChartView) -> Html {
-    let (name, meaning) = words::chart(view.chart);
+fn name(view: &MetricChart) -> Html {
+    let (name, meaning) = words::chart(view.metric);
     html! {
         <dl key={name} title={meaning} data-chart={name}>
             <dt>{ name }</dt>
-            <dd><b>{ &view.now }</b>{ " " }<span class="quiet">{ t!("panel-last-second") }</span></dd>
-            <dd>{ &view.so_far }{ " " }<span class="quiet">{ t!("panel-so-far") }</span></dd>
+            <dd><b>{ &view.current }</b>{ " " }<span class="quiet">{ t!("panel-last-second") }</span></dd>
+            <dd>{ &view.overall }{ " " }<span class="quiet">{ t!("panel-so-far") }</span></dd>
         </dl>
     }
 }
 
-fn draw(view: &ChartView) -> Html {
-    let (name, meaning) = words::chart(view.chart);
+fn chart_svg(view: &MetricChart) -> Html {
+    let (name, meaning) = words::chart(view.metric);
     html! {
         <div key={name} class="metrics-chart">
             <svg viewBox={format!("0 0 {} {}", tenths(WIDTH), tenths(HEIGHT))} preserveAspectRatio="none" role="img" aria-label={meaning}>
                 <path d={view.path.clone()} />
             </svg>
-            <span class="metrics-most" aria-hidden="true">{ &view.most }</span>
+            <span class="metrics-most" aria-hidden="true">{ &view.max }</span>
         </div>
     }
 }

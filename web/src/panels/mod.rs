@@ -32,81 +32,81 @@ mod write;
 
 use std::rc::Rc;
 
-use raftworks_sim::analysis::causes::Question;
-use raftworks_view::page::{Panel, Projection};
-use raftworks_view::tree::Tree;
-use raftworks_view::why::{AnswerView, answer};
+use raftworks_sim::analysis::causes::CausalQuery;
+use raftworks_view::page::{MainView, Panel};
+use raftworks_view::tree::BranchTree;
+use raftworks_view::why::{WhyAnswer, answer};
 use yew::prelude::*;
 
 use crate::player::Player;
-use crate::ui::Ui;
-use compare::Compare;
-use diagram::Diagram;
-use events::Events;
+use crate::ui::UiContext;
+use compare::BranchComparison;
+use diagram::SequenceDiagram;
+use events::EventList;
 use inspector::Inspector;
 use logs::Logs;
 use members::MembersForm;
-use metrics::Metrics;
-use next::Next;
-use operations::Operations;
-pub(crate) use save::save_picture;
+use metrics::MetricsPanel;
+use next::UpcomingEvents;
+use operations::OperationsPanel;
+pub(crate) use save::export_image;
 use settings::SettingsForm;
-use state::State;
+use state::StateMachinePanel;
 
 /// Number of log columns that fit next to the cluster view.
-const COLUMNS: u64 = 9;
+const LOG_COLUMNS: u64 = 9;
 
 /// Renders the open panel.
-pub(crate) fn panel(ui: &Ui) -> Html {
-    let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select());
+pub(crate) fn panel(ui: &UiContext) -> Html {
+    let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select_callback());
     match ui.page.panel {
         Panel::Logs => {
-            html! { <Logs {player} {selection} {select} columns={COLUMNS} compresses={ui.page.is_embed()} /> }
+            html! { <Logs {player} {selection} {select} columns={LOG_COLUMNS} compresses={ui.page.is_embed()} /> }
         }
-        Panel::Events => html! { <Events {player} {selection} {select} /> },
-        Panel::Values => html! { <State {player} {selection} {select} /> },
-        Panel::Requests => html! { <Operations {player} {selection} {select} /> },
-        Panel::Next => html! { <Next {player} {selection} {select} /> },
-        Panel::Metrics => html! { <Metrics {player} /> },
+        Panel::Events => html! { <EventList {player} {selection} {select} /> },
+        Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
+        Panel::Requests => html! { <OperationsPanel {player} {selection} {select} /> },
+        Panel::Next => html! { <UpcomingEvents {player} {selection} {select} /> },
+        Panel::Metrics => html! { <MetricsPanel {player} /> },
         Panel::Controls => {
-            html! { <><write::Write ..ui.clone() /><Inspector ..ui.clone() /></> }
+            html! { <><write::RequestForm ..ui.clone() /><Inspector ..ui.clone() /></> }
         }
         Panel::Members => html! { <MembersForm {player} /> },
         Panel::Options => html! { <SettingsForm ..ui.clone() /> },
-        Panel::Properties => html! { <properties::Properties ..ui.clone() /> },
+        Panel::Properties => html! { <properties::PropertiesPanel ..ui.clone() /> },
     }
 }
 
 /// Renders an alternative to the ring layout: the sequence diagram or the branch comparison.
-pub(crate) fn projection(ui: &Ui) -> Html {
-    let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select());
-    let inside = match ui.page.projection {
-        Projection::Compare => html! { <Compare {player} {selection} {select} /> },
-        Projection::Ring | Projection::Sequence => {
-            html! { <Diagram {player} {selection} {select} /> }
+pub(crate) fn projection(ui: &UiContext) -> Html {
+    let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select_callback());
+    let inside = match ui.page.main_view {
+        MainView::Compare => html! { <BranchComparison {player} {selection} {select} /> },
+        MainView::Ring | MainView::Sequence => {
+            html! { <SequenceDiagram {player} {selection} {select} /> }
         }
     };
     html! {
         <section class="picture drawn" data-part="picture">
             { inside }
-            { crate::ui::cluster::projections(ui) }
+            { crate::ui::cluster::view_switcher(ui) }
         </section>
     }
 }
 
 /// Renders the branch menu, if there are at least two branches.
-pub(crate) fn branch_menu(ui: &Ui) -> Html {
-    html! { <branches::Branches ..ui.clone() /> }
+pub(crate) fn branch_menu(ui: &UiContext) -> Html {
+    html! { <branches::BranchMenu ..ui.clone() /> }
 }
 
 /// Renders the open dialog, if any.
-pub(crate) fn dialog(ui: &Ui, dropped: Option<web_sys::File>) -> Html {
+pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>) -> Html {
     html! { <dialogs::Dialogs ui={ui.clone()} {dropped} /> }
 }
 
 /// Pauses playback and answers a "why" question about the current state.
-pub(crate) fn answer_now(player: &Player, question: Question) -> Rc<AnswerView> {
+pub(crate) fn answer_now(player: &Player, question: CausalQuery) -> Rc<WhyAnswer> {
     player.pause();
-    let branch = player.with_tree(Tree::current);
+    let branch = player.with_tree(BranchTree::current);
     Rc::new(player.with(|run, _| answer(run, question, branch)))
 }

@@ -2,16 +2,16 @@
 
 use yew::prelude::*;
 
-use crate::player::{Pace, Player};
-use crate::ui::{button, use_view};
+use crate::player::{Player, UpdateRate};
+use crate::ui::{button, use_view_model};
 use raftworks_view::Selection;
-use raftworks_view::next::{NextAct, NextRow, next};
+use raftworks_view::next::{UpcomingButton, UpcomingRow, upcoming_events};
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// Properties of panels that can change the selection.
 #[derive(Properties, PartialEq)]
-pub(crate) struct SelectingProps {
+pub(crate) struct SelectablePanelProps {
     pub player: Player,
     pub selection: Selection,
     /// Called when the user selects something.
@@ -20,30 +20,30 @@ pub(crate) struct SelectingProps {
 
 /// Lists the upcoming events.
 #[component]
-pub(crate) fn Next(props: &SelectingProps) -> Html {
-    let view = use_view(&props.player, Pace::Calm, (), |(), run, head| {
-        next(run, head.time_us)
+pub(crate) fn UpcomingEvents(props: &SelectablePanelProps) -> Html {
+    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, head| {
+        upcoming_events(run, head.time_us)
     });
     html! {
         <section class="panel next" data-part="coming" aria-label={t!("panel-next")}>
-            <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| walk(&event))}>
-                { for view.rows.iter().map(|row| draw(props, row)) }
+            <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>
+                { for view.rows.iter().map(|row| upcoming_row(props, row)) }
             </ol>
             <p class="panel-foot quiet">
                 { if view.rows.is_empty() { t!("panel-nothing-comes") } else { t!("panel-next-hint") } }
-                if view.more > 0 { { " " }{ t!("panel-more-comes", count = view.more) } }
+                if view.omitted > 0 { { " " }{ t!("panel-more-comes", count = view.omitted) } }
             </p>
         </section>
     }
 }
 
-fn draw(props: &SelectingProps, row: &NextRow) -> Html {
+fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
     let selection = row.selection;
-    let chosen = selection != Selection::Nothing && selection == props.selection;
+    let is_selected = selection != Selection::Nothing && selection == props.selection;
     let when = row
         .in_us
         .map_or(t!("panel-waits").to_owned(), words::in_time);
-    let class = classes!("next-row", row.class, chosen.then_some("selected"));
+    let class = classes!("next-row", row.class, is_selected.then_some("selected"));
     let text = html! {
         <>
             <span class="next-when" title={row.time.clone()}>{ when }</span>
@@ -55,33 +55,33 @@ fn draw(props: &SelectingProps, row: &NextRow) -> Html {
         html! { <span class="next-line">{ text }</span> }
     } else {
         let onclick = props.select.reform(move |_: MouseEvent| selection);
-        html! { <button type="button" class="bare next-line" aria-pressed={chosen.to_string()} {onclick}>{ text }</button> }
+        html! { <button type="button" class="bare next-line" aria-pressed={is_selected.to_string()} {onclick}>{ text }</button> }
     };
     html! {
-        <li key={row.key.clone()} {class} data-next={row.class} data-of={row.of.map(|of| of.to_string())}>
+        <li key={row.key.clone()} {class} data-next={row.class} data-of={row.hover_target.map(|of| of.to_string())}>
             { line }
             <span class="next-acts">
-                { for row.acts.iter().map(|(act, action)| {
+                { for row.buttons.iter().map(|(act, action)| {
                     let (label, title) = words::next_act(*act);
                     let (player, action) = (props.player.clone(), action.clone());
-                    button(label, name(*act), title, Callback::from(move |()| player.act(action.clone())))
+                    button(label, action_name(*act), title, Callback::from(move |()| player.act(action.clone())))
                 }) }
             </span>
         </li>
     }
 }
 
-fn name(act: NextAct) -> &'static str {
+fn action_name(act: UpcomingButton) -> &'static str {
     match act {
-        NextAct::Now => "next-now",
-        NextAct::Hold => "next-hold",
-        NextAct::Release => "next-release",
-        NextAct::Drop => "next-drop",
+        UpcomingButton::Now => "next-now",
+        UpcomingButton::Hold => "next-hold",
+        UpcomingButton::Release => "next-release",
+        UpcomingButton::Drop => "next-drop",
     }
 }
 
 /// Moves the focus to the previous or next row on Up or Down.
-fn walk(event: &KeyboardEvent) {
+fn move_focus(event: &KeyboardEvent) {
     let down = match event.key().as_str() {
         "ArrowDown" => true,
         "ArrowUp" => false,

@@ -6,33 +6,36 @@
 use std::rc::Rc;
 
 use raftworks_sim::Role;
-use raftworks_sim::trace::json::Kind;
+use raftworks_sim::trace::json::TraceFormat;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::events::ROW;
-use super::rows::{List, use_list, use_settled};
-use super::traces::claims;
+use super::events::EVENT_ROW_PX;
+use super::rows::{ListHandle, use_list, use_scroll_sync};
+use super::traces::invariant_list;
 use crate::browser;
 use crate::ui::{button, button_if};
 use raftworks_view::fixed::tenths;
 use raftworks_view::t;
 use raftworks_view::trace::Trace;
-use raftworks_view::trace::moment::{Cell, LineRow, MomentView, ServerRow, What, lines, moment};
+use raftworks_view::trace::moment::{
+    ObservationRow, TraceCell, TraceCellContent, TraceServerRow, TraceStateView, observation_rows,
+    trace_state,
+};
 use raftworks_view::words;
 
 /// Number of log columns in the wide, single-column and phone layouts.
-const COLUMNS: [u64; 3] = [13, 9, 5];
+const LOG_COLUMNS: [u64; 3] = [13, 9, 5];
 /// Number of lines that Page Up and Page Down move by.
-const PAGE: usize = 20;
+const PAGE_LINES: usize = 20;
 /// Height of the server table's header, in CSS pixels.
-const HEAD: f64 = 27.0;
+const HEADER_PX: f64 = 27.0;
 /// Radius of a server icon, in CSS pixels.
-const RADIUS: f64 = 15.0;
+const SERVER_RADIUS_PX: f64 = 15.0;
 
 /// Properties of [`TraceViewer`].
 #[derive(Properties, PartialEq)]
-pub(crate) struct ObservedProps {
+pub(crate) struct TraceViewerProps {
     pub trace: Rc<Trace>,
     /// Whether to list the invariants and their verdicts.
     #[prop_or(true)]
@@ -41,85 +44,87 @@ pub(crate) struct ObservedProps {
 
 /// The trace viewer component.
 #[component]
-pub(crate) fn Observed(props: &ObservedProps) -> Html {
+pub(crate) fn TraceViewer(props: &TraceViewerProps) -> Html {
     let trace = &props.trace;
-    let place = use_state_eq(|| 0_usize);
+    let position = use_state_eq(|| 0_usize);
     let first = use_state_eq(|| None::<u64>);
-    let list = use_list(ROW);
+    let list = use_list(EVENT_ROW_PX);
     let total = trace.total() as u64;
     let rows = list.rows(total);
-    let first_row = list.first.unwrap_or_else(|| rows.around(*place as u64));
-    let first_row = first_row.min(rows.last_first());
-    use_settled(&list, total, first_row);
+    let first_row = list
+        .first
+        .unwrap_or_else(|| rows.centre_on(*position as u64));
+    let first_row = first_row.min(rows.max_first_row());
+    use_scroll_sync(&list, total, first_row);
     let columns = match (browser::is_narrow(), browser::is_one_column()) {
-        (true, _) => COLUMNS[2],
-        (_, true) => COLUMNS[1],
-        _ => COLUMNS[0],
+        (true, _) => LOG_COLUMNS[2],
+        (_, true) => LOG_COLUMNS[1],
+        _ => LOG_COLUMNS[0],
     };
-    let view = moment(trace, *place, *first, columns);
+    let view = trace_state(trace, *position, *first, columns);
     let go = {
-        let (place, follow) = (place.setter(), list.first.setter());
+        let (position, follow) = (position.setter(), list.first.setter());
         let last = trace.total().saturating_sub(1);
         Callback::from(move |to: usize| {
-            place.set(to.min(last));
+            position.set(to.min(last));
             follow.set(None);
         })
     };
     let to_line = {
         let trace = Rc::clone(trace);
-        go.reform(move |line: u64| trace.place_of(line))
+        go.reform(move |line: u64| trace.index_of_line(line))
     };
     let table = use_node_ref();
     {
         let table = table.clone();
-        use_effect_with(view.place, move |_| {
+        use_effect_with(view.index, move |_| {
             if let Some(table) = table.cast::<Element>() {
                 keep_in_view(&table);
             }
         });
     }
     let end = first_row as usize + list.count as usize;
-    let shown = lines(
+    let shown = observation_rows(
         trace,
         first_row as usize..end.min(trace.total()),
-        view.place,
+        view.index,
     );
     let kind = match trace.kind {
-        Kind::Raftworks => t!("trace-of-raftworks"),
-        Kind::Etcd => t!("trace-of-etcd"),
-        Kind::Observations => t!("trace-of-another-program"),
+        TraceFormat::Raftworks => t!("trace-of-raftworks"),
+        TraceFormat::Etcd => t!("trace-of-etcd"),
+        TraceFormat::Observations => t!("trace-of-another-program"),
     };
     html! {
-        <section class="observed" data-part="observed" tabindex="-1" aria-label={t!("trace-view")} onkeydown={keys(trace, &view, &go)}>
+        <section class="observed" data-part="observed" tabindex="-1" aria-label={t!("trace-view")} onkeydown={key_handler(trace, &view, &go)}>
             <p class="quiet">{ t!("trace-other", kind, count = trace.total()) }{ ". " }{ t!("trace-keys") }</p>
-            if trace.left_out > 0 { <p data-part="left-out">{ t!("trace-left-out", count = trace.total(), left_out = trace.left_out) }</p> }
-            { steps(trace, &view, &go) }
-            { here(&view) }
-            { servers(&view, &first, &table) }
+            if trace.omitted > 0 { <p data-part="left-out">{ t!("trace-left-out", count = trace.total(), left_out = trace.omitted) }</p> }
+            { step_controls(trace, &view, &go) }
+            { current_line(&view) }
+            { server_table(&view, &first, &table) }
             <div class="observed-below">
                 <div class="observed-lines">
                     <h3>{ t!("trace-lines") }</h3>
-                    <div class="rows" ref={list.place.clone()} role="listbox" tabindex="0" aria-label={t!("trace-lines")}
-                        aria-activedescendant={format!("told-{}", view.place)} onscroll={list.onscroll(total)}>
-                        { scrolled(&list, &shown, &go) }
+                    <div class="rows" ref={list.container.clone()} role="listbox" tabindex="0" aria-label={t!("trace-lines")}
+                        aria-activedescendant={format!("told-{}", view.index)} onscroll={list.onscroll(total)}>
+                        { line_list(&list, &shown, &go) }
                     </div>
                 </div>
-                if props.claimed { { claims(&trace.judgements, &to_line) } }
+                if props.claimed { { invariant_list(&trace.judgements, &to_line) } }
             </div>
         </section>
     }
 }
 
 /// Renders the playhead slider and the step buttons.
-fn steps(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Html {
-    let (place, last) = (view.place, view.total.saturating_sub(1));
+fn step_controls(trace: &Rc<Trace>, view: &TraceStateView, go: &Callback<usize>) -> Html {
+    let (position, last) = (view.index, view.total.saturating_sub(1));
     let oninput = go.reform(move |event: InputEvent| {
         let input = event.target_dyn_into::<HtmlInputElement>();
         let value = input.and_then(|input| input.value().parse::<usize>().ok());
-        value.unwrap_or(place)
+        value.unwrap_or(position)
     });
     let to = |there: Option<usize>, sign: &str, name: &'static str, title: &'static str| {
-        let target = there.unwrap_or(place);
+        let target = there.unwrap_or(position);
         button_if(
             there.is_some(),
             sign,
@@ -128,33 +133,36 @@ fn steps(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Html {
             go.reform(move |()| target),
         )
     };
-    let (before, after) = (place.checked_sub(1), (place < last).then_some(place + 1));
+    let (before, after) = (
+        position.checked_sub(1),
+        (position < last).then_some(position + 1),
+    );
     html! {
         <div class="observed-steps">
             <div class="joined">
                 { to(before.map(|_| 0), "|‹", "told-first", t!("trace-first")) }
-                { to(trace.previous_breach(place), "‹ ✗", "breach-previous", t!("trace-previous-violation")) }
+                { to(trace.previous_violation(position), "‹ ✗", "breach-previous", t!("trace-previous-violation")) }
                 { to(before, "‹", "told-previous", t!("trace-previous")) }
                 { to(after, "›", "told-next", t!("trace-next")) }
-                { to(trace.next_breach(place), "✗ ›", "breach-next", t!("trace-next-violation")) }
+                { to(trace.next_violation(position), "✗ ›", "breach-next", t!("trace-next-violation")) }
                 { to(after.map(|_| last), "›|", "told-last", t!("trace-last")) }
             </div>
-            <input type="range" data-part="told-playhead" min="0" max={last.to_string()} value={place.to_string()}
-                aria-label={t!("trace-playhead")} aria-valuetext={t!("trace-here", line = view.line, position = place + 1, total = view.total)} {oninput} />
+            <input type="range" data-part="told-playhead" min="0" max={last.to_string()} value={position.to_string()}
+                aria-label={t!("trace-playhead")} aria-valuetext={t!("trace-here", line = view.line, position = position + 1, total = view.total)} {oninput} />
         </div>
     }
 }
 
 /// Renders the current line's position, summary and violations.
-fn here(view: &MomentView) -> Html {
-    let told = view.servers.iter().find(|row| row.told);
+fn current_line(view: &TraceStateView) -> Html {
+    let subject = view.servers.iter().find(|row| row.is_observed);
     html! {
         <div class="observed-here" data-part="told-here" aria-live="polite">
             <p class="quiet">
-                { t!("trace-here", line = view.line, position = view.place + 1, total = view.total) }
+                { t!("trace-here", line = view.line, position = view.index + 1, total = view.total) }
                 if let Some(time) = &view.time { { ", " }{ time } }
             </p>
-            <p>{ for told.map(|row| html! { <b>{ &row.name }{ " " }</b> }) }{ &view.summary }</p>
+            <p>{ for subject.map(|row| html! { <b>{ &row.name }{ " " }</b> }) }{ &view.summary }</p>
             { for view.evidence.iter().map(|(claim, evidence)| html! {
                 <p key={claim.name()} class="broken">{ "✗ " }<span lang="en">{ claim.name() }</span>{ ": " }{ words::evidence(evidence) }</p>
             }) }
@@ -163,21 +171,25 @@ fn here(view: &MomentView) -> Html {
 }
 
 /// Renders the known state of the servers, with their logs aligned by index.
-fn servers(view: &MomentView, first: &UseStateHandle<Option<u64>>, table: &NodeRef) -> Html {
+fn server_table(
+    view: &TraceStateView,
+    first: &UseStateHandle<Option<u64>>,
+    table: &NodeRef,
+) -> Html {
     let columns = view.first..view.first + view.columns;
     html! {
         <section class="logs observed-servers" aria-label={t!("trace-servers")}>
-            <div class="panel-head"><h3>{ t!("trace-servers") }</h3><div class="window">{ window(view, first) }</div></div>
+            <div class="panel-head"><h3>{ t!("trace-servers") }</h3><div class="window">{ paging_buttons(view, first) }</div></div>
             <div class="log-scroll" ref={table.clone()} tabindex="0" role="group" aria-label={t!("trace-servers")}>
                 <table>
                     <thead><tr>
                         <th key="who" class="who" scope="col"><span class="hidden">{ t!("trace-server") }</span></th>
                         { for columns.map(|index| html! { <th key={index} scope="col">{ index }</th> }) }
                     </tr></thead>
-                    <tbody>{ for view.servers.iter().map(server) }</tbody>
+                    <tbody>{ for view.servers.iter().map(server_row) }</tbody>
                 </table>
             </div>
-            if view.more > 0 { <p class="quiet">{ t!("trace-more", count = view.more) }</p> }
+            if view.omitted_servers > 0 { <p class="quiet">{ t!("trace-more", count = view.omitted_servers) }</p> }
         </section>
     }
 }
@@ -191,13 +203,16 @@ fn keep_in_view(table: &Element) {
         row.get_bounding_client_rect(),
         table.get_bounding_client_rect(),
     );
-    let (above, below) = (all.top() + HEAD - row.top(), row.bottom() - all.bottom());
+    let (above, below) = (
+        all.top() + HEADER_PX - row.top(),
+        row.bottom() - all.bottom(),
+    );
     let by = if above > 0.0 { -above } else { below.max(0.0) };
     table.set_scroll_top(table.scroll_top() + by as i32);
 }
 
 /// Renders the buttons that page through the log indexes.
-fn window(view: &MomentView, first: &UseStateHandle<Option<u64>>) -> Html {
+fn paging_buttons(view: &TraceStateView, first: &UseStateHandle<Option<u64>>) -> Html {
     if view.longest < view.columns {
         return Html::default();
     }
@@ -216,7 +231,7 @@ fn window(view: &MomentView, first: &UseStateHandle<Option<u64>>) -> Html {
     }
 }
 
-fn server(row: &ServerRow) -> Html {
+fn server_row(row: &TraceServerRow) -> Html {
     let role = row.role.map(|role| words::observed_role(role).0);
     let name = role.map_or(t!("trace-unknown-role"), words::role_name);
     let mut known = vec![name.to_owned()];
@@ -238,10 +253,10 @@ fn server(row: &ServerRow) -> Html {
     ]
     .concat();
     html! {
-        <tr key={row.name.to_string()} class={row.told.then_some("selected")} data-told={row.name.to_string()}>
+        <tr key={row.name.to_string()} class={row.is_observed.then_some("selected")} data-told={row.name.to_string()}>
             <th key="who" class="who" scope="row" {title}>
                 <div class="observed-who">
-                    { drawn(row, role, &term) }
+                    { server_icon(row, role, &term) }
                     <div><b>{ &row.name }</b><span class="hidden">{ t!("trace-term", term) }</span><span>{ known.join(" · ") }</span></div>
                 </div>
             </th>
@@ -252,7 +267,7 @@ fn server(row: &ServerRow) -> Html {
 
 /// Renders a server icon as in the cluster view: colour and number show the term, shape and letter
 /// the role.
-fn drawn(row: &ServerRow, role: Option<Role>, term: &str) -> Html {
+fn server_icon(row: &TraceServerRow, role: Option<Role>, term: &str) -> Html {
     let known = role.is_some() && row.term.is_some();
     let class = classes!(
         "server",
@@ -262,7 +277,7 @@ fn drawn(row: &ServerRow, role: Option<Role>, term: &str) -> Html {
     html! {
         <svg viewBox="-18 -18 36 36" width="36" height="36" aria-hidden="true">
             <g {class}>
-                { shape(role.unwrap_or(Role::Follower), true, RADIUS) }
+                { role_shape(role.unwrap_or(Role::Follower), true, SERVER_RADIUS_PX) }
                 <text class="term" y="3">{ term }</text>
                 <text class="role-letter" y="11.5">{ role.map_or("?", words::role_letter) }</text>
             </g>
@@ -270,9 +285,9 @@ fn drawn(row: &ServerRow, role: Option<Role>, term: &str) -> Html {
     }
 }
 
-fn cell(cell: &Cell) -> Html {
-    let (what, text, title) = match &cell.what {
-        What::Entry(term, class) => {
+fn cell(cell: &TraceCell) -> Html {
+    let (what, text, title) = match &cell.content {
+        TraceCellContent::Entry(term, class) => {
             let state = if cell.committed {
                 "committed"
             } else {
@@ -284,15 +299,15 @@ fn cell(cell: &Cell) -> Html {
                 t!("trace-entry", index = cell.index, term),
             )
         }
-        What::Unknown => {
+        TraceCellContent::Unknown => {
             let title = t!("trace-unknown", index = cell.index);
             (classes!("gap", "unknown"), "?".to_owned(), title)
         }
-        What::InSnapshot => {
+        TraceCellContent::InSnapshot => {
             let title = t!("trace-in-snapshot", index = cell.index);
             (classes!("compacted"), String::new(), title)
         }
-        What::Nothing => (classes!("gap"), String::new(), String::new()),
+        TraceCellContent::Empty => (classes!("gap"), String::new(), String::new()),
     };
     let class = classes!(
         what,
@@ -302,46 +317,50 @@ fn cell(cell: &Cell) -> Html {
     html! { <td key={cell.index} {class} {title}><span>{ text }</span></td> }
 }
 
-fn scrolled(list: &List, shown: &[LineRow], go: &Callback<usize>) -> Html {
-    let draw = |row: &LineRow| {
-        let place = row.place;
-        let onclick = go.reform(move |_: MouseEvent| place);
+fn line_list(list: &ListHandle, shown: &[ObservationRow], go: &Callback<usize>) -> Html {
+    let draw = |row: &ObservationRow| {
+        let position = row.index;
+        let onclick = go.reform(move |_: MouseEvent| position);
         let class = classes!(
             "event-row",
             "told-row",
-            row.now.then_some("now"),
-            row.later.then_some("later")
+            row.is_current.then_some("now"),
+            row.is_future.then_some("later")
         );
         html! {
-            <div key={place} id={format!("told-{place}")} {class} role="option" aria-selected={row.now.to_string()} data-line={row.line.to_string()} {onclick}>
+            <div key={position} id={format!("told-{position}")} {class} role="option" aria-selected={row.is_current.to_string()} data-line={row.line.to_string()} {onclick}>
                 <span class="event-number">{ row.line }</span>
                 <span class="event-lane">{ &row.server }</span>
                 <span class="event-says">
-                    if row.breach { <b class="broken">{ "✗ " }</b> }
+                    if row.is_violation { <b class="broken">{ "✗ " }</b> }
                     { &row.summary }
                 </span>
             </div>
         }
     };
-    list.scrolled(shown.iter().map(draw).collect())
+    list.wrap_rows(shown.iter().map(draw).collect())
 }
 
 /// Returns the key handler. Arrows move by one line, or with Shift to the adjacent violation. Page
 /// Up, Page Down, Home and End jump further.
-fn keys(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Callback<KeyboardEvent> {
+fn key_handler(
+    trace: &Rc<Trace>,
+    view: &TraceStateView,
+    go: &Callback<usize>,
+) -> Callback<KeyboardEvent> {
     let (trace, go) = (Rc::clone(trace), go.clone());
-    let (place, last) = (view.place, view.total.saturating_sub(1));
+    let (position, last) = (view.index, view.total.saturating_sub(1));
     Callback::from(move |event: KeyboardEvent| {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
         let to = match (event.key().as_str(), event.shift_key()) {
-            ("ArrowLeft" | "ArrowUp", false) => Some(place.saturating_sub(1)),
-            ("ArrowRight" | "ArrowDown", false) => Some(place + 1),
-            ("ArrowLeft" | "ArrowUp", true) => trace.previous_breach(place),
-            ("ArrowRight" | "ArrowDown", true) => trace.next_breach(place),
-            ("PageUp", _) => Some(place.saturating_sub(PAGE)),
-            ("PageDown", _) => Some(place + PAGE),
+            ("ArrowLeft" | "ArrowUp", false) => Some(position.saturating_sub(1)),
+            ("ArrowRight" | "ArrowDown", false) => Some(position + 1),
+            ("ArrowLeft" | "ArrowUp", true) => trace.previous_violation(position),
+            ("ArrowRight" | "ArrowDown", true) => trace.next_violation(position),
+            ("PageUp", _) => Some(position.saturating_sub(PAGE_LINES)),
+            ("PageDown", _) => Some(position + PAGE_LINES),
             ("Home", _) => Some(0),
             ("End", _) => Some(last),
             _ => return,
@@ -355,7 +374,7 @@ fn keys(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Callback<
 }
 
 /// Renders the outline for a role: a hexagon for a running leader, and otherwise a circle.
-fn shape(role: Role, up: bool, r: f64) -> Html {
+fn role_shape(role: Role, up: bool, r: f64) -> Html {
     if role == Role::Leader && up {
         let corners = [
             (0.0, -1.0),

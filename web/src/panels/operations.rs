@@ -9,37 +9,41 @@ use raftworks_sim::Run;
 use web_sys::{Element, HtmlCanvasElement, PointerEvent};
 use yew::prelude::*;
 
-use super::canvas::{self, CLICK, Colours, PAN, Upkeep, ZOOM};
-use super::next::SelectingProps;
+use super::canvas::{
+    self, DRAG_THRESHOLD_PX, PAN_STEP, PaletteCache, RedrawSubscriptions, ZOOM_STEP,
+};
+use super::next::SelectablePanelProps;
 use crate::browser;
 use crate::player::Player;
 use crate::ui::button;
 use raftworks_view::Selection;
-use raftworks_view::diagram::window::Window;
+use raftworks_view::diagram::window::ViewWindow;
 use raftworks_view::i18n;
-use raftworks_view::operations::{Chosen, Operations as View, moment_of, sentence};
+use raftworks_view::operations::{
+    HistoryDiagram as View, HistoryHighlight, describe_operation, seek_target,
+};
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// Hit-test radius for a mouse, in CSS pixels.
-const REACH: f64 = 4.0;
+const HIT_RADIUS_PX: f64 = 4.0;
 /// Hit-test radius for touch input, in CSS pixels.
-const REACH_OF_FINGERS: f64 = 14.0;
+const TOUCH_HIT_RADIUS_PX: f64 = 14.0;
 
 /// The diagram's canvas, and the state needed to paint it.
 #[derive(Default)]
-struct Surface {
+struct OperationsSurface {
     canvas: NodeRef,
     body: NodeRef,
     size: Cell<(f64, f64)>,
-    window: Cell<Window>,
-    chosen: Cell<Chosen>,
+    window: Cell<ViewWindow>,
+    highlight: Cell<HistoryHighlight>,
     view: RefCell<View>,
-    colours: RefCell<Colours>,
+    colours: RefCell<PaletteCache>,
 }
 
 /// Component messages of [`OperationsPanel`].
-pub(crate) enum Msg {
+pub(crate) enum OperationsMsg {
     /// Zooms by this factor around the playhead.
     Zoom(f64),
     /// Pans by this fraction of the visible range.
@@ -47,51 +51,51 @@ pub(crate) enum Msg {
     /// Zooms to fit the whole run.
     Fit,
     /// Toggles following the playhead.
-    Follow,
-    Down(PointerEvent),
-    Move(PointerEvent),
-    Up(PointerEvent),
-    Leave,
+    ToggleFollow,
+    PointerDown(PointerEvent),
+    PointerMove(PointerEvent),
+    PointerUp(PointerEvent),
+    PointerLeave,
     /// Up or Down to highlight an operation, or Enter to seek to it.
     Key(String),
-    Changed,
+    RunChanged,
 }
 
 /// The operations diagram component.
-pub(crate) struct Operations {
-    surface: Rc<Surface>,
-    grip: Option<(f64, f64, bool)>,
+pub(crate) struct OperationsPanel {
+    surface: Rc<OperationsSurface>,
+    drag: Option<(f64, f64, bool)>,
     /// Number of clients, whether the history is empty, and UI language. A change triggers a
     /// re-render.
-    shown: (usize, bool, i18n::Language),
-    upkeep: Upkeep,
+    render_key: (usize, bool, i18n::Language),
+    subscriptions: RedrawSubscriptions,
 }
 
-impl Surface {
+impl OperationsSurface {
     fn draw(&self, run: &Run, now_us: u64) {
         let Some(canvas) = self.canvas.cast::<HtmlCanvasElement>() else {
             return;
         };
-        let (width, least) = self.size.get();
+        let (width, min_height) = self.size.get();
         if width < 2.0 {
             return;
         }
         let mut window = self.window.get();
-        if window.follows {
+        if window.follows_playhead {
             window.reveal(now_us as f64);
             self.window.set(window);
         }
         let (from, to) = (window.from.max(0.0), (window.from + window.span).max(0.0));
         let view = View::new(run, from as u64, to as u64, width);
-        let height = view.height().max(least);
+        let height = view.height().max(min_height);
         if let Some(body) = self.body.cast::<web_sys::HtmlElement>() {
             let tall = format!("{}px", view.height() as u64);
             let _ = body.style().set_property("height", &tall);
         }
-        let picture = view.draw(&window, (width, height), self.chosen.get(), now_us);
+        let picture = view.draw(&window, (width, height), self.highlight.get(), now_us);
         *self.view.borrow_mut() = view;
         let mut colours = self.colours.borrow_mut();
-        canvas::look_up(&canvas, &mut colours);
+        canvas::refresh_palette(&canvas, &mut colours);
         canvas::paint(&canvas, &picture, &colours.1, browser::pixel_ratio());
     }
 
@@ -101,26 +105,26 @@ impl Surface {
         time.max(0.0) as u64
     }
 
-    fn at(&self, place: (f64, f64), reach: f64) -> Option<(u64, u32)> {
+    fn hit_test(&self, point: (f64, f64), radius: f64) -> Option<(u64, u32)> {
         let view = self.view.borrow();
-        let found = view.at(&self.window.get(), self.size.get().0, place, reach);
+        let found = view.hit_test(&self.window.get(), self.size.get().0, point, radius);
         found.map(|bar| (bar.number, bar.client))
     }
 
     /// Highlights the selected client, if any, and returns the updated highlight.
-    fn select(&self, selection: Selection) -> Chosen {
+    fn sync_selection(&self, selection: Selection) -> HistoryHighlight {
         let client = match selection {
             Selection::Client(client) => Some(client),
             _ => None,
         };
-        let operation = self.chosen.get().operation;
-        self.chosen.set(Chosen { client, operation });
-        self.chosen.get()
+        let operation = self.highlight.get().operation;
+        self.highlight.set(HistoryHighlight { client, operation });
+        self.highlight.get()
     }
 
-    fn choose(&self, operation: Option<u64>) -> bool {
-        let chosen = self.chosen.get();
-        self.chosen.set(Chosen {
+    fn highlight_operation(&self, operation: Option<u64>) -> bool {
+        let chosen = self.highlight.get();
+        self.highlight.set(HistoryHighlight {
             operation,
             ..chosen
         });
@@ -128,141 +132,146 @@ impl Surface {
     }
 
     /// Updates the visible range. `change` also receives the end of the run, in microseconds.
-    fn turn(&self, run: &Run, change: impl FnOnce(&mut Window, f64)) {
+    fn update_window(&self, run: &Run, change: impl FnOnce(&mut ViewWindow, f64)) {
         let mut window = self.window.get();
         change(&mut window, run.frontier_time().0 as f64);
         self.window.set(window);
     }
 }
 
-fn shown(player: &Player) -> (usize, bool, i18n::Language) {
+fn render_key(player: &Player) -> (usize, bool, i18n::Language) {
     player.with(|run, _| {
         let clients = run.world().clients().len();
         (clients, run.latest().history().is_empty(), i18n::language())
     })
 }
 
-fn place(event: &PointerEvent) -> (f64, f64) {
+fn pointer_position(event: &PointerEvent) -> (f64, f64) {
     (f64::from(event.offset_x()), f64::from(event.offset_y()))
 }
 
-impl Component for Operations {
-    type Message = Msg;
-    type Properties = SelectingProps;
+impl Component for OperationsPanel {
+    type Message = OperationsMsg;
+    type Properties = SelectablePanelProps;
 
-    fn create(ctx: &Context<Self>) -> Operations {
+    fn create(ctx: &Context<Self>) -> OperationsPanel {
         let player = &ctx.props().player;
-        let surface = Rc::new(Surface::default());
+        let surface = Rc::new(OperationsSurface::default());
         let draw = {
             let surface = Rc::clone(&surface);
             move |run: &Run, now_us: u64| surface.draw(run, now_us)
         };
-        let changed = ctx.link().callback(|_: u64| Msg::Changed);
-        Operations {
+        let changed = ctx.link().callback(|_: u64| OperationsMsg::RunChanged);
+        OperationsPanel {
             surface,
-            grip: None,
-            shown: shown(player),
-            upkeep: Upkeep::begin(player, draw, changed),
+            drag: None,
+            render_key: render_key(player),
+            subscriptions: RedrawSubscriptions::new(player, draw, changed),
         }
     }
 
-    fn changed(&mut self, ctx: &Context<Self>, _: &SelectingProps) -> bool {
-        ctx.props().player.animate();
+    fn changed(&mut self, ctx: &Context<Self>, _: &SelectablePanelProps) -> bool {
+        ctx.props().player.request_redraw();
         true
     }
 
     fn rendered(&mut self, _: &Context<Self>, first: bool) {
         let body = self.surface.body.cast::<Element>();
-        let place = body.and_then(|body| body.parent_element());
-        if let Some(place) = place.filter(|_| first) {
+        let container = body.and_then(|body| body.parent_element());
+        if let Some(container) = container.filter(|_| first) {
             let surface = Rc::clone(&self.surface);
-            self.upkeep
-                .measure(&place, move |size| surface.size.set(size));
+            self.subscriptions
+                .watch_size(&container, move |size| surface.size.set(size));
         }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, message: Msg) -> bool {
+    fn update(&mut self, ctx: &Context<Self>, message: OperationsMsg) -> bool {
         let player = &ctx.props().player;
         let surface = &self.surface;
         let render = match message {
-            Msg::Zoom(factor) => {
+            OperationsMsg::Zoom(factor) => {
                 player.with(|run, head| {
-                    surface.turn(run, |window, end| {
+                    surface.update_window(run, |window, end| {
                         window.zoom(factor, head.time_us as f64, end);
                     });
                 });
                 true
             }
-            Msg::Pan(part) => {
-                player.with(|run, _| surface.turn(run, |window, end| window.pan(part, end)));
-                true
-            }
-            Msg::Fit => {
-                player.with(|run, _| surface.turn(run, Window::fit));
-                true
-            }
-            Msg::Follow => {
+            OperationsMsg::Pan(fraction) => {
                 player.with(|run, _| {
-                    surface.turn(run, |window, _| window.follows = !window.follows);
+                    surface.update_window(run, |window, end| window.pan(fraction, end))
                 });
                 true
             }
-            Msg::Down(event) => {
-                self.grip = Some((
+            OperationsMsg::Fit => {
+                player.with(|run, _| surface.update_window(run, ViewWindow::fit));
+                true
+            }
+            OperationsMsg::ToggleFollow => {
+                player.with(|run, _| {
+                    surface.update_window(run, |window, _| {
+                        window.follows_playhead = !window.follows_playhead
+                    });
+                });
+                true
+            }
+            OperationsMsg::PointerDown(event) => {
+                self.drag = Some((
                     f64::from(event.client_x()),
                     f64::from(event.client_x()),
                     false,
                 ));
                 false
             }
-            Msg::Move(event) => self.moved(ctx, &event),
-            Msg::Up(event) => self.release(ctx, &event),
-            Msg::Leave => {
-                self.grip = None;
+            OperationsMsg::PointerMove(event) => self.on_pointer_move(ctx, &event),
+            OperationsMsg::PointerUp(event) => self.on_pointer_up(ctx, &event),
+            OperationsMsg::PointerLeave => {
+                self.drag = None;
                 false
             }
-            Msg::Key(key) => self.key(ctx, &key),
-            Msg::Changed => {
-                let before = std::mem::replace(&mut self.shown, shown(player));
-                before != self.shown
+            OperationsMsg::Key(key) => self.on_key(ctx, &key),
+            OperationsMsg::RunChanged => {
+                let before = std::mem::replace(&mut self.render_key, render_key(player));
+                before != self.render_key
             }
         };
-        player.animate();
+        player.request_redraw();
         render
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
-        let chosen = self.surface.select(ctx.props().selection);
+        let chosen = self.surface.sync_selection(ctx.props().selection);
         let player = &ctx.props().player;
-        let told = chosen
+        let description = chosen
             .operation
-            .and_then(|number| player.with(|run, _| sentence(run, number)));
-        let hint = if self.shown.1 {
+            .and_then(|number| player.with(|run, _| describe_operation(run, number)));
+        let hint = if self.render_key.1 {
             t!("panel-no-operations")
         } else {
             t!("panel-operations-hint")
         };
         let count = player.with(|run, _| run.latest().history().len());
-        let send = |label: &str, name: &str, title: &'static str, message: fn() -> Msg| {
-            button(label, name, title, link.callback(move |()| message()))
-        };
-        let follows = self.surface.window.get().follows.to_string();
+        let send =
+            |label: &str, name: &str, title: &'static str, message: fn() -> OperationsMsg| {
+                button(label, name, title, link.callback(move |()| message()))
+            };
+        let follows = self.surface.window.get().follows_playhead.to_string();
         html! {
             <section class="panel operations" data-part="operations" aria-label={t!("panel-operations")}>
                 <div class="diagram-bar">
                     <div class="joined">
-                        { send("−", "zoom-out", t!("sequence-zoom-out"), || Msg::Zoom(ZOOM)) }
-                        { send("+", "zoom-in", t!("sequence-zoom-in"), || Msg::Zoom(1.0 / ZOOM)) }
-                        { send(t!("sequence-all"), "zoom-all", t!("sequence-zoom-all"), || Msg::Fit) }
+                        { send("−", "zoom-out", t!("sequence-zoom-out"), || OperationsMsg::Zoom(ZOOM_STEP)) }
+                        { send("+", "zoom-in", t!("sequence-zoom-in"), || OperationsMsg::Zoom(1.0 / ZOOM_STEP)) }
+                        { send(t!("sequence-all"), "zoom-all", t!("sequence-zoom-all"), || OperationsMsg::Fit) }
                     </div>
                     <div class="joined">
-                        { send("‹", "pan-left", t!("sequence-earlier"), || Msg::Pan(-PAN)) }
-                        { send("›", "pan-right", t!("sequence-later"), || Msg::Pan(PAN)) }
+                        { send("‹", "pan-left", t!("sequence-earlier"), || OperationsMsg::Pan(-PAN_STEP)) }
+                        { send("›", "pan-right", t!("sequence-later"), || OperationsMsg::Pan(PAN_STEP)) }
                         <button type="button" class="button" data-action="follow" title={t!("sequence-follow-title")} aria-pressed={follows}
-                            onclick={link.callback(|_: MouseEvent| Msg::Follow)}>{ t!("sequence-follow") }</button>
+                            onclick={link.callback(|_: MouseEvent| OperationsMsg::ToggleFollow)}>{ t!("sequence-follow") }</button>
                     </div>
-                    <div class="joined" role="group">{ for (0..self.shown.0).map(|client| Operations::client(ctx, client as u32)) }</div>
+                    <div class="joined" role="group">{ for (0..self.render_key.0).map(|client| OperationsPanel::client_button(ctx, client as u32)) }</div>
                 </div>
                 <div class="operations-scroll" tabindex="0" role="group" aria-label={t!("panel-operations-name", count)}
                     onkeydown={link.batch_callback(|event: KeyboardEvent| {
@@ -272,23 +281,23 @@ impl Component for Operations {
                             event.prevent_default();
                             event.stop_propagation();
                         }
-                        own.then_some(Msg::Key(key))
+                        own.then_some(OperationsMsg::Key(key))
                     })}>
                     <div class="operations-body" ref={self.surface.body.clone()}
-                        onpointerdown={link.callback(Msg::Down)} onpointermove={link.callback(Msg::Move)}
-                        onpointerup={link.callback(Msg::Up)} onpointercancel={link.callback(|_: PointerEvent| Msg::Leave)}
-                        onpointerleave={link.callback(|_: PointerEvent| Msg::Leave)}>
+                        onpointerdown={link.callback(OperationsMsg::PointerDown)} onpointermove={link.callback(OperationsMsg::PointerMove)}
+                        onpointerup={link.callback(OperationsMsg::PointerUp)} onpointercancel={link.callback(|_: PointerEvent| OperationsMsg::PointerLeave)}
+                        onpointerleave={link.callback(|_: PointerEvent| OperationsMsg::PointerLeave)}>
                         <canvas ref={self.surface.canvas.clone()} aria-hidden="true"></canvas>
                     </div>
                 </div>
-                <p class="diagram-hint quiet" data-part="operations-hint" role="status">{ told.unwrap_or_else(|| hint.to_owned()) }</p>
+                <p class="diagram-hint quiet" data-part="operations-hint" role="status">{ description.unwrap_or_else(|| hint.to_owned()) }</p>
             </section>
         }
     }
 }
 
-impl Operations {
-    fn client(ctx: &Context<Self>, client: u32) -> Html {
+impl OperationsPanel {
+    fn client_button(ctx: &Context<Self>, client: u32) -> Html {
         let selection = Selection::Client(client);
         let pressed = ctx.props().selection == selection;
         let onclick = ctx.props().select.reform(move |_: MouseEvent| selection);
@@ -299,40 +308,42 @@ impl Operations {
         }
     }
 
-    fn moved(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
+    fn on_pointer_move(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let surface = &self.surface;
-        if let Some((from, last, moved)) = &mut self.grip {
+        if let Some((from, last, moved)) = &mut self.drag {
             let x = f64::from(event.client_x());
-            *moved |= (x - *from).abs() > CLICK;
+            *moved |= (x - *from).abs() > DRAG_THRESHOLD_PX;
             if *moved {
-                let part = (*last - x) / surface.size.get().0.max(1.0);
+                let fraction = (*last - x) / surface.size.get().0.max(1.0);
                 *last = x;
                 let player = &ctx.props().player;
-                player.with(|run, _| surface.turn(run, |window, end| window.pan(part, end)));
+                player.with(|run, _| {
+                    surface.update_window(run, |window, end| window.pan(fraction, end))
+                });
             }
             return false;
         }
-        let found = surface.at(place(event), REACH);
-        found.is_some() && surface.choose(found.map(|(number, _)| number))
+        let found = surface.hit_test(pointer_position(event), HIT_RADIUS_PX);
+        found.is_some() && surface.highlight_operation(found.map(|(number, _)| number))
     }
 
     /// Handles a click by seeking to the operation under the pointer and selecting its client.
-    fn release(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
-        if self.grip.take().is_none_or(|(.., moved)| moved) {
+    fn on_pointer_up(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
+        if self.drag.take().is_none_or(|(.., moved)| moved) {
             return false;
         }
         let player = &ctx.props().player;
-        let reach = if event.pointer_type() == "touch" {
-            REACH_OF_FINGERS
+        let radius = if event.pointer_type() == "touch" {
+            TOUCH_HIT_RADIUS_PX
         } else {
-            REACH
+            HIT_RADIUS_PX
         };
-        let time = self.surface.time_at(place(event).0);
+        let time = self.surface.time_at(pointer_position(event).0);
         player.pause();
-        match self.surface.at(place(event), reach) {
+        match self.surface.hit_test(pointer_position(event), radius) {
             Some((number, client)) => {
-                self.surface.choose(Some(number));
-                if let Some(moment) = player.with(|run, _| moment_of(run, number, time)) {
+                self.surface.highlight_operation(Some(number));
+                if let Some(moment) = player.with(|run, _| seek_target(run, number, time)) {
                     player.seek(moment);
                 }
                 // On a phone, the selection's sheet would cover the bars.
@@ -347,9 +358,9 @@ impl Operations {
 
     /// Handles a key: Up and Down step through the operations, and Enter seeks to the highlighted
     /// one.
-    fn key(&mut self, ctx: &Context<Self>, key: &str) -> bool {
+    fn on_key(&mut self, ctx: &Context<Self>, key: &str) -> bool {
         let player = &ctx.props().player;
-        let chosen = self.surface.chosen.get();
+        let chosen = self.surface.highlight.get();
         let next = player.with(|run, _| {
             let history = run.latest().history();
             let last = history.len().checked_sub(1)?;
@@ -359,11 +370,11 @@ impl Operations {
             };
             match (key, chosen.operation) {
                 ("ArrowDown", Some(number)) => (number + 1..=last).find(own),
-                ("ArrowUp", Some(number)) => (history.forgotten()..number).rev().find(own),
+                ("ArrowUp", Some(number)) => (history.evicted()..number).rev().find(own),
                 ("Enter", _) => None,
                 // Nothing is highlighted yet. Start at the last operation invoked before the
                 // playhead.
-                _ => (history.forgotten()..=last).rev().find(|number| {
+                _ => (history.evicted()..=last).rev().find(|number| {
                     let record = history.get(*number);
                     own(number) && record.is_some_and(|it| it.invoked.event < run.moment())
                 }),
@@ -371,20 +382,20 @@ impl Operations {
         });
         if let (Some(number), "Enter") = (chosen.operation, key) {
             player.pause();
-            if let Some(moment) = player.with(|run, _| moment_of(run, number, 0)) {
+            if let Some(moment) = player.with(|run, _| seek_target(run, number, 0)) {
                 player.seek(moment);
             }
             return true;
         }
         if let Some(number) = next {
-            self.surface.choose(Some(number));
-            let began = player.with(|run, _| {
+            self.surface.highlight_operation(Some(number));
+            let invoked_us = player.with(|run, _| {
                 let record = run.latest().history().get(number);
                 record.map_or(0.0, |record| record.invoked.time.0 as f64)
             });
             let mut window = self.surface.window.get();
-            window.follows = false;
-            window.reveal(began);
+            window.follows_playhead = false;
+            window.reveal(invoked_us);
             self.surface.window.set(window);
         }
         next.is_some()

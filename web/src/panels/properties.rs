@@ -5,33 +5,33 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use super::verdicts::Verdicts;
-use crate::player::{Pace, Player};
+use crate::player::{Player, UpdateRate};
 use crate::ui::icons::{Icon, icon};
-use crate::ui::{Ui, use_view};
+use crate::ui::{UiContext, use_view_model};
 
 /// The properties panel.
 #[component]
-pub(crate) fn Properties(ui: &Ui) -> Html {
+pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let views = use_view(player, Pace::Calm, (), |(), run, _| {
+    let views = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         raftworks_view::properties(run.world())
     });
     html! {
         <>
             <p class="quiet">{ t!("label-properties-note") }</p>
-            <ul class="properties">{ for views.iter().map(|view| one(player, view)) }</ul>
+            <ul class="properties">{ for views.iter().map(|view| property_row(player, view)) }</ul>
             <Verdicts player={player.clone()} />
         </>
     }
 }
 
-fn one(player: &Player, view: &PropertyView) -> Html {
-    let (class, sign, said) = match &view.violated {
+fn property_row(player: &Player, view: &PropertyView) -> Html {
+    let (class, sign, status) = match &view.first_violation {
         None => ("holds", Icon::Check, t!("label-holds")),
-        Some(_) if view.warns => ("warns", Icon::Cross, t!("label-warns")),
+        Some(_) if view.is_warning => ("warns", Icon::Cross, t!("label-warns")),
         Some(_) => ("is-bad", Icon::Cross, t!("label-violated")),
     };
-    let moment = view.violated.as_ref().map(|(event, detail)| {
+    let moment = view.first_violation.as_ref().map(|(event, detail)| {
         let (player, event) = (player.clone(), *event);
         let onclick = Callback::from(move |_: MouseEvent| {
             player.pause();
@@ -41,7 +41,7 @@ fn one(player: &Player, view: &PropertyView) -> Html {
     });
     html! {
         <li key={view.number} {class}>
-            { icon(sign) }<b lang="en">{ view.name }</b><span class="hidden">{ said }</span>
+            { icon(sign) }<b lang="en">{ view.name }</b><span class="hidden">{ status }</span>
             <p>{ view.meaning }</p>{ moment.unwrap_or_default() }
         </li>
     }

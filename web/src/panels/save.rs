@@ -2,9 +2,9 @@
 
 use raftworks_labs::crdt::view as crdt;
 use raftworks_sim::Time;
-use raftworks_view::command::File;
-use raftworks_view::picture::Room;
-use raftworks_view::picture::film::{Cut, Subject, film};
+use raftworks_view::command::ImageFormat;
+use raftworks_view::picture::Viewport;
+use raftworks_view::picture::film::{ImageSubject, RecordOptions, record};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlImageElement};
@@ -13,39 +13,40 @@ use crate::browser;
 use crate::player::Player;
 
 /// Width and height of the image, in CSS pixels. PNG files have twice this resolution.
-const SIZE: (f64, f64) = (1_200.0, 800.0);
+const IMAGE_SIZE_PX: (f64, f64) = (1_200.0, 800.0);
 
 /// Renders `subject` at the playhead and downloads it in the given format.
-pub(crate) fn save_picture(player: &Player, subject: Subject, file: File) {
+pub(crate) fn export_image(player: &Player, subject: ImageSubject, file: ImageFormat) {
     let svg = player.with(|run, head| {
         let now = Time(head.time_us);
-        if subject == Subject::Cluster
-            && let Some(both) = crdt::outcome(run)
+        if subject == ImageSubject::Cluster
+            && let Some(both) = crdt::comparison(run)
         {
-            return crdt::draw(&crdt::view(&both, now), SIZE).to_svg(&run.scenario().title);
+            return crdt::draw(&crdt::view(&both, now), IMAGE_SIZE_PX)
+                .to_svg(&run.scenario().title);
         }
-        let cut = Cut {
+        let cut = RecordOptions {
             subject,
-            room: Room {
-                width: SIZE.0,
-                height: SIZE.1,
-                ..Room::default()
+            viewport: Viewport {
+                width: IMAGE_SIZE_PX.0,
+                height: IMAGE_SIZE_PX.1,
+                ..Viewport::default()
             },
             from: now,
             until: now,
             has_captions: false,
-            name: "f",
+            css_prefix: "f",
         };
-        film(run.fork(), &cut).to_svg(None)
+        record(run.fork(), &cut).to_svg(None)
     });
     match file {
-        File::Svg => browser::save_text("raftworks.svg", "image/svg+xml", &svg),
-        File::Png => paint(&svg),
+        ImageFormat::Svg => browser::save_text("raftworks.svg", "image/svg+xml", &svg),
+        ImageFormat::Png => save_as_png(&svg),
     }
 }
 
 /// Rasterizes an SVG document in the browser and downloads it as a PNG file.
-fn paint(svg: &str) {
+fn save_as_png(svg: &str) {
     let Some(document) = browser::document() else {
         return;
     };
@@ -55,23 +56,23 @@ fn paint(svg: &str) {
     let (Some(image), Some(canvas)) = (image, canvas) else {
         return;
     };
-    let drawn = {
+    let on_load = {
         let image = image.clone();
         Closure::once_into_js(move || {
-            canvas.set_width(2 * SIZE.0 as u32);
-            canvas.set_height(2 * SIZE.1 as u32);
+            canvas.set_width(2 * IMAGE_SIZE_PX.0 as u32);
+            canvas.set_height(2 * IMAGE_SIZE_PX.1 as u32);
             let context = canvas.get_context("2d").ok().flatten();
             let context = context.and_then(|it| it.dyn_into::<CanvasRenderingContext2d>().ok());
             if let Some(context) = context {
-                let (width, height) = (2.0 * SIZE.0, 2.0 * SIZE.1);
+                let (width, height) = (2.0 * IMAGE_SIZE_PX.0, 2.0 * IMAGE_SIZE_PX.1);
                 let _ = context.draw_image_with_html_image_element_and_dw_and_dh(
                     &image, 0.0, 0.0, width, height,
                 );
-                browser::save_picture("raftworks.png", &canvas);
+                browser::save_png("raftworks.png", &canvas);
             }
         })
     };
-    image.set_onload(Some(drawn.unchecked_ref()));
+    image.set_onload(Some(on_load.unchecked_ref()));
     let text = js_sys::encode_uri_component(svg);
     image.set_src(&format!("data:image/svg+xml;charset=utf-8,{text}"));
 }

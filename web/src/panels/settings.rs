@@ -3,8 +3,8 @@
 use yew::prelude::*;
 
 use super::controls::ControlRow;
-use crate::player::Pace;
-use crate::ui::{Ui, use_view};
+use crate::player::UpdateRate;
+use crate::ui::{UiContext, use_view_model};
 use raftworks_view::controls::options;
 use raftworks_view::settings::timer_warning;
 use raftworks_view::t;
@@ -12,15 +12,15 @@ use raftworks_view::words;
 
 /// The options panel.
 #[component]
-pub(crate) fn SettingsForm(ui: &Ui) -> Html {
-    let view = use_view(&ui.player, Pace::Calm, (), |(), run, _| {
+pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
+    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
         (options(run.world()), timer_warning(run.world()))
     });
     let beside = use_state_eq(|| false);
     let (groups, warning) = &*view;
     html! {
         <div class="settings">
-            { when(&beside) }
+            { apply_mode_toggle(&beside) }
             <div role="status">
                 if let Some(warning) = warning {
                     <p class="notice" data-part="timer-warning">{ words::timer_warning(*warning) }</p>
@@ -29,12 +29,12 @@ pub(crate) fn SettingsForm(ui: &Ui) -> Html {
             { for groups.iter().map(|(group, options)| html! {
                 <section key={words::option_group(*group)} class="setting-group">
                     <h3>{ words::option_group(*group) }</h3>
-                    { for options.iter().enumerate().map(|(place, option)| html! {
+                    { for options.iter().enumerate().map(|(index, option)| html! {
                         <div class="setting" key={option.control.key.clone()}>
                             <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*beside} />
                             // Show the description only for the first of several options with the
                             // same purpose.
-                            if place == 0 || options[place - 1].purpose != option.purpose {
+                            if index == 0 || options[index - 1].purpose != option.purpose {
                                 <p class="quiet">{ option.purpose }</p>
                             }
                         </div>
@@ -46,7 +46,7 @@ pub(crate) fn SettingsForm(ui: &Ui) -> Html {
 }
 
 /// Renders the toggle between applying changes now and rerunning from the start on a new branch.
-pub(crate) fn when(beside: &UseStateHandle<bool>) -> Html {
+pub(crate) fn apply_mode_toggle(beside: &UseStateHandle<bool>) -> Html {
     html! {
         <div class="when">
             <div class="joined" role="group" aria-label={t!("controls-when")}>

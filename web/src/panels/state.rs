@@ -3,24 +3,26 @@
 
 use yew::prelude::*;
 
-use super::next::SelectingProps;
-use crate::player::Pace;
-use crate::ui::use_view;
+use super::next::SelectablePanelProps;
+use crate::player::UpdateRate;
+use crate::ui::use_view_model;
 use raftworks_view::Selection;
 use raftworks_view::diagram::lane_of;
-use raftworks_view::pointed::Pointed;
-use raftworks_view::state::{CellView, RowView, ServerView, state};
+use raftworks_view::pointed::HoverTarget;
+use raftworks_view::state::{ServerHeading, StateCell, StateRow, state};
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// Compares the state machines of all servers.
 #[component]
-pub(crate) fn State(props: &SelectingProps) -> Html {
-    let view = use_view(&props.player, Pace::Calm, (), |(), run, _| state(run));
+pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
+    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
+        state(run)
+    });
     let more = [
         (t!("panel-sessions"), &view.sessions),
         (t!("panel-followers"), &view.followers),
-        (t!("panel-detection"), &view.detection),
+        (t!("panel-detection"), &view.failure_detection),
     ];
     html! {
         <section class="panel state-panel" data-part="state" aria-label={t!("panel-state")}>
@@ -28,7 +30,7 @@ pub(crate) fn State(props: &SelectingProps) -> Html {
                 <p class="quiet">{ t!("panel-no-keys") }</p>
             } else {
                 { table(props, &view.servers, &view.keys) }
-                if view.more > 0 { <p class="quiet">{ t!("panel-more-keys", count = view.more) }</p> }
+                if view.omitted_keys > 0 { <p class="quiet">{ t!("panel-more-keys", count = view.omitted_keys) }</p> }
                 <p class="panel-foot quiet">{ t!("panel-state-hint") }</p>
             }
             { for more.into_iter().filter(|(_, columns)| !columns.is_empty()).map(|(title, columns)| html! {
@@ -42,7 +44,7 @@ pub(crate) fn State(props: &SelectingProps) -> Html {
 }
 
 /// Renders a table with one row per server and one column per key or client.
-fn table(props: &SelectingProps, servers: &[ServerView], columns: &[RowView]) -> Html {
+fn table(props: &SelectablePanelProps, servers: &[ServerHeading], columns: &[StateRow]) -> Html {
     html! {
         <div class="table-scroll" tabindex="0" role="group" aria-label={t!("panel-state")}>
             <table class="state-table">
@@ -50,10 +52,10 @@ fn table(props: &SelectingProps, servers: &[ServerView], columns: &[RowView]) ->
                     <tr><td></td>{ for columns.iter().map(|column| html! { <th key={column.name.clone()} scope="col">{ &column.name }</th> }) }</tr>
                 </thead>
                 <tbody>
-                    { for servers.iter().enumerate().map(|(place, server)| html! {
+                    { for servers.iter().enumerate().map(|(index, server)| html! {
                         <tr key={server.id.0.to_string()}>
-                            { head(props, server) }
-                            { for columns.iter().filter_map(|column| column.cells.get(place)).map(cell) }
+                            { server_header(props, server) }
+                            { for columns.iter().filter_map(|column| column.cells.get(index)).map(cell) }
                         </tr>
                     }) }
                 </tbody>
@@ -62,21 +64,24 @@ fn table(props: &SelectingProps, servers: &[ServerView], columns: &[RowView]) ->
     }
 }
 
-fn head(props: &SelectingProps, server: &ServerView) -> Html {
+fn server_header(props: &SelectablePanelProps, server: &ServerHeading) -> Html {
     let selection = Selection::Server(server.id);
-    let chosen = props.selection == selection;
+    let is_selected = props.selection == selection;
     let onclick = props.select.reform(move |_: MouseEvent| selection);
-    let class = classes!((!server.up).then_some("down"), chosen.then_some("selected"));
+    let class = classes!(
+        (!server.up).then_some("down"),
+        is_selected.then_some("selected")
+    );
     html! {
-        <th scope="row" data-of={Pointed::lane(lane_of(server.id)).to_string()} {class}>
-            <button type="button" class="bare" aria-pressed={chosen.to_string()} {onclick}>
+        <th scope="row" data-of={HoverTarget::lane(lane_of(server.id)).to_string()} {class}>
+            <button type="button" class="bare" aria-pressed={is_selected.to_string()} {onclick}>
                 <b>{ format!("S{}", server.id) }</b>{ " " }<small>{ server.role }</small>
             </button>
         </th>
     }
 }
 
-fn cell(cell: &CellView) -> Html {
+fn cell(cell: &StateCell) -> Html {
     let class = classes!("state-cell", cell.differs.then_some("differs"));
     let title = cell.differs.then_some(t!("panel-differs"));
     html! {

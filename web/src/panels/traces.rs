@@ -1,51 +1,55 @@
 //! The trace dialog: imports a trace, exports the current run as one, and shows the results.
 
-use raftworks_sim::trace::{Judgement, Verdict};
+use raftworks_sim::trace::{InvariantResult, InvariantStatus};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::observed::Observed;
-use super::tracing::{Own, Source, State, Tracing, Wish};
+use super::observed::TraceViewer;
+use super::tracing::{ReplaySummary, TraceInput, TraceIo, TraceIoState, TraceTask};
 use crate::browser;
 use crate::player::Player;
-use crate::ui::{button, button_if, use_words};
+use crate::ui::{button, button_if, use_language};
 use raftworks_view::t;
 use raftworks_view::words;
 
 /// Selector for the element that shows an imported trace.
-const SHOWN: &str = "[data-part=trace-outcome], [data-part=traces] > [data-part=observed]";
+const RESULT_SELECTOR: &str =
+    "[data-part=trace-outcome], [data-part=traces] > [data-part=observed]";
 
 /// Properties of [`TraceDialog`].
 #[derive(Properties, PartialEq)]
-pub(crate) struct TracesProps {
+pub(crate) struct TraceDialogProps {
     pub player: Player,
     /// Import and export state, which outlives the dialog.
-    pub tracing: Tracing,
+    pub tracing: TraceIo,
     /// Closes the dialog.
     pub close: Callback<()>,
 }
 
 /// The trace dialog component.
 #[component]
-pub(crate) fn Traces(props: &TracesProps) -> Html {
-    use_words(&props.player);
+pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
+    use_language(&props.player);
     let update = use_force_update();
     use_effect_with(props.tracing.clone(), move |tracing| {
         let again = update.clone();
-        tracing.show(Some(Callback::from(move |()| again.force_update())));
+        tracing.set_listener(Some(Callback::from(move |()| again.force_update())));
         // Catch up on changes between the first render and this subscription.
         update.force_update();
         let tracing = tracing.clone();
-        move || tracing.show(None)
+        move || tracing.set_listener(None)
     });
     {
         let tracing = props.tracing.clone();
-        use_effect(move || tracing.fulfil());
+        use_effect(move || tracing.start_queued());
     }
-    let is_shown = matches!(props.tracing.state(), State::Own(_) | State::Other(_));
+    let is_shown = matches!(
+        props.tracing.state(),
+        TraceIoState::Replayed(_) | TraceIoState::Foreign(_)
+    );
     use_effect_with(is_shown, |is_shown| {
         let document = browser::document().filter(|_| *is_shown);
-        let shown = document.and_then(|it| it.query_selector(SHOWN).ok().flatten());
+        let shown = document.and_then(|it| it.query_selector(RESULT_SELECTOR).ok().flatten());
         // The focused form is gone. Focus the result, so that keys move its playhead.
         if let Some(shown) = shown {
             browser::focus(&shown);
@@ -57,8 +61,8 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
     let field = use_node_ref();
     let state = props.tracing.state();
     let shown = match &state {
-        State::Own(own) => Some(own_trace(props, own)),
-        State::Other(trace) => Some(html! { <Observed trace={trace.clone()} /> }),
+        TraceIoState::Replayed(own) => Some(replay_result(props, own)),
+        TraceIoState::Foreign(trace) => Some(html! { <TraceViewer trace={trace.clone()} /> }),
         _ => None,
     };
     html! {
@@ -74,7 +78,7 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
             }
             <div role="status" data-part="trace-status">{ status(&state, &props.tracing) }</div>
             <div class="error-place" role="alert">
-                if let State::Refused(refusal) = &state {
+                if let TraceIoState::Failed(refusal) = &state {
                     <p class="notice" data-part="trace-error">{ words::trace_refused(refusal) }</p>
                 }
             </div>
@@ -83,17 +87,17 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
 }
 
 /// Renders the import and export form.
-fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
-    let idle = !matches!(state, State::Reading(..) | State::Writing(..));
+fn form(props: &TraceDialogProps, state: &TraceIoState, field: &NodeRef) -> Html {
+    let idle = !matches!(state, TraceIoState::Reading(..) | TraceIoState::Writing(..));
     let save = {
         let tracing = props.tracing.clone();
-        Callback::from(move |()| tracing.wish(Wish::Save))
+        Callback::from(move |()| tracing.queue(TraceTask::Save))
     };
     let read = {
         let (tracing, field) = (props.tracing.clone(), field.clone());
         Callback::from(move |()| {
             if let Some(field) = field.cast::<HtmlTextAreaElement>() {
-                tracing.wish(Wish::Read(Source::Text(field.value())));
+                tracing.queue(TraceTask::Read(TraceInput::Text(field.value())));
             }
         })
     };
@@ -103,7 +107,7 @@ fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
             <p class="quiet">{ t!("trace-hint") }{ " " }<a href={page} target="_blank" rel="noopener">{ what }</a></p>
             <div class="actions">
                 <label class="button file"><span>{ t!("trace-choose") }</span>
-                    <input type="file" class="hidden" data-part="trace-file" accept=".jsonl,.json,.ndjson,.log,.txt,text/plain" disabled={!idle} onchange={choose(props)} /></label>
+                    <input type="file" class="hidden" data-part="trace-file" accept=".jsonl,.json,.ndjson,.log,.txt,text/plain" disabled={!idle} onchange={on_file_selected(props)} /></label>
                 <span class="quiet">{ t!("trace-drop") }</span>
             </div>
             <label class="paste">{ t!("trace-paste") }
@@ -117,14 +121,14 @@ fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
 }
 
 /// Renders the progress bar, or the message after saving or cancelling.
-fn status(state: &State, tracing: &Tracing) -> Html {
-    let (percent, said) = match state {
-        State::Reading(percent, lines) => (percent, t!("trace-reading", lines)),
-        State::Writing(percent, events) => (percent, t!("trace-saving", events)),
-        State::Saved(events) => {
+fn status(state: &TraceIoState, tracing: &TraceIo) -> Html {
+    let (percent, message) = match state {
+        TraceIoState::Reading(percent, lines) => (percent, t!("trace-reading", lines)),
+        TraceIoState::Writing(percent, events) => (percent, t!("trace-saving", events)),
+        TraceIoState::Saved(events) => {
             return html! { <p>{ t!("trace-saved", events, file = words::TRACE_FILE) }</p> };
         }
-        State::Stopped => return html! { <p>{ t!("trace-stopped") }</p> },
+        TraceIoState::Cancelled => return html! { <p>{ t!("trace-stopped") }</p> },
         _ => return Html::default(),
     };
     let tracing = tracing.clone();
@@ -132,14 +136,14 @@ fn status(state: &State, tracing: &Tracing) -> Html {
     html! {
         <div class="actions">
             <progress max="100" value={percent.to_string()} aria-label={t!("trace-title")}></progress>
-            <span>{ said }</span>
+            <span>{ message }</span>
             { button(t!("trace-cancel"), "cancel-trace", "", cancel) }
         </div>
     }
 }
 
 /// Renders the result of replaying a Raftworks trace.
-fn own_trace(props: &TracesProps, own: &Own) -> Html {
+fn replay_result(props: &TraceDialogProps, own: &ReplaySummary) -> Html {
     let replay = &own.replay;
     let go = {
         let (player, close, tracing) = (
@@ -148,14 +152,14 @@ fn own_trace(props: &TracesProps, own: &Own) -> Html {
             props.tracing.clone(),
         );
         Callback::from(move |line: u64| {
-            if let State::Own(own) = tracing.state() {
+            if let TraceIoState::Replayed(own) = tracing.state() {
                 player.pause();
                 player.seek(own.replay.moment_of(line));
             }
             close.emit(());
         })
     };
-    let differs = replay.difference.as_ref().map(|it| it.line);
+    let differs = replay.mismatch.as_ref().map(|it| it.line);
     html! {
         <div class="trace-outcome" data-part="trace-outcome" tabindex="-1">
             <p><b>{ words::traced_run(replay) }</b>{ " " }<span class="quiet">{ t!("trace-opened") }</span></p>
@@ -164,16 +168,16 @@ fn own_trace(props: &TracesProps, own: &Own) -> Html {
             if let Some(line) = differs {
                 <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", go.reform(move |()| line)) }</div>
             }
-            { claims(&own.judgements, &go) }
+            { invariant_list(&own.judgements, &go) }
             if let Some(trace) = &own.trace {
-                <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><Observed trace={trace.clone()} claimed=false /></details>
+                <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><TraceViewer trace={trace.clone()} claimed=false /></details>
             }
         </div>
     }
 }
 
 /// Renders the verdict for each invariant. Clicking a violation calls `go` with its line number.
-pub(super) fn claims(judgements: &[Judgement], go: &Callback<u64>) -> Html {
+pub(super) fn invariant_list(judgements: &[InvariantResult], go: &Callback<u64>) -> Html {
     html! {
         <section class="claims" data-part="claims">
             <h3>{ t!("trace-claims") }</h3>
@@ -182,8 +186,8 @@ pub(super) fn claims(judgements: &[Judgement], go: &Callback<u64>) -> Html {
     }
 }
 
-fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
-    let claim = judgement.claim;
+fn claim(judgement: &InvariantResult, go: &Callback<u64>) -> Html {
+    let claim = judgement.invariant;
     let item = |class: &'static str, sign: &str, text: String, more: Html| {
         html! {
             <li key={claim.name()} {class} data-claim={claim.name()}>
@@ -193,19 +197,23 @@ fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
         }
     };
     match &judgement.verdict {
-        Verdict::Held { looks } => item(
+        InvariantStatus::Held { checks: looks } => item(
             "holds",
             "✓",
             t!("trace-held", count = looks),
             Html::default(),
         ),
-        Verdict::NotJudged => item("quiet", "–", words::not_judged(claim), Html::default()),
-        Verdict::Violated { breaches } => {
-            let all = breaches.iter().enumerate().map(|(place, breach)| {
+        InvariantStatus::NotChecked => {
+            item("quiet", "–", words::not_judged(claim), Html::default())
+        }
+        InvariantStatus::Violated {
+            violations: breaches,
+        } => {
+            let all = breaches.iter().enumerate().map(|(index, breach)| {
                 let line = breach.line;
                 let onclick = go.reform(move |_: MouseEvent| line);
                 html! {
-                    <li key={place}>
+                    <li key={index}>
                         <button type="button" class="moment" data-line={line.to_string()} {onclick}>{ t!("trace-line", line) }</button>
                         { " " }{ words::evidence(&breach.detail) }
                     </li>
@@ -218,13 +226,13 @@ fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
 }
 
 /// Returns a handler that imports the selected file.
-fn choose(props: &TracesProps) -> Callback<Event> {
+fn on_file_selected(props: &TraceDialogProps) -> Callback<Event> {
     let tracing = props.tracing.clone();
     Callback::from(move |event: Event| {
         let input = event.target_dyn_into::<HtmlInputElement>();
         let file = input.as_ref().and_then(|input| input.files()?.get(0));
         if let Some(file) = file {
-            tracing.wish(Wish::Read(Source::File(file)));
+            tracing.queue(TraceTask::Read(TraceInput::File(file)));
         }
         // Reset the input, so that selecting the same file again fires another `change` event.
         if let Some(input) = input {

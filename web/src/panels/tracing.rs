@@ -7,15 +7,15 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_sim::Run;
-use raftworks_sim::trace::Judgement;
-use raftworks_sim::trace::json::{MAX_EVENTS, Replay, Telling};
+use raftworks_sim::trace::InvariantResult;
+use raftworks_sim::trace::json::{MAX_EVENTS, ReplayResult, TraceWriter};
 use web_sys::File;
 use yew::Callback;
 
 use crate::browser::{self, TimeoutFuture, now_ms};
 use crate::player::Player;
 use raftworks_view::trace::Trace;
-use raftworks_view::trace::reader::{Found, MAX_FILE_BYTES, Reader, Refusal};
+use raftworks_view::trace::reader::{LoadedTrace, MAX_FILE_BYTES, TraceFileError, TraceReader};
 use raftworks_view::words;
 
 /// Time budget of one slice, in milliseconds.
@@ -25,46 +25,46 @@ const CHUNK_BYTES: u64 = 1 << 18;
 
 /// Shared handle to the trace import and export state.
 #[derive(Clone)]
-pub(crate) struct Tracing(Rc<Inner>);
+pub(crate) struct TraceIo(Rc<Inner>);
 
 struct Inner {
     player: Player,
     /// ID of the current task. A task stops when it sees that the ID has changed.
-    turn: Cell<u64>,
-    state: RefCell<State>,
-    wish: RefCell<Option<Wish>>,
+    task_id: Cell<u64>,
+    state: RefCell<TraceIoState>,
+    queued: RefCell<Option<TraceTask>>,
     /// Called when the state changes. `None` while the dialog is closed.
-    shown: RefCell<Option<Callback<()>>>,
+    listener: RefCell<Option<Callback<()>>>,
 }
 
 /// Progress or result of the latest task.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum State {
+pub(crate) enum TraceIoState {
     /// No trace is open.
-    Nothing,
+    Idle,
     /// Importing: percent done and lines read.
     Reading(u64, u64),
     /// Exporting: percent done and events written.
     Writing(u64, u64),
     /// The user cancelled the task.
-    Stopped,
+    Cancelled,
     /// The task failed.
-    Refused(Refusal),
+    Failed(TraceFileError),
     /// An export of this many events succeeded.
     Saved(u64),
     /// A Raftworks trace was replayed and loaded into the player.
-    Own(Rc<Own>),
+    Replayed(Rc<ReplaySummary>),
     /// A trace of another implementation was imported.
-    Other(Rc<Trace>),
+    Foreign(Rc<Trace>),
 }
 
 /// Result of importing a Raftworks trace.
 #[derive(PartialEq, Debug)]
-pub(crate) struct Own {
+pub(crate) struct ReplaySummary {
     /// Comparison of the replayed run with the trace.
-    pub replay: Replay,
+    pub replay: ReplayResult,
     /// Verdict for each invariant.
-    pub judgements: Vec<Judgement>,
+    pub judgements: Vec<InvariantResult>,
     /// The recorded trace, if the replay diverged from it.
     pub trace: Option<Rc<Trace>>,
     /// Player generation of the replayed run.
@@ -72,7 +72,7 @@ pub(crate) struct Own {
 }
 
 /// Input to import a trace from.
-pub(crate) enum Source {
+pub(crate) enum TraceInput {
     /// A selected or dropped file.
     File(File),
     /// Pasted text.
@@ -80,25 +80,25 @@ pub(crate) enum Source {
 }
 
 /// A queued task, which the trace dialog starts once it has loaded.
-pub(crate) enum Wish {
+pub(crate) enum TraceTask {
     /// Imports a trace. A Raftworks trace is then loaded into the player.
-    Read(Source),
+    Read(TraceInput),
     /// Exports all simulated events of the current run.
     Save,
 }
 
-impl Source {
+impl TraceInput {
     fn len(&self) -> u64 {
         match self {
-            Source::File(file) => file.size() as u64,
-            Source::Text(text) => text.len() as u64,
+            TraceInput::File(file) => file.size() as u64,
+            TraceInput::Text(text) => text.len() as u64,
         }
     }
 
-    async fn part(&self, from: u64, to: u64) -> Option<Vec<u8>> {
+    async fn read_range(&self, from: u64, to: u64) -> Option<Vec<u8>> {
         match self {
-            Source::File(file) => browser::bytes_of(file, from, to).await,
-            Source::Text(text) => {
+            TraceInput::File(file) => browser::read_file_range(file, from, to).await,
+            TraceInput::Text(text) => {
                 let part = text.as_bytes().get(from as usize..to as usize)?;
                 Some(part.to_vec())
             }
@@ -106,97 +106,99 @@ impl Source {
     }
 }
 
-impl PartialEq for Tracing {
-    fn eq(&self, other: &Tracing) -> bool {
+impl PartialEq for TraceIo {
+    fn eq(&self, other: &TraceIo) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl Tracing {
+impl TraceIo {
     /// Creates an idle handle for `player`.
-    pub(crate) fn new(player: Player) -> Tracing {
-        Tracing(Rc::new(Inner {
+    pub(crate) fn new(player: Player) -> TraceIo {
+        TraceIo(Rc::new(Inner {
             player,
-            turn: Cell::new(0),
-            state: RefCell::new(State::Nothing),
-            wish: RefCell::new(None),
-            shown: RefCell::new(None),
+            task_id: Cell::new(0),
+            state: RefCell::new(TraceIoState::Idle),
+            queued: RefCell::new(None),
+            listener: RefCell::new(None),
         }))
     }
 
     /// Returns the current state. A replay result expires once the player has a different run.
-    pub(crate) fn state(&self) -> State {
+    pub(crate) fn state(&self) -> TraceIoState {
         match &*self.0.state.borrow() {
-            State::Own(own) if own.generation != self.0.player.generation() => State::Nothing,
+            TraceIoState::Replayed(own) if own.generation != self.0.player.generation() => {
+                TraceIoState::Idle
+            }
             state => state.clone(),
         }
     }
 
     /// Sets or clears the callback for state changes.
-    pub(crate) fn show(&self, shown: Option<Callback<()>>) {
-        *self.0.shown.borrow_mut() = shown;
+    pub(crate) fn set_listener(&self, listener: Option<Callback<()>>) {
+        *self.0.listener.borrow_mut() = listener;
     }
 
     /// Cancels the current task.
     pub(crate) fn cancel(&self) {
-        self.begin(State::Stopped);
+        self.begin(TraceIoState::Cancelled);
     }
 
     /// Discards the open trace.
     pub(crate) fn close(&self) {
-        self.begin(State::Nothing);
+        self.begin(TraceIoState::Idle);
     }
 
     /// Queues a task, replacing any that is already queued.
-    pub(crate) fn wish(&self, wish: Wish) {
-        *self.0.wish.borrow_mut() = Some(wish);
-        self.tell();
+    pub(crate) fn queue(&self, task: TraceTask) {
+        *self.0.queued.borrow_mut() = Some(task);
+        self.notify();
     }
 
     /// Starts the queued task, if any.
-    pub(crate) fn fulfil(&self) {
-        let wish = self.0.wish.take();
-        match wish {
-            Some(Wish::Read(source)) => self.read(source),
-            Some(Wish::Save) => self.save(),
+    pub(crate) fn start_queued(&self) {
+        let task = self.0.queued.take();
+        match task {
+            Some(TraceTask::Read(source)) => self.read(source),
+            Some(TraceTask::Save) => self.save(),
             None => {}
         }
     }
 
-    fn read(&self, source: Source) {
-        let turn = self.begin(State::Reading(0, 0));
+    fn read(&self, source: TraceInput) {
+        let task_id = self.begin(TraceIoState::Reading(0, 0));
         let tracing = self.clone();
         wasm_bindgen_futures::spawn_local(async move {
-            match read(&tracing, turn, source).await {
-                Some(Ok(found)) => tracing.found(found),
-                Some(Err(refusal)) => tracing.set(State::Refused(refusal)),
+            match read(&tracing, task_id, source).await {
+                Some(Ok(found)) => tracing.finish_import(found),
+                Some(Err(refusal)) => tracing.set(TraceIoState::Failed(refusal)),
                 None => {}
             }
         });
     }
 
     fn save(&self) {
-        let turn = self.begin(State::Writing(0, 0));
+        let task_id = self.begin(TraceIoState::Writing(0, 0));
         let tracing = self.clone();
         wasm_bindgen_futures::spawn_local(async move {
-            match write(&tracing, turn).await {
+            match write(&tracing, task_id).await {
                 Some(Ok((text, events))) => {
                     browser::save_text(words::TRACE_FILE, "text/plain", &text);
-                    tracing.set(State::Saved(events));
+                    tracing.set(TraceIoState::Saved(events));
                 }
-                Some(Err(refusal)) => tracing.set(State::Refused(refusal)),
+                Some(Err(refusal)) => tracing.set(TraceIoState::Failed(refusal)),
                 None => {}
             }
         });
     }
 
-    fn found(&self, found: Found) {
+    fn finish_import(&self, found: LoadedTrace) {
         let state = match found {
-            Found::Other(trace) => State::Other(trace),
-            Found::Own(own) => {
-                self.0.player.open_run(own.text, own.run);
+            LoadedTrace::External(trace) => TraceIoState::Foreign(trace),
+            LoadedTrace::Raftworks(own) => {
+                self.0.player.open_run(own.scenario_text, own.run);
                 self.0.player.seek(own.replay.events);
-                State::Own(Rc::new(Own {
+                TraceIoState::Replayed(Rc::new(ReplaySummary {
                     replay: own.replay,
                     judgements: own.judgements,
                     trace: own.trace,
@@ -208,52 +210,56 @@ impl Tracing {
     }
 
     /// Cancels the current task, sets the state, and returns the next task ID.
-    fn begin(&self, state: State) -> u64 {
-        let turn = self.0.turn.get() + 1;
-        self.0.turn.set(turn);
+    fn begin(&self, state: TraceIoState) -> u64 {
+        let task_id = self.0.task_id.get() + 1;
+        self.0.task_id.set(task_id);
         self.set(state);
-        turn
+        task_id
     }
 
-    fn set(&self, state: State) {
+    fn set(&self, state: TraceIoState) {
         *self.0.state.borrow_mut() = state;
-        self.tell();
+        self.notify();
     }
 
-    fn tell(&self) {
-        let shown = self.0.shown.borrow().clone();
-        if let Some(shown) = shown {
-            shown.emit(());
+    fn notify(&self) {
+        let listener = self.0.listener.borrow().clone();
+        if let Some(listener) = listener {
+            listener.emit(());
         }
     }
 
     /// Publishes progress and yields to the browser. Returns `false` if the task has been
     /// cancelled.
-    async fn slice(&self, turn: u64, state: State) -> bool {
-        if self.0.turn.get() == turn {
+    async fn yield_with_progress(&self, task_id: u64, state: TraceIoState) -> bool {
+        if self.0.task_id.get() == task_id {
             self.set(state);
             TimeoutFuture::new(0).await;
         }
-        self.0.turn.get() == turn
+        self.0.task_id.get() == task_id
     }
 }
 
-fn percent(done: u64, all: u64) -> u64 {
-    (done * 100).checked_div(all).unwrap_or(100).min(100)
+fn percent(done: u64, total: u64) -> u64 {
+    (done * 100).checked_div(total).unwrap_or(100).min(100)
 }
 
 /// Reads a whole trace. Returns `None` if the task is cancelled.
-async fn read(tracing: &Tracing, turn: u64, source: Source) -> Option<Result<Found, Refusal>> {
+async fn read(
+    tracing: &TraceIo,
+    task_id: u64,
+    source: TraceInput,
+) -> Option<Result<LoadedTrace, TraceFileError>> {
     let size = source.len();
     if size > MAX_FILE_BYTES {
-        return Some(Err(Refusal::TooLarge(size)));
+        return Some(Err(TraceFileError::TooLarge(size)));
     }
-    let mut reader = Reader::default();
-    let (mut from, mut until) = (0, now_ms() + SLICE_MS);
+    let mut reader = TraceReader::default();
+    let (mut from, mut deadline_ms) = (0, now_ms() + SLICE_MS);
     while from < size {
         let to = (from + CHUNK_BYTES).min(size);
-        let Some(bytes) = source.part(from, to).await else {
-            return Some(Err(Refusal::Unreadable));
+        let Some(bytes) = source.read_range(from, to).await else {
+            return Some(Err(TraceFileError::Unreadable));
         };
         reader.feed(&bytes);
         from = to;
@@ -263,50 +269,50 @@ async fn read(tracing: &Tracing, turn: u64, source: Source) -> Option<Result<Fou
                 Ok(false) => break,
                 Err(refusal) => return Some(Err(refusal)),
             }
-            if now_ms() >= until {
-                let state = State::Reading(percent(from, size), reader.lines());
-                if !tracing.slice(turn, state).await {
+            if now_ms() >= deadline_ms {
+                let state = TraceIoState::Reading(percent(from, size), reader.lines());
+                if !tracing.yield_with_progress(task_id, state).await {
                     return None;
                 }
-                until = now_ms() + SLICE_MS;
+                deadline_ms = now_ms() + SLICE_MS;
             }
         }
     }
-    (tracing.0.turn.get() == turn).then(|| reader.finish())
+    (tracing.0.task_id.get() == task_id).then(|| reader.finish())
 }
 
 /// Serializes the current run, and returns the text and its number of events. Returns `None` if the
 /// task is cancelled.
-async fn write(tracing: &Tracing, turn: u64) -> Option<Result<(String, u64), Refusal>> {
+async fn write(tracing: &TraceIo, task_id: u64) -> Option<Result<(String, u64), TraceFileError>> {
     let player = &tracing.0.player;
     let (run, until, events) = player.with(|run, _| {
         let actions = run.actions().to_vec();
         let again = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
         (again, run.frontier_time(), run.frontier())
     });
-    let mut telling = Telling::new(run, until);
-    let mut text = telling.header(&player.scenario_text()).to_string();
-    let mut slice = now_ms() + SLICE_MS;
-    while let Some(line) = telling.event() {
-        let done = telling.run().moment();
+    let mut writer = TraceWriter::new(run, until);
+    let mut text = writer.header(&player.scenario_text()).to_string();
+    let mut deadline_ms = now_ms() + SLICE_MS;
+    while let Some(line) = writer.next_line() {
+        let done = writer.run().moment();
         text.push('\n');
         text.push_str(&line.to_string());
         if text.len() as u64 > MAX_FILE_BYTES || done > MAX_EVENTS {
-            return Some(Err(Refusal::RunTooLong));
+            return Some(Err(TraceFileError::RunTooLong));
         }
-        if now_ms() >= slice {
-            let state = State::Writing(percent(done, events), done);
-            if !tracing.slice(turn, state).await {
+        if now_ms() >= deadline_ms {
+            let state = TraceIoState::Writing(percent(done, events), done);
+            if !tracing.yield_with_progress(task_id, state).await {
                 return None;
             }
-            slice = now_ms() + SLICE_MS;
+            deadline_ms = now_ms() + SLICE_MS;
         }
     }
-    if let Some(line) = telling.end() {
+    if let Some(line) = writer.footer() {
         text.push('\n');
         text.push_str(&line.to_string());
     }
     text.push('\n');
-    let done = telling.run().moment();
-    (tracing.0.turn.get() == turn).then_some(Ok((text, done)))
+    let done = writer.run().moment();
+    (tracing.0.task_id.get() == task_id).then_some(Ok((text, done)))
 }

@@ -2,9 +2,12 @@
 
 use yew::prelude::*;
 
-use crate::player::{Pace, Player};
-use crate::ui::{button, use_view};
-use raftworks_view::verdicts::{Exercised, Linear, Recovery, RecoveryEnd, exercised, linear};
+use crate::player::{Player, UpdateRate};
+use crate::ui::{button, use_view_model};
+use raftworks_view::verdicts::{
+    CoverageGroupView, LinearizabilityView, RecoveryOutcome, RecoveryView, check_linearizability,
+    coverage_groups,
+};
 use raftworks_view::{t, words};
 
 /// Properties of [`Verdicts`].
@@ -16,25 +19,28 @@ pub(crate) struct VerdictsProps {
 /// Shows the results of all whole-run checks.
 #[component]
 pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
-    let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {
-        (linear(run.world()), exercised(run.world()))
+    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
+        (
+            check_linearizability(run.world()),
+            coverage_groups(run.world()),
+        )
     });
-    let recovery = use_state(|| None::<Recovery>);
+    let recovery = use_state(|| None::<RecoveryView>);
     let settle = {
         let (player, recovery) = (props.player.clone(), recovery.setter());
-        Callback::from(move |()| recovery.set(Some(player.settle())))
+        Callback::from(move |()| recovery.set(Some(player.start_recovery())))
     };
     let (history, groups) = &*view;
     html! {
         <div class="settings verdicts" data-part="verdicts">
-            <section><h3>{ t!("verdict-linearizability") }</h3>{ clients(&props.player, history) }</section>
+            <section><h3>{ t!("verdict-linearizability") }</h3>{ linearizability_result(&props.player, history) }</section>
             <section>
                 <h3>{ t!("verdict-recovery") }</h3>
                 <p class="quiet">{ t!("verdict-recovery-hint") }</p>
                 <div class="actions">{ button(t!("verdict-settle"), "settle", "", settle) }</div>
                 <div role="status" data-part="recovery">
                     if let Some(recovery) = &*recovery {
-                        { recovered(recovery) }
+                        { recovery_result(recovery) }
                     }
                 </div>
             </section>
@@ -48,8 +54,8 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
 }
 
 /// Renders the linearizability result for the client history.
-fn clients(player: &Player, view: &Linear) -> Html {
-    let broken = view.told == raftworks_sim::Told::NotLinearizable;
+fn linearizability_result(player: &Player, view: &LinearizabilityView) -> Html {
+    let broken = view.result == raftworks_sim::LinearizabilityResult::NotLinearizable;
     html! {
         <div data-part="linearizability">
             <p class={broken.then_some("broken")}>{ words::linear(view) }</p>
@@ -57,7 +63,7 @@ fn clients(player: &Player, view: &Linear) -> Html {
                 <p key={key.key.to_string()}>
                     { words::key_order(key) }
                     if let Some(stuck) = &key.stuck {
-                        { " " }{ moment(player, stuck.event) }
+                        { " " }{ seek_button(player, stuck.event) }
                     }
                 </p>
             }) }
@@ -66,7 +72,7 @@ fn clients(player: &Player, view: &Linear) -> Html {
 }
 
 /// Renders a button that seeks to just after an event.
-fn moment(player: &Player, event: u64) -> Html {
+fn seek_button(player: &Player, event: u64) -> Html {
     let player = player.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         player.pause();
@@ -75,13 +81,13 @@ fn moment(player: &Player, event: u64) -> Html {
     html! { <button type="button" class="moment" {onclick}>{ words::to_event(event) }</button> }
 }
 
-fn recovered(view: &Recovery) -> Html {
-    let broken = matches!(view.end, RecoveryEnd::Missing(_));
+fn recovery_result(view: &RecoveryView) -> Html {
+    let broken = matches!(view.end, RecoveryOutcome::Failed(_));
     html! {
         <>
             <p class={broken.then_some("broken")}>{ words::recovery(view) }</p>
             <ul class="demands">
-                { for view.demands.iter().map(|&(demand, bound, took)| html! {
+                { for view.requirements.iter().map(|&(demand, bound, took)| html! {
                     <li key={words::demand(demand)}>
                         { if took.is_some() { "✓ " } else { "✗ " } }{ words::demand(demand) }{ ": " }{ words::demanded(bound, took) }
                     </li>
@@ -92,7 +98,7 @@ fn recovered(view: &Recovery) -> Html {
 }
 
 /// Renders the coverage of one category: the cases that occurred and those that did not.
-fn coverage(group: &Exercised) -> Html {
+fn coverage(group: &CoverageGroupView) -> Html {
     let (seen, missing) = (group.seen.len(), group.missing.len());
     html! {
         <details key={group.group} class="folded coverage" data-coverage={group.group}>

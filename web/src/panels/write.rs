@@ -3,12 +3,12 @@
 
 use raftworks_sim::{Action, ReadMode, Selector, ServerId};
 use raftworks_view::Selection;
-use raftworks_view::command::Command;
+use raftworks_view::command::UiCommand;
 use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::ui::Ui;
+use crate::ui::UiContext;
 
 /// Kind of client request.
 #[derive(Clone, Copy, PartialEq)]
@@ -19,7 +19,7 @@ enum RequestKind {
 }
 
 /// All request kinds, in menu order.
-const ALL: [RequestKind; 6] = [
+const REQUEST_KINDS: [RequestKind; 6] = [
     RequestKind::Write,
     RequestKind::Read(ReadMode::Index),
     RequestKind::Read(ReadMode::Lease),
@@ -28,8 +28,8 @@ const ALL: [RequestKind; 6] = [
     RequestKind::CompareAndSet,
 ];
 
-fn label(asks: RequestKind) -> &'static str {
-    match asks {
+fn label(kind: RequestKind) -> &'static str {
+    match kind {
         RequestKind::Write => t!("page-ask-write"),
         RequestKind::Read(ReadMode::Index) => t!("page-ask-read"),
         RequestKind::Read(ReadMode::Lease) => t!("page-ask-read-lease"),
@@ -41,8 +41,8 @@ fn label(asks: RequestKind) -> &'static str {
 
 /// The request form. Renders nothing unless a server or the user's own client is selected.
 #[component]
-pub(crate) fn Write(ui: &Ui) -> Html {
-    let asks = use_state_eq(|| RequestKind::Write);
+pub(crate) fn RequestForm(ui: &UiContext) -> Html {
+    let kind = use_state_eq(|| RequestKind::Write);
     let fields = [(); 3].map(|()| NodeRef::default());
     let fields = use_memo((), |()| fields);
     let [key, expected, value] = &*fields;
@@ -52,25 +52,30 @@ pub(crate) fn Write(ui: &Ui) -> Html {
         _ => return Html::default(),
     };
     let onchange = {
-        let asks = asks.setter();
+        let kind = kind.setter();
         Callback::from(move |event: Event| {
             let select = event.target_dyn_into::<HtmlSelectElement>();
-            let place = select.map_or(0, |select| select.selected_index() as usize);
-            asks.set(ALL.get(place).copied().unwrap_or(RequestKind::Write));
+            let index = select.map_or(0, |select| select.selected_index() as usize);
+            kind.set(
+                REQUEST_KINDS
+                    .get(index)
+                    .copied()
+                    .unwrap_or(RequestKind::Write),
+            );
         })
     };
     let onsubmit = {
-        let (run, fields, asks) = (ui.run.clone(), fields.clone(), *asks);
+        let (run, fields, kind) = (ui.run.clone(), fields.clone(), *kind);
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            if let Some(action) = action(asks, &fields, to) {
-                run.emit(Command::Act(vec![action]));
+            if let Some(action) = action(kind, &fields, to) {
+                run.emit(UiCommand::Act(vec![action]));
             }
         })
     };
     let (reads, compares) = (
-        matches!(*asks, RequestKind::Read(_)),
-        *asks == RequestKind::CompareAndSet,
+        matches!(*kind, RequestKind::Read(_)),
+        *kind == RequestKind::CompareAndSet,
     );
     let button = to.map_or(t!("page-send").to_owned(), |id| {
         t!("page-to-server", server = id)
@@ -79,7 +84,7 @@ pub(crate) fn Write(ui: &Ui) -> Html {
         <form class="write" data-part="write" {onsubmit}>
             <label><span class="hidden">{ t!("page-what") }</span>
                 <select name="ask" {onchange}>
-                    { for ALL.into_iter().enumerate().map(|(place, asks)| html! { <option key={place} selected={place == 0}>{ label(asks) }</option> }) }
+                    { for REQUEST_KINDS.into_iter().enumerate().map(|(index, kind)| html! { <option key={index} selected={index == 0}>{ label(kind) }</option> }) }
                 </select></label>
             <label><span class="hidden">{ t!("page-key") }</span>
                 <input ref={key.clone()} name="key" size="4" maxlength="32" autocomplete="off" spellcheck="false" placeholder="x" /></label>
@@ -93,21 +98,21 @@ pub(crate) fn Write(ui: &Ui) -> Html {
 }
 
 /// Returns the value of an input, or its placeholder if it is empty.
-fn typed(field: &NodeRef) -> String {
+fn value_or_placeholder(field: &NodeRef) -> String {
     let input = field.cast::<HtmlInputElement>();
     let text = input.map(|input| (input.value(), input.placeholder()));
-    let (value, usual) = text.unwrap_or_default();
-    if value.is_empty() { usual } else { value }
+    let (value, placeholder) = text.unwrap_or_default();
+    if value.is_empty() { placeholder } else { value }
 }
 
-fn action(asks: RequestKind, fields: &[NodeRef; 3], to: Option<ServerId>) -> Option<Action> {
+fn action(kind: RequestKind, fields: &[NodeRef; 3], to: Option<ServerId>) -> Option<Action> {
     let [key, expected, value] = fields;
     let to = to.map(Selector::Server);
-    let key = Some(typed(key)).filter(|key| !key.is_empty())?;
-    Some(match asks {
+    let key = Some(value_or_placeholder(key)).filter(|key| !key.is_empty())?;
+    Some(match kind {
         RequestKind::Write => Action::Write {
             key,
-            value: typed(value),
+            value: value_or_placeholder(value),
             to,
         },
         RequestKind::Read(mode) => Action::Read { key, mode, to },
@@ -117,7 +122,7 @@ fn action(asks: RequestKind, fields: &[NodeRef; 3], to: Option<ServerId>) -> Opt
                 .cast::<HtmlInputElement>()
                 .map(|input| input.value())
                 .filter(|text| !text.is_empty()),
-            value: typed(value),
+            value: value_or_placeholder(value),
             to,
         },
     })

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use raftworks_sim::{Run, RunAction, Time};
 use raftworks_view::embedding::Clip;
-use raftworks_view::link::Embed;
-use raftworks_view::tree::Tree;
+use raftworks_view::link::EmbedSettings;
+use raftworks_view::tree::BranchTree;
 
 use super::Player;
 
 /// A clip and the state that playback returns to when it starts over.
 #[derive(Default)]
-pub(super) struct Clipping {
+pub(super) struct ClipState {
     clip: Clip,
     /// The event count at the start, if `start` is a caption. Captions can share a time.
     start_moment: Option<u64>,
@@ -29,11 +29,11 @@ impl Player {
 
     /// Limits the current run to the embed's range, once it has been replayed to the start.
     /// If the user cancelled that replay, the range starts where it stopped.
-    pub(super) fn set_clip(&self, embed: &Embed) {
-        let time_us = self.head().time_us;
+    pub(super) fn set_clip(&self, embed: &EmbedSettings) {
+        let time_us = self.playhead().time_us;
         let has_arrived = time_us >= embed.start.0;
         let starts_at_link = embed.link.is_some() && embed.start == Time(0);
-        *self.0.clipping.borrow_mut() = self.with(|run, _| Clipping {
+        *self.0.clipping.borrow_mut() = self.with(|run, _| ClipState {
             clip: Clip {
                 start_us: embed.start.0.min(time_us),
                 ..embed.clip()
@@ -52,12 +52,12 @@ impl Player {
 
     pub(super) fn is_at_end(&self) -> bool {
         let end_us = self.clip().end_us;
-        end_us.is_some_and(|end_us| self.head().time_us >= end_us)
+        end_us.is_some_and(|end_us| self.playhead().time_us >= end_us)
     }
 
     /// Stops or loops at the end of the clip, once the last caption has had its reading time.
     pub(super) fn finish_clip(&self) {
-        if !self.is_at_end() || self.waits() {
+        if !self.is_at_end() || self.is_waiting_for_reading() {
             return;
         }
         let looping = self.clip().looping;
@@ -73,18 +73,18 @@ impl Player {
         let mut run = self.0.run.borrow_mut();
         if run.actions() != clipping.actions {
             let scenario = Arc::clone(run.scenario());
-            *run = Run::replay(scenario, run.seed(), clipping.actions.clone()).with_outline();
-            *self.0.tree.borrow_mut() = Tree::new("");
+            *run = Run::replay(scenario, run.seed(), clipping.actions.clone()).with_event_index();
+            *self.0.tree.borrow_mut() = BranchTree::new("");
             self.next_generation();
         }
         drop(run);
-        self.0.questions.forget();
+        self.0.questions.reset();
         match clipping.link_position {
             Some((moment, time_us)) => {
                 self.0.run.borrow_mut().seek(moment);
                 self.0.time_us.set(time_us as f64);
-                self.read_anew();
-                self.touch();
+                self.restart_reading_time();
+                self.mark_changed();
             }
             None => self.seek_start(),
         }
@@ -92,7 +92,7 @@ impl Player {
 
     /// Moves the playhead back into the clip if a seek has taken it outside.
     pub(super) fn clamp_to_clip(&self) {
-        let (clip, time_us) = (self.clip(), self.head().time_us);
+        let (clip, time_us) = (self.clip(), self.playhead().time_us);
         if time_us < clip.start_us {
             self.seek_start();
         } else if let Some(end_us) = clip.end_us.filter(|end_us| time_us > *end_us) {
@@ -118,7 +118,7 @@ impl Player {
         }
         drop(run);
         self.0.time_us.set(start_us as f64);
-        self.read_anew();
-        self.touch();
+        self.restart_reading_time();
+        self.mark_changed();
     }
 }

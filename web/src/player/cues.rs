@@ -9,7 +9,7 @@ use super::Player;
 pub(super) struct Cues {
     all: Vec<(u64, f64)>,
     /// Start time of the current cue, and the milliseconds for which it has been displayed.
-    standing: (u64, f64),
+    current: (u64, f64),
 }
 
 impl Cues {
@@ -23,13 +23,13 @@ impl Cues {
 
     /// Adds `wall_ms` to the current cue's display time. Returns the simulated time that playback
     /// must not pass, if any.
-    pub(super) fn spend(&mut self, now_us: u64, wall_ms: f64) -> Option<u64> {
-        let &(since, needs_ms) = self.all.iter().rfind(|it| it.0 <= now_us)?;
-        if self.standing.0 != since {
-            self.standing = (since, 0.0);
+    pub(super) fn tick(&mut self, now_us: u64, wall_ms: f64) -> Option<u64> {
+        let &(since, reading_ms) = self.all.iter().rfind(|it| it.0 <= now_us)?;
+        if self.current.0 != since {
+            self.current = (since, 0.0);
         }
-        self.standing.1 += wall_ms;
-        Some(self.after(now_us)? - u64::from(self.standing.1 < needs_ms))
+        self.current.1 += wall_ms;
+        Some(self.after(now_us)? - u64::from(self.current.1 < reading_ms))
     }
 }
 
@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn time_waits_for_what_a_room_says() {
+    fn playback_waits_for_cues_to_be_read() {
         let player = Player::new();
         player.open_text("servers 3").unwrap();
         player.set_cues(vec![(0, 1_000.0), (5_000, 2_000.0), (6_000, 0.0)]);
@@ -53,12 +53,12 @@ mod tests {
         player.play();
         let frames = (1..1_000).find(|frame| {
             player.frame(f64::from(*frame) * 10.0);
-            player.head().time_us >= 6_000
+            player.playhead().time_us >= 6_000
         });
         assert_eq!(frames, Some(301));
-        player.previous_sentence();
-        assert_eq!(player.head().time_us, 5_000);
-        player.next_sentence();
-        assert_eq!(player.head().time_us, 6_000);
+        player.previous_caption();
+        assert_eq!(player.playhead().time_us, 5_000);
+        player.next_caption();
+        assert_eq!(player.playhead().time_us, 6_000);
     }
 }

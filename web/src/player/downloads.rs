@@ -53,6 +53,6 @@ impl Player {
         let mut downloads = self.0.downloads.get();
         change(&mut downloads);
         self.0.downloads.set(downloads);
-        self.touch();
+        self.mark_changed();
     }
 }

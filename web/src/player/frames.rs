@@ -8,50 +8,50 @@ use std::rc::Rc;
 
 use yew::Callback;
 
-use super::{FrameSink, MAX_EVENTS, Pace, Player};
+use super::{FrameSink, MAX_EVENTS, Player, UpdateRate};
 use crate::browser;
 use raftworks_view::pace;
 
 /// Time budget for simulating in one frame, in milliseconds.
 const SIMULATION_BUDGET_MS: f64 = 4.0;
 /// Number of frame time samples kept.
-const KEPT_FRAMES: usize = 600;
+const MAX_FRAME_SAMPLES: usize = 600;
 /// Minimum interval between notifications of throttled listeners during playback, in milliseconds.
-const CALM_INTERVAL_MS: f64 = 100.0;
+const THROTTLE_INTERVAL_MS: f64 = 100.0;
 /// Number of throttled listeners notified per frame during playback.
-const CALM_TURNS: usize = 2;
+const THROTTLED_PER_FRAME: usize = 2;
 
 impl Player {
     /// Draws immediately instead of on the next frame. If `changed` is set, notifies the listeners
     /// first.
-    pub(super) fn show_now(&self, changed: bool) {
+    pub(super) fn refresh_now(&self, changed: bool) {
         if changed {
             self.0.changed.set(true);
-            self.tell(0.0);
+            self.notify_listeners(0.0);
         }
         self.draw();
     }
 
     /// Records a discrete change and requests a frame to notify the listeners.
-    pub(super) fn touch(&self) {
+    pub(super) fn mark_changed(&self) {
         self.0.changed.set(true);
         self.request_frame();
     }
 
     /// Notifies all listeners immediately, regardless of their update rate. Call this after a
     /// language change.
-    pub fn say_anew(&self) {
-        let listeners = self.0.changes.borrow();
+    pub fn notify_language_changed(&self) {
+        let listeners = self.0.listeners.borrow();
         let all: Vec<_> = listeners.iter().map(|l| l.callback.clone()).collect();
         drop(listeners);
         for callback in all {
             callback.emit(self.0.revision.get());
         }
-        self.touch();
+        self.mark_changed();
     }
 
     pub(super) fn request_frame(&self) {
-        if !self.0.awake.get() {
+        if !self.0.visible.get() {
             return;
         }
         if let Some(frames) = &*self.0.frames.borrow() {
@@ -59,11 +59,11 @@ impl Player {
         }
     }
 
-    pub(super) fn look_whether_awake(&self) {
-        let awake = self.0.in_view.get() && !browser::is_hidden();
-        self.0.awake.set(awake);
+    pub(super) fn update_visibility(&self) {
+        let visible = self.0.in_view.get() && !browser::is_hidden();
+        self.0.visible.set(visible);
         self.0.last_frame_ms.set(None);
-        if awake {
+        if visible {
             self.request_frame();
         } else if let Some(frames) = &*self.0.frames.borrow() {
             frames.cancel();
@@ -77,23 +77,23 @@ impl Player {
             let wall_ms = last.map_or(0.0, |last| time_ms - last);
             self.0.reading.look_ahead(&self.0.run.borrow());
             let speed = self.speed();
-            self.0.reading.spend(wall_ms);
+            self.0.reading.tick(wall_ms);
             let now_us = self.0.time_us.get();
-            let limit = self.0.cues.borrow_mut().spend(now_us as u64, wall_ms);
+            let limit = self.0.cues.borrow_mut().tick(now_us as u64, wall_ms);
             let limit = limit.into_iter().chain(self.clip().end_us).min();
-            let most_us = limit.map_or(f64::MAX, |us| (us as f64 - now_us).max(0.0));
-            self.advance(pace::advance_us(wall_ms, speed).min(most_us), started);
+            let max_us = limit.map_or(f64::MAX, |us| (us as f64 - now_us).max(0.0));
+            self.advance(pace::advance_us(wall_ms, speed).min(max_us), started);
             self.finish_clip();
         }
-        self.tell(time_ms);
+        self.notify_listeners(time_ms);
         self.draw();
-        let waiting = self.0.calm_due.get() || !self.0.calm_queue.borrow().is_empty();
+        let waiting = self.0.throttled_due.get() || !self.0.throttled_queue.borrow().is_empty();
         if self.0.playing.get() || self.0.changed.get() || waiting {
             self.request_frame();
         } else {
             self.0.last_frame_ms.set(None);
         }
-        self.measure(started);
+        self.record_frame_time(started);
     }
 
     /// Advances the simulation by `by_us` microseconds, stopping early at a caption or when the
@@ -106,41 +106,45 @@ impl Player {
         let mut steps = 0_u32;
         while run.next_time().is_some_and(|time| time.0 as f64 <= target) {
             // Do not replace a caption before its reading time has elapsed.
-            if self.0.reading.holds_before(&run) {
+            if self.0.reading.blocks_next_event(&run) {
                 let next = run.next_time().map_or(target, |time| time.0 as f64);
                 self.0.time_us.set(next.min(target));
                 return;
             }
-            if self.0.questions.stop_for_invitation(run.world()) {
+            if self.0.questions.pauses_for_invitation(run.world()) {
                 let next = run.next_time().map_or(target, |time| time.0 as f64);
                 self.0.time_us.set(next.min(target));
                 self.0.playing.set(false);
                 self.0.changed.set(true);
                 return;
             }
-            let said = run.world().caption().map(|caption| caption.number);
+            let previous_caption = run.world().caption().map(|caption| caption.number);
             if run.step_forward().is_none() {
                 break;
             }
             self.0.changed.set(true);
-            if run.world().caption().map(|caption| caption.number) != said {
-                self.0.reading.begin(&run);
-                if self.0.questions.stop(run.world(), said) {
+            if run.world().caption().map(|caption| caption.number) != previous_caption {
+                self.0.reading.start_caption(&run);
+                if self
+                    .0
+                    .questions
+                    .pauses_for_question(run.world(), previous_caption)
+                {
                     self.0.playing.set(false);
                 }
                 self.0.time_us.set(run.world().now().0 as f64);
                 return;
             }
             steps += 1;
-            let spent =
+            let is_over_budget =
                 steps.is_multiple_of(64) && browser::now_ms() - started > SIMULATION_BUDGET_MS;
-            if spent {
+            if is_over_budget {
                 self.0.time_us.set(run.world().now().0 as f64);
                 return;
             }
         }
         self.0.time_us.set(target);
-        if run.world().finding().is_some() || run.moment() >= MAX_EVENTS {
+        if run.world().abort_reason().is_some() || run.moment() >= MAX_EVENTS {
             self.0.playing.set(false);
             self.0.changed.set(true);
         }
@@ -148,44 +152,49 @@ impl Player {
 
     /// Notifies change listeners. During playback, throttled listeners are spread over several
     /// frames, so that no frame has to re-render all views.
-    fn tell(&self, time_ms: f64) {
+    fn notify_listeners(&self, time_ms: f64) {
         let changed = self.0.changed.take();
         let playing = self.0.playing.get();
-        let elapsed = time_ms - self.0.last_calm_ms.get();
-        let calm_due = self.0.calm_due.get() || changed;
+        let elapsed = time_ms - self.0.last_throttled_ms.get();
+        let throttled_due = self.0.throttled_due.get() || changed;
         // Finish the current round first, so that no listener starves.
-        let is_round_over = self.0.calm_queue.borrow().is_empty();
-        let calm = calm_due && (!playing || (elapsed >= CALM_INTERVAL_MS && is_round_over));
-        self.0.calm_due.set(calm_due && !calm);
-        if calm {
-            self.0.last_calm_ms.set(time_ms);
+        let is_round_over = self.0.throttled_queue.borrow().is_empty();
+        let starts_round =
+            throttled_due && (!playing || (elapsed >= THROTTLE_INTERVAL_MS && is_round_over));
+        self.0.throttled_due.set(throttled_due && !starts_round);
+        if starts_round {
+            self.0.last_throttled_ms.set(time_ms);
             if self.0.started.get() {
-                browser::keep_link(&self.link());
+                browser::set_recovery_link(&self.link());
             }
-            let listeners = self.0.changes.borrow();
+            let listeners = self.0.listeners.borrow();
             let ids = listeners
                 .iter()
-                .filter(|l| l.pace == Pace::Calm)
+                .filter(|l| l.rate == UpdateRate::Throttled)
                 .map(|l| l.id);
-            *self.0.calm_queue.borrow_mut() = ids.collect();
+            *self.0.throttled_queue.borrow_mut() = ids.collect();
             drop(listeners);
-            self.go_on_searching();
+            self.schedule_search();
         }
-        let turns = if playing { CALM_TURNS } else { usize::MAX };
-        let turn: Vec<u64> = {
-            let mut queue = self.0.calm_queue.borrow_mut();
-            let count = queue.len().min(turns);
+        let batch_size = if playing {
+            THROTTLED_PER_FRAME
+        } else {
+            usize::MAX
+        };
+        let batch: Vec<u64> = {
+            let mut queue = self.0.throttled_queue.borrow_mut();
+            let count = queue.len().min(batch_size);
             queue.drain(..count).collect()
         };
-        if !changed && turn.is_empty() {
+        if !changed && batch.is_empty() {
             return;
         }
         let revision = self.0.revision.get() + 1;
         self.0.revision.set(revision);
-        let listeners = self.0.changes.borrow();
-        let wanted = listeners.iter().filter(|listener| match listener.pace {
-            Pace::Frame => changed,
-            Pace::Calm => turn.contains(&listener.id),
+        let listeners = self.0.listeners.borrow();
+        let wanted = listeners.iter().filter(|listener| match listener.rate {
+            UpdateRate::EveryFrame => changed,
+            UpdateRate::Throttled => batch.contains(&listener.id),
         });
         let callbacks: Vec<Callback<u64>> = wanted.map(|l| l.callback.clone()).collect();
         drop(listeners);
@@ -207,23 +216,23 @@ impl Player {
     }
 
     /// Requests a redraw on the next frame, even if the run has not changed.
-    pub fn animate(&self) {
+    pub fn request_redraw(&self) {
         self.request_frame();
     }
 
     /// Redraws immediately, for example to position newly mounted elements.
-    pub fn redraw(&self) {
+    pub fn redraw_now(&self) {
         self.draw();
     }
 
     /// Records this frame's script time. The measurement is deferred to include the rendering that
     /// Yew does right after the frame callback.
-    fn measure(&self, started: f64) {
+    fn record_frame_time(&self, started: f64) {
         let weak = Rc::downgrade(&self.0);
         browser::soon(move || {
             if let Some(inner) = weak.upgrade() {
                 let mut script_ms = inner.script_ms.borrow_mut();
-                if script_ms.len() >= KEPT_FRAMES {
+                if script_ms.len() >= MAX_FRAME_SAMPLES {
                     script_ms.pop_front();
                 }
                 script_ms.push_back(browser::now_ms() - started);

@@ -1,20 +1,24 @@
 //! Seeks to notable events: elections, leader changes, commits, actions, violations and captions.
 
-use raftworks_sim::{Brief, Marks, Time};
+use raftworks_sim::{EventFlags, EventSummary, Time};
 
 use super::Player;
 use raftworks_view::t;
 
 /// Maximum simulated time to search beyond the playhead or the scenario's end, whichever is later.
 /// A healthy cluster can go hours without a notable event.
-const MOST_AHEAD_US: u64 = 5_000_000;
+const MAX_LOOKAHEAD_US: u64 = 5_000_000;
 
 /// Returns whether an event is worth stopping at. Client responses are too frequent to count.
-fn is_interesting(brief: &Brief) -> bool {
-    let elections = Marks::ELECTION | Marks::LEADER | Marks::STEP_DOWN;
-    brief
-        .marks
-        .has(elections | Marks::COMMIT | Marks::ACTION | Marks::VIOLATION | Marks::SAID)
+fn is_interesting(brief: &EventSummary) -> bool {
+    let elections = EventFlags::ELECTION | EventFlags::LEADER | EventFlags::STEP_DOWN;
+    brief.flags.intersects(
+        elections
+            | EventFlags::COMMIT
+            | EventFlags::ACTION
+            | EventFlags::VIOLATION
+            | EventFlags::CAPTION,
+    )
 }
 
 /// Seeking to notable events.
@@ -24,19 +28,22 @@ impl Player {
     pub fn next_interesting(&self) {
         self.0.playing.set(false);
         let found = self.with(|run, head| {
-            let mut ahead = run.outline()?.briefs().iter_from(run.moment() as usize);
+            let mut ahead = run
+                .event_index()?
+                .summaries()
+                .iter_from(run.moment() as usize);
             let known = ahead
                 .position(is_interesting)
-                .map(|place| run.moment() + place as u64);
+                .map(|offset| run.moment() + offset as u64);
             known.or_else(|| {
                 let from = run.scenario().until.0.max(head.time_us);
-                let last = Time(from + MOST_AHEAD_US);
+                let last = Time(from + MAX_LOOKAHEAD_US);
                 // Search on a fork, so that an unsuccessful search does not lengthen the run.
                 let mut ahead = run.fork();
                 ahead.seek(run.frontier());
                 while ahead.next_time().is_some_and(|time| time <= last) {
                     let number = ahead.step_forward()?.number;
-                    let brief = ahead.outline()?.briefs().last();
+                    let brief = ahead.event_index()?.summaries().last();
                     if brief.is_some_and(is_interesting) {
                         return Some(number);
                     }
@@ -55,7 +62,7 @@ impl Player {
         self.0.playing.set(false);
         let found = self.with(|run, _| {
             let last = run.moment().checked_sub(1)?;
-            let briefs = run.outline()?.briefs();
+            let briefs = run.event_index()?.summaries();
             (0..last).rfind(|&number| briefs.get(number as usize).is_some_and(is_interesting))
         });
         self.seek(found.map_or(0, |number| number + 1));
@@ -67,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn interesting_events_are_found_both_ways() {
+    fn seeks_to_interesting_events_in_both_directions() {
         let text = "servers 3\nclient pause 20ms\nat 600ms crash leader\nat 700ms say \"Now.\"\n";
         let player = Player::new();
         player.open_text(text).unwrap();
@@ -83,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn where_nothing_comes_time_stays() {
+    fn run_is_unchanged_if_no_interesting_event_follows() {
         let player = Player::new();
         player.open_text("servers 3\nuntil 1s\n").unwrap();
         player.seek_time(1_000_000);

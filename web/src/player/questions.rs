@@ -5,35 +5,35 @@
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
-use raftworks_sim::scenario::Question;
+use raftworks_sim::scenario::QuizQuestion;
 use raftworks_sim::{ServerId, World};
 
 use super::Player;
 
 /// The user's answers and bets in the current run.
 #[derive(Default)]
-pub(super) struct Questions {
+pub(super) struct PromptState {
     /// Index of the chosen answer for each question. Questions are compared by pointer, which stays
     /// the same when the run passes one again.
-    answers: RefCell<Vec<(Arc<Question>, usize)>>,
+    answers: RefCell<Vec<(Arc<QuizQuestion>, usize)>>,
     /// The server that the user bet on, by caption number.
     bets: RefCell<Vec<(u32, ServerId)>>,
     /// Whether playback waits for bets and invited actions, as in the Learn tab and in embeds.
-    invites: Cell<bool>,
+    interactive: Cell<bool>,
     /// Whether the user skipped the current invitation, so that the scenario performs the action
     /// itself.
-    shows: Cell<bool>,
+    skipped: Cell<bool>,
 }
 
-impl Questions {
+impl PromptState {
     /// Clears all answers and bets for a new run.
-    pub(super) fn forget(&self) {
+    pub(super) fn reset(&self) {
         self.answers.borrow_mut().clear();
         self.bets.borrow_mut().clear();
-        self.shows.set(false);
+        self.skipped.set(false);
     }
 
-    fn answer(&self, question: &Arc<Question>) -> Option<usize> {
+    fn answer(&self, question: &Arc<QuizQuestion>) -> Option<usize> {
         let answers = self.answers.borrow();
         let known = answers
             .iter()
@@ -43,14 +43,14 @@ impl Questions {
 
     /// Returns whether playback should pause because a new caption has an unanswered question or
     /// bet. `before` is the previous caption number.
-    pub(super) fn stop(&self, world: &World, before: Option<u32>) -> bool {
+    pub(super) fn pauses_for_question(&self, world: &World, before: Option<u32>) -> bool {
         let Some(caption) = world.caption() else {
             return false;
         };
         if before == Some(caption.number) {
             return false;
         }
-        self.shows.set(false);
+        self.skipped.set(false);
         self.is_unanswered(world)
     }
 
@@ -61,13 +61,13 @@ impl Questions {
         let asks = caption.question.as_ref();
         let asks = asks.is_some_and(|question| self.answer(question).is_none());
         let bets = caption.bet.is_some() && self.bet(caption.number).is_none();
-        asks || (bets && self.invites.get())
+        asks || (bets && self.interactive.get())
     }
 
     /// Returns whether playback should pause because the next event is an action that the user is
     /// invited to perform.
-    pub(super) fn stop_for_invitation(&self, world: &World) -> bool {
-        self.invites.get() && !self.shows.get() && world.invitation().is_some()
+    pub(super) fn pauses_for_invitation(&self, world: &World) -> bool {
+        self.interactive.get() && !self.skipped.get() && world.invitation().is_some()
     }
 
     fn bet(&self, number: u32) -> Option<ServerId> {
@@ -80,8 +80,8 @@ impl Questions {
 /// Questions, bets and invitations.
 impl Player {
     /// Sets whether playback waits for the user to place bets and perform invited actions.
-    pub fn set_inviting(&self, invites: bool) {
-        self.0.questions.invites.set(invites);
+    pub fn set_interactive(&self, interactive: bool) {
+        self.0.questions.interactive.set(interactive);
     }
 
     /// Returns whether the current caption has a question or bet that playback should wait for.
@@ -90,18 +90,18 @@ impl Player {
     }
 
     /// Returns the index of the user's answer to a question, if any.
-    pub fn answer(&self, question: &Arc<Question>) -> Option<usize> {
+    pub fn answer(&self, question: &Arc<QuizQuestion>) -> Option<usize> {
         self.0.questions.answer(question)
     }
 
     /// Records an answer. Only the first answer to each question counts.
-    pub fn set_answer(&self, question: &Arc<Question>, choice: usize) {
+    pub fn set_answer(&self, question: &Arc<QuizQuestion>, choice: usize) {
         if self.answer(question).is_none() {
             let mut answers = self.0.questions.answers.borrow_mut();
             answers.push((Arc::clone(question), choice));
-            self.0.reading.forget();
+            self.0.reading.reset();
         }
-        self.touch();
+        self.mark_changed();
     }
 
     /// Returns the server that the user bet on at the caption with this number.
@@ -114,15 +114,15 @@ impl Player {
         let number = self.with(|run, _| run.world().caption().map(|caption| caption.number));
         if let Some(number) = number.filter(|number| self.bet(*number).is_none()) {
             self.0.questions.bets.borrow_mut().push((number, server));
-            self.0.reading.watch();
+            self.0.reading.start_watching();
         }
         self.play();
     }
 
     /// Skips the current bet or invitation and resumes playback.
-    pub fn just_show(&self) {
-        self.0.questions.shows.set(true);
-        self.0.reading.watch();
+    pub fn skip_prompt(&self) {
+        self.0.questions.skipped.set(true);
+        self.0.reading.start_watching();
         self.play();
     }
 }
@@ -141,7 +141,7 @@ mod tests {
     }
 
     /// Plays about 30 seconds of frames, and returns whether the second caption was reached.
-    fn goes_on(player: &Player) -> bool {
+    fn reaches_second_caption(player: &Player) -> bool {
         for frame in 1..2_000 {
             player.frame(f64::from(frame) * 16.0);
         }
@@ -149,19 +149,19 @@ mod tests {
     }
 
     #[test]
-    fn whoever_presses_play_where_time_waits_is_shown_what_to_do() {
+    fn pressing_play_skips_a_pending_invitation() {
         let player = player();
-        player.set_inviting(true);
+        player.set_interactive(true);
         player.play();
-        assert!(!goes_on(&player));
+        assert!(!reaches_second_caption(&player));
         player.toggle();
-        assert!(goes_on(&player));
+        assert!(reaches_second_caption(&player));
     }
 
     #[test]
-    fn nobody_is_waited_for_who_is_not_asked() {
+    fn non_interactive_playback_does_not_wait_for_invitations() {
         let player = player();
         player.play();
-        assert!(goes_on(&player));
+        assert!(reaches_second_caption(&player));
     }
 }

@@ -19,20 +19,20 @@ const BATCH_EVENTS: u64 = 64;
 
 /// The point at which a replay ends.
 #[derive(Clone, Copy)]
-pub(super) enum Target {
+pub(super) enum ReplayTarget {
     /// After this many events.
     Moment(u64),
     /// After the last event at or before this time, in microseconds.
     Time(u64),
 }
 
-impl Target {
+impl ReplayTarget {
     /// Replays at most `events` events. Returns whether the target was reached.
     fn advance(self, run: &mut Run, events: u64) -> bool {
         (0..events).any(|_| {
             let is_reached = match self {
-                Target::Moment(moment) => run.moment() >= moment,
-                Target::Time(time_us) => run.next_time().is_none_or(|next| next.0 > time_us),
+                ReplayTarget::Moment(moment) => run.moment() >= moment,
+                ReplayTarget::Time(time_us) => run.next_time().is_none_or(|next| next.0 > time_us),
             };
             is_reached || run.moment() >= MAX_EVENTS || run.step_forward().is_none()
         })
@@ -40,8 +40,8 @@ impl Target {
 
     fn percent(self, run: &Run) -> u64 {
         let (done, total) = match self {
-            Target::Moment(moment) => (run.moment(), moment),
-            Target::Time(time_us) => (run.world().now().0, time_us),
+            ReplayTarget::Moment(moment) => (run.moment(), moment),
+            ReplayTarget::Time(time_us) => (run.world().now().0, time_us),
         };
         (done.saturating_mul(100) / total.max(1)).min(99)
     }
@@ -50,8 +50,8 @@ impl Target {
 type Callback = Box<dyn FnOnce(&Player)>;
 
 /// A replay in progress.
-pub(super) struct Replay {
-    target: Target,
+pub(super) struct PendingReplay {
+    target: ReplayTarget,
     /// Generation and moment after the last slice. If either has changed since, the user
     /// has taken over.
     position: (u64, u64),
@@ -82,15 +82,19 @@ impl Player {
     }
 
     /// Moves the playhead forward to `target`, then calls `on_arrival`.
-    pub(super) fn replay_to(&self, target: Target, on_arrival: impl FnOnce(&Player) + 'static) {
+    pub(super) fn replay_to(
+        &self,
+        target: ReplayTarget,
+        on_arrival: impl FnOnce(&Player) + 'static,
+    ) {
         self.cancel_replay();
         let is_reached = target.advance(&mut self.0.run.borrow_mut(), IMMEDIATE_EVENTS);
-        self.follow_run();
+        self.sync_playhead();
         if is_reached {
             return on_arrival(self);
         }
         self.0.playing.set(false);
-        *self.0.replay.borrow_mut() = Some(Replay {
+        *self.0.replay.borrow_mut() = Some(PendingReplay {
             target,
             position: self.position(),
             on_arrival: Box::new(on_arrival),
@@ -105,7 +109,7 @@ impl Player {
 
     fn schedule_slice(&self) {
         let weak = Rc::downgrade(&self.0);
-        self.0.replay_turns.next(0, move || {
+        self.0.replay_scheduler.next(0, move || {
             if let Some(inner) = weak.upgrade() {
                 Player(inner).replay_slice();
             }
@@ -130,7 +134,7 @@ impl Player {
         while !is_reached && browser::now_ms() - started < SLICE_MS {
             is_reached = target.advance(&mut self.0.run.borrow_mut(), BATCH_EVENTS);
         }
-        self.follow_run();
+        self.sync_playhead();
         if is_reached {
             return self.end_replay(true);
         }
@@ -144,8 +148,8 @@ impl Player {
         let Some(replay) = self.0.replay.take() else {
             return;
         };
-        self.read_anew();
-        self.touch();
+        self.restart_reading_time();
+        self.mark_changed();
         if has_arrived {
             (replay.on_arrival)(self);
         }

@@ -3,31 +3,31 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{Action, EventKind, Run, Scenario, Skipped, Time, World};
+use raftworks_sim::{Action, EventKind, Run, Scenario, SkipReason, Time, World};
 
-use super::replay::Target;
+use super::replay::ReplayTarget;
 use super::{Notice, Player};
 use crate::browser;
-use raftworks_view::embedding::Controls;
-use raftworks_view::link::{self, Embed, Link, LinkError, Source};
+use raftworks_view::embedding::EmbedControls;
+use raftworks_view::link::{self, EmbedSettings, LinkError, ScenarioSource, ShareLink};
 use raftworks_view::t;
-use raftworks_view::tree::Tree;
+use raftworks_view::tree::BranchTree;
 use raftworks_view::{scenarios, words};
 
 /// Reason why a user's action was not performed.
-pub enum Refused {
+pub enum ActionError {
     /// The action could not be parsed.
-    Unread(ParseError),
+    Parse(ParseError),
     /// The simulator skipped the action, because it would have no effect.
-    Skipped(Skipped),
+    Skipped(SkipReason),
 }
 
-impl Refused {
+impl ActionError {
     /// Returns a localized error message.
-    pub fn told(&self) -> String {
+    pub fn localize(&self) -> String {
         match self {
-            Refused::Unread(error) => words::problem(error),
-            Refused::Skipped(skipped) => words::why_skipped(skipped),
+            ActionError::Parse(error) => words::problem(error),
+            ActionError::Skipped(skipped) => words::why_skipped(skipped),
         }
     }
 }
@@ -38,7 +38,7 @@ fn takes_over(world: &World, actions: &[Action]) -> bool {
     let disturbs = |action: &Action| {
         let is_harmless =
             action.is_request() || matches!(action, Action::Switch(_) | Action::TakeOver);
-        !is_harmless && !world.invites(action)
+        !is_harmless && !world.fulfills_invitation(action)
     };
     world.has_script() && actions.iter().any(disturbs)
 }
@@ -53,8 +53,8 @@ impl Player {
         if let Ok(scenario) = Scenario::parse(file.text()) {
             let seed = scenario.seed;
             self.open(
-                Source::Shipped(file.key),
-                Run::new(Arc::new(scenario), seed).with_outline(),
+                ScenarioSource::BuiltIn(file.key),
+                Run::new(Arc::new(scenario), seed).with_event_index(),
             );
         }
     }
@@ -63,75 +63,80 @@ impl Player {
     pub fn open_text(&self, text: &str) -> Result<(), ParseError> {
         let scenario = Scenario::parse(text)?;
         let seed = scenario.seed;
-        let source = Source::Text(text.to_owned());
-        self.open(source, Run::new(Arc::new(scenario), seed).with_outline());
+        let source = ScenarioSource::Text(text.to_owned());
+        self.open(
+            source,
+            Run::new(Arc::new(scenario), seed).with_event_index(),
+        );
         Ok(())
     }
 
     /// Opens a share link, paused at the linked position. If the link is invalid, the player is
     /// unchanged.
     pub fn open_link(&self, fragment: &str) -> Result<(), LinkError> {
-        self.open_moment(link::decode(fragment)?)
+        self.open_decoded_link(link::decode(fragment)?)
     }
 
-    fn open_moment(&self, link: Link) -> Result<(), LinkError> {
+    fn open_decoded_link(&self, link: ShareLink) -> Result<(), LinkError> {
         let run = link.unplayed_run()?;
         self.cancel_replay();
         self.0.playing.set(false);
         // Keep the other branches when the user navigates back to a link into the same tree.
-        let mut tree = self.find_branch(&link);
+        let mut tree = self.switch_to_linked_branch(&link);
         // Open an application on a new branch, to preserve the user's own run.
-        let has_own = !self.plays_application() && self.with(|own, _| own.frontier() > 0);
+        let has_own = !self.has_application() && self.with(|own, _| own.frontier() > 0);
         if !tree && has_own && run.scenario().cluster.application.is_some() {
-            self.play_apart(Scenario::clone(run.scenario()), &run.scenario().title);
+            self.open_on_new_branch(Scenario::clone(run.scenario()), &run.scenario().title);
             tree = true;
         }
-        let tree = tree.then(|| self.0.tree.replace(Tree::new("")));
+        let tree = tree.then(|| self.0.tree.replace(BranchTree::new("")));
         self.open(link.source.clone(), run);
         if let Some(tree) = tree {
             self.0.tree.replace(tree);
         }
-        self.replay_to(Target::Moment(link.moment), move |player| {
+        self.replay_to(ReplayTarget::Moment(link.moment), move |player| {
             player.arrive_at(&link);
         });
         Ok(())
     }
 
     /// Completes opening a link, once the run has reached the linked event.
-    fn arrive_at(&self, link: &Link) {
+    fn arrive_at(&self, link: &ShareLink) {
         let run = self.0.run.borrow();
         let now = run.world().now().0;
         let next = run.next_time().map_or(u64::MAX, |time| time.0.max(now));
         self.0.time_us.set(link.time_us.clamp(now, next) as f64);
-        self.0.linked.set(Some((self.generation(), run.moment())));
-        let other_engine = link.differs(&run).map(str::to_owned);
+        self.0
+            .link_position
+            .set(Some((self.generation(), run.moment())));
+        let other_engine = link.mismatched_version(&run).map(str::to_owned);
         drop(run);
         if let Some(engine) = other_engine {
             self.notify(move || t!("page-made-elsewhere", version = engine));
         }
-        self.read_anew();
+        self.restart_reading_time();
     }
 
     /// Returns whether the playhead is still where a link put it, exactly at the time of a caption.
     pub fn is_at_linked_caption(&self, run: &Run) -> bool {
         let caption_us = run.world().caption().map(|caption| caption.time.0);
-        self.0.linked.get() == Some((self.generation(), run.moment()))
-            && caption_us == Some(self.head().time_us)
+        self.0.link_position.get() == Some((self.generation(), run.moment()))
+            && caption_us == Some(self.playhead().time_us)
     }
 
     /// Opens an existing run, paused at its current position. `text` is the source of its scenario.
     pub fn open_run(&self, text: String, run: Run) {
         self.0.playing.set(false);
-        self.open(Source::of(text), run);
+        self.open(ScenarioSource::from_text(text), run);
     }
 
     /// Opens the scenario or link of an embed, and applies its settings.
-    pub fn open_embed(&self, embed: &Embed) {
+    pub fn open_embed(&self, embed: &EmbedSettings) {
         // Errors can be ignored: the link or text was validated when the URL was decoded.
         match (&embed.link, &embed.source) {
-            (Some(link), _) => drop(self.open_moment(link.clone())),
-            (_, Source::Shipped(key)) => self.open_scenario(key),
-            (_, Source::Text(text)) => drop(self.open_text(text)),
+            (Some(link), _) => drop(self.open_decoded_link(link.clone())),
+            (_, ScenarioSource::BuiltIn(key)) => self.open_scenario(key),
+            (_, ScenarioSource::Text(text)) => drop(self.open_text(text)),
         }
         if let Some(seed) = embed.seed.filter(|_| embed.link.is_none()) {
             self.restart(Some(seed));
@@ -141,7 +146,7 @@ impl Player {
         }
         let settings = embed.clone();
         self.after_replay(move |player| player.set_clip(&settings));
-        self.set_inviting(embed.embedding.controls == Controls::Full);
+        self.set_interactive(embed.embedding.controls == EmbedControls::Full);
         self.set_speed(embed.speed);
         if let Some(theme) = &embed.theme {
             browser::set_theme(Some(theme));
@@ -152,10 +157,10 @@ impl Player {
     /// gives up if the user cancels that replay.
     fn start_at(&self, time: Time, has_link: bool) {
         self.after_replay(move |player| {
-            if has_link && player.0.linked.get().is_none() {
+            if has_link && player.0.link_position.get().is_none() {
                 return;
             }
-            player.replay_to(Target::Time(time.0), move |player| {
+            player.replay_to(ReplayTarget::Time(time.0), move |player| {
                 if player.with(|run, _| run.moment()) < super::MAX_EVENTS {
                     player.seek_time(time.0);
                 }
@@ -167,27 +172,27 @@ impl Player {
     pub fn restart(&self, seed: Option<u64>) {
         let run = self.0.run.borrow();
         let seed = seed.unwrap_or(run.seed());
-        let fresh = Run::new(Arc::clone(run.scenario()), seed).with_outline();
+        let fresh = Run::new(Arc::clone(run.scenario()), seed).with_event_index();
         drop(run);
         let source = self.0.source.borrow().clone();
         self.open(source, fresh);
     }
 
-    fn open(&self, source: Source, run: Run) {
-        debug_assert!(run.outline().is_some(), "views draw the outline");
+    fn open(&self, source: ScenarioSource, run: Run) {
+        debug_assert!(run.event_index().is_some(), "views draw the outline");
         self.cancel_replay();
         let now = run.world().now();
         self.next_generation();
         *self.0.run.borrow_mut() = run;
-        *self.0.tree.borrow_mut() = Tree::new("");
-        self.0.undone.borrow_mut().clear();
+        *self.0.tree.borrow_mut() = BranchTree::new("");
+        self.0.redo_stack.borrow_mut().clear();
         *self.0.source.borrow_mut() = source;
         *self.0.notice.borrow_mut() = None;
         self.0.clipping.take();
-        self.0.questions.forget();
-        self.0.reading.forget();
+        self.0.questions.reset();
+        self.0.reading.reset();
         self.0.time_us.set(now.0 as f64);
-        self.touch();
+        self.mark_changed();
     }
 
     /// Performs an action at the playhead. Any later events are kept in a separate branch.
@@ -202,30 +207,30 @@ impl Player {
         let Some(first) = actions.first() else {
             return;
         };
-        self.branch_off(first.to_string());
-        self.0.undone.borrow_mut().clear();
+        self.fork_if_in_past(first.to_string());
+        self.0.redo_stack.borrow_mut().clear();
         if self.with(|run, _| takes_over(run.world(), &actions)) {
-            self.act_here(Action::TakeOver);
+            self.apply_action(Action::TakeOver);
         }
-        let mut refused = None;
+        let mut skip_reason = None;
         let count = actions.len();
         let mut done = 0;
         for action in actions {
-            self.act_here(action);
-            match self.skipped() {
-                Some(why) => refused = Some(why),
+            self.apply_action(action);
+            match self.last_skip_reason() {
+                Some(reason) => skip_reason = Some(reason),
                 None => done += 1,
             }
         }
-        if let Some(why) = refused.filter(|_| count > 0 && done == 0) {
-            self.notify(move || words::why_skipped(&why));
+        if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {
+            self.notify(move || words::why_skipped(&reason));
         }
         // A user who acts has finished reading the caption.
-        self.0.reading.watch();
+        self.0.reading.start_watching();
     }
 
     /// Returns the reason why the last event was skipped, if it was an action.
-    fn skipped(&self) -> Option<Skipped> {
+    fn last_skip_reason(&self) -> Option<SkipReason> {
         self.with(|run, _| match run.world().last_event().map(|e| &e.kind) {
             Some(EventKind::Acted { skipped, .. }) => skipped.clone(),
             _ => None,
@@ -233,42 +238,44 @@ impl Player {
     }
 
     /// Applies an action to the current run without forking a branch.
-    pub(super) fn act_here(&self, action: Action) {
+    pub(super) fn apply_action(&self, action: Action) {
         let at = Time(self.0.time_us.get() as u64);
         self.0.run.borrow_mut().act(at, action);
         let now = self.0.run.borrow().world().now().0 as f64;
         self.0.time_us.set(self.0.time_us.get().max(now));
-        self.touch();
+        self.mark_changed();
     }
 
     /// Performs an action at the playhead. Returns an error if the simulator skips it.
-    pub fn try_action(&self, action: Action) -> Result<(), Refused> {
+    pub fn try_action(&self, action: Action) -> Result<(), ActionError> {
         self.act(action);
-        self.skipped()
-            .map_or(Ok(()), |why| Err(Refused::Skipped(why)))
+        self.last_skip_reason()
+            .map_or(Ok(()), |reason| Err(ActionError::Skipped(reason)))
     }
 
     /// Returns the key of the current scenario, if it is a built-in one.
     pub fn scenario_key(&self) -> Option<&'static str> {
         match &*self.0.source.borrow() {
-            Source::Shipped(key) => Some(key),
-            Source::Text(_) => None,
+            ScenarioSource::BuiltIn(key) => Some(key),
+            ScenarioSource::Text(_) => None,
         }
     }
 
     /// Returns the source text of the current scenario.
     pub fn scenario_text(&self) -> String {
         match &*self.0.source.borrow() {
-            Source::Shipped(key) => scenarios::find(key).map_or("", |f| f.text()).to_owned(),
-            Source::Text(text) => text.clone(),
+            ScenarioSource::BuiltIn(key) => {
+                scenarios::find(key).map_or("", |f| f.text()).to_owned()
+            }
+            ScenarioSource::Text(text) => text.clone(),
         }
     }
 
     /// Returns a share link that reproduces the current run and position.
     pub fn link(&self) -> String {
         let (run, source) = (self.0.run.borrow(), self.0.source.borrow().clone());
-        let link = Link::to(&run, source, self.0.time_us.get() as u64);
-        browser::address_with(&link::encode(&link))
+        let link = ShareLink::from_run(&run, source, self.0.time_us.get() as u64);
+        browser::playground_url(&link::encode(&link))
     }
 
     /// Opens the share link in a URL fragment. Returns a notice for the user if it is invalid.

@@ -1,7 +1,7 @@
 //! Undo and redo of the user's actions. Each branch has its own redo stack.
 
 use raftworks_sim::Action;
-use raftworks_view::link::{self, Link};
+use raftworks_view::link::{self, ShareLink};
 use raftworks_view::t;
 
 use super::Player;
@@ -19,30 +19,30 @@ impl Player {
         });
         let Some(last) = last else { return };
         if has_later {
-            self.branch_off(t!("branch-without", action = last));
+            self.fork_if_in_past(t!("branch-without", action = last));
         }
         let mut run = self.0.run.borrow_mut();
-        let taken = run.take_back();
+        let taken = run.undo_action();
         // If the action stopped the scenario's script, undo that as well.
         let took_over = run
             .actions()
             .last()
             .is_some_and(|last| last.action == Action::TakeOver && last.number + 1 == run.moment());
-        let with_it = took_over.then(|| run.take_back()).flatten();
+        let takeover = took_over.then(|| run.undo_action()).flatten();
         drop(run);
         if let Some(action) = taken {
-            self.0.undone.borrow_mut().push(action);
-            self.0.undone.borrow_mut().extend(with_it);
+            self.0.redo_stack.borrow_mut().push(action);
+            self.0.redo_stack.borrow_mut().extend(takeover);
             self.next_generation();
             self.pause();
-            self.follow_run();
-            self.read_anew();
+            self.sync_playhead();
+            self.restart_reading_time();
         }
     }
 
     /// Reapplies the most recently undone action at its original position, and pauses there.
     pub fn redo(&self) {
-        let Some(action) = self.0.undone.borrow_mut().pop() else {
+        let Some(action) = self.0.redo_stack.borrow_mut().pop() else {
             return;
         };
         self.next_generation();
@@ -50,36 +50,37 @@ impl Player {
         run.seek(action.number);
         let took_over = action.action == Action::TakeOver;
         run.act(action.time, action.action);
-        if took_over && let Some(next) = self.0.undone.borrow_mut().pop() {
+        if took_over && let Some(next) = self.0.redo_stack.borrow_mut().pop() {
             run.act(next.time, next.action);
         }
         drop(run);
         self.pause();
-        self.follow_run();
-        self.read_anew();
+        self.sync_playhead();
+        self.restart_reading_time();
     }
 
     /// Serializes the redo stack, so that it survives a page reload. Returns `None` if it is empty.
     ///
     /// The result is a share link to the run with all undone actions reapplied.
-    pub fn save_undone(&self) -> Option<String> {
-        let undone = self.0.undone.borrow();
-        let mut whole = self.with(|run, _| Link::to(run, self.0.source.borrow().clone(), 0));
-        whole.actions.extend(undone.iter().rev().cloned());
-        (!undone.is_empty()).then(|| link::encode(&whole))
+    pub fn save_redo_stack(&self) -> Option<String> {
+        let undone = self.0.redo_stack.borrow();
+        let mut full_link =
+            self.with(|run, _| ShareLink::from_run(run, self.0.source.borrow().clone(), 0));
+        full_link.actions.extend(undone.iter().rev().cloned());
+        (!undone.is_empty()).then(|| link::encode(&full_link))
     }
 
     /// Restores a stack from [`Player::save_redo_stack`], provided that it belongs to the current
     /// run.
-    pub fn restore_undone(&self, saved: &str) {
-        let (Ok(whole), run) = (link::decode(saved), self.0.run.borrow()) else {
+    pub fn restore_redo_stack(&self, saved: &str) {
+        let (Ok(full_link), run) = (link::decode(saved), self.0.run.borrow()) else {
             return;
         };
-        if whole.source == *self.0.source.borrow()
-            && whole.seed == run.seed()
-            && let Some(undone) = whole.actions.strip_prefix(run.actions())
+        if full_link.source == *self.0.source.borrow()
+            && full_link.seed == run.seed()
+            && let Some(undone) = full_link.actions.strip_prefix(run.actions())
         {
-            *self.0.undone.borrow_mut() = undone.iter().rev().cloned().collect();
+            *self.0.redo_stack.borrow_mut() = undone.iter().rev().cloned().collect();
         }
     }
 }
@@ -107,13 +108,13 @@ mod tests {
         player.redo();
         player.seek_time(900_000);
         assert_eq!(digest(&player), after);
-        player.first();
+        player.seek_first();
         player.undo();
         assert_eq!(player.with(|run, _| run.moment()), 0);
     }
 
     #[test]
-    fn what_was_undone_is_redone_after_loading_anew_and_in_no_other_run() {
+    fn redo_stack_is_restored_only_for_the_same_run() {
         let player = player();
         for action in ["crash 1", "crash 2", "restart 1"] {
             player.act(parse_action(action).unwrap());
@@ -121,16 +122,19 @@ mod tests {
         let done = digest(&player);
         player.undo();
         player.undo();
-        let saved = player.save_undone().unwrap();
-        let anew = Player::new();
-        anew.open_link(&link(&player)).unwrap();
-        anew.restore_undone(&saved);
-        anew.redo();
-        anew.redo();
-        assert_eq!((digest(&anew), anew.save_undone()), (done, None));
-        anew.restart(Some(77));
-        anew.restore_undone(&saved);
-        assert_eq!(anew.save_undone(), None);
+        let saved = player.save_redo_stack().unwrap();
+        let reloaded = Player::new();
+        reloaded.open_link(&link(&player)).unwrap();
+        reloaded.restore_redo_stack(&saved);
+        reloaded.redo();
+        reloaded.redo();
+        assert_eq!(
+            (digest(&reloaded), reloaded.save_redo_stack()),
+            (done, None)
+        );
+        reloaded.restart(Some(77));
+        reloaded.restore_redo_stack(&saved);
+        assert_eq!(reloaded.save_redo_stack(), None);
     }
 
     #[test]
@@ -148,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn undoing_in_the_past_keeps_what_came_later_in_a_branch() {
+    fn undo_in_the_past_keeps_later_actions_in_a_branch() {
         let names = |player: &Player| {
             player.with_tree(|tree| {
                 tree.branches()

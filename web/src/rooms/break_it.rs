@@ -7,42 +7,42 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
-use raftworks_sim::scenario::Order;
+use raftworks_sim::scenario::Directive;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
-use raftworks_view::broken::{Broken, broken, failure_without};
-use raftworks_view::command::Command;
+use raftworks_view::broken::{Counterexample, find_counterexample, property_violated_without};
+use raftworks_view::command::UiCommand;
 use raftworks_view::i18n;
 use raftworks_view::job::{CounterexampleProgress, CounterexampleQuery};
-use raftworks_view::link::Source;
+use raftworks_view::link::ScenarioSource;
 use raftworks_view::rules::{example, rules};
 use raftworks_view::scenarios::chapter;
 use raftworks_view::t;
 use raftworks_view::tree::SavedRun;
-use raftworks_view::{told, words};
+use raftworks_view::{localize, words};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::browser::{self, WorkerPool};
-use crate::player::{Pace, Player};
-use crate::rooms::failure::tell_failure;
+use crate::player::{Player, UpdateRate};
+use crate::rooms::failure::render_counterexample;
 use crate::rooms::learn;
 use crate::ui::icons::{Icon, icon};
-use crate::ui::words::Words;
-use crate::ui::{Ui, use_view};
+use crate::ui::words::CaptionPane;
+use crate::ui::{UiContext, use_view_model};
 
 /// Wall-clock playback time until the violation, in seconds.
-const SECONDS: f64 = 6.0;
+const PLAYBACK_SECS: f64 = 6.0;
 
 /// Properties of [`BreakIt`].
 #[derive(Properties, PartialEq)]
 struct BreakItProps {
-    ui: Ui,
+    ui: UiContext,
     /// The counterexample, while playback is paused.
-    account: Option<Rc<Broken>>,
+    account: Option<Rc<Counterexample>>,
 }
 
 /// Renders the tab.
-pub(crate) fn room(ui: &Ui, account: Option<Rc<Broken>>) -> Html {
+pub(crate) fn render(ui: &UiContext, account: Option<Rc<Counterexample>>) -> Html {
     html! { <BreakIt ui={ui.clone()} {account} /> }
 }
 
@@ -50,42 +50,52 @@ pub(crate) fn room(ui: &Ui, account: Option<Rc<Broken>>) -> Html {
 #[component]
 fn BreakIt(props: &BreakItProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
-    let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        (
-            run.world().rules_off().first().copied(),
-            player.generation(),
-        )
-    });
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            (
+                run.world().disabled_rules().first().copied(),
+                player.generation(),
+            )
+        },
+    );
     let (missing, playing) = *view;
     // The re-enabled rule, and the player generation for which that is valid.
     let put_back = use_state(|| None::<(Rule, u64)>);
     let holds = put_back.filter(|(_, run)| *run == playing);
-    let take = ui.run.reform(Command::TakeAway);
+    let take = ui.run.reform(UiCommand::DisableRule);
     match (missing, holds) {
-        (None, None) => html! { <Rules ui={ui.clone()} {take} /> },
+        (None, None) => html! { <RuleList ui={ui.clone()} {take} /> },
         (None, Some((rule, _))) => {
             let again = {
                 let player = player.clone();
                 Callback::from(move |_: MouseEvent| {
-                    go_back(&player);
+                    return_to_original(&player);
                     take.emit(rule);
                 })
             };
             let player = player.clone();
-            let all = Callback::from(move |_: MouseEvent| go_back(&player));
-            html! { <Words ui={ui.clone()} instead={with_it(ui, rule, again, all)} /> }
+            let all = Callback::from(move |_: MouseEvent| return_to_original(&player));
+            html! { <CaptionPane ui={ui.clone()} instead={rule_restored_caption(ui, rule, again, all)} /> }
         }
         (Some(rule), _) => {
             let (account, player) = (props.account.clone(), player.clone());
             let put_back =
                 Callback::from(move |rule| put_back.set(Some((rule, player.generation()))));
-            html! { <Missing key={rule.name()} ui={ui.clone()} {rule} {account} {put_back} /> }
+            html! { <DisabledRule key={rule.name()} ui={ui.clone()} {rule} {account} {put_back} /> }
         }
     }
 }
 
 /// Renders the caption and buttons for the rerun with the rule enabled again.
-fn with_it(ui: &Ui, rule: Rule, again: Callback<MouseEvent>, all: Callback<MouseEvent>) -> Html {
+fn rule_restored_caption(
+    ui: &UiContext,
+    rule: Rule,
+    again: Callback<MouseEvent>,
+    all: Callback<MouseEvent>,
+) -> Html {
     html! {
         <>
             <div class="sentence" data-part="with-the-rule">
@@ -95,17 +105,16 @@ fn with_it(ui: &Ui, rule: Rule, again: Callback<MouseEvent>, all: Callback<Mouse
             <div class="do">
                 <button type="button" class="pill" data-does="all-rules" onclick={all}>{ t!("break-it-all-rules") }</button>
                 <button type="button" class="plain" data-does="take-again" onclick={again}>{ t!("break-it-take-again") }</button>
-                { to_the_course(ui) }
+                { back_to_tutorial_button(ui) }
             </div>
         </>
     }
 }
 
 /// Renders a button back to the tutorial, if the user disabled the rule from a chapter.
-fn to_the_course(ui: &Ui) -> Html {
-    let is_chapter =
-        |run: &SavedRun| matches!(run.source, Source::Shipped(key) if chapter(key).is_some());
-    let came_from_one = before(&ui.player).is_some_and(|branch| {
+fn back_to_tutorial_button(ui: &UiContext) -> Html {
+    let is_chapter = |run: &SavedRun| matches!(run.source, ScenarioSource::BuiltIn(key) if chapter(key).is_some());
+    let came_from_one = original_branch(&ui.player).is_some_and(|branch| {
         ui.player.with_tree(|tree| {
             tree.get(branch)
                 .and_then(|it| it.stored.as_ref())
@@ -114,49 +123,49 @@ fn to_the_course(ui: &Ui) -> Html {
     });
     html! {
         if came_from_one {
-            <button type="button" class="plain to-course" data-does="back-to-the-course" onclick={ui.press(Command::Scenario(learn::kept_chapter().key))}>{ t!("break-it-back-to-the-course") }</button>
+            <button type="button" class="plain to-course" data-does="back-to-the-course" onclick={ui.run_on_click(UiCommand::OpenScenario(learn::saved_chapter().key))}>{ t!("break-it-back-to-the-course") }</button>
         }
     }
 }
 
 /// Switches back to the branch that was active before a rule was disabled.
-fn go_back(player: &Player) {
-    player.set_pace(raftworks_view::pace::Pace::Reading);
-    if let Some(branch) = before(player) {
+fn return_to_original(player: &Player) {
+    player.set_playback_rate(raftworks_view::pace::PlaybackRate::Reading);
+    if let Some(branch) = original_branch(player) {
         player.switch_branch(branch);
     }
 }
 
 /// Plays the same scenario with `rule` enabled, on a new branch of the user's original run.
-fn play_with(player: &Player, rule: Rule) {
+fn rerun_with_rule(player: &Player, rule: Rule) {
     let mut scenario = player.with(|run, _| Scenario::clone(run.scenario()));
-    let off = Order::Act(Action::Switch(Setting::Rule(rule, false)));
-    let others = player.with(|run, _| run.world().rules_off());
+    let off = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
+    let others = player.with(|run, _| run.world().disabled_rules());
     scenario.cluster.options.rules = raftworks_sim::Rules::default();
     for other in others.into_iter().filter(|other| *other != rule) {
         scenario.cluster.set(Setting::Rule(other, false));
     }
-    scenario.steps.retain(|step| step.order != off);
-    let speed = scenario.until.0 as f64 / 1_000_000.0 / SECONDS;
-    go_back(player);
-    player.play_apart(scenario, t!("break-it-holds"));
+    scenario.steps.retain(|step| step.directive != off);
+    let speed = scenario.until.0 as f64 / 1_000_000.0 / PLAYBACK_SECS;
+    return_to_original(player);
+    player.open_on_new_branch(scenario, t!("break-it-holds"));
     player.set_speed(speed);
     player.set_playing(!browser::prefers_reduced_motion());
 }
 
 /// Plays the known counterexample for disabling `rule`.
-pub(crate) fn take_away(player: &Player, rule: Rule) {
-    play(player, example(rule), rule);
+pub(crate) fn disable_rule(player: &Player, rule: Rule) {
+    play_counterexample(player, example(rule), rule);
 }
 
 /// Returns the nearest ancestor branch in which all rules are enabled.
-fn before(player: &Player) -> Option<u32> {
+fn original_branch(player: &Player) -> Option<u32> {
     player.with_tree(|tree| {
         let mut branch = tree.get(tree.current())?;
         loop {
-            branch = tree.get(branch.fork?.of)?;
+            branch = tree.get(branch.fork?.parent)?;
             let stored = branch.stored.as_ref()?;
-            if stored.run.world().rules_off().is_empty() {
+            if stored.run.world().disabled_rules().is_empty() {
                 return Some(branch.id);
             }
         }
@@ -166,51 +175,53 @@ fn before(player: &Player) -> Option<u32> {
 /// Plays a counterexample on a new branch, at a speed that reaches the violation in a few seconds.
 ///
 /// If the user prefers reduced motion, seeks straight to the violation.
-fn play(player: &Player, text: &str, rule: Rule) {
+fn play_counterexample(player: &Player, text: &str, rule: Rule) {
     let Ok(mut scenario) = Scenario::parse(text) else {
         return;
     };
-    let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_outline();
+    let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_event_index();
     run.seek_time(scenario.until);
-    let account = broken(&run);
+    let account = find_counterexample(&run);
     let last = account.as_ref().and_then(|account| account.steps.last());
     let (event, time_us) = last.map_or((0, scenario.until.0), |step| (step.event, step.time_us));
-    if failure_without(rule).is_some() {
+    if property_violated_without(rule).is_some() {
         // End soon after the violation. The rest would only take up space on the timeline.
         scenario.until = Time(time_us / 1_000 * 6 / 5 * 1_000 + 1_000);
         scenario.expectations.clear();
     }
-    player.play_apart(scenario, words::rule_text(rule).sentence);
+    player.open_on_new_branch(scenario, words::rule_text(rule).sentence);
     if browser::prefers_reduced_motion() {
         player.seek(event + 1);
     } else {
-        player.set_speed(time_us as f64 / 1_000_000.0 / SECONDS);
+        player.set_speed(time_us as f64 / 1_000_000.0 / PLAYBACK_SECS);
         player.play();
     }
 }
 
 /// Properties of [`RuleList`].
 #[derive(Properties, PartialEq)]
-struct RulesProps {
-    ui: Ui,
+struct RuleListProps {
+    ui: UiContext,
     take: Callback<Rule>,
 }
 
 /// Lists the rules by group, with a search field that matches their names and descriptions.
 #[component]
-fn Rules(props: &RulesProps) -> Html {
+fn RuleList(props: &RuleListProps) -> Html {
     let ui = &props.ui;
-    let typed = use_state_eq(String::new);
-    let groups = use_view(&ui.player, Pace::Calm, (), |(), run, _| rules(run.world()));
+    let query = use_state_eq(String::new);
+    let groups = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        rules(run.world())
+    });
     let oninput = {
-        let typed = typed.setter();
+        let query = query.setter();
         Callback::from(move |event: InputEvent| {
             if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-                typed.set(field.value());
+                query.set(field.value());
             }
         })
     };
-    let wanted = i18n::fold_case(typed.trim());
+    let wanted = i18n::fold_case(query.trim());
     let row = |rule: Rule| {
         let (name, take) = (rule.name(), props.take.clone());
         let text = words::rule_text(rule);
@@ -246,9 +257,9 @@ fn Rules(props: &RulesProps) -> Html {
     };
     html! {
         <>
-            <Words ui={ui.clone()} {instead} />
+            <CaptionPane ui={ui.clone()} {instead} />
             <section class="facts rules" data-part="rules">
-                <label class="find-rule">{ icon(Icon::Find) }<input type="search" placeholder={t!("break-it-find")} aria-label={t!("break-it-find")} value={(*typed).clone()} {oninput} /></label>
+                <label class="find-rule">{ icon(Icon::Search) }<input type="search" placeholder={t!("break-it-find")} aria-label={t!("break-it-find")} value={(*query).clone()} {oninput} /></label>
                 if groups.is_empty() {
                     <p class="more">{ t!("break-it-none") }</p>
                 }
@@ -260,18 +271,18 @@ fn Rules(props: &RulesProps) -> Html {
 
 /// Properties of [`DisabledRule`].
 #[derive(Properties, PartialEq)]
-struct MissingProps {
-    ui: Ui,
+struct DisabledRuleProps {
+    ui: UiContext,
     rule: Rule,
-    account: Option<Rc<Broken>>,
+    account: Option<Rc<Counterexample>>,
     /// Called when the scenario is rerun with the rule enabled again.
     put_back: Callback<Rule>,
 }
 
 /// State of the search for another counterexample.
-enum Search {
+enum CounterexampleSearch {
     /// The workers are searching.
-    Works {
+    Running {
         /// Dropping this terminates the workers.
         _workers: WorkerPool,
         /// Number of runs that each worker has tried, or `None` once it has given up.
@@ -283,21 +294,25 @@ enum Search {
     Failed,
 }
 
-impl Search {
+impl CounterexampleSearch {
     /// Handles a progress message from a worker. Returns the scenario text if it found a
     /// counterexample.
-    fn hear(&mut self, worker: usize, news: CounterexampleProgress) -> Option<String> {
-        let Search::Works { tried, .. } = self else {
+    fn on_progress(
+        &mut self,
+        worker: usize,
+        progress_message: CounterexampleProgress,
+    ) -> Option<String> {
+        let CounterexampleSearch::Running { tried, .. } = self else {
             return None;
         };
-        let place = tried.get_mut(worker)?;
-        match news {
-            CounterexampleProgress::Running(count) => *place = Some(count),
-            CounterexampleProgress::NotFound => *place = None,
+        let attempts = tried.get_mut(worker)?;
+        match progress_message {
+            CounterexampleProgress::Running(count) => *attempts = Some(count),
+            CounterexampleProgress::NotFound => *attempts = None,
             CounterexampleProgress::Found(text) => return Some(text),
         }
         if tried.iter().all(Option::is_none) {
-            *self = Search::Failed;
+            *self = CounterexampleSearch::Failed;
         }
         None
     }
@@ -305,14 +320,14 @@ impl Search {
 
 /// Shows the consequences of a disabled rule, and searches for other counterexamples.
 #[component]
-fn Missing(props: &MissingProps) -> Html {
+fn DisabledRule(props: &DisabledRuleProps) -> Html {
     let (ui, player, rule) = (&props.ui, &props.ui.player, props.rule);
-    let search = use_mut_ref(|| None::<Search>);
+    let search = use_mut_ref(|| None::<CounterexampleSearch>);
     let turn = use_mut_ref(|| 0_u32);
     let update = use_force_update();
-    let about = use_view(player, Pace::Calm, (), |(), run, _| {
+    let about = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         let scenario = run.scenario();
-        [&scenario.title, &scenario.about].map(|text| told(run.world(), text))
+        [&scenario.title, &scenario.description].map(|text| localize(run.world(), text))
     });
     let title = if about[0].is_empty() {
         t!("break-it-your-own")
@@ -322,11 +337,11 @@ fn Missing(props: &MissingProps) -> Html {
     let put_back = {
         let (player, put_back) = (player.clone(), props.put_back.clone());
         Callback::from(move |_: MouseEvent| {
-            if before(&player).is_some() {
-                play_with(&player, rule);
+            if original_branch(&player).is_some() {
+                rerun_with_rule(&player, rule);
                 put_back.emit(rule);
             } else {
-                player.set_pace(raftworks_view::pace::Pace::Reading);
+                player.set_playback_rate(raftworks_view::pace::PlaybackRate::Reading);
                 player.act(Action::Switch(Setting::Rule(rule, true)));
             }
         })
@@ -342,34 +357,36 @@ fn Missing(props: &MissingProps) -> Html {
         let (player, search, update) = (player.clone(), search.clone(), update.clone());
         let turn = turn.clone();
         Callback::from(move |(worker, response): (usize, WorkerResponse)| {
-            let news = match response {
+            let progress_message = match response {
                 WorkerResponse::Counterexample(progress) => progress,
                 WorkerResponse::Trials(_) | WorkerResponse::Failed => {
                     CounterexampleProgress::NotFound
                 }
             };
             let mut state = search.borrow_mut();
-            let found = state.as_mut().and_then(|search| search.hear(worker, news));
+            let found = state
+                .as_mut()
+                .and_then(|search| search.on_progress(worker, progress_message));
             if let Some(text) = found {
                 // The first search starts automatically, so its result must not interrupt the user.
                 let is_asked_for = *turn.borrow() > 1;
-                *state = (!is_asked_for).then(|| Search::Found(text.clone()));
+                *state = (!is_asked_for).then(|| CounterexampleSearch::Found(text.clone()));
                 drop(state);
                 if is_asked_for {
-                    play(&player, &text, rule);
+                    play_counterexample(&player, &text, rule);
                 }
             }
             update.force_update();
         })
     };
-    let look = {
+    let start_search = {
         let (search, player) = (search.clone(), player.clone());
         Callback::from(move |()| {
-            if let Some(Search::Found(text)) = search.take() {
-                play(&player, &text, rule);
+            if let Some(CounterexampleSearch::Found(text)) = search.take() {
+                play_counterexample(&player, &text, rule);
                 return update.force_update();
             }
-            let from = before(&player).and_then(|branch| player.mirror(branch));
+            let from = original_branch(&player).and_then(|branch| player.mirror(branch));
             let link = from.as_ref().unwrap_or(&player).link();
             let link = link.split_once('#').map_or("", |(_, link)| link);
             *turn.borrow_mut() += 1;
@@ -385,7 +402,7 @@ fn Missing(props: &MissingProps) -> Html {
                 workers.send(worker, &WorkerRequest::FindCounterexample(query));
             }
             let tried = vec![Some(0); workers.size()];
-            *search.borrow_mut() = Some(Search::Works {
+            *search.borrow_mut() = Some(CounterexampleSearch::Running {
                 _workers: workers,
                 tried,
             });
@@ -393,26 +410,26 @@ fn Missing(props: &MissingProps) -> Html {
         })
     };
     {
-        let (look, player) = (look.clone(), player.clone());
+        let (start_search, player) = (start_search.clone(), player.clone());
         use_effect_with((), move |()| {
-            if before(&player).is_some() && failure_without(rule).is_some() {
-                look.emit(());
+            if original_branch(&player).is_some() && property_violated_without(rule).is_some() {
+                start_search.emit(());
             }
         });
     }
     let sentence = match &props.account {
-        Some(account) => tell_failure(player, account),
+        Some(account) => render_counterexample(player, account),
         None => html! {
             <div class="sentence"><h1 class="say">{ title }</h1><p class="more">{ &about[1] }</p></div>
         },
     };
     let state = search.borrow();
     let progress = match &*state {
-        None | Some(Search::Found(_)) => Html::default(),
-        Some(Search::Failed) => {
+        None | Some(CounterexampleSearch::Found(_)) => Html::default(),
+        Some(CounterexampleSearch::Failed) => {
             html! { <p class="more" role="status">{ t!("break-it-not-found") }</p> }
         }
-        Some(Search::Works { tried, .. }) => {
+        Some(CounterexampleSearch::Running { tried, .. }) => {
             let tried: u64 = tried.iter().flatten().sum();
             html! {
                 <p class="more" role="status" data-part="searching">{ t!("break-it-searching", count = tried) }{ " " }
@@ -420,21 +437,21 @@ fn Missing(props: &MissingProps) -> Html {
             }
         }
     };
-    let is_found = matches!(&*state, Some(Search::Found(_)));
-    let may_look =
-        !matches!(&*state, Some(Search::Works { .. })) && failure_without(rule).is_some();
+    let is_found = matches!(&*state, Some(CounterexampleSearch::Found(_)));
+    let can_search = !matches!(&*state, Some(CounterexampleSearch::Running { .. }))
+        && property_violated_without(rule).is_some();
     let instead = html! {
         <>
             { sentence }
             <div class="do">
                 <button type="button" class="pill" data-does="put-back" onclick={put_back}>{ t!("break-it-put-back") }</button>
-                if may_look {
-                    <button type="button" class="plain" data-does="another-way" onclick={look.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
+                if can_search {
+                    <button type="button" class="plain" data-does="another-way" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
                 }
-                { to_the_course(ui) }
+                { back_to_tutorial_button(ui) }
             </div>
             { progress }
         </>
     };
-    html! { <Words ui={ui.clone()} {instead} /> }
+    html! { <CaptionPane ui={ui.clone()} {instead} /> }
 }

@@ -5,41 +5,47 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::analysis::causes::Question;
+use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_view::Selection;
 use raftworks_view::i18n;
-use raftworks_view::inspector::About;
-use raftworks_view::page::{Change, Panel, TABS};
-use raftworks_view::report::Reporter;
+use raftworks_view::inspector::InfoCard;
+use raftworks_view::page::{Panel, TABBED_PANELS, UiChange};
+use raftworks_view::report::ActionReporter;
 use raftworks_view::t;
-use raftworks_view::why::AnswerView;
+use raftworks_view::why::WhyAnswer;
 use raftworks_view::words;
 use yew::prelude::*;
 
-use crate::player::Pace;
+use crate::player::UpdateRate;
 use crate::rooms::lazy::use_lazy;
 use crate::ui::icons::{Icon, icon};
-use crate::ui::{Ui, use_view, use_words};
+use crate::ui::{UiContext, use_language, use_view_model};
 
 /// Maximum number of questions suggested for the selection.
-const QUESTIONS: usize = 2;
+const MAX_QUESTIONS: usize = 2;
 
 /// The panel area of the Explore tab, below the caption.
 #[component]
-pub fn Explore(ui: &Ui) -> Html {
-    use_words(&ui.player);
+pub fn Explore(ui: &UiContext) -> Html {
+    use_language(&ui.player);
     let lazy = use_lazy(ui, true);
     let page = &ui.page;
-    let is_tab = TABS.contains(&page.panel);
+    let is_tab = TABBED_PANELS.contains(&page.panel);
     let column = use_node_ref();
     {
         // Scroll to the top when the panel changes or the selection is cleared.
-        let (column, is_free) = (column.clone(), page.selection == Selection::Nothing);
-        use_effect_with((page.panel, is_free), move |(_, is_free)| {
-            if let Some(column) = column.cast::<web_sys::Element>().filter(|_| *is_free) {
-                column.set_scroll_top(0);
-            }
-        });
+        let (column, has_no_selection) = (column.clone(), page.selection == Selection::Nothing);
+        use_effect_with(
+            (page.panel, has_no_selection),
+            move |(_, has_no_selection)| {
+                if let Some(column) = column
+                    .cast::<web_sys::Element>()
+                    .filter(|_| *has_no_selection)
+                {
+                    column.set_scroll_top(0);
+                }
+            },
+        );
     }
     let body = match lazy {
         Some(lazy) => (lazy.panel)(ui),
@@ -47,30 +53,30 @@ pub fn Explore(ui: &Ui) -> Html {
     };
     html! {
         <section ref={column} class="facts" data-panel={page.panel.key()}>
-            <button type="button" class="lower" data-does="lower-sheet" aria-label={t!("page-close")} onclick={ui.change(Change::LowerSheet)}>{ icon(Icon::Cross) }</button>
+            <button type="button" class="lower" data-does="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
             if is_tab {
-                { tabs(ui) }
+                { panel_tabs(ui) }
             } else {
                 <div class="panel-title">
                     <h2>{ words::panel(page.panel, page.selection) }</h2>
-                    <button type="button" data-does="close-panel" aria-label={t!("page-close")} onclick={ui.change(Change::Panel(Panel::default()))}>{ icon(Icon::Cross) }</button>
+                    <button type="button" data-does="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
                 </div>
             }
             <div class="panel-body">{ body }</div>
             if is_tab || page.panel == Panel::Controls {
-                <Selected ..ui.clone() />
+                <SelectionSummary ..ui.clone() />
             }
         </section>
     }
 }
 
-fn tabs(ui: &Ui) -> Html {
+fn panel_tabs(ui: &UiContext) -> Html {
     let chosen = ui.page.panel;
     html! {
         <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
-            { for TABS.into_iter().map(|panel| html! {
+            { for TABBED_PANELS.into_iter().map(|panel| html! {
                 <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
-                    onclick={ui.change(Change::Panel(panel))}>{ words::panel(panel, Selection::Nothing) }</button>
+                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ words::panel(panel, Selection::Nothing) }</button>
             }) }
         </div>
     }
@@ -78,22 +84,22 @@ fn tabs(ui: &Ui) -> Html {
 
 /// Shows the outcome of the last action, a summary of the selection, and questions about it.
 #[component]
-fn Selected(ui: &Ui) -> Html {
+fn SelectionSummary(ui: &UiContext) -> Html {
     let lazy = use_lazy(ui, true);
     let selection = ui.page.selection;
-    let reporter = use_memo((), |()| Reporter::default());
-    let view = use_view(
+    let reporter = use_memo((), |()| ActionReporter::default());
+    let view = use_view_model(
         &ui.player,
-        Pace::Calm,
+        UpdateRate::Throttled,
         (selection, ui.page.question, lazy, reporter),
         |(selection, asked, lazy, reporter), run, head| {
             let lazy = (*lazy)?;
             let mut questions = (lazy.questions)(run, *selection);
             // Hide the questions during playback, or they would change under the pointer.
-            questions.truncate(if head.playing { 0 } else { QUESTIONS });
+            questions.truncate(if head.playing { 0 } else { MAX_QUESTIONS });
             // A question that the user has opened stays until it is closed.
             questions.extend(asked.filter(|asked| !questions.contains(asked)));
-            let about = (lazy.about)(run, head, *selection);
+            let about = (lazy.summarize_selection)(run, head, *selection);
             Some((about, questions, (lazy.report)(reporter, run)))
         },
     );
@@ -103,7 +109,7 @@ fn Selected(ui: &Ui) -> Html {
     html! {
         <>
         if let Some(lazy) = lazy {
-            { (lazy.branches)(ui) }
+            { (lazy.branch_menu)(ui) }
         }
         if let Some(report) = report {
             <section class="about" data-part="report">
@@ -115,14 +121,14 @@ fn Selected(ui: &Ui) -> Html {
             if let Some(about) = about {
                 <h2 class={about.term_class.clone()}><i class="dot"></i>{ &about.title }</h2>
             }
-            { for questions.iter().map(|question| one(ui, *question)) }
+            { for questions.iter().map(|question| question_item(ui, *question)) }
             { about.as_ref().map(fields) }
         </section>
         </>
     }
 }
 
-fn fields(about: &About) -> Html {
+fn fields(about: &InfoCard) -> Html {
     html! {
         <dl class="fields">{ for about.fields.iter().map(|field| html! {
             <div key={&*field.name}><dt>{ &*field.name }</dt><dd>{ &field.value }</dd></div>
@@ -130,15 +136,15 @@ fn fields(about: &About) -> Html {
     }
 }
 
-fn one(ui: &Ui, question: Question) -> Html {
+fn question_item(ui: &UiContext, question: CausalQuery) -> Html {
     let label = t!("why-asked", question = words::question(question));
     let is_open = ui.page.question == Some(question);
     let next = if is_open { None } else { Some(question) };
     html! {
         <div class="why" key={label.clone()} data-question={label.clone()}>
-            <button type="button" aria-expanded={is_open.to_string()} onclick={ui.change(Change::Ask(next))}>{ icon(Icon::Down) }{ label }</button>
+            <button type="button" aria-expanded={is_open.to_string()} onclick={ui.change_on_click(UiChange::AskWhy(next))}>{ icon(Icon::ChevronDown) }{ label }</button>
             if is_open {
-                <Answer ui={ui.clone()} {question} />
+                <Explanation ui={ui.clone()} {question} />
             }
         </div>
     }
@@ -146,30 +152,29 @@ fn one(ui: &Ui, question: Question) -> Html {
 
 /// Properties of [`Explanation`].
 #[derive(Properties, PartialEq)]
-pub struct AnswerProps {
+pub struct ExplanationProps {
     /// Shared UI context.
-    pub ui: Ui,
+    pub ui: UiContext,
     /// The question to answer.
-    pub question: Question,
+    pub question: CausalQuery,
 }
 
 /// The answer to a "why" question, as a list of steps that each link to their event.
 ///
 /// The answer is computed when the question is asked, and does not follow the playhead.
 #[component]
-pub fn Answer(props: &AnswerProps) -> Html {
+pub fn Explanation(props: &ExplanationProps) -> Html {
     let player = &props.ui.player;
     let lazy = use_lazy(&props.ui, true);
-    let answer: Rc<Option<Rc<AnswerView>>> =
-        use_memo((props.question, lazy), |(question, lazy)| {
-            lazy.map(|lazy| (lazy.answer)(player, *question))
-        });
+    let answer: Rc<Option<Rc<WhyAnswer>>> = use_memo((props.question, lazy), |(question, lazy)| {
+        lazy.map(|lazy| (lazy.answer)(player, *question))
+    });
     let Some(answer) = &*answer else {
         return Html::default();
     };
     html! {
         <ol class="answer" data-part="answer" aria-live="polite">
-            { for answer.steps.iter().enumerate().map(|(place, step)| {
+            { for answer.steps.iter().enumerate().map(|(index, step)| {
                 let sentence = step.sentence();
                 let moment = step.event.map(|(number, time)| {
                     let player = player.clone();
@@ -180,7 +185,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
                     html! { <button type="button" class="moment" title={t!("why-go")} {onclick}>{ i18n::time(time) }</button> }
                 });
                 html! {
-                    <li key={place}>{ &sentence.text }{ " " }
+                    <li key={index}>{ &sentence.text }{ " " }
                         if !sentence.section.is_empty() {
                             <span class="quiet">{ sentence.section }</span>{ " " }
                         }

@@ -5,22 +5,22 @@
 
 use std::rc::Rc;
 
-use raftworks_labs::quorum::view::{Asked, Known, LabView};
-use raftworks_sim::analysis::causes::Question;
+use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
+use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::{Rule, Run, World};
-use raftworks_view::broken::{Broken, broken};
-use raftworks_view::command::{Command, File};
-use raftworks_view::inspector::{About, about};
-use raftworks_view::page::Change;
-use raftworks_view::picture::film::Subject;
-use raftworks_view::report::{Reporter, report};
-use raftworks_view::why::{AnswerView, questions};
+use raftworks_view::broken::{Counterexample, find_counterexample};
+use raftworks_view::command::{ImageFormat, UiCommand};
+use raftworks_view::inspector::{InfoCard, selection_summary};
+use raftworks_view::page::UiChange;
+use raftworks_view::picture::film::ImageSubject;
+use raftworks_view::report::{ActionReporter, action_report};
+use raftworks_view::why::{WhyAnswer, questions};
 use raftworks_view::{Playhead, Selection};
 use yew::prelude::*;
 
 use crate::player::Player;
 use crate::rooms::{break_it, failure};
-use crate::ui::Ui;
+use crate::ui::UiContext;
 use crate::{labs, panels};
 
 /// Entry points of the lazily loaded module.
@@ -28,94 +28,100 @@ use crate::{labs, panels};
 /// Always call these functions through this table. A direct call pulls the code into the initial
 /// download.
 #[derive(Clone, Copy)]
-pub(crate) struct Lazy {
+pub(crate) struct LazyModule {
     /// Renders the open panel.
-    pub(crate) panel: fn(&Ui) -> Html,
+    pub(crate) panel: fn(&UiContext) -> Html,
     /// Renders the open dialog, if any, given the file that was last dropped on the page.
-    pub(crate) dialog: fn(&Ui, Option<web_sys::File>) -> Html,
+    pub(crate) dialog: fn(&UiContext, Option<web_sys::File>) -> Html,
     /// Renders the sequence diagram or the branch comparison.
-    pub(crate) projection: fn(&Ui) -> Html,
+    pub(crate) projection: fn(&UiContext) -> Html,
     /// Summarizes the selection.
-    pub(crate) about: fn(&Run, Playhead, Selection) -> Option<About>,
+    pub(crate) summarize_selection: fn(&Run, Playhead, Selection) -> Option<InfoCard>,
     /// Renders the branch menu, if there are at least two branches.
-    pub(crate) branches: fn(&Ui) -> Html,
+    pub(crate) branch_menu: fn(&UiContext) -> Html,
     /// Reports the outcome of the user's last action.
-    pub(crate) report: fn(&Reporter, &Run) -> Option<About>,
+    pub(crate) report: fn(&ActionReporter, &Run) -> Option<InfoCard>,
     /// Lists the "why" questions about the selection, most relevant first.
-    pub(crate) questions: fn(&Run, Selection) -> Vec<Question>,
+    pub(crate) questions: fn(&Run, Selection) -> Vec<CausalQuery>,
     /// Answers a "why" question.
-    pub(crate) answer: fn(&Player, Question) -> Rc<AnswerView>,
+    pub(crate) answer: fn(&Player, CausalQuery) -> Rc<WhyAnswer>,
     /// Builds the counterexample of a failed run.
-    pub(crate) broken: fn(&Run) -> Option<Broken>,
+    pub(crate) counterexample: fn(&Run) -> Option<Counterexample>,
     /// Renders a counterexample in place of the caption.
-    pub(crate) tell_failure: fn(&Player, &Broken) -> Html,
+    pub(crate) render_counterexample: fn(&Player, &Counterexample) -> Html,
     /// Renders the "Break it" tab.
-    pub(crate) break_it: fn(&Ui, Option<Rc<Broken>>) -> Html,
+    pub(crate) break_it: fn(&UiContext, Option<Rc<Counterexample>>) -> Html,
     /// Plays the known counterexample for disabling a rule.
-    pub(crate) take_away: fn(&Player, Rule),
+    pub(crate) disable_rule: fn(&Player, Rule),
     /// Computes the quorum lab's view model.
-    pub(crate) what_if: fn(&World, &Asked, &Known) -> LabView,
+    pub(crate) what_if: fn(&World, &QuorumQuestion, &QuorumCache) -> QuorumLabView,
     /// Renders the quorum lab.
-    pub(crate) labs: fn(&Ui, Rc<LabView>) -> Html,
+    pub(crate) quorum_lab: fn(&UiContext, Rc<QuorumLabView>) -> Html,
     /// Renders the current lab, for labs that replace the cluster view with their own graphic.
-    pub(crate) laboratory: fn(&Ui) -> Html,
+    pub(crate) standalone_lab: fn(&UiContext) -> Html,
     /// Renders the Raft vs. CRDTs comparison, for embeds.
-    pub(crate) worlds: fn(&Ui) -> Html,
+    pub(crate) worlds: fn(&UiContext) -> Html,
     /// Performs a request inside a Web Worker.
     pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
     /// Exports an image.
-    pub(crate) save: fn(&Player, Subject, File),
+    pub(crate) export_image: fn(&Player, ImageSubject, ImageFormat),
 }
 
 /// There is only one lazily loaded module, so all values are equal.
-impl PartialEq for Lazy {
-    fn eq(&self, _: &Lazy) -> bool {
+impl PartialEq for LazyModule {
+    fn eq(&self, _: &LazyModule) -> bool {
         true
     }
 }
 
-fn all() -> Lazy {
-    Lazy {
+fn entry_points() -> LazyModule {
+    LazyModule {
         panel: panels::panel,
         dialog: panels::dialog,
         projection: panels::projection,
-        about: |run, head, selection| about(run.world(), head.time_us, selection),
-        branches: panels::branch_menu,
-        report,
+        summarize_selection: |run, head, selection| {
+            selection_summary(run.world(), head.time_us, selection)
+        },
+        branch_menu: panels::branch_menu,
+        report: action_report,
         questions,
         answer: panels::answer_now,
-        broken,
-        tell_failure: failure::tell_failure,
-        break_it: break_it::room,
-        take_away: break_it::take_away,
-        what_if: raftworks_labs::quorum::view::lab,
-        labs: labs::quorum::room,
-        worlds: labs::crdt::room,
-        laboratory: labs::page,
+        counterexample: find_counterexample,
+        render_counterexample: failure::render_counterexample,
+        break_it: break_it::render,
+        disable_rule: break_it::disable_rule,
+        what_if: raftworks_labs::quorum::view::quorum_lab_view,
+        quorum_lab: labs::quorum::render,
+        worlds: labs::crdt::render,
+        standalone_lab: labs::page,
         serve_request: crate::browser::serve_request,
-        save: panels::save_picture,
+        export_image: panels::export_image,
     }
 }
 
 /// The split point.
 #[cfg(feature = "split")]
 #[wasm_split_helpers::wasm_split(lazy, fallible)]
-fn split_point() -> Result<Lazy, wasm_split_helpers::SplitLoaderError> {
-    Ok(all())
+fn split_point() -> Result<LazyModule, wasm_split_helpers::SplitLoaderError> {
+    Ok(entry_points())
 }
 
 /// Makes one attempt to download the module.
-pub(crate) async fn fetch() -> Option<Lazy> {
+pub(crate) async fn fetch() -> Option<LazyModule> {
     #[cfg(feature = "split")]
     return split_point().await.ok();
     #[cfg(not(feature = "split"))]
-    Some(all())
+    Some(entry_points())
 }
 
 /// Calls `act` once the module is loaded, and `on_failure` if the first attempt fails.
-pub(crate) fn with(player: &Player, act: impl FnOnce(Lazy) + 'static, on_failure: Callback<()>) {
+pub(crate) fn when_loaded(
+    player: &Player,
+    act: impl FnOnce(LazyModule) + 'static,
+    on_failure: Callback<()>,
+) {
     if cfg!(not(feature = "split")) {
-        return act(all());
+        return act(entry_points());
     }
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
@@ -125,18 +131,18 @@ pub(crate) fn with(player: &Player, act: impl FnOnce(Lazy) + 'static, on_failure
 
 /// Returns the module if it is loaded. The download starts when `wanted` becomes true.
 #[hook]
-pub(crate) fn use_lazy(ui: &Ui, wanted: bool) -> Option<Lazy> {
-    let lazy = use_state(|| (!cfg!(feature = "split")).then(all));
+pub(crate) fn use_lazy(ui: &UiContext, wanted: bool) -> Option<LazyModule> {
+    let lazy = use_state(|| (!cfg!(feature = "split")).then(entry_points));
     let setter = lazy.setter();
     let (player, run) = (ui.player.clone(), ui.run.clone());
     use_effect_with((wanted, lazy.is_some()), move |(wanted, is_loaded)| {
         if *wanted && !is_loaded {
             let on_failure = Callback::from(move |()| {
                 // A dialog that cannot open would keep swallowing the keyboard.
-                crate::browser::typed_ahead();
-                run.emit(Command::Page(Change::Close));
+                crate::browser::take_type_ahead();
+                run.emit(UiCommand::Ui(UiChange::CloseDialog));
             });
-            with(&player, move |lazy| setter.set(Some(lazy)), on_failure);
+            when_loaded(&player, move |lazy| setter.set(Some(lazy)), on_failure);
         }
     });
     *lazy

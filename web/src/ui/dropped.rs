@@ -5,18 +5,18 @@ use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Event, File};
 use yew::prelude::*;
 
-use super::Ui;
+use super::UiContext;
 use crate::browser::{self, Listener};
-use raftworks_view::command::Command;
-use raftworks_view::page::{Change, Dialog};
+use raftworks_view::command::UiCommand;
+use raftworks_view::page::{Dialog, UiChange};
 
 /// Opens the Traces dialog when a file is dropped. Returns the last dropped file.
 #[hook]
-pub(crate) fn use_dropped(ui: &Ui) -> Option<File> {
+pub(crate) fn use_dropped_file(ui: &UiContext) -> Option<File> {
     let dropped = use_state_eq(|| None::<File>);
     let set = dropped.setter();
     use_effect_with(ui.run.clone(), move |run| {
-        let open = run.reform(|dialog| Command::Page(Change::Open(dialog)));
+        let open = run.reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
         let listeners = ["dragover", "drop"].map(|kind| {
             let (set, open) = (set.clone(), open.clone());
             let options = EventListenerOptions::enable_prevent_default();

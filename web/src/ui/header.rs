@@ -1,27 +1,27 @@
 //! The page header: tabs, command palette button, sharing and the main menu.
 
-use raftworks_view::command::{Command, Offer, offers};
+use raftworks_view::command::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::command_name;
-use raftworks_view::page::{Change, Dialog, ROOMS};
+use raftworks_view::page::{Dialog, HEADER_TABS, UiChange};
 use raftworks_view::t;
 use raftworks_view::words;
 use yew::prelude::*;
 
-use super::Ui;
+use super::UiContext;
 use super::icons::{Icon, icon, logo};
 use super::menu::menu;
 use crate::browser;
 
 /// Renders the page header.
-pub fn header(ui: &Ui) -> Html {
-    let rooms = ROOMS.into_iter().map(|room| {
-        let is_here = ui.page.room.is_in(room);
+pub fn header(ui: &UiContext) -> Html {
+    let tabs = HEADER_TABS.into_iter().map(|room| {
+        let is_active = ui.page.tab.belongs_to(room);
         html! {
             <button type="button" key={room.key()} class="room" data-room={room.key()}
-                aria-current={is_here.then_some("page")} onclick={ui.change(Change::Room(room))}>{ words::room(room) }</button>
+                aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(room))}>{ words::room(room) }</button>
         }
     });
-    let more: Vec<Offer> = offers(&[
+    let more: Vec<CommandItem> = select_global_commands(&[
         command_name!("command-lecture"),
         command_name!("command-traces"),
         command_name!("command-save-svg"),
@@ -34,13 +34,13 @@ pub fn header(ui: &Ui) -> Html {
     html! {
         <header class="header">
             <p class="brand">{ logo() }<span>{ words::NAME }</span></p>
-            <nav class="rooms" aria-label={t!("player-tabs")}>{ for rooms }</nav>
+            <nav class="rooms" aria-label={t!("player-tabs")}>{ for tabs }</nav>
             <div class="rest">
-                <button type="button" class="find" data-does="find" aria-label={t!("player-find")} onclick={ui.change(Change::Open(Dialog::Find))}>
-                    { icon(Icon::Find) }<span>{ t!("player-find") }</span><kbd aria-hidden="true">{ "/" }</kbd>
+                <button type="button" class="find" data-does="find" aria-label={t!("player-find")} onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Palette))}>
+                    { icon(Icon::Search) }<span>{ t!("player-find") }</span><kbd aria-hidden="true">{ "/" }</kbd>
                 </button>
-                <a class="docs" href={browser::BOOK} target="_blank" rel="noopener">{ t!("page-docs") }</a>
-                <button type="button" class="share" data-does="share" onclick={ui.press(Command::Page(Change::Open(Dialog::Share)))}>{ t!("player-share") }</button>
+                <a class="docs" href={browser::BOOK_URL} target="_blank" rel="noopener">{ t!("page-docs") }</a>
+                <button type="button" class="share" data-does="share" onclick={ui.run_on_click(UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)))}>{ t!("player-share") }</button>
                 { menu(ui, "more", t!("player-more"), icon(Icon::More), &more) }
             </div>
         </header>

@@ -6,7 +6,7 @@ use yew::prelude::*;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Icon {
     /// A magnifying glass.
-    Find,
+    Search,
     /// Three dots.
     More,
     /// A triangle.
@@ -22,15 +22,15 @@ pub enum Icon {
     /// A cross.
     Cross,
     /// A downward chevron, for menus and expandable sections.
-    Down,
+    ChevronDown,
     /// A diagonal arrow, for external links.
-    Out,
+    ExternalLink,
 }
 
 impl Icon {
     fn path(self) -> &'static str {
         match self {
-            Icon::Find => {
+            Icon::Search => {
                 "M7 2a5 5 0 1 0 3 9l3.3 3.3 1.1-1.1L11 10a5 5 0 0 0-4-8Zm0 1.6a3.4 3.4 0 1 1 0 6.8 3.4 3.4 0 0 1 0-6.8Z"
             }
             Icon::More => {
@@ -44,8 +44,8 @@ impl Icon {
             Icon::Cross => {
                 "m4.1 2.9 3.9 3.9 3.9-3.9 1.2 1.2L9.2 8l3.9 3.9-1.2 1.2L8 9.2l-3.9 3.9-1.2-1.2L6.8 8 2.9 4.1Z"
             }
-            Icon::Down => "m3.5 6 4.5 4.5L12.5 6l-1-1L8 8.5 4.5 5Z",
-            Icon::Out => "M5 3h8v8h-1.6V5.7l-7.3 7.4L3 12l7.3-7.4H5Z",
+            Icon::ChevronDown => "m3.5 6 4.5 4.5L12.5 6l-1-1L8 8.5 4.5 5Z",
+            Icon::ExternalLink => "M5 3h8v8h-1.6V5.7l-7.3 7.4L3 12l7.3-7.4H5Z",
         }
     }
 }

@@ -3,24 +3,24 @@
 use std::rc::Rc;
 
 use raftworks_sim::{Action, Invitation, ServerId, World};
-use raftworks_view::command::verb_of;
-use raftworks_view::picture::Topic;
+use raftworks_view::command::action_label;
+use raftworks_view::picture::CaptionTopic;
 use raftworks_view::t;
 use raftworks_view::words;
 use yew::prelude::*;
 
-use super::use_view;
-use crate::player::{Pace, Player};
+use super::use_view_model;
+use crate::player::{Player, UpdateRate};
 
 /// Returns the topic of the current caption, and the servers that the user is invited to act on.
-pub fn asked(world: &World) -> (Option<Topic>, Vec<ServerId>) {
+pub fn topic_and_invited_servers(world: &World) -> (Option<CaptionTopic>, Vec<ServerId>) {
     let about = world.caption().and_then(|caption| caption.about);
     let invited = world.invitation().map(|invitation| invitation.servers);
     (about, invited.unwrap_or_default())
 }
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
-pub fn open_invitation(player: &Player, world: &World) -> Option<Invitation> {
+pub fn pending_invitation(player: &Player, world: &World) -> Option<Invitation> {
     let question = world.caption().and_then(|it| it.question.as_ref());
     let is_answered = question.is_none_or(|question| player.answer(question).is_some());
     world.invitation().filter(|_| is_answered)
@@ -42,11 +42,16 @@ pub struct BetOutcomeProps {
 /// The result of the user's bet, shown with the caption that decides it.
 #[component]
 pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
-    let outcome = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        let caption = run.world().caption()?;
-        let bet = player.bet(caption.number.checked_sub(1)?)?;
-        (!caption.winners.is_empty()).then(|| words::bet_outcome(bet, &caption.winners))
-    });
+    let outcome = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let caption = run.world().caption()?;
+            let bet = player.bet(caption.number.checked_sub(1)?)?;
+            (!caption.winners.is_empty()).then(|| words::bet_outcome(bet, &caption.winners))
+        },
+    );
     html! {
         if let Some(outcome) = &*outcome {
             <p class="more dare" data-part="outcome">{ outcome }</p>
@@ -67,22 +72,30 @@ pub struct PromptProps {
 #[component]
 pub fn Prompt(props: &PromptProps) -> Html {
     let player = &props.player;
-    let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        let world = run.world();
-        (is_bet_open(player, world), open_invitation(player, world))
-    });
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let world = run.world();
+            (
+                is_bet_open(player, world),
+                pending_invitation(player, world),
+            )
+        },
+    );
     let (bets, invitation) = &*view;
     if !bets && invitation.is_none() {
         return Html::default();
     }
     let action = invitation.as_ref().and_then(|it| match it.servers[..] {
         [] => Some(it.action.clone()),
-        [server] if !props.has_picture && !bets => Some(it.action.clone().aimed_at(server)),
+        [server] if !props.has_picture && !bets => Some(it.action.clone().with_target(server)),
         _ => None,
     });
     let skip = {
         let player = player.clone();
-        Callback::from(move |_: MouseEvent| player.just_show())
+        Callback::from(move |_: MouseEvent| player.skip_prompt())
     };
     html! {
         <>
@@ -90,14 +103,14 @@ pub fn Prompt(props: &PromptProps) -> Html {
             if let Some(action) = action {
                 { action_button(player, action) }
             }
-            <p class="do"><Invited player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={skip}>{ t!("player-just-show-me") }</button></p>
+            <p class="do"><InvitationButtons player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={skip}>{ t!("player-just-show-me") }</button></p>
         </>
     }
 }
 
 /// Renders a button that performs the action and resumes playback.
 fn action_button(player: &Player, action: Action) -> Html {
-    let (player, label) = (player.clone(), verb_of(&action));
+    let (player, label) = (player.clone(), action_label(&action));
     let onclick = Callback::from(move |_: MouseEvent| {
         player.act(action.clone());
         player.play();
@@ -107,7 +120,7 @@ fn action_button(player: &Player, action: Action) -> Html {
 
 /// Properties of [`InvitationButtons`].
 #[derive(Properties, PartialEq)]
-pub struct InvitedProps {
+pub struct InvitationButtonsProps {
     /// Shared player handle.
     pub player: Player,
     /// Whether to show the buttons in a row instead of next to their servers. Phones have no room
@@ -118,29 +131,36 @@ pub struct InvitedProps {
 
 /// One button for each server that the user can bet on or is invited to act on.
 #[component]
-pub fn Invited(InvitedProps { player, in_a_row }: &InvitedProps) -> Html {
-    let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        let world = run.world();
-        if is_bet_open(player, world) {
-            let up = world.hosts().iter().filter(|host| host.is_up());
-            return Some((None, up.map(raftworks_sim::Host::id).collect()));
-        }
-        open_invitation(player, world).map(|it| (Some(it.action), it.servers))
-    });
+pub fn InvitationButtons(
+    InvitationButtonsProps { player, in_a_row }: &InvitationButtonsProps,
+) -> Html {
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let world = run.world();
+            if is_bet_open(player, world) {
+                let up = world.hosts().iter().filter(|host| host.is_up());
+                return Some((None, up.map(raftworks_sim::Host::id).collect()));
+            }
+            pending_invitation(player, world).map(|it| (Some(it.action), it.servers))
+        },
+    );
     {
         // Redraw, so that the cluster view positions the new buttons.
         let player = player.clone();
-        use_effect_with(Rc::clone(&view), move |_| player.redraw());
+        use_effect_with(Rc::clone(&view), move |_| player.redraw_now());
     }
     let Some((action, servers)) = &*view else {
         return Html::default();
     };
     let is_one = action.is_some() && servers.len() == 1;
     let button = |&id: &ServerId| {
-        let action = action.clone().map(|action| action.aimed_at(id));
+        let action = action.clone().map(|action| action.with_target(id));
         let label = action
             .as_ref()
-            .map_or_else(|| t!("player-bet-on", server = id), verb_of);
+            .map_or_else(|| t!("player-bet-on", server = id), action_label);
         let part = if action.is_some() { "invited" } else { "bet" };
         let player = player.clone();
         let onclick = Callback::from(move |_: MouseEvent| match &action {

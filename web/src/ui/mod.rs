@@ -25,39 +25,39 @@ pub mod words;
 use std::rc::Rc;
 
 use raftworks_view::Selection;
-use raftworks_view::command::Command;
-use raftworks_view::page::{Change, Page};
+use raftworks_view::command::UiCommand;
+use raftworks_view::page::{AppState, UiChange};
 use yew::prelude::*;
 
 use crate::player::Player;
 pub use button::{button, button_if};
-pub use hooks::{use_size, use_view, use_words};
+pub use hooks::{use_language, use_size, use_view_model};
 
 /// Context passed to components: the player, the UI state and the command dispatcher.
 #[derive(Clone, PartialEq, Properties)]
-pub struct Ui {
+pub struct UiContext {
     /// Shared player handle.
     pub player: Player,
     /// Current UI state.
-    pub page: Rc<Page>,
+    pub page: Rc<AppState>,
     /// Executes a command.
-    pub run: Callback<Command>,
+    pub run: Callback<UiCommand>,
 }
 
-impl Ui {
+impl UiContext {
     /// Returns a click handler that runs `command`.
-    pub fn press(&self, command: Command) -> Callback<MouseEvent> {
+    pub fn run_on_click(&self, command: UiCommand) -> Callback<MouseEvent> {
         self.run.reform(move |_: MouseEvent| command.clone())
     }
 
     /// Returns a click handler that applies `change` to the UI state.
-    pub fn change(&self, change: Change) -> Callback<MouseEvent> {
-        self.press(Command::Page(change))
+    pub fn change_on_click(&self, change: UiChange) -> Callback<MouseEvent> {
+        self.run_on_click(UiCommand::Ui(change))
     }
 
     /// Returns a callback that sets the selection.
-    pub fn select(&self) -> Callback<Selection> {
+    pub fn select_callback(&self) -> Callback<Selection> {
         self.run
-            .reform(|selection| Command::Page(Change::Select(selection)))
+            .reform(|selection| UiCommand::Ui(UiChange::Select(selection)))
     }
 }

@@ -10,57 +10,58 @@ use std::rc::Rc;
 use raftworks_sim::{Run, ServerId, World};
 use raftworks_view::Selection;
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::picture::layout::Side;
+use raftworks_view::picture::layout::LabelSide;
 use raftworks_view::picture::{
-    Drawn, Imagined, Layout, Look, Painter, Point, Room, clients_of, nearest, poses,
+    AnimationFrame, ClusterLayout, DrawOptions, Painter, Point, Viewport, WhatIfOverlay, nearest,
+    poses, visible_clients,
 };
 use raftworks_view::t;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use super::parts::{Parts, set};
-use crate::browser::{self, Resized};
+use super::parts::{SvgPatcher, set_attribute};
+use crate::browser::{self, SizeWatcher};
 use crate::player::Player;
 
 /// Hit-test tolerance for touch input, in CSS pixels.
-const FINGER: f64 = 18.0;
+const TOUCH_TOLERANCE_PX: f64 = 18.0;
 /// Hit-test tolerance for a mouse, in CSS pixels.
-const POINTER: f64 = 8.0;
+const MOUSE_TOLERANCE_PX: f64 = 8.0;
 /// Selector for overlays that have not been positioned yet.
-const NOT_PLACED: &str = "[data-at]:not([data-placed])";
+const UNPLACED_OVERLAYS: &str = "[data-at]:not([data-placed])";
 /// Minimum distance between an overlay and the edge of the view, in CSS pixels.
-const MARGIN: f64 = 8.0;
+const OVERLAY_MARGIN_PX: f64 = 8.0;
 
 /// Display options and highlights of the cluster view.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Looks {
+pub struct DisplayOptions {
     /// The current selection.
     pub selection: Selection,
     /// Servers on one side of the partition that the user is defining.
-    pub side: Vec<ServerId>,
+    pub partition_side: Vec<ServerId>,
     /// Servers involved in a violation, each with a label.
-    pub wrong: Vec<(ServerId, String)>,
+    pub violation_labels: Vec<(ServerId, String)>,
     /// Messages that led to a violation: sender, receiver, label, and whether a rule forbids the
     /// message.
     pub arrows: Vec<(ServerId, ServerId, String, bool)>,
     /// Whether to draw the user's client, with its write button.
-    pub has_reader: bool,
+    pub has_user_client: bool,
     /// Hypothetical state that a lab overlays on the cluster.
-    pub what_if: Option<Imagined>,
+    pub what_if: Option<WhatIfOverlay>,
     /// Whether to draw for presentation mode, to be legible from a distance.
-    pub wall: bool,
+    pub is_presentation: bool,
     /// Whether buttons occupy the lower corners.
-    pub corners: bool,
+    pub has_corner_buttons: bool,
 }
 
 /// Properties of [`ClusterSvg`].
 #[derive(Properties, PartialEq)]
-pub struct PictureProps {
+pub struct ClusterSvgProps {
     /// Shared player handle.
     pub player: Player,
     /// Display options and highlights.
-    pub looks: Rc<Looks>,
+    pub looks: Rc<DisplayOptions>,
     /// Called when the user selects something.
     pub select: Callback<Selection>,
     /// Overlays. An element with a `data-at` attribute is positioned next to the server that it
@@ -71,49 +72,51 @@ pub struct PictureProps {
 
 /// Rendering state, shared between the component and the frame callback.
 #[derive(Default)]
-struct Surface {
-    place: NodeRef,
+struct ClusterSurface {
+    container: NodeRef,
     drawing: NodeRef,
     size: Cell<(f64, f64)>,
-    looks: RefCell<Rc<Looks>>,
-    layout: RefCell<Option<Layout>>,
+    looks: RefCell<Rc<DisplayOptions>>,
+    layout: RefCell<Option<ClusterLayout>>,
     /// CSS class for the topic of the current caption.
-    about: Cell<&'static str>,
+    topic_class: Cell<&'static str>,
     painter: RefCell<Painter>,
-    parts: RefCell<Parts>,
+    patcher: RefCell<SvgPatcher>,
     /// Inputs of the last full redraw.
-    drawn: RefCell<Option<Moment>>,
+    last_key: RefCell<Option<RedrawKey>>,
 }
 
 /// The inputs whose change requires a full redraw.
 #[derive(PartialEq)]
-struct Moment {
+struct RedrawKey {
     generation: u64,
     event: u64,
     size: (f64, f64),
-    looks: Rc<Looks>,
+    looks: Rc<DisplayOptions>,
     language: Language,
 }
 
 /// The animated cluster drawing, with pointer and keyboard selection.
 #[component]
-pub fn Picture(props: &PictureProps) -> Html {
-    let surface = use_memo((), |()| Surface::default());
+pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
+    let surface = use_memo((), |()| ClusterSurface::default());
     {
         let surface = Rc::clone(&surface);
         use_effect_with(props.player.clone(), move |player| {
             let frames = {
                 let (surface, player) = (Rc::clone(&surface), player.clone());
-                let calm = browser::prefers_reduced_motion();
+                let reduced_motion = browser::prefers_reduced_motion();
                 let generation = move || player.generation();
-                Rc::new(move |run: &Run, now_us: u64| surface.show(run, now_us, generation(), calm))
+                Rc::new(move |run: &Run, now_us: u64| {
+                    surface.render_frame(run, now_us, generation(), reduced_motion)
+                })
             };
             let subscription = player.on_frame(frames);
-            let watch = surface.place.cast::<Element>().and_then(|place| {
+            let watch = surface.container.cast::<Element>().and_then(|place| {
                 let (surface, player) = (Rc::clone(&surface), player.clone());
-                Resized::watch(&place, move |width, height| {
+                SizeWatcher::watch(&place, move |width, height| {
                     surface.size.set((width, height));
-                    player.redraw();
+                    player.redraw_now();
                 })
             });
             move || drop((subscription, watch))
@@ -125,7 +128,7 @@ pub fn Picture(props: &PictureProps) -> Html {
         let looks = Rc::clone(&props.looks);
         use_effect(move || {
             *surface.looks.borrow_mut() = looks;
-            player.redraw();
+            player.redraw_now();
         });
     }
     let onclick = {
@@ -135,7 +138,7 @@ pub fn Picture(props: &PictureProps) -> Html {
             props.select.clone(),
         );
         Callback::from(move |event: MouseEvent| {
-            select.emit(surface.meant(&player, &event).unwrap_or_default());
+            select.emit(surface.hit_test(&player, &event).unwrap_or_default());
         })
     };
     let onkeydown = {
@@ -160,10 +163,11 @@ pub fn Picture(props: &PictureProps) -> Html {
         Callback::from(move |event: FocusEvent| {
             // Elements outside the Tab order are reached by shortcut. Select them as soon as they
             // get the focus.
-            let is_led_to = |it: &Element| it.matches("[tabindex='-1']:focus-visible") == Ok(true);
+            let is_shortcut_target =
+                |it: &Element| it.matches("[tabindex='-1']:focus-visible") == Ok(true);
             if event
                 .target_dyn_into::<Element>()
-                .is_some_and(|it| is_led_to(&it))
+                .is_some_and(|it| is_shortcut_target(&it))
                 && let Some(selection) = surface.focused(&event)
             {
                 select.emit(selection);
@@ -171,22 +175,22 @@ pub fn Picture(props: &PictureProps) -> Html {
         })
     };
     html! {
-        <section class="picture" data-part="picture" role="group" ref={surface.place.clone()} aria-label={t!("cluster-cluster")}>
+        <section class="picture" data-part="picture" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
             <svg ref={surface.drawing.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
             { props.children.clone() }
         </section>
     }
 }
 
-impl Surface {
+impl ClusterSurface {
     /// Renders one frame: redraws if the inputs have changed, then animates and positions the
     /// overlays.
-    fn show(&self, run: &Run, now_us: u64, generation: u64, calm: bool) {
+    fn render_frame(&self, run: &Run, now_us: u64, generation: u64, reduced_motion: bool) {
         let size = self.size.get();
         if size.0 < 2.0 {
             return;
         }
-        let moment = Moment {
+        let moment = RedrawKey {
             generation,
             event: run.moment(),
             size,
@@ -195,84 +199,104 @@ impl Surface {
         };
         let world = run.world();
         let mut has_moved = false;
-        if self.drawn.borrow().as_ref() != Some(&moment) {
+        if self.last_key.borrow().as_ref() != Some(&moment) {
             let before = self.layout.take();
             self.draw(world, &moment);
-            let is_same = |drawn: &Moment| drawn.looks == moment.looks;
+            let is_same = |drawn: &RedrawKey| drawn.looks == moment.looks;
             has_moved = before != *self.layout.borrow()
-                || !self.drawn.borrow().as_ref().is_some_and(is_same);
-            *self.drawn.borrow_mut() = Some(moment);
+                || !self.last_key.borrow().as_ref().is_some_and(is_same);
+            *self.last_key.borrow_mut() = Some(moment);
         }
-        self.animate(world, now_us, calm);
+        self.animate(world, now_us, reduced_motion);
         // Overlays can appear without a redraw, so always position new ones.
-        let which = if has_moved { "[data-at]" } else { NOT_PLACED };
-        self.lay_out(world, now_us, which);
+        let selector = if has_moved {
+            "[data-at]"
+        } else {
+            UNPLACED_OVERLAYS
+        };
+        self.position_overlays(world, now_us, selector);
     }
 
-    fn draw(&self, world: &World, moment: &Moment) {
+    fn draw(&self, world: &World, moment: &RedrawKey) {
         let looks = &moment.looks;
-        let room = Room {
+        let room = Viewport {
             width: moment.size.0,
             height: moment.size.1,
-            wall: looks.wall,
-            corners: looks.corners,
+            is_presentation: looks.is_presentation,
+            has_corner_buttons: looks.has_corner_buttons,
         };
-        let layout = Layout::new(
+        let layout = ClusterLayout::new(
             room,
             world.hosts().len(),
-            clients_of(world, looks.has_reader),
+            visible_clients(world, looks.has_user_client),
         );
-        let (about, invited) = super::invitation::asked(world);
-        let look = Look {
+        let (about, invited) = super::invitation::topic_and_invited_servers(world);
+        let look = DrawOptions {
             selection: looks.selection,
-            about,
+            topic: about,
             invited: &invited,
-            side: &looks.side,
-            wrong: &looks.wrong,
-            arrows: &looks.arrows,
-            has_reader: looks.has_reader,
+            partition_side: &looks.partition_side,
+            violators: &looks.violation_labels,
+            violation_arrows: &looks.arrows,
+            has_user: looks.has_user_client,
             what_if: looks.what_if.as_ref(),
         };
         let parts = self.painter.borrow_mut().paint(world, &layout, &look);
         if let Some(drawing) = self.drawing.cast::<Element>() {
-            let about = about.map_or("", raftworks_view::picture::class_of);
-            if self.about.replace(about) != about {
-                set(&drawing, "class", &["cluster ", about].concat());
+            let about = about.map_or("", raftworks_view::picture::topic_class);
+            if self.topic_class.replace(about) != about {
+                set_attribute(&drawing, "class", &["cluster ", about].concat());
             }
-            self.parts.borrow_mut().show(&drawing, parts);
+            self.patcher.borrow_mut().patch(&drawing, parts);
         }
         *self.layout.borrow_mut() = Some(layout);
     }
 
-    fn animate(&self, world: &World, now_us: u64, calm: bool) {
+    fn animate(&self, world: &World, now_us: u64, reduced_motion: bool) {
         let layout = self.layout.borrow();
         let Some(layout) = layout.as_ref() else {
             return;
         };
-        let drawn = Drawn {
+        let drawn = AnimationFrame {
             now_us,
-            steps: calm,
+            reduced_motion,
         };
-        self.parts.borrow_mut().pose(poses(world, layout, drawn));
+        self.patcher
+            .borrow_mut()
+            .apply_poses(poses(world, layout, drawn));
         // The context menu of a message moves with it.
         if matches!(self.looks.borrow().selection, Selection::Message(_)) {
-            self.lay(world, layout, drawn, "[data-at]");
+            self.position_overlays_in(world, layout, drawn, "[data-at]");
         }
     }
 
     /// Positions the overlays that match `selector` next to their anchors.
-    fn lay_out(&self, world: &World, now_us: u64, which: &str) {
+    fn position_overlays(&self, world: &World, now_us: u64, selector: &str) {
         if let Some(layout) = self.layout.borrow().as_ref() {
             let steps = false;
-            self.lay(world, layout, Drawn { now_us, steps }, which);
+            self.position_overlays_in(
+                world,
+                layout,
+                AnimationFrame {
+                    now_us,
+                    reduced_motion: steps,
+                },
+                selector,
+            );
         }
     }
 
-    fn lay(&self, world: &World, layout: &Layout, drawn: Drawn, which: &str) {
-        let Some(place) = self.place.cast::<Element>() else {
+    fn position_overlays_in(
+        &self,
+        world: &World,
+        layout: &ClusterLayout,
+        drawn: AnimationFrame,
+        selector: &str,
+    ) {
+        let Some(place) = self.container.cast::<Element>() else {
             return;
         };
-        let Ok(all) = place.query_selector_all(which) else {
+        let Ok(all) = place.query_selector_all(selector) else {
             return;
         };
         let selection = self.looks.borrow().selection;
@@ -283,31 +307,31 @@ impl Surface {
             let at = element.get_attribute("data-at");
             if at.as_deref() == Some("you") {
                 // Next to the user's client icon, which scales with the viewport.
-                let beside = layout.client_size() + 12.0 * layout.scale;
-                stand(
+                let beside = layout.client_half_size() + 12.0 * layout.scale;
+                position_overlay(
                     &element,
                     layout,
-                    layout.client(0).plus(beside, -16.0),
-                    Side::Right,
+                    layout.client(0).offset(beside, -16.0),
+                    LabelSide::Right,
                 );
-                set(&element, "data-placed", "");
+                set_attribute(&element, "data-placed", "");
                 continue;
             }
             let server = at.and_then(|at| at.parse::<u64>().ok());
             let at = server.map_or(selection, |id| Selection::Server(ServerId(id)));
             if let Some((at, side)) = anchor(world, layout, at, drawn) {
-                stand(&element, layout, at, side);
-                set(&element, "data-placed", "");
+                position_overlay(&element, layout, at, side);
+                set_attribute(&element, "data-placed", "");
             }
         }
     }
 
     /// Returns the nearest selectable element within the hit-test tolerance of a click.
-    fn meant(&self, player: &Player, event: &MouseEvent) -> Option<Selection> {
-        let reach = if browser::is_touched() {
-            FINGER
+    fn hit_test(&self, player: &Player, event: &MouseEvent) -> Option<Selection> {
+        let tolerance = if browser::has_coarse_pointer() {
+            TOUCH_TOLERANCE_PX
         } else {
-            POINTER
+            MOUSE_TOLERANCE_PX
         };
         let area = self.drawing.cast::<Element>()?.get_bounding_client_rect();
         let at = Point {
@@ -318,51 +342,58 @@ impl Surface {
         let layout = self.layout.borrow();
         let layout = layout.as_ref()?;
         player.with(|run, head| {
-            let drawn = Drawn {
+            let drawn = AnimationFrame {
                 now_us: head.time_us,
-                steps,
+                reduced_motion: steps,
             };
-            nearest(run.world(), layout, drawn, at, reach)
+            nearest(run.world(), layout, drawn, at, tolerance)
         })
     }
 
     /// Returns the selection for the element that has the keyboard focus.
     fn focused(&self, event: &Event) -> Option<Selection> {
         let target: Element = event.target()?.dyn_into().ok()?;
-        self.parts.borrow().selection(&target)
+        self.patcher.borrow().selection(&target)
     }
 }
 
 /// Returns the anchor point of a selection's overlay, and the side on which the overlay goes.
 fn anchor(
     world: &World,
-    layout: &Layout,
+    layout: &ClusterLayout,
     selection: Selection,
-    drawn: Drawn,
-) -> Option<(Point, Side)> {
+    drawn: AnimationFrame,
+) -> Option<(Point, LabelSide)> {
     match selection {
         Selection::Server(id) => {
             let (at, side) = layout.server(id);
             // Below the log and its index labels.
             let below = layout.cell_height() + 27.0;
             Some(match side {
-                Side::Right => (at.plus(layout.off() - 13.0, below), side),
-                Side::Left => (at.plus(13.0 - layout.off(), below), side),
-                Side::Above => (at.plus(0.0, layout.radius + 16.0), Side::Below),
-                Side::Below => (at.plus(0.0, -layout.radius - 16.0), Side::Above),
+                LabelSide::Right => (at.offset(layout.label_offset() - 13.0, below), side),
+                LabelSide::Left => (at.offset(13.0 - layout.label_offset(), below), side),
+                LabelSide::Above => (at.offset(0.0, layout.radius + 16.0), LabelSide::Below),
+                LabelSide::Below => (at.offset(0.0, -layout.radius - 16.0), LabelSide::Above),
             })
         }
         Selection::Link(a, b) => {
-            let middle = layout.server(a).0.towards(layout.server(b).0, 0.5);
-            Some((middle.plus(12.0, 8.0), Side::Right))
+            let middle = layout.server(a).0.lerp(layout.server(b).0, 0.5);
+            Some((middle.offset(12.0, 8.0), LabelSide::Right))
         }
         Selection::Message(id) => {
-            let at = raftworks_view::picture::message_at(layout, world.flight(id)?, drawn);
-            Some((at.plus(18.0, 10.0), Side::Right))
+            let at = raftworks_view::picture::message_position(
+                layout,
+                world.in_flight_message(id)?,
+                drawn,
+            );
+            Some((at.offset(18.0, 10.0), LabelSide::Right))
         }
         Selection::Client(id) => {
             let at = layout.client(id);
-            Some((at.plus(-20.0, layout.client_size() + 14.0), Side::Right))
+            Some((
+                at.offset(-20.0, layout.client_half_size() + 14.0),
+                LabelSide::Right,
+            ))
         }
         Selection::Cluster | Selection::Nothing => None,
     }
@@ -372,19 +403,19 @@ fn anchor(
 ///
 /// CSS percentages account for the element's own size, because measuring it would force a layout in
 /// mid-frame.
-fn stand(element: &HtmlElement, layout: &Layout, at: Point, side: Side) {
+fn position_overlay(element: &HtmlElement, layout: &ClusterLayout, at: Point, side: LabelSide) {
     let (left, above) = match side {
-        Side::Right => (0, 0),
-        Side::Left => (100, 0),
-        Side::Above => (50, 100),
-        Side::Below => (50, 0),
+        LabelSide::Right => (0, 0),
+        LabelSide::Left => (100, 0),
+        LabelSide::Above => (50, 100),
+        LabelSide::Below => (50, 0),
     };
     let along = |at: f64, share: u32, room: f64| {
-        let (at, last) = (at.floor(), (room - MARGIN).floor());
-        format!("max({MARGIN}px, min({at}px - {share}%, {last}px - 100%))")
+        let (at, last) = (at.floor(), (room - OVERLAY_MARGIN_PX).floor());
+        format!("max({OVERLAY_MARGIN_PX}px, min({at}px - {share}%, {last}px - 100%))")
     };
-    let x = along(at.x, left, layout.room.width);
-    let y = along(at.y, above, layout.room.height);
+    let x = along(at.x, left, layout.viewport.width);
+    let y = along(at.y, above, layout.viewport.height);
     let _ = element
         .style()
         .set_property("translate", &format!("{x} {y}"));

@@ -12,63 +12,63 @@ use web_sys::{Document, Element, Event};
 use yew::prelude::*;
 
 use crate::browser::{self, Listener};
-use crate::player::{Pace, Player};
-use raftworks_view::pointed::Pointed;
+use crate::player::{Player, UpdateRate};
+use raftworks_view::pointed::HoverTarget;
 
-const OF: &str = "data-of";
-pub(super) const LIT: &str = "data-lit";
+const SUBJECT_ATTRIBUTE: &str = "data-of";
+pub(super) const HIGHLIGHT_ATTRIBUTE: &str = "data-lit";
 
 thread_local! {
-    static POINTED: Cell<Option<Pointed>> = const { Cell::new(None) };
+    static HOVER_TARGET: Cell<Option<HoverTarget>> = const { Cell::new(None) };
 }
 
 /// Returns the current hover target.
-pub fn pointed() -> Option<Pointed> {
-    POINTED.get()
+pub fn hovered() -> Option<HoverTarget> {
+    HOVER_TARGET.get()
 }
 
 /// Sets or clears the hover target. Returns whether it changed.
-pub fn point(at: Option<Pointed>) -> bool {
-    let news = POINTED.replace(at) != at;
-    if news {
-        light();
+pub fn set_hovered(at: Option<HoverTarget>) -> bool {
+    let changed = HOVER_TARGET.replace(at) != at;
+    if changed {
+        update_highlights();
     }
-    news
+    changed
 }
 
 /// Sets `data-lit` on exactly those elements that are related to the hover target.
-fn light() {
+fn update_highlights() {
     let Some(document) = browser::document() else {
         return;
     };
-    let pointed = POINTED.get();
-    each(&document, "[data-lit]", |it| {
-        if pointed.is_none_or(|pointed| !is_lit_by(pointed, it)) {
-            let _ = it.remove_attribute(LIT);
+    let hovered = HOVER_TARGET.get();
+    for_each_element(&document, "[data-lit]", |it| {
+        if hovered.is_none_or(|hovered| !is_highlighted_by(hovered, it)) {
+            let _ = it.remove_attribute(HIGHLIGHT_ATTRIBUTE);
         }
     });
-    let Some(pointed) = pointed else { return };
-    each(&document, "[data-of]", |it| {
-        if is_lit_by(pointed, it) {
-            let _ = it.set_attribute(LIT, "");
+    let Some(hovered) = hovered else { return };
+    for_each_element(&document, "[data-of]", |it| {
+        if is_highlighted_by(hovered, it) {
+            let _ = it.set_attribute(HIGHLIGHT_ATTRIBUTE, "");
         }
     });
 }
 
-fn is_lit_by(pointed: Pointed, element: &Element) -> bool {
-    shown_by(element).is_some_and(|other| pointed.lights(other))
+fn is_highlighted_by(hovered: HoverTarget, element: &Element) -> bool {
+    subject_of(element).is_some_and(|other| hovered.highlights(other))
 }
 
-fn shown_by(element: &Element) -> Option<Pointed> {
-    element.get_attribute(OF)?.parse().ok()
+fn subject_of(element: &Element) -> Option<HoverTarget> {
+    element.get_attribute(SUBJECT_ATTRIBUTE)?.parse().ok()
 }
 
-fn each(document: &Document, selector: &str, act: impl Fn(&Element)) {
+fn for_each_element(document: &Document, selector: &str, act: impl Fn(&Element)) {
     let Ok(found) = document.query_selector_all(selector) else {
         return;
     };
-    let places = 0..found.length();
-    for node in places.filter_map(|place| found.item(place)) {
+    let indexes = 0..found.length();
+    for node in indexes.filter_map(|index| found.item(index)) {
         if let Some(element) = node.dyn_ref() {
             act(element);
         }
@@ -77,15 +77,15 @@ fn each(document: &Document, selector: &str, act: impl Fn(&Element)) {
 
 /// Tracks the pointer and the focus, and keeps the highlights up to date as views re-render.
 #[hook]
-pub fn use_pointing(player: &Player) {
+pub fn use_hover_highlighting(player: &Player) {
     use_effect_with(player.clone(), |player| {
         let follow = |name: &'static str| {
             let player = player.clone();
             let follow = move |event: &Event| {
                 let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
                 let shows = target.and_then(|it| it.closest("[data-of]").ok().flatten());
-                if point(shows.as_ref().and_then(shown_by)) {
-                    player.animate();
+                if set_hovered(shows.as_ref().and_then(subject_of)) {
+                    player.request_redraw();
                 }
             };
             let document = browser::document()?;
@@ -94,10 +94,10 @@ pub fn use_pointing(player: &Player) {
         let listeners = [follow("pointerover"), follow("focusin")];
         // Views re-render right after a change. Defer the update until their new elements exist.
         let changed = player.on_change(
-            Pace::Calm,
+            UpdateRate::Throttled,
             Callback::from(|_: u64| {
-                if POINTED.get().is_some() {
-                    browser::soon(light);
+                if HOVER_TARGET.get().is_some() {
+                    browser::soon(update_highlights);
                 }
             }),
         );

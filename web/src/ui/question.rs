@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::Question;
+use raftworks_sim::scenario::QuizQuestion;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::{button, use_view};
+use super::{button, use_view_model};
 use crate::browser;
-use crate::player::{Pace, Player};
+use crate::player::{Player, UpdateRate};
 use raftworks_view::t;
 use raftworks_view::{self as view, words};
 
@@ -17,26 +17,32 @@ use raftworks_view::{self as view, words};
 /// caption itself.
 #[hook]
 pub(crate) fn use_question(player: &Player) -> Html {
-    let view = use_view(player, Pace::Calm, player.clone(), |player, run, head| {
-        let caption = run.world().caption()?;
-        let question = caption.question.clone()?;
-        let chosen = player.answer(&question);
-        let told = |text: &String| view::told(run.world(), text);
-        let choices: Vec<Arc<str>> = question.choices.iter().map(told).collect();
-        let because = told(&question.because);
-        // No Continue button is needed during playback, or if an invited action will resume it.
-        let goes_on = head.playing || run.world().invitation().is_some();
-        let state = (chosen, goes_on);
-        Some((question, state, choices, because))
-    });
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, head| {
+            let caption = run.world().caption()?;
+            let question = caption.question.clone()?;
+            let chosen = player.answer(&question);
+            let localize = |text: &String| view::localize(run.world(), text);
+            let choices: Vec<Arc<str>> = question.choices.iter().map(localize).collect();
+            let because = localize(&question.explanation);
+            // No Continue button is needed during playback, or if an invited action will resume it.
+            let continues = head.playing || run.world().invitation().is_some();
+            let state = (chosen, continues);
+            Some((question, state, choices, because))
+        },
+    );
     let place = use_node_ref();
     // Focus the next button to press, unless the user is working elsewhere.
-    let turn = view.as_ref().as_ref();
-    let turn = turn.map(|(question, (chosen, ..), ..)| (Arc::clone(question), chosen.is_some()));
+    let focus_key = view.as_ref().as_ref();
+    let focus_key =
+        focus_key.map(|(question, (chosen, ..), ..)| (Arc::clone(question), chosen.is_some()));
     {
         let place = place.clone();
-        use_effect_with(turn, move |turn| {
-            let place = place.cast::<HtmlElement>().filter(|_| turn.is_some());
+        use_effect_with(focus_key, move |focus_key| {
+            let place = place.cast::<HtmlElement>().filter(|_| focus_key.is_some());
             if let Some(place) = place
                 && !browser::has_focus_elsewhere(&place)
                 && let Ok(Some(next)) = place.query_selector("button:not(:disabled)")
@@ -45,7 +51,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
             }
         });
     }
-    let Some((question, (chosen, goes_on), texts, because)) = &*view else {
+    let Some((question, (chosen, continues), texts, because)) = &*view else {
         return html! { <div ref={place} class="question-place" /> };
     };
     let choices = texts.iter().enumerate();
@@ -58,11 +64,11 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 <div role="status" class="verdict">
                     if let Some(chosen) = chosen {
                         <p data-part="verdict">
-                            <b>{ words::verdict(*chosen == question.right) }</b>{ " " }{ &**because }
+                            <b>{ words::verdict(*chosen == question.correct_index) }</b>{ " " }{ &**because }
                         </p>
                     }
                 </div>
-                if chosen.is_some() && !goes_on {
+                if chosen.is_some() && !continues {
                     <div class="actions">
                         { button(t!("editor-continue"), "go-on", t!("editor-continue-title"), {
                             let player = player.clone();
@@ -78,30 +84,30 @@ pub(crate) fn use_question(player: &Player) -> Html {
 /// Renders one choice as a button, which is disabled once the question is answered.
 fn choice(
     player: &Player,
-    question: &Arc<Question>,
-    place: usize,
+    question: &Arc<QuizQuestion>,
+    index: usize,
     text: &str,
     chosen: Option<usize>,
 ) -> Html {
     let onclick = {
         let (player, question) = (player.clone(), Arc::clone(question));
-        Callback::from(move |_: MouseEvent| player.set_answer(&question, place))
+        Callback::from(move |_: MouseEvent| player.set_answer(&question, index))
     };
-    let is_right = place == question.right;
-    let is_mine = chosen == Some(place);
+    let is_right = index == question.correct_index;
+    let is_chosen = chosen == Some(index);
     let (class, mark) = match chosen {
         Some(_) if is_right => ("choice right", "\u{2713}"),
-        Some(_) if is_mine => ("choice wrong", "\u{2717}"),
+        Some(_) if is_chosen => ("choice wrong", "\u{2717}"),
         _ => ("choice", ""),
     };
-    let letter = char::from(b'A' + place as u8);
+    let letter = char::from(b'A' + index as u8);
     html! {
-        <button type="button" key={place} {class} data-choice={place.to_string()}
-            disabled={chosen.is_some()} aria-pressed={chosen.map(|_| is_mine.to_string())} {onclick}>
+        <button type="button" key={index} {class} data-choice={index.to_string()}
+            disabled={chosen.is_some()} aria-pressed={chosen.map(|_| is_chosen.to_string())} {onclick}>
             <span class="letter" aria-hidden="true">{ if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }</span>
             <span>{ text.to_owned() }</span>
-            if is_mine || (chosen.is_some() && is_right) {
-                <span class="mine">{ words::choice_note(is_mine, is_right) }</span>
+            if is_chosen || (chosen.is_some() && is_right) {
+                <span class="mine">{ words::choice_note(is_chosen, is_right) }</span>
             }
         </button>
     }

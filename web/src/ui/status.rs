@@ -2,17 +2,20 @@
 
 use yew::prelude::*;
 
-use super::{Ui, use_view};
-use crate::player::Pace;
+use super::{UiContext, use_view_model};
+use crate::player::UpdateRate;
 use raftworks_view::t;
 
 /// Shows a floating status message while a module downloads or a link is replayed.
 #[component]
-pub fn StatusBar(ui: &Ui) -> Html {
+pub fn StatusBar(ui: &UiContext) -> Html {
     let player = ui.player.clone();
-    let status = use_view(&ui.player, Pace::Frame, player.clone(), |player, _, _| {
-        (player.downloads(), player.replay_progress())
-    });
+    let status = use_view_model(
+        &ui.player,
+        UpdateRate::EveryFrame,
+        player.clone(),
+        |player, _, _| (player.downloads(), player.replay_progress()),
+    );
     let (downloads, progress) = *status;
     let cancel = move |_: MouseEvent| player.cancel_replay();
     html! {

@@ -9,47 +9,52 @@ use raftworks_sim::Run;
 use raftworks_view::fixed::tenths;
 use raftworks_view::i18n;
 use raftworks_view::t;
-use raftworks_view::time_bar::{Step, beat_at, draw};
-use raftworks_view::timeline::Chart;
+use raftworks_view::time_bar::{StepMarker, draw, milestone_at};
+use raftworks_view::timeline::TimelineBuilder;
 use raftworks_view::words;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{Ui, use_size, use_view};
+use super::{UiContext, use_size, use_view_model};
 use crate::browser;
-use crate::player::{Pace, Player};
+use crate::player::{Player, UpdateRate};
 
 /// Unscaled height of the timeline, in CSS pixels.
-const HIGH: f64 = 60.0;
+const HEIGHT_PX: f64 = 60.0;
 
 /// Properties of [`Timeline`].
 #[derive(Properties, PartialEq)]
-pub struct TimeProps {
+pub struct TimelineProps {
     /// Shared UI context.
-    pub ui: Ui,
+    pub ui: UiContext,
     /// Markers for the steps of the displayed counterexample, if any.
     #[prop_or_default]
-    pub steps: Rc<Vec<Step>>,
+    pub steps: Rc<Vec<StepMarker>>,
 }
 
 /// The timeline component.
 #[component]
-pub fn Time(props: &TimeProps) -> Html {
+pub fn Timeline(props: &TimelineProps) -> Html {
     let player = &props.ui.player;
-    let chart = use_mut_ref(Chart::default);
+    let chart = use_mut_ref(TimelineBuilder::default);
     let key = (player.clone(), chart);
-    let view = use_view(player, Pace::Calm, key, |(player, chart), run, _| {
-        chart.borrow_mut().set_clip(player.clip());
-        chart.borrow_mut().follow(run, player.generation())
-    });
-    let now = use_view(player, Pace::Calm, (), |(), run, head| {
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        key,
+        |(player, chart), run, _| {
+            chart.borrow_mut().set_clip(player.clip());
+            chart.borrow_mut().update(run, player.generation())
+        },
+    );
+    let now = use_view_model(player, UpdateRate::Throttled, (), |(), run, head| {
         (head.time_us, words::event_sentence_or_none(run.world()))
     });
     let (bar, drawing, needle) = (use_node_ref(), use_node_ref(), use_node_ref());
     // Scale the drawing with the bar's height, so that a taller bar has larger text.
-    let (wide, high) = use_size(&bar);
-    let scale = (high / HIGH).max(1.0);
-    let width = wide / scale;
+    let (bar_width, bar_height) = use_size(&bar);
+    let scale = (bar_height / HEIGHT_PX).max(1.0);
+    let width = bar_width / scale;
     {
         // Set the markup directly: hundreds of non-interactive shapes do not need the virtual DOM.
         let (drawing, key) = (
@@ -67,23 +72,23 @@ pub fn Time(props: &TimeProps) -> Html {
             }
         });
     }
-    use_needle(player, &needle, view.whole_us, width);
-    let named = {
+    use_playhead_marker(player, &needle, view.end_us, width);
+    let label_at = {
         let view = Rc::clone(&view);
         Callback::from(move |(x, y, width): (f64, f64, f64)| {
-            beat_at(&view, width / scale, (x / scale, y / scale))
+            milestone_at(&view, width / scale, (x / scale, y / scale))
         })
     };
-    let scrub = use_scrubbing(player, &bar, view.whole_us, &named);
+    let scrub = use_scrubbing(player, &bar, view.end_us, &label_at);
     let (time_us, sentence) = &*now;
-    let spoken = format!("{}. {sentence}", i18n::time(*time_us));
-    let onkeydown = keys(player, view.whole_us);
+    let value_text = format!("{}. {sentence}", i18n::time(*time_us));
+    let onkeydown = key_handler(player, view.end_us);
     html! {
         <div class="time">
             <div class="bar" ref={bar} data-part="bar" role="slider" tabindex="0" aria-label={t!("player-bar")} aria-valuemin={(view.start_us / 1_000).to_string()}
-                aria-valuemax={(view.whole_us / 1_000).to_string()} aria-valuenow={(time_us / 1_000).to_string()} aria-valuetext={spoken}
+                aria-valuemax={(view.end_us / 1_000).to_string()} aria-valuenow={(time_us / 1_000).to_string()} aria-valuetext={value_text}
                 onpointerdown={scrub.0} onpointermove={scrub.1} onpointerup={scrub.2.clone()} onpointercancel={scrub.2} {onkeydown}>
-                <svg aria-hidden="true" viewBox={format!("0 0 {} {HIGH}", width.max(1.0))}>
+                <svg aria-hidden="true" viewBox={format!("0 0 {} {HEIGHT_PX}", width.max(1.0))}>
                     <defs><pattern id="nobody" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(25)"><line x1="0" x2="0" y1="0" y2="6" /></pattern></defs>
                     <g ref={drawing}></g>
                     <g ref={needle} class="head"><line y1="20" y2="54" /><circle cy="54" r="6" /></g>
@@ -96,7 +101,7 @@ pub fn Time(props: &TimeProps) -> Html {
 /// Moves the playhead marker `needle` on every frame, along an axis that is `width` units wide and
 /// ends at `whole_us`.
 #[hook]
-pub fn use_needle(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) {
+pub fn use_playhead_marker(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) {
     let needle = needle.clone();
     use_effect_with(
         (player.clone(), player.clip().start_us, whole_us, width),
@@ -115,13 +120,13 @@ pub fn use_needle(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) 
                 }
             };
             let subscription = player.on_frame(Rc::new(sink));
-            player.redraw();
+            player.redraw_now();
             move || drop(subscription)
         },
     );
 }
 
-type Pointing = Callback<PointerEvent>;
+type PointerHandler = Callback<PointerEvent>;
 
 /// Returns `pointerdown`, `pointermove` and `pointerup` handlers that scrub through the run.
 ///
@@ -132,10 +137,10 @@ pub fn use_scrubbing(
     player: &Player,
     bar: &NodeRef,
     whole_us: u64,
-    named: &Callback<(f64, f64, f64), Option<u64>>,
-) -> (Pointing, Pointing, Pointing) {
+    label_at: &Callback<(f64, f64, f64), Option<u64>>,
+) -> (PointerHandler, PointerHandler, PointerHandler) {
     let dragging = use_mut_ref(|| false);
-    let place = {
+    let pointer_position = {
         let bar = bar.clone();
         move |event: &PointerEvent| {
             let area = bar.cast::<Element>()?.get_bounding_client_rect();
@@ -150,23 +155,23 @@ pub fn use_scrubbing(
     let start_us = player.clip().start_us;
     let length_us = whole_us.saturating_sub(start_us) as f64;
     let seek = {
-        let (player, place) = (player.clone(), place.clone());
+        let (player, pointer_position) = (player.clone(), pointer_position.clone());
         move |event: &PointerEvent| {
-            if let Some((x, _, width)) = place(event) {
+            if let Some((x, _, width)) = pointer_position(event) {
                 player.scrub_to(start_us + ((x / width).clamp(0.0, 1.0) * length_us) as u64);
             }
         }
     };
     let down = {
-        let (player, bar, named) = (player.clone(), bar.clone(), named.clone());
+        let (player, bar, label_at) = (player.clone(), bar.clone(), label_at.clone());
         let (seek, dragging) = (seek.clone(), Rc::clone(&dragging));
         Callback::from(move |event: PointerEvent| {
             if event.button() != 0 {
                 return;
             }
             player.pause();
-            let at = place(&event);
-            if let Some(number) = at.and_then(|at| named.emit(at)) {
+            let at = pointer_position(&event);
+            if let Some(number) = at.and_then(|at| label_at.emit(at)) {
                 return player.seek(number + 1);
             }
             *dragging.borrow_mut() = true;
@@ -190,10 +195,10 @@ pub fn use_scrubbing(
 
 /// Returns a handler for Page Up and Page Down, which move by a tenth of the timeline. The arrow
 /// keys are global shortcuts.
-fn keys(player: &Player, whole_us: u64) -> Callback<KeyboardEvent> {
+fn key_handler(player: &Player, whole_us: u64) -> Callback<KeyboardEvent> {
     let player = player.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let now = player.head().time_us;
+        let now = player.playhead().time_us;
         let step = whole_us.saturating_sub(player.clip().start_us) / 10;
         let to = match event.key().as_str() {
             "PageUp" => now.saturating_sub(step),

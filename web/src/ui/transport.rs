@@ -1,26 +1,32 @@
 //! Playback controls: step back, play or pause, step forward, clock and speed menu.
 
-use raftworks_view::command::{Command, Move};
+use raftworks_view::command::{PlaybackCommand, UiCommand};
 use raftworks_view::i18n;
 use raftworks_view::t;
 use raftworks_view::words;
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
-use super::{Ui, use_view};
-use crate::player::Pace;
+use super::{UiContext, use_view_model};
+use crate::player::UpdateRate;
 use web_sys::HtmlInputElement;
 
 /// The playback buttons and the clock.
 #[component]
-pub fn Transport(ui: &Ui) -> Html {
-    let head = use_view(
+pub fn PlaybackControls(ui: &UiContext) -> Html {
+    let head = use_view_model(
         &ui.player,
-        Pace::Frame,
+        UpdateRate::EveryFrame,
         ui.player.clone(),
-        |player, _, head| (head.playing, player.pace(), player.waits()),
+        |player, _, head| {
+            (
+                head.playing,
+                player.playback_rate(),
+                player.is_waiting_for_reading(),
+            )
+        },
     );
-    let time = use_view(&ui.player, Pace::Calm, (), |(), _, head| {
+    let time = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), _, head| {
         i18n::time(head.time_us)
     });
     let (playing, pace, waits) = *head;
@@ -29,33 +35,35 @@ pub fn Transport(ui: &Ui) -> Html {
     } else {
         (t!("player-play"), Icon::Play)
     };
-    let button = |name: &'static str, label: &'static str, sign: Icon, to: Move| {
+    let button = |name: &'static str, label: &'static str, sign: Icon, to: PlaybackCommand| {
         html! {
-            <button type="button" data-does={name} aria-label={label} title={label} onclick={ui.press(Command::Time(to))}>{ icon(sign) }</button>
+            <button type="button" data-does={name} aria-label={label} title={label} onclick={ui.run_on_click(UiCommand::Playback(to))}>{ icon(sign) }</button>
         }
     };
     html! {
         <div class="transport" role="group" aria-label={t!("player-transport")}>
-            { button("back", t!("player-back"), Icon::Back, Move::Back) }
+            { button("back", t!("player-back"), Icon::Back, PlaybackCommand::Back) }
             <button type="button" class={classes!("play", waits.then_some("waits"))} data-does="play" aria-label={label} title={label}
-                onclick={ui.press(Command::Time(Move::Toggle))}>{ icon(sign) }</button>
-            { button("forward", t!("player-forward"), Icon::Forward, Move::Forward) }
-            <p class="clock"><b data-part="clock">{ &*time }</b>{ pace_menu(ui, pace, playing) }</p>
+                onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(sign) }</button>
+            { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
+            <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, pace, playing) }</p>
         </div>
     }
 }
 
 /// Renders the speed menu. Its label shows the playback rate, or that playback is paused.
-fn pace_menu(ui: &Ui, pace: raftworks_view::pace::Pace, playing: bool) -> Html {
-    use raftworks_view::pace::{FIXED, Pace, SLIDER_STEPS, slider_of, speed_of};
-    let choose = |to: Pace| {
+fn speed_menu(ui: &UiContext, pace: raftworks_view::pace::PlaybackRate, playing: bool) -> Html {
+    use raftworks_view::pace::{
+        PRESET_SPEEDS, PlaybackRate, SLIDER_STEPS, slider_to_speed, speed_to_slider,
+    };
+    let choose = |to: PlaybackRate| {
         let player = ui.player.clone();
         Callback::from(move |_: MouseEvent| {
-            player.set_pace(to);
+            player.set_playback_rate(to);
             crate::browser::close_menus(None);
         })
     };
-    let one = |to: Pace| {
+    let one = |to: PlaybackRate| {
         let name = words::pace(to);
         html! {
             <button type="button" key={name.clone()} data-pace={name.clone()} aria-pressed={(to == pace).to_string()} onclick={choose(to)}>{ name }</button>
@@ -65,11 +73,13 @@ fn pace_menu(ui: &Ui, pace: raftworks_view::pace::Pace, playing: bool) -> Html {
         let player = ui.player.clone();
         Callback::from(move |event: InputEvent| {
             if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-                player.set_pace(Pace::Fixed(speed_of(input.value_as_number() as u32)));
+                player.set_playback_rate(PlaybackRate::Fixed(slider_to_speed(
+                    input.value_as_number() as u32,
+                )));
             }
         })
     };
-    let speed = ui.player.head().speed;
+    let speed = ui.player.playhead().speed;
     let now = if playing {
         words::pace(pace)
     } else {
@@ -79,10 +89,10 @@ fn pace_menu(ui: &Ui, pace: raftworks_view::pace::Pace, playing: bool) -> Html {
         <details class="menu pace up" data-menu="pace">
             <summary title={t!("player-pace")}>{ now }</summary>
             <div class="verbs">
-                { one(Pace::Reading) }
-                { for FIXED.into_iter().map(|speed| one(Pace::Fixed(speed))) }
+                { one(PlaybackRate::Reading) }
+                { for PRESET_SPEEDS.into_iter().map(|speed| one(PlaybackRate::Fixed(speed))) }
                 <label><span class="hidden">{ t!("player-pace") }</span>
-                    <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={slider_of(speed).to_string()}
+                    <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={speed_to_slider(speed).to_string()}
                         aria-valuetext={i18n::speed(speed)} {oninput} /></label>
             </div>
         </details>

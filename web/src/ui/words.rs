@@ -1,10 +1,10 @@
 //! The caption pane next to the cluster view: scenario title, current caption, questions and
 //! notices.
 
-use raftworks_view::command::{Command, Offer, offers};
+use raftworks_view::command::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::command_name;
-use raftworks_view::narration::{Audience, Narration, Piece, narration};
-use raftworks_view::page::Room;
+use raftworks_view::narration::{Audience, CaptionPiece, Narration, narration};
+use raftworks_view::page::Tab;
 use raftworks_view::t;
 use raftworks_view::words::{self, Shape};
 use raftworks_view::{HeaderView, scenarios};
@@ -12,18 +12,18 @@ use yew::prelude::*;
 
 use super::icons::{Icon, icon};
 use super::menu::menu;
-use super::{Ui, use_view};
-use crate::player::{Pace, Player};
+use super::{UiContext, use_view_model};
+use crate::player::{Player, UpdateRate};
 use crate::ui::question::use_question;
 
 /// Length in characters above which a headline uses a smaller font.
-const LONG: usize = 74;
+const LONG_HEADLINE_CHARS: usize = 74;
 
 /// Properties of [`CaptionPane`].
 #[derive(Properties, PartialEq)]
-pub struct WordsProps {
+pub struct CaptionPaneProps {
     /// Shared UI context.
-    pub ui: Ui,
+    pub ui: UiContext,
     /// Content that replaces the caption and its question.
     #[prop_or_default]
     pub instead: Option<Html>,
@@ -37,43 +37,51 @@ pub struct WordsProps {
 
 /// The caption pane.
 #[component]
-pub fn Words(props: &WordsProps) -> Html {
+pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
-    let audience = match ui.page.room {
+    let audience = match ui.page.tab {
         _ if ui.page.is_embed() => Audience::Guest,
-        Room::Learn => Audience::Learner,
+        Tab::Learn => Audience::Learner,
         _ => Audience::Explorer,
     };
     let key = (player.clone(), audience);
-    let view = use_view(player, Pace::Calm, key, |(player, audience), run, head| {
-        let told = (player.notice(), run.world().finding().map(words::finding));
-        let header = raftworks_view::header(run);
-        // A link to a caption shows that caption, not the last event of the same instant.
-        let audience = match audience {
-            Audience::Explorer if player.is_at_linked_caption(run) => Audience::Guest,
-            _ => *audience,
-        };
-        (
-            narration(run, head, audience),
-            header,
-            player.scenario_key(),
-            told,
-        )
-    });
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        key,
+        |(player, audience), run, head| {
+            let messages = (
+                player.notice(),
+                run.world().abort_reason().map(words::finding),
+            );
+            let header = raftworks_view::header(run);
+            // A link to a caption shows that caption, not the last event of the same instant.
+            let audience = match audience {
+                Audience::Explorer if player.is_at_linked_caption(run) => Audience::Guest,
+                _ => *audience,
+            };
+            (
+                narration(run, head, audience),
+                header,
+                player.scenario_key(),
+                messages,
+            )
+        },
+    );
     let question = use_question(player);
     let (narration, header, key, (notice, finding)) = &*view;
-    let is_free = ui.page.room == Room::Explore && !ui.page.is_lecture && !ui.page.is_embed();
+    let is_sandbox = ui.page.tab == Tab::Explore && !ui.page.is_presenting && !ui.page.is_embed();
     html! {
         <section class="words" aria-label={t!("player-words")}>
-            if !ui.page.is_lecture {
-                { place(ui, header, *key) }
+            if !ui.page.is_presenting {
+                { title_bar(ui, header, *key) }
             }
             if let Some(instead) = &props.instead {
                 { instead.clone() }
             } else {
-                { sentence(narration) }
-                if let Some((label, action)) = narration.help.clone().filter(|_| is_free) {
-                    <p class="help-it"><button type="button" class="pill is-line" data-does="help-it" onclick={ui.press(Command::Act(vec![action]))}>{ label }</button></p>
+                { caption(narration) }
+                if let Some((label, action)) = narration.remedy.clone().filter(|_| is_sandbox) {
+                    <p class="help-it"><button type="button" class="pill is-line" data-does="help-it" onclick={ui.run_on_click(UiCommand::Act(vec![action]))}>{ label }</button></p>
                 }
                 { props.after.clone() }
                 { question }
@@ -87,7 +95,7 @@ pub fn Words(props: &WordsProps) -> Html {
 /// Renders the dismissible notice and the reason why the run was aborted, if there are any.
 pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> Html {
     let player = player.clone();
-    let dismiss = move |_: MouseEvent| player.dismiss();
+    let dismiss = move |_: MouseEvent| player.dismiss_notice();
     html! {
         <div aria-live="assertive">
             if let Some(notice) = notice {
@@ -103,15 +111,15 @@ pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> 
 
 /// Renders the scenario title, which opens a menu, and the chapter number, seed or modification
 /// mark.
-fn place(ui: &Ui, header: &HeaderView, key: Option<&'static str>) -> Html {
-    let is_told = ui.page.room == Room::Learn;
-    let chapter = key.and_then(scenarios::chapter).filter(|_| is_told);
+fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> Html {
+    let is_tutorial = ui.page.tab == Tab::Learn;
+    let chapter = key.and_then(scenarios::chapter).filter(|_| is_tutorial);
     let aside = match (&header.modified, chapter) {
         (Some(mark), _) => mark.clone(),
         (None, Some(number)) => t!(
             "player-chapter",
             chapter = number,
-            chapters = scenarios::chapters()
+            chapters = scenarios::chapter_count()
         ),
         (None, None) => t!("player-seed", seed = header.seed),
     };
@@ -120,13 +128,13 @@ fn place(ui: &Ui, header: &HeaderView, key: Option<&'static str>) -> Html {
     } else {
         &header.title
     };
-    let items: Vec<Offer> = offers(&[
+    let items: Vec<CommandItem> = select_global_commands(&[
         command_name!("command-contents"),
         command_name!("command-again"),
         command_name!("command-other-timing"),
         command_name!("command-edit"),
     ]);
-    let summary = html! { <><b>{ title }</b>{ icon(Icon::Down) }</> };
+    let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
     html! {
         <div class="where" data-part="where">
             { menu(ui, "title", title, summary, &items) }
@@ -137,14 +145,14 @@ fn place(ui: &Ui, header: &HeaderView, key: Option<&'static str>) -> Html {
 
 /// Renders a caption: the headline, the details and, for an event, its description in the paper's
 /// terms.
-pub fn sentence(narration: &Narration) -> Html {
+pub fn caption(narration: &Narration) -> Html {
     html! {
         <div class="sentence" data-part="sentence" aria-live="polite">
             { headline(&narration.headline) }
-            if !narration.more.is_empty() {
-                <p class="more">{ for narration.more.iter().map(|piece| draw(piece, &narration.term_class)) }</p>
+            if !narration.details.is_empty() {
+                <p class="more">{ for narration.details.iter().map(|piece| render_piece(piece, &narration.term_class)) }</p>
             }
-            if narration.voice == raftworks_view::narration::Voice::Event {
+            if narration.source == raftworks_view::narration::CaptionSource::Event {
                 <p class="paper">{ &narration.paper }</p>
             }
         </div>
@@ -153,15 +161,15 @@ pub fn sentence(narration: &Narration) -> Html {
 
 /// Renders the headline of a caption.
 pub fn headline(text: &str) -> Html {
-    let is_long = text.chars().count() > LONG;
+    let is_long = text.chars().count() > LONG_HEADLINE_CHARS;
     html! { <h1 class={classes!("say", is_long.then_some("is-long"))}>{ text }</h1> }
 }
 
 /// Renders a caption fragment: either text, or an inline icon for the term before it.
-fn draw(piece: &Piece, term_class: &str) -> Html {
+fn render_piece(piece: &CaptionPiece, term_class: &str) -> Html {
     match piece {
-        Piece::Words(words) => html! { { words } },
-        Piece::Shape(shape) => {
+        CaptionPiece::Text(words) => html! { { words } },
+        CaptionPiece::Shape(shape) => {
             let class = classes!("shape", term_class.to_owned());
             let inside = match shape {
                 Shape::Leader => {

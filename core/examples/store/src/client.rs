@@ -8,14 +8,14 @@ use std::time::{Duration, Instant};
 
 use raftworks_core::{Change, Index, ServerId};
 
-use crate::machine::{Order, Write};
-use crate::network::{Answer, Request, receive, send};
+use crate::machine::{StoreCommand, Write};
+use crate::network::{Request, StoreResponse, receive, send};
 
 /// Time to wait for a response before trying another server.
-const PATIENCE: Duration = Duration::from_secs(1);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Delay between attempts, so that retries do not slow down a cluster that is recovering.
-const PAUSE: Duration = Duration::from_millis(20);
+const RETRY_DELAY: Duration = Duration::from_millis(20);
 
 /// A blocking client for the key-value store.
 #[derive(Debug)]
@@ -24,30 +24,30 @@ pub struct Client {
     server: String,
     connection: Option<BufReader<TcpStream>>,
     /// Total time to spend on one request, including retries.
-    patience: Duration,
+    timeout: Duration,
     /// Session ID, assigned by the cluster before the first write.
-    name: Option<Index>,
-    writes: u64,
+    session_id: Option<Index>,
+    last_sequence: u64,
 }
 
 impl Client {
     /// Creates a client for the servers at the given addresses, some of which may be down.
     ///
     /// Each request is retried until `timeout` has elapsed.
-    pub fn new(servers: Vec<String>, patience: Duration) -> Client {
+    pub fn new(servers: Vec<String>, timeout: Duration) -> Client {
         Client {
             server: servers.first().cloned().unwrap_or_default(),
             servers,
             connection: None,
-            patience,
-            name: None,
-            writes: 0,
+            timeout,
+            session_id: None,
+            last_sequence: 0,
         }
     }
 
     /// Returns the value of `key`, using a linearizable read.
     pub fn get(&mut self, key: &str) -> io::Result<Option<String>> {
-        found(self.ask(&Request::Get(key.to_owned()))?)
+        into_value(self.call(&Request::Get(key.to_owned()))?)
     }
 
     /// Performs a write and returns the key's previous value.
@@ -55,16 +55,16 @@ impl Client {
     /// After an error, the write may or may not take effect, but it never takes effect after this
     /// client's next write.
     pub fn write(&mut self, write: Write) -> io::Result<Option<String>> {
-        let client = match self.name {
-            Some(name) => name,
-            None => match self.ask(&Request::Do(Order::Begin))? {
-                Answer::Begun(name) => *self.name.insert(name),
+        let client = match self.session_id {
+            Some(session_id) => session_id,
+            None => match self.call(&Request::Do(StoreCommand::Begin))? {
+                StoreResponse::Begun(session_id) => *self.session_id.insert(session_id),
                 other => return Err(unexpected(&other)),
             },
         };
-        self.writes += 1;
-        let number = self.writes;
-        found(self.ask(&Request::Do(Order::Write {
+        self.last_sequence += 1;
+        let number = self.last_sequence;
+        into_value(self.call(&Request::Do(StoreCommand::Write {
             client,
             number,
             write,
@@ -84,75 +84,75 @@ impl Client {
     }
 
     fn change(&mut self, change: Change) -> io::Result<()> {
-        match self.ask(&Request::Change(change))? {
-            Answer::Changed => Ok(()),
+        match self.call(&Request::Change(change))? {
+            StoreResponse::Changed => Ok(()),
             other => Err(unexpected(&other)),
         }
     }
 
     /// Sends `request`, following redirects and trying other servers until one responds or the
     /// timeout expires.
-    fn ask(&mut self, request: &Request) -> io::Result<Answer> {
+    fn call(&mut self, request: &Request) -> io::Result<StoreResponse> {
         let start = Instant::now();
         let mut reason = "nobody answers".to_owned();
-        while start.elapsed() < self.patience {
-            match self.ask_once(request) {
-                Ok(Answer::Elsewhere(Some(leader))) if leader != self.server => {
-                    self.turn_to(leader);
+        while start.elapsed() < self.timeout {
+            match self.call_once(request) {
+                Ok(StoreResponse::Elsewhere(Some(leader))) if leader != self.server => {
+                    self.switch_server(leader);
                     continue;
                 }
-                Ok(Answer::Later(why)) => reason = why,
-                Ok(Answer::Elsewhere(_)) | Err(_) => {
-                    let place = self
+                Ok(StoreResponse::Later(why)) => reason = why,
+                Ok(StoreResponse::Elsewhere(_)) | Err(_) => {
+                    let index = self
                         .servers
                         .iter()
                         .position(|server| *server == self.server);
-                    let next = place.map_or(0, |place| (place + 1) % self.servers.len());
-                    self.turn_to(self.servers[next].clone());
+                    let next = index.map_or(0, |index| (index + 1) % self.servers.len());
+                    self.switch_server(self.servers[next].clone());
                 }
-                Ok(answer) => return Ok(answer),
+                Ok(response) => return Ok(response),
             }
-            thread::sleep(PAUSE);
+            thread::sleep(RETRY_DELAY);
         }
         Err(io::Error::new(ErrorKind::TimedOut, reason))
     }
 
-    fn turn_to(&mut self, server: String) {
+    fn switch_server(&mut self, server: String) {
         self.server = server;
         self.connection = None;
     }
 
-    fn ask_once(&mut self, request: &Request) -> io::Result<Answer> {
+    fn call_once(&mut self, request: &Request) -> io::Result<StoreResponse> {
         let mut connection = match self.connection.take() {
             Some(connection) => connection,
             None => connect(&self.server)?,
         };
         send(connection.get_ref(), request)?;
-        let answer = receive(&mut connection)?;
+        let response = receive(&mut connection)?;
         // Reuse the connection only after success. Otherwise a late response could be mistaken for
         // the response to the next request.
         self.connection = Some(connection);
-        Ok(answer)
+        Ok(response)
     }
 }
 
 fn connect(server: &str) -> io::Result<BufReader<TcpStream>> {
     let stream = TcpStream::connect(server)?;
     stream.set_nodelay(true)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
     Ok(BufReader::new(stream))
 }
 
-fn found(answer: Answer) -> io::Result<Option<String>> {
-    match answer {
-        Answer::Found(value) => Ok(value),
+fn into_value(response: StoreResponse) -> io::Result<Option<String>> {
+    match response {
+        StoreResponse::Found(value) => Ok(value),
         other => Err(unexpected(&other)),
     }
 }
 
-fn unexpected(answer: &Answer) -> io::Error {
-    match answer {
-        Answer::Refused(reason) => io::Error::other(reason.clone()),
+fn unexpected(response: &StoreResponse) -> io::Error {
+    match response {
+        StoreResponse::Refused(reason) => io::Error::other(reason.clone()),
         other => io::Error::other(format!("an answer to something else: {other:?}")),
     }
 }

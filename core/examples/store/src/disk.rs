@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use raftworks_core::{Entry, Index, Saved, ServerId, Snapshot, SnapshotWrite, Write, WriteId};
 
-use crate::machine::Order;
+use crate::machine::StoreCommand;
 
 /// A journal record: a write and the log entries that it appends.
-type Record = (Write, Vec<Entry<Order>>);
+type Record = (Write, Vec<Entry<StoreCommand>>);
 
 /// A server's data directory.
 ///
@@ -21,14 +21,14 @@ type Record = (Write, Vec<Entry<Order>>);
 pub struct Disk {
     folder: PathBuf,
     journal: File,
-    group: Vec<Record>,
+    batch: Vec<Record>,
 }
 
 impl Disk {
     /// Opens or creates a data directory and returns the recovered state.
     ///
     /// The journal is rewritten as a single line, which discards overwritten data.
-    pub fn open(folder: &Path) -> io::Result<(Disk, Saved<Order>)> {
+    pub fn open(folder: &Path) -> io::Result<(Disk, Saved<StoreCommand>)> {
         fs::create_dir_all(folder)?;
         // A new directory survives a power failure only after its parent has been synced.
         File::open(folder.join(".."))?.sync_all()?;
@@ -40,12 +40,12 @@ impl Disk {
             .split(|byte| *byte == b'\n')
             .filter(|line| !line.is_empty());
         let first = lines.next().map(serde_json::from_slice);
-        let mut saved: Saved<Order> = first.transpose()?.unwrap_or_default();
+        let mut saved: Saved<StoreCommand> = first.transpose()?.unwrap_or_default();
         let mut lines = lines.peekable();
         while let Some(line) = lines.next() {
             match serde_json::from_slice::<Vec<Record>>(line) {
-                Ok(group) => {
-                    for (write, entries) in group {
+                Ok(batch) => {
+                    for (write, entries) in batch {
                         saved.apply(&write, entries);
                     }
                 }
@@ -59,15 +59,15 @@ impl Disk {
         let mut first = serde_json::to_vec(&saved)?;
         first.push(b'\n');
         let disk = Disk {
-            journal: replace(folder, "journal", &first)?,
+            journal: replace_file(folder, "journal", &first)?,
             folder: folder.to_owned(),
-            group: Vec::new(),
+            batch: Vec::new(),
         };
         Ok((disk, saved))
     }
 
     /// Adds a write to the current batch. It is durable after the next [`Disk::sync`].
-    pub fn write(&mut self, mut write: Write, entries: Vec<Entry<Order>>) -> io::Result<()> {
+    pub fn write(&mut self, mut write: Write, entries: Vec<Entry<StoreCommand>>) -> io::Result<()> {
         if let Some(SnapshotWrite::Part {
             snapshot,
             offset,
@@ -93,7 +93,7 @@ impl Disk {
                 File::open(&self.folder)?.sync_all()?;
             }
         }
-        self.group.push((write, entries));
+        self.batch.push((write, entries));
         Ok(())
     }
 
@@ -102,12 +102,12 @@ impl Disk {
     ///
     /// After an error, the state of the disk is unknown and the server must stop.
     pub fn sync(&mut self) -> io::Result<Option<WriteId>> {
-        let Some(last) = self.group.last().map(|(write, _)| write.id) else {
+        let Some(last) = self.batch.last().map(|(write, _)| write.id) else {
             return Ok(None);
         };
-        let mut line = serde_json::to_vec(&self.group)?;
+        let mut line = serde_json::to_vec(&self.batch)?;
         line.push(b'\n');
-        self.group.clear();
+        self.batch.clear();
         self.journal.write_all(&line)?;
         self.journal.sync_data()?;
         Ok(Some(last))
@@ -115,7 +115,7 @@ impl Disk {
 
     /// Durably stores a snapshot that this server has taken.
     pub fn save(&self, taken_by: ServerId, last: Index, state: &[u8]) -> io::Result<()> {
-        replace(&self.folder, &name(taken_by, last), state).map(drop)
+        replace_file(&self.folder, &name(taken_by, last), state).map(drop)
     }
 
     /// Reads `size_bytes` bytes of a snapshot, starting at `offset`.
@@ -131,7 +131,10 @@ impl Disk {
 
     /// Deletes all snapshots except those in `in_use` and rewrites the journal without the
     /// compacted entries.
-    pub fn clean<'a>(&mut self, in_use: impl Iterator<Item = &'a Arc<Snapshot>>) -> io::Result<()> {
+    pub fn collect_garbage<'a>(
+        &mut self,
+        in_use: impl Iterator<Item = &'a Arc<Snapshot>>,
+    ) -> io::Result<()> {
         let mut names: Vec<String> = in_use
             .map(|snapshot| name(snapshot.taken_by, snapshot.last.index))
             .collect();
@@ -155,7 +158,7 @@ fn name(taken_by: ServerId, last: Index) -> String {
 }
 
 /// Replaces a file atomically: a crash leaves either the old or the new contents.
-fn replace(folder: &Path, name: &str, content: &[u8]) -> io::Result<File> {
+fn replace_file(folder: &Path, name: &str, content: &[u8]) -> io::Result<File> {
     let unfinished = folder.join("unfinished");
     let mut file = File::create(&unfinished)?;
     file.write_all(content)?;
@@ -171,15 +174,15 @@ mod tests {
 
     use super::*;
 
-    impl Storage<Order> for Disk {
+    impl Storage<StoreCommand> for Disk {
         type Error = io::Error;
 
-        fn write(&mut self, write: &Write, entries: &[Entry<Order>]) -> io::Result<()> {
+        fn write(&mut self, write: &Write, entries: &[Entry<StoreCommand>]) -> io::Result<()> {
             Disk::write(self, write.clone(), entries.to_vec())?;
             self.sync().map(drop)
         }
 
-        fn load(&mut self) -> io::Result<Saved<Order>> {
+        fn load(&mut self) -> io::Result<Saved<StoreCommand>> {
             let (disk, saved) = Disk::open(&self.folder)?;
             *self = disk;
             Ok(saved)
@@ -187,10 +190,10 @@ mod tests {
     }
 
     #[test]
-    fn it_keeps_what_a_server_must_not_forget() {
+    fn passes_the_storage_conformance_check() {
         let folder = std::env::temp_dir().join(format!("store-{}", std::process::id()));
         let (mut disk, _) = Disk::open(&folder).expect("a new folder");
-        check(&mut disk, |_| Order::Begin).expect("a good storage");
+        check(&mut disk, |_| StoreCommand::Begin).expect("a good storage");
         fs::remove_dir_all(folder).expect("a folder of ours");
     }
 }

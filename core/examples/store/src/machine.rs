@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use raftworks_core::{Command, Index};
 use serde::{Deserialize, Serialize};
 
-use crate::network::Answer;
+use crate::network::StoreResponse;
 
 /// Maximum number of client sessions. The least recently used session is evicted first.
 const MAX_CLIENTS: usize = 1000;
 
 /// A command in the replicated log.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Order {
+pub enum StoreCommand {
     /// Opens a client session. The index of this entry becomes the session's unique ID.
     Begin,
     /// Performs a write. Client retries can put the same write in the log more than once, so each
@@ -37,12 +37,12 @@ pub enum Write {
     Swap(String, Option<String>, Option<String>),
 }
 
-impl Command for Order {
+impl Command for StoreCommand {
     fn size_bytes(&self) -> u64 {
         let length = |value: &Option<String>| value.as_ref().map_or(0, String::len);
         let size = match self {
-            Order::Begin => 0,
-            Order::Write { write, .. } => match write {
+            StoreCommand::Begin => 0,
+            StoreCommand::Write { write, .. } => match write {
                 Write::Set(key, value) => key.len() + length(value),
                 Write::Swap(key, old, new) => key.len() + length(old) + length(new),
             },
@@ -53,58 +53,58 @@ impl Command for Order {
 
 /// The replicated state: key-value pairs and client sessions.
 #[derive(Default, Debug, Serialize, Deserialize)]
-pub struct Machine {
+pub struct StateMachine {
     values: BTreeMap<String, String>,
-    clients: BTreeMap<Index, Told>,
+    clients: BTreeMap<Index, Session>,
 }
 
 /// A client's latest sequence number, its cached result, and the log index of its latest activity.
 #[derive(Default, Debug, Serialize, Deserialize)]
-struct Told {
+struct Session {
     number: u64,
     found: Option<String>,
     at: Index,
 }
 
-impl Machine {
+impl StateMachine {
     /// Returns the value of `key`.
     pub fn get(&self, key: &str) -> Option<String> {
         self.values.get(key).cloned()
     }
 
     /// Applies the command at log index `at` and returns the response for the client.
-    pub fn apply(&mut self, at: Index, order: &Order) -> Answer {
-        match order {
-            Order::Begin => {
+    pub fn apply(&mut self, at: Index, command: &StoreCommand) -> StoreResponse {
+        match command {
+            StoreCommand::Begin => {
                 if self.clients.len() >= MAX_CLIENTS {
-                    let silent = self.clients.iter().min_by_key(|(_, told)| told.at);
-                    let silent = silent.map(|(client, _)| *client);
-                    silent.and_then(|client| self.clients.remove(&client));
+                    let oldest = self.clients.iter().min_by_key(|(_, session)| session.at);
+                    let oldest = oldest.map(|(client, _)| *client);
+                    oldest.and_then(|client| self.clients.remove(&client));
                 }
-                let new = Told {
+                let new = Session {
                     at,
-                    ..Told::default()
+                    ..Session::default()
                 };
                 self.clients.insert(at, new);
-                Answer::Begun(at)
+                StoreResponse::Begun(at)
             }
-            Order::Write {
+            StoreCommand::Write {
                 client,
                 number,
                 write,
             } => {
-                let Some(told) = self.clients.get_mut(client) else {
-                    return Answer::Refused(
+                let Some(session) = self.clients.get_mut(client) else {
+                    return StoreResponse::Refused(
                         "this client was forgotten; begin a new one".to_owned(),
                     );
                 };
-                told.at = at;
+                session.at = at;
                 // A duplicate skips this step and gets the cached result.
-                if *number > told.number {
-                    told.number = *number;
-                    told.found = write.apply(&mut self.values);
+                if *number > session.number {
+                    session.number = *number;
+                    session.found = write.apply(&mut self.values);
                 }
-                Answer::Found(told.found.clone())
+                StoreResponse::Found(session.found.clone())
             }
         }
     }

@@ -27,18 +27,18 @@ server-ID; when that is lost, never use the ID again. Clients look for servers a
 addresses in the variable STORE, or else at ports 7001, 7002 and 7003 of this machine.";
 
 fn main() {
-    if let Err(error) = run() {
+    if let Err(error) = spawn_server() {
         eprintln!("store: {error}");
         process::exit(1);
     }
 }
 
-fn run() -> io::Result<()> {
-    let words: Vec<String> = env::args().skip(1).collect();
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    match words[..] {
+fn spawn_server() -> io::Result<()> {
+    let args: Vec<String> = env::args().skip(1).collect();
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    match args[..] {
         ["start", id, ref addresses @ ..] if !addresses.is_empty() => {
-            let (id, members) = (number(id)?, founders(addresses)?);
+            let (id, members) = (parse_id(id)?, initial_members(addresses)?);
             match members.address(id).cloned() {
                 Some(address) => serve(id, &address, members.into()),
                 None => Err(io::Error::other(
@@ -47,11 +47,11 @@ fn run() -> io::Result<()> {
             }
         }
         ["alone", id, ref addresses @ ..] if !addresses.is_empty() => {
-            leave_alone(number(id)?, founders(addresses)?)
+            force_single_member(parse_id(id)?, initial_members(addresses)?)
         }
-        ["join", id, address] => serve(number(id)?, address, Configuration::joining()),
-        ["add", id, address] => client().add(number(id)?, address),
-        ["remove", id] => client().remove(number(id)?),
+        ["join", id, address] => serve(parse_id(id)?, address, Configuration::joining()),
+        ["add", id, address] => client().add(parse_id(id)?, address),
+        ["remove", id] => client().remove(parse_id(id)?),
         ["get", key] => client().get(key).map(print),
         ["set", key] => write(Write::Set(key.into(), None)),
         ["set", key, value] => write(Write::Set(key.into(), Some(value.into()))),
@@ -66,7 +66,7 @@ fn run() -> io::Result<()> {
 }
 
 /// Builds the cluster's initial members from their addresses, with IDs starting at 1.
-fn founders(addresses: &[&str]) -> io::Result<Members> {
+fn initial_members(addresses: &[&str]) -> io::Result<Members> {
     let ids = (1..=addresses.len() as u64).map(ServerId);
     let members = Members::new(ids.clone().collect()).map_err(io::Error::other)?;
     let all = ids.zip(addresses);
@@ -76,24 +76,25 @@ fn founders(addresses: &[&str]) -> io::Result<Members> {
 }
 
 /// Forces a configuration in which server `id` is the only member. The server must be stopped.
-fn leave_alone(id: ServerId, founders: Members) -> io::Result<()> {
+fn force_single_member(id: ServerId, initial_members: Members) -> io::Result<()> {
     let folder = folder(id);
-    let nothing = || io::Error::other(format!("{} holds nothing of a server", folder.display()));
+    let no_data_error =
+        || io::Error::other(format!("{} holds nothing of a server", folder.display()));
     if !folder.is_dir() {
-        return Err(nothing());
+        return Err(no_data_error());
     }
     let (mut disk, saved) = Disk::open(&folder)?;
     if saved.last() == Position::default() {
-        return Err(nothing());
+        return Err(no_data_error());
     }
     let alone = Members::new(vec![id]).map_err(io::Error::other)?;
-    let forced = saved.force_members(&founders.into(), alone);
+    let forced = saved.force_members(&initial_members.into(), alone);
     let (write, entry) = forced.map_err(io::Error::other)?;
     disk.write(write, vec![entry])?;
     disk.sync().map(drop)
 }
 
-fn serve(id: ServerId, address: &str, founders: Configuration) -> io::Result<()> {
+fn serve(id: ServerId, address: &str, initial_members: Configuration) -> io::Result<()> {
     if env::var_os("END_WITH_INPUT").is_some() {
         // Exit when stdin closes, so that the server cannot outlive a parent process such as the
         // test.
@@ -102,7 +103,7 @@ fn serve(id: ServerId, address: &str, founders: Configuration) -> io::Result<()>
             process::exit(0);
         });
     }
-    server::run(id, address, founders, &folder(id))
+    server::run(id, address, initial_members, &folder(id))
 }
 
 fn folder(id: ServerId) -> PathBuf {
@@ -121,17 +122,17 @@ fn client() -> Client {
 fn write(write: Write) -> io::Result<()> {
     client()
         .write(write)
-        .map(|before| println!("was {}", shown(before)))
+        .map(|before| println!("was {}", display_value(before)))
 }
 
 fn print(value: Option<String>) {
-    println!("{}", shown(value));
+    println!("{}", display_value(value));
 }
 
-fn shown(value: Option<String>) -> String {
+fn display_value(value: Option<String>) -> String {
     value.unwrap_or_else(|| "nothing".to_owned())
 }
 
-fn number(id: &str) -> io::Result<ServerId> {
+fn parse_id(id: &str) -> io::Result<ServerId> {
     id.parse().map(ServerId).map_err(io::Error::other)
 }

@@ -11,22 +11,22 @@ use raftworks_core::{Change, Index, Message, ServerId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::machine::Order;
+use crate::machine::StoreCommand;
 
 /// Maximum line length, so that an unterminated line cannot exhaust the server's memory.
 const MAX_LINE_BYTES: u64 = 16 << 20;
 
 /// Capacity of each peer's send queue. Messages are dropped when the queue is full.
-const MAX_WAITING: usize = 1000;
+const MAX_QUEUED_MESSAGES: usize = 1000;
 
 /// A request from a peer or a client.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
     /// A Raft message and its sender's address. A joining server needs the address to reply,
     /// because it has no configuration yet.
-    Raft(Message<Order>, String),
+    Raft(Message<StoreCommand>, String),
     /// Replicates a command and responds once it has been applied.
-    Do(Order),
+    Do(StoreCommand),
     /// Reads the value of a key.
     Get(String),
     /// Changes the cluster membership.
@@ -35,7 +35,7 @@ pub enum Request {
 
 /// A response to a client.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Answer {
+pub enum StoreResponse {
     /// A session was opened with this ID.
     Begun(Index),
     /// The value of the key. For a write, this is the previous value.
@@ -51,7 +51,7 @@ pub enum Answer {
 }
 
 /// A request and the channel for its response. Dropping the sender tells the client to retry.
-pub type Input = (Request, Sender<Answer>);
+pub type IncomingRequest = (Request, Sender<StoreResponse>);
 
 /// Writes `value` as one line of JSON.
 pub fn send(mut stream: &TcpStream, value: &impl Serialize) -> io::Result<()> {
@@ -68,7 +68,7 @@ pub fn receive<T: DeserializeOwned>(stream: &mut BufReader<TcpStream>) -> io::Re
 }
 
 /// Accepts connections and forwards their requests to `inputs`, using one thread per connection.
-pub fn listen(listener: &TcpListener, inputs: &SyncSender<Input>) {
+pub fn listen(listener: &TcpListener, inputs: &SyncSender<IncomingRequest>) {
     for stream in listener.incoming().flatten() {
         let inputs = inputs.clone();
         // The thread exits when the connection closes or a request fails to parse.
@@ -76,17 +76,17 @@ pub fn listen(listener: &TcpListener, inputs: &SyncSender<Input>) {
     }
 }
 
-fn serve(stream: &TcpStream, inputs: &SyncSender<Input>) -> io::Result<()> {
+fn serve(stream: &TcpStream, inputs: &SyncSender<IncomingRequest>) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let mut lines = BufReader::new(stream.try_clone()?);
     loop {
         let request = receive(&mut lines)?;
-        let wants_answer = !matches!(request, Request::Raft(..));
-        let (sender, answer) = channel();
+        let expects_response = !matches!(request, Request::Raft(..));
+        let (sender, response) = channel();
         inputs.send((request, sender)).map_err(io::Error::other)?;
-        if wants_answer {
-            let answer = answer.recv().unwrap_or(Answer::Elsewhere(None));
-            send(stream, &answer)?;
+        if expects_response {
+            let response = response.recv().unwrap_or(StoreResponse::Elsewhere(None));
+            send(stream, &response)?;
         }
     }
 }
@@ -95,7 +95,7 @@ fn serve(stream: &TcpStream, inputs: &SyncSender<Input>) -> io::Result<()> {
 #[derive(Debug)]
 pub struct Peers {
     own_address: String,
-    peers: BTreeMap<ServerId, (String, SyncSender<Message<Order>>)>,
+    peers: BTreeMap<ServerId, (String, SyncSender<Message<StoreCommand>>)>,
 }
 
 impl Peers {
@@ -106,7 +106,7 @@ impl Peers {
     }
 
     /// Registers a peer, or updates its address.
-    pub fn meet(&mut self, id: ServerId, address: &str) {
+    pub fn register(&mut self, id: ServerId, address: &str) {
         if self
             .peers
             .get(&id)
@@ -114,27 +114,27 @@ impl Peers {
         {
             return;
         }
-        let (sender, messages) = sync_channel(MAX_WAITING);
+        let (sender, messages) = sync_channel(MAX_QUEUED_MESSAGES);
         self.peers.insert(id, (address.to_owned(), sender));
         let (own, address) = (self.own_address.clone(), address.to_owned());
         thread::spawn(move || deliver(&messages, &address, &own));
     }
 
     /// Returns whether the peer's address is known.
-    pub fn knows(&self, id: ServerId) -> bool {
+    pub fn contains(&self, id: ServerId) -> bool {
         self.peers.contains_key(&id)
     }
 
     /// Queues a message, or drops it if the peer is unknown or its queue is full. Raft tolerates
     /// message loss.
-    pub fn send(&self, message: Message<Order>) {
+    pub fn send(&self, message: Message<StoreCommand>) {
         if let Some((_, messages)) = self.peers.get(&message.to) {
             let _ = messages.try_send(message);
         }
     }
 }
 
-fn deliver(messages: &Receiver<Message<Order>>, address: &str, own_address: &str) {
+fn deliver(messages: &Receiver<Message<StoreCommand>>, address: &str, own_address: &str) {
     let mut stream = None;
     for message in messages {
         let request = Request::Raft(message, own_address.to_owned());

@@ -15,8 +15,8 @@ use raftworks_core::{
 };
 
 use crate::disk::Disk;
-use crate::machine::{Machine, Order};
-use crate::network::{Answer, Input, Peers, Request, listen};
+use crate::machine::{StateMachine, StoreCommand};
+use crate::network::{IncomingRequest, Peers, Request, StoreResponse, listen};
 
 /// Number of applied entries between snapshots.
 const ENTRIES_PER_SNAPSHOT: u64 = 1000;
@@ -26,15 +26,15 @@ const MAX_INPUTS: usize = 1000;
 
 /// A Raft server together with its storage, state machine and network.
 struct Store {
-    raft: Server<Order>,
+    raft: Server<StoreCommand>,
     disk: Disk,
-    machine: Machine,
+    machine: StateMachine,
     peers: Peers,
     start: Instant,
     /// Clients waiting for a proposed entry to be applied.
-    writes: BTreeMap<Position, Sender<Answer>>,
+    writes: BTreeMap<Position, Sender<StoreResponse>>,
     /// Clients waiting for a linearizable read, with the key that each requested.
-    reads: BTreeMap<ReadId, (String, Sender<Answer>)>,
+    reads: BTreeMap<ReadId, (String, Sender<StoreResponse>)>,
     /// Applied index at which to take the next snapshot.
     next_snapshot: Index,
 }
@@ -43,7 +43,12 @@ struct Store {
 ///
 /// `initial_configuration` is the configuration that the cluster was created with, or
 /// [`Configuration::joining`] for a server that is being added.
-pub fn run(id: ServerId, address: &str, founders: Configuration, folder: &Path) -> io::Result<()> {
+pub fn run(
+    id: ServerId,
+    address: &str,
+    initial_configuration: Configuration,
+    folder: &Path,
+) -> io::Result<()> {
     // Bind first: the port acts as a lock, so two processes never open the same directory.
     let listener = TcpListener::bind(address)?;
     let (sender, inputs) = sync_channel(MAX_INPUTS);
@@ -55,12 +60,13 @@ pub fn run(id: ServerId, address: &str, founders: Configuration, folder: &Path) 
     };
     // Each start needs a new seed, and `RandomState` is the only source of randomness in `std`.
     let seed = RandomState::new().hash_one(id);
-    let raft = Server::new(config, founders, saved, seed, Time(0)).map_err(io::Error::other)?;
+    let raft = Server::new(config, initial_configuration, saved, seed, Time(0))
+        .map_err(io::Error::other)?;
     thread::spawn(move || listen(&listener, &sender));
     let store = Store {
         raft,
         disk,
-        machine: Machine::default(),
+        machine: StateMachine::default(),
         peers: Peers::new(address.to_owned()),
         start: Instant::now(),
         writes: BTreeMap::new(),
@@ -71,19 +77,19 @@ pub fn run(id: ServerId, address: &str, founders: Configuration, folder: &Path) 
 }
 
 impl Store {
-    fn run(mut self, inputs: &Receiver<Input>) -> io::Result<()> {
-        let (id, mut led) = (self.raft.id(), false);
+    fn run(mut self, inputs: &Receiver<IncomingRequest>) -> io::Result<()> {
+        let (id, mut was_leader) = (self.raft.id(), false);
         while !self.raft.was_removed() {
-            self.work()?;
-            self.take_snapshot()?;
-            if self.raft.is_leader() && !led {
+            self.process_outputs()?;
+            self.maybe_take_snapshot()?;
+            if self.raft.is_leader() && !was_leader {
                 println!("server {id} leads in term {}", self.raft.term());
             }
-            led = self.raft.is_leader();
+            was_leader = self.raft.is_leader();
             // A non-voter has no deadline, so it blocks until input arrives.
             let deadline = self.raft.deadline().unwrap_or(Time(u64::MAX));
-            let patience = Duration::from_micros(deadline.0.saturating_sub(self.now().0));
-            match inputs.recv_timeout(patience) {
+            let timeout = Duration::from_micros(deadline.0.saturating_sub(self.now().0));
+            match inputs.recv_timeout(timeout) {
                 Err(RecvTimeoutError::Disconnected) => {
                     return Err(io::ErrorKind::NotConnected.into());
                 }
@@ -92,7 +98,7 @@ impl Store {
                     first
                         .into_iter()
                         .chain(others)
-                        .for_each(|input| self.take(input));
+                        .for_each(|input| self.handle_input(input));
                 }
             }
             self.raft.advance(self.now());
@@ -106,11 +112,11 @@ impl Store {
     }
 
     /// Passes a peer's message or a client's request to Raft.
-    fn take(&mut self, (request, client): Input) {
+    fn handle_input(&mut self, (request, client): IncomingRequest) {
         let now = self.now();
         match request {
             Request::Raft(message, address) => {
-                self.peers.meet(message.from, &address);
+                self.peers.register(message.from, &address);
                 if let Err(error) = self.raft.receive(now, message) {
                     println!("server {}: {error}", self.raft.id());
                 }
@@ -121,46 +127,50 @@ impl Store {
                     self.reads.insert(read, (key, client));
                 }
             }
-            Request::Do(order) => {
-                let position = self.raft.propose(now, order);
+            Request::Do(command) => {
+                let position = self.raft.propose(now, command);
                 let position = position.map_err(|refusal| match refusal {
-                    ProposeRefusal::NotLeader { leader } => self.elsewhere(leader),
-                    ProposeRefusal::TooLarge { .. } => Answer::Refused(refusal.to_string()),
-                    _ => Answer::Later(refusal.to_string()),
+                    ProposeRefusal::NotLeader { leader } => self.redirect(leader),
+                    ProposeRefusal::TooLarge { .. } => StoreResponse::Refused(refusal.to_string()),
+                    _ => StoreResponse::Later(refusal.to_string()),
                 });
-                self.wait(position, client);
+                self.respond_when_applied(position, client);
             }
             Request::Change(change) => {
                 let position = self.raft.change_configuration(now, change);
                 let position = position.map_err(|refusal| match refusal {
-                    ChangeRefusal::NotLeader { leader } => self.elsewhere(leader),
-                    ChangeRefusal::NoEffect => Answer::Changed,
-                    _ => Answer::Later(refusal.to_string()),
+                    ChangeRefusal::NotLeader { leader } => self.redirect(leader),
+                    ChangeRefusal::NoEffect => StoreResponse::Changed,
+                    _ => StoreResponse::Later(refusal.to_string()),
                 });
-                self.wait(position, client);
+                self.respond_when_applied(position, client);
             }
         }
     }
 
     /// Registers `client` for a response when the entry at `position` is applied, or responds now
     /// if the proposal was refused.
-    fn wait(&mut self, position: Result<Position, Answer>, client: Sender<Answer>) {
+    fn respond_when_applied(
+        &mut self,
+        position: Result<Position, StoreResponse>,
+        client: Sender<StoreResponse>,
+    ) {
         match position {
             Ok(position) => drop(self.writes.insert(position, client)),
-            Err(answer) => tell(&client, answer),
+            Err(response) => respond(&client, response),
         }
     }
 
-    fn elsewhere(&self, leader: Option<ServerId>) -> Answer {
+    fn redirect(&self, leader: Option<ServerId>) -> StoreResponse {
         let address = leader.and_then(|leader| self.raft.configuration().address(leader));
-        Answer::Elsewhere(address.map(ToString::to_string))
+        StoreResponse::Elsewhere(address.map(ToString::to_string))
     }
 
     /// Handles outputs and syncs the disk until no work remains.
-    fn work(&mut self) -> io::Result<()> {
+    fn process_outputs(&mut self) -> io::Result<()> {
         loop {
             while let Some(output) = self.raft.poll() {
-                self.act(output)?;
+                self.handle_output(output)?;
             }
             // Messages that do not depend on these writes have already been sent. One `fsync`
             // covers the whole batch.
@@ -170,13 +180,13 @@ impl Store {
         }
         // Once this server stops leading a term, that term's entries may never be applied. Drop the
         // waiting clients so that they retry. Their sessions deduplicate any write that did commit.
-        let (leads, term) = (self.raft.is_leader(), self.raft.term());
+        let (is_leader, term) = (self.raft.is_leader(), self.raft.term());
         self.writes
-            .retain(|position, _| leads && position.term == term);
+            .retain(|position, _| is_leader && position.term == term);
         Ok(())
     }
 
-    fn act(&mut self, output: Output<Order>) -> io::Result<()> {
+    fn handle_output(&mut self, output: Output<StoreCommand>) -> io::Result<()> {
         match output {
             Output::Write(write) => {
                 let entries = self.raft.entries_of(&write).cloned().collect();
@@ -194,12 +204,12 @@ impl Store {
             }
             Output::Apply { first, last } => {
                 for entry in self.raft.log().range(first, last) {
-                    let answer = match entry.command() {
-                        Some(order) => self.machine.apply(entry.index, order),
-                        None => Answer::Changed,
+                    let response = match entry.command() {
+                        Some(command) => self.machine.apply(entry.index, command),
+                        None => StoreResponse::Changed,
                     };
                     if let Some(client) = self.writes.remove(&entry.position()) {
-                        tell(&client, answer);
+                        respond(&client, response);
                     }
                 }
             }
@@ -210,7 +220,7 @@ impl Store {
             }
             Output::Read { read, .. } => {
                 if let Some((key, client)) = self.reads.remove(&read) {
-                    tell(&client, Answer::Found(self.machine.get(&key)));
+                    respond(&client, StoreResponse::Found(self.machine.get(&key)));
                 }
             }
             Output::ReadRefused { read, .. } => drop(self.reads.remove(&read)),
@@ -219,19 +229,19 @@ impl Store {
     }
 
     /// Sends a message, taking the address from the configuration if the peer has not reported one.
-    fn send(&mut self, message: Message<Order>) {
+    fn send(&mut self, message: Message<StoreCommand>) {
         let configuration = self.raft.configuration();
-        if !self.peers.knows(message.to)
+        if !self.peers.contains(message.to)
             && let Some(address) = configuration.address(message.to)
         {
-            self.peers.meet(message.to, address);
+            self.peers.register(message.to, address);
         }
         self.peers.send(message);
     }
 
     /// Takes a snapshot and compacts the log, if enough entries have been applied since the last
     /// snapshot.
-    fn take_snapshot(&mut self) -> io::Result<()> {
+    fn maybe_take_snapshot(&mut self) -> io::Result<()> {
         let last = self.raft.last_applied();
         if last < self.next_snapshot {
             return Ok(());
@@ -241,14 +251,14 @@ impl Store {
         self.disk.save(self.raft.id(), last, &state)?;
         match self.raft.snapshot_taken(last, state.len() as u64) {
             // Keep the previous snapshot until the journal durably records the new one.
-            Ok(_) => self.work()?,
+            Ok(_) => self.process_outputs()?,
             Err(refusal) => println!("server {}: no snapshot, {refusal}", self.raft.id()),
         }
-        self.disk.clean(self.raft.snapshots_in_use())
+        self.disk.collect_garbage(self.raft.snapshots_in_use())
     }
 }
 
 /// Sends a response, ignoring clients that have disconnected.
-fn tell(client: &Sender<Answer>, answer: Answer) {
-    let _ = client.send(answer);
+fn respond(client: &Sender<StoreResponse>, response: StoreResponse) {
+    let _ = client.send(response);
 }

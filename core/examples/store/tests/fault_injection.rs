@@ -14,49 +14,51 @@ use std::time::{Duration, Instant};
 use std::{env, fs, io, process, thread};
 
 use raftworks_core::ServerId;
-use raftworks_sim::check::linearizability::{Call, Search, Step, Value, Verdict};
+use raftworks_sim::check::linearizability::{
+    LinearizabilitySearch, RegisterCall, RegisterOp, RegisterValue, SearchVerdict,
+};
 use store::client::Client;
 use store::machine::Write;
 
 const CLIENTS: usize = 4;
 
 /// A timeout long enough that only a real failure exceeds it, even on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Number of logical clock ticks after which clients switch to new keys, to keep each key's history
 /// short.
-const MOMENTS_PER_KEY: u64 = 4000;
+const TICKS_PER_KEY: u64 = 4000;
 
 #[test]
-fn clients_cannot_tell_that_servers_are_killed() {
+fn history_is_linearizable_under_crashes_pauses_and_replacements() {
     let seconds = env::var("STORE_SECONDS").map_or(10, |text| text.parse().expect("a number"));
     let mut cluster = Cluster::start();
     let addresses = cluster.addresses.clone();
     let clock = Clock {
-        moments: AtomicU64::new(1),
+        ticks: AtomicU64::new(1),
         end: Instant::now() + Duration::from_secs(seconds),
     };
     let mut history = thread::scope(|scope| {
-        let client = || ask(&addresses, &clock);
+        let client = || run_client(&addresses, &clock);
         let clients: Vec<_> = (0..CLIENTS).map(|_| scope.spawn(client)).collect();
-        while clock.runs() {
-            cluster.suffer(&clock);
+        while clock.is_running() {
+            cluster.inject_fault(&clock);
         }
-        let told = clients
+        let histories = clients
             .into_iter()
             .map(|client| client.join().expect("a client that ends"));
-        told.flatten().collect::<Vec<_>>()
+        histories.flatten().collect::<Vec<_>>()
     });
     // Read every key once more to check that old writes have survived.
     let keys: Vec<String> = by_key(&history).into_keys().collect();
-    let mut client = Client::new(addresses, PATIENCE);
+    let mut client = Client::new(addresses, TIMEOUT);
     for key in keys {
         let invoked = clock.next();
-        let step = Step::Read(number(client.get(&key).expect("an answer")));
+        let step = RegisterOp::Read(parse_id(client.get(&key).expect("an answer")));
         let returned = Some(clock.next());
         history.push((
             key,
-            Call {
+            RegisterCall {
                 invoked,
                 returned,
                 step,
@@ -70,18 +72,18 @@ fn clients_cannot_tell_that_servers_are_killed() {
     println!(
         "{answered} of {} requests were answered, during {:?}",
         history.len(),
-        cluster.suffered
+        cluster.fault_counts
     );
     for (key, calls) in by_key(&history) {
-        let verdict = Search::new(&calls).finish(100_000_000);
-        if let Verdict::NotLinearizable {
+        let verdict = LinearizabilitySearch::new(&calls).finish(100_000_000);
+        if let SearchVerdict::NotLinearizable {
             order,
             stuck,
             value,
         } = &verdict
         {
             let last = &order[order.len().saturating_sub(10)..];
-            let last: Vec<&Call> = last.iter().map(|&place| &calls[place]).collect();
+            let last: Vec<&RegisterCall> = last.iter().map(|&index| &calls[index]).collect();
             panic!(
                 "{key} was {value} after {last:#?}, which does not explain {:?}",
                 calls[*stuck]
@@ -93,34 +95,34 @@ fn clients_cannot_tell_that_servers_are_killed() {
 
 /// A logical clock that orders invocations and responses, and the test's end time.
 struct Clock {
-    moments: AtomicU64,
+    ticks: AtomicU64,
     end: Instant,
 }
 
 impl Clock {
     fn next(&self) -> u64 {
-        self.moments.fetch_add(1, SeqCst)
+        self.ticks.fetch_add(1, SeqCst)
     }
 
-    fn runs(&self) -> bool {
+    fn is_running(&self) -> bool {
         Instant::now() < self.end
     }
 
     /// Blocks until the clients have completed a random number of further requests.
-    fn go_on(&self) {
+    fn wait_for_progress(&self) {
         let start = Instant::now();
-        let enough = self.moments.load(SeqCst) + 50 + draw(500);
-        while self.runs() && self.moments.load(SeqCst) < enough {
-            assert!(start.elapsed() < PATIENCE, "the clients wait in vain");
+        let enough = self.ticks.load(SeqCst) + 50 + random_below(500);
+        while self.is_running() && self.ticks.load(SeqCst) < enough {
+            assert!(start.elapsed() < TIMEOUT, "the clients wait in vain");
             thread::sleep(Duration::from_millis(5));
         }
     }
 }
 
-type History = Vec<(String, Call)>;
+type History = Vec<(String, RegisterCall)>;
 
-fn by_key(history: &History) -> BTreeMap<String, Vec<Call>> {
-    let mut keys: BTreeMap<String, Vec<Call>> = BTreeMap::new();
+fn by_key(history: &History) -> BTreeMap<String, Vec<RegisterCall>> {
+    let mut keys: BTreeMap<String, Vec<RegisterCall>> = BTreeMap::new();
     for (key, call) in history {
         keys.entry(key.clone()).or_default().push(*call);
     }
@@ -128,18 +130,18 @@ fn by_key(history: &History) -> BTreeMap<String, Vec<Call>> {
 }
 
 /// Runs a client that repeatedly reads and then writes a key, and returns its history.
-fn ask(addresses: &[String], clock: &Clock) -> History {
+fn run_client(addresses: &[String], clock: &Clock) -> History {
     let mut client = Client::new(addresses.to_vec(), Duration::from_secs(3));
     let mut history = History::new();
-    while clock.runs() {
-        let key = format!("{}-{}", clock.next() / MOMENTS_PER_KEY, draw(3));
+    while clock.is_running() {
+        let key = format!("{}-{}", clock.next() / TICKS_PER_KEY, random_below(3));
         // A write without a response may or may not have taken effect.
-        let mut tell = |invoked, answer: io::Result<Step>, otherwise| {
+        let mut record = |invoked, answer: io::Result<RegisterOp>, otherwise| {
             let returned = answer.is_ok().then(|| clock.next());
             let step = answer.unwrap_or(otherwise);
             history.push((
                 key.clone(),
-                Call {
+                RegisterCall {
                     invoked,
                     returned,
                     step,
@@ -147,41 +149,41 @@ fn ask(addresses: &[String], clock: &Clock) -> History {
             ));
         };
         let invoked = clock.next();
-        let before = client.get(&key).map(number);
+        let before = client.get(&key).map(parse_id);
         let seen = *before.as_ref().unwrap_or(&0);
-        tell(invoked, before.map(Step::Read), Step::Read(0));
+        record(invoked, before.map(RegisterOp::Read), RegisterOp::Read(0));
 
         let invoked = clock.next();
         // The timestamp makes each written value unique.
-        let new = invoked as Value;
-        if draw(2) == 0 {
+        let new = invoked as RegisterValue;
+        if random_below(2) == 0 {
             let found = client.write(Write::Set(key.clone(), text(new)));
-            let step = found.map(|found| Step::Swapped(number(found), new));
-            tell(invoked, step, Step::Write(new));
+            let step = found.map(|found| RegisterOp::CasSucceeded(parse_id(found), new));
+            record(invoked, step, RegisterOp::Write(new));
         } else {
             let found = client.write(Write::Swap(key.clone(), text(seen), text(new)));
-            let step = found.map(number).map(|found| {
+            let step = found.map(parse_id).map(|found| {
                 if found == seen {
-                    Step::Swapped(seen, new)
+                    RegisterOp::CasSucceeded(seen, new)
                 } else {
-                    Step::Kept(seen, found)
+                    RegisterOp::CasFailed(seen, found)
                 }
             });
-            tell(invoked, step, Step::MaybeSwapped(seen, new));
+            record(invoked, step, RegisterOp::CasUnknown(seen, new));
         }
     }
     history
 }
 
-fn number(value: Option<String>) -> Value {
+fn parse_id(value: Option<String>) -> RegisterValue {
     value.map_or(0, |value| value.parse().expect("only numbers are written"))
 }
 
-fn text(value: Value) -> Option<String> {
+fn text(value: RegisterValue) -> Option<String> {
     (value != 0).then(|| value.to_string())
 }
 
-fn draw(below: u64) -> u64 {
+fn random_below(below: u64) -> u64 {
     RandomState::new().hash_one(()) % below
 }
 
@@ -191,15 +193,15 @@ struct Cluster {
     /// Server addresses, plus one spare for a replacement server.
     addresses: Vec<String>,
     servers: Vec<Member>,
-    next: u64,
-    suffered: BTreeMap<&'static str, u32>,
+    next_id: u64,
+    fault_counts: BTreeMap<&'static str, u32>,
 }
 
 struct Member {
     id: ServerId,
     address: String,
     /// Command-line arguments for starting the server.
-    words: Vec<String>,
+    args: Vec<String>,
     process: Child,
 }
 
@@ -218,72 +220,72 @@ impl Cluster {
             folder,
             addresses,
             servers: Vec::new(),
-            next: 1,
-            suffered: BTreeMap::new(),
+            next_id: 1,
+            fault_counts: BTreeMap::new(),
         };
-        let founders = cluster.addresses[..3].to_vec();
-        for address in &founders {
-            cluster.begin("start", address, &founders);
+        let initial_addresses = cluster.addresses[..3].to_vec();
+        for address in &initial_addresses {
+            cluster.add_server("start", address, &initial_addresses);
         }
         cluster
     }
 
     /// Starts a server with a new ID.
-    fn begin(&mut self, how: &str, address: &str, addresses: &[String]) {
-        let id = ServerId(self.next);
-        self.next += 1;
-        let mut words = vec![how.to_owned(), id.to_string()];
-        words.extend_from_slice(addresses);
-        let process = run(&self.folder, &words);
+    fn add_server(&mut self, subcommand: &str, address: &str, addresses: &[String]) {
+        let id = ServerId(self.next_id);
+        self.next_id += 1;
+        let mut args = vec![subcommand.to_owned(), id.to_string()];
+        args.extend_from_slice(addresses);
+        let process = spawn_server(&self.folder, &args);
         self.servers.push(Member {
             id,
             address: address.to_owned(),
-            words,
+            args,
             process,
         });
     }
 
     /// Injects one random fault, recovers from it, and waits for the clients to make progress.
-    fn suffer(&mut self, clock: &Clock) {
-        let place = draw(3) as usize;
-        let what = match draw(4) {
+    fn inject_fault(&mut self, clock: &Clock) {
+        let index = random_below(3) as usize;
+        let fault = match random_below(4) {
             0 => {
-                self.kill(place);
-                clock.go_on();
-                self.restart(place);
+                self.kill(index);
+                clock.wait_for_progress();
+                self.restart(index);
                 "a crash"
             }
             1 => {
-                (0..3).for_each(|place| self.kill(place));
-                (0..3).for_each(|place| self.restart(place));
+                (0..3).for_each(|index| self.kill(index));
+                (0..3).for_each(|index| self.restart(index));
                 "a crash of all"
             }
             2 => {
-                pause(&self.servers[place].process);
+                pause(&self.servers[index].process);
                 "a pause"
             }
             _ => {
-                self.replace(place);
+                self.replace(index);
                 "another member"
             }
         };
-        clock.go_on();
-        *self.suffered.entry(what).or_default() += 1;
+        clock.wait_for_progress();
+        *self.fault_counts.entry(fault).or_default() += 1;
     }
 
-    fn kill(&mut self, place: usize) {
-        let server = &mut self.servers[place].process;
+    fn kill(&mut self, index: usize) {
+        let server = &mut self.servers[index].process;
         server.kill().expect("a process of ours");
         server.wait().expect("a process of ours");
     }
 
-    fn restart(&mut self, place: usize) {
-        let server = &mut self.servers[place];
-        server.process = run(&self.folder, &server.words);
+    fn restart(&mut self, index: usize) {
+        let server = &mut self.servers[index];
+        server.process = spawn_server(&self.folder, &server.args);
     }
 
     /// Replaces the server at `index` with a new one through membership changes.
-    fn replace(&mut self, place: usize) {
+    fn replace(&mut self, index: usize) {
         let used = |address: &&String| {
             self.servers
                 .iter()
@@ -291,21 +293,21 @@ impl Cluster {
         };
         let free = self.addresses.iter().find(|address| !used(address));
         let free = free.expect("one more than there are servers").clone();
-        self.begin("join", &free, std::slice::from_ref(&free));
-        let mut client = Client::new(self.addresses.clone(), PATIENCE);
+        self.add_server("join", &free, std::slice::from_ref(&free));
+        let mut client = Client::new(self.addresses.clone(), TIMEOUT);
         let new = self.servers.last().expect("the new one").id;
         client.add(new, &free).expect("a new member");
         client
-            .remove(self.servers[place].id)
+            .remove(self.servers[index].id)
             .expect("a member less");
-        self.kill(place);
-        self.servers.swap_remove(place);
+        self.kill(index);
+        self.servers.swap_remove(index);
     }
 }
 
 impl Drop for Cluster {
     fn drop(&mut self) {
-        (0..self.servers.len()).for_each(|place| self.kill(place));
+        (0..self.servers.len()).for_each(|index| self.kill(index));
         // Keep the journals for debugging if the test failed.
         if !thread::panicking() {
             fs::remove_dir_all(&self.folder).expect("a folder of ours");
@@ -313,12 +315,9 @@ impl Drop for Cluster {
     }
 }
 
-fn run(folder: &Path, words: &[String]) -> Child {
+fn spawn_server(folder: &Path, args: &[String]) -> Child {
     let mut command = Command::new(env!("CARGO_BIN_EXE_store"));
-    command
-        .current_dir(folder)
-        .args(words)
-        .stdout(Stdio::null());
+    command.current_dir(folder).args(args).stdout(Stdio::null());
     // Make the server exit with the test, even if the test is killed.
     command.env("END_WITH_INPUT", "yes").stdin(Stdio::piped());
     command.spawn().expect("a server that starts")

@@ -7,7 +7,7 @@
 use raftworks_sim::{ClientId, ServerId, Time};
 
 use crate::crdt::types::{
-    AddWinsSet, BoundedCounter, GCounter, Keyed, LwwRegister, Merge, PnCounter,
+    AddWinsMap, AddWinsSet, BoundedCounter, GCounter, LwwRegister, Merge, PnCounter,
 };
 
 /// Initial balance of the bank account.
@@ -22,7 +22,7 @@ const BOX_OFFICE: ServerId = ServerId(1);
 
 /// An example application.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum App {
+pub enum ExampleApp {
     /// A shopping cart shared by several clients.
     Cart,
     /// A counter of likes.
@@ -38,46 +38,46 @@ pub enum App {
 }
 
 /// All applications, with their names in scenarios and on the command line.
-pub const APPS: [(&str, App); 6] = [
-    ("cart", App::Cart),
-    ("likes", App::Likes),
-    ("bank", App::Bank),
-    ("seats", App::Seats),
-    ("name", App::Name),
-    ("configuration", App::Configuration),
+pub const APPS: [(&str, ExampleApp); 6] = [
+    ("cart", ExampleApp::Cart),
+    ("likes", ExampleApp::Likes),
+    ("bank", ExampleApp::Bank),
+    ("seats", ExampleApp::Seats),
+    ("name", ExampleApp::Name),
+    ("configuration", ExampleApp::Configuration),
 ];
 
 /// The replicated state, with one CRDT per application.
 #[derive(Clone, PartialEq, Debug, serde::Serialize)]
-pub struct Data {
+pub struct AppData {
     cart: AddWinsSet<String>,
     likes: GCounter,
     account: PnCounter,
     seats: BoundedCounter,
-    names: Keyed<u64, ClientId>,
-    configuration: LwwRegister<Version>,
+    names: AddWinsMap<u64, ClientId>,
+    configuration: LwwRegister<ConfigVersion>,
 }
 
-impl Default for Data {
-    fn default() -> Data {
+impl Default for AppData {
+    fn default() -> AppData {
         let mut seats = BoundedCounter::default();
         seats.add(BOX_OFFICE, SEATS);
-        Data {
+        AppData {
             cart: AddWinsSet::default(),
             likes: GCounter::default(),
             account: PnCounter::default(),
             seats,
-            names: Keyed::default(),
+            names: AddWinsMap::default(),
             configuration: LwwRegister::default(),
         }
     }
 }
 
 /// Version of the configuration: the client that wrote it and that request's sequence number.
-pub type Version = (ClientId, u64);
+pub type ConfigVersion = (ClientId, u64);
 
-impl Merge for Data {
-    fn merge(&mut self, other: &Data) {
+impl Merge for AppData {
+    fn merge(&mut self, other: &AppData) {
         self.cart.merge(&other.cart);
         self.likes.merge(&other.likes);
         self.account.merge(&other.account);
@@ -86,14 +86,14 @@ impl Merge for Data {
         self.configuration.merge(&other.configuration);
     }
 
-    fn parts(&self) -> Vec<Data> {
-        fn of<S: Merge>(whole: &S, field: fn(&mut Data) -> &mut S) -> Vec<Data> {
-            let alone = |part| {
-                let mut data = Data::default();
+    fn parts(&self) -> Vec<AppData> {
+        fn of<S: Merge>(whole: &S, field: fn(&mut AppData) -> &mut S) -> Vec<AppData> {
+            let wrap = |part| {
+                let mut data = AppData::default();
                 *field(&mut data) = part;
                 data
             };
-            whole.parts().into_iter().map(alone).collect()
+            whole.parts().into_iter().map(wrap).collect()
         }
         let parts = [
             of(&self.cart, |it| &mut it.cart),
@@ -106,7 +106,7 @@ impl Merge for Data {
         parts.into_iter().flatten().collect()
     }
 
-    fn knows(&self, other: &Data) -> bool {
+    fn knows(&self, other: &AppData) -> bool {
         self.cart.knows(&other.cart)
             && self.likes.knows(&other.likes)
             && self.account.knows(&other.account)
@@ -118,38 +118,38 @@ impl Merge for Data {
 
 /// A client's request to an application.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Wish {
+pub struct AppRequest {
     /// The client that sent the request.
     pub client: ClientId,
     /// The client's sequence number for the request, starting at 1.
-    pub number: u64,
+    pub sequence: u64,
     /// The key that the request operates on.
     pub key: String,
     /// The configuration version on the client's server when the request was made.
-    pub seen: Option<Version>,
+    pub expected_version: Option<ConfigVersion>,
 }
 
 /// A summary of an application's state, for display.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Shown {
+pub enum DisplayValue {
     /// The number of likes, items in the cart or unsold seats.
     Number(u64),
     /// The account balance.
     Money(i64),
     /// The owners of the latest name, or the last writer of the configuration.
-    Of(Vec<ClientId>),
+    Owners(Vec<ClientId>),
 }
 
 /// An application's response to a request.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Answer {
+pub struct AppResponse {
     /// Whether the application accepted the request.
-    pub done: bool,
+    pub accepted: bool,
     /// The application's value after the request.
-    pub shows: Shown,
+    pub value: DisplayValue,
 }
 
-impl App {
+impl ExampleApp {
     /// Returns the application's name in scenarios and on the command line.
     pub fn name(self) -> &'static str {
         let mut all = APPS.iter();
@@ -159,57 +159,67 @@ impl App {
 
     /// Executes `request` against the local state of `server`. Returns the response and, if the
     /// request was accepted, the delta to replicate.
-    pub fn ask(
+    pub fn execute(
         self,
-        data: &mut Data,
-        at: ServerId,
+        data: &mut AppData,
+        server: ServerId,
         now: Time,
-        wish: &Wish,
-    ) -> (Answer, Option<Data>) {
-        let delta = self.change(data, at, now, wish);
-        let answer = Answer {
-            done: delta.is_some(),
-            shows: self.shows(data),
+        request: &AppRequest,
+    ) -> (AppResponse, Option<AppData>) {
+        let delta = self.try_update(data, server, now, request);
+        let response = AppResponse {
+            accepted: delta.is_some(),
+            value: self.display_value(data),
         };
-        (answer, delta)
+        (response, delta)
     }
 
-    fn change(self, data: &mut Data, at: ServerId, now: Time, wish: &Wish) -> Option<Data> {
-        let mut delta = Data::default();
+    fn try_update(
+        self,
+        data: &mut AppData,
+        server: ServerId,
+        now: Time,
+        request: &AppRequest,
+    ) -> Option<AppData> {
+        let mut delta = AppData::default();
         match self {
-            App::Cart => {
-                let key = wish.key.clone();
-                delta.cart = if wish.takes_back() {
+            ExampleApp::Cart => {
+                let key = request.key.clone();
+                delta.cart = if request.is_reversal() {
                     data.cart.remove(key)
                 } else {
-                    data.cart.set(at, key, ())
+                    data.cart.set(server, key, ())
                 };
             }
-            App::Likes => delta.likes = data.likes.add(at, 1),
-            App::Bank => {
-                let amount = if wish.takes_back() { AMOUNT } else { -AMOUNT };
+            ExampleApp::Likes => delta.likes = data.likes.add(server, 1),
+            ExampleApp::Bank => {
+                let amount = if request.is_reversal() {
+                    AMOUNT
+                } else {
+                    -AMOUNT
+                };
                 if data.balance() + amount < 0 {
                     return None;
                 }
-                delta.account = data.account.add(at, amount);
+                delta.account = data.account.add(server, amount);
             }
-            App::Seats => delta.seats = data.seats.take(at, 1)?,
-            App::Name => {
+            ExampleApp::Seats => delta.seats = data.seats.take(server, 1)?,
+            ExampleApp::Name => {
                 if data
                     .names
-                    .get(&wish.number)
-                    .any(|owner| *owner != wish.client)
+                    .get(&request.sequence)
+                    .any(|owner| *owner != request.client)
                 {
                     return None;
                 }
-                delta.names = data.names.set(at, wish.number, wish.client);
+                delta.names = data.names.set(server, request.sequence, request.client);
             }
-            App::Configuration => {
-                if data.version() != wish.seen {
+            ExampleApp::Configuration => {
+                if data.version() != request.expected_version {
                     return None;
                 }
-                let version = (wish.client, wish.number);
-                delta.configuration = data.configuration.write(at, now, version);
+                let version = (request.client, request.sequence);
+                delta.configuration = data.configuration.write(server, now, version);
             }
         }
         Some(delta)
@@ -217,78 +227,85 @@ impl App {
 
     /// Transfers spare seats to a peer before gossiping with it, and returns the delta. Does
     /// nothing for the other applications.
-    pub(super) fn help(self, data: &mut Data, from: ServerId, to: ServerId) -> Option<Data> {
-        if self != App::Seats {
+    pub(super) fn rebalance(
+        self,
+        data: &mut AppData,
+        from: ServerId,
+        to: ServerId,
+    ) -> Option<AppData> {
+        if self != ExampleApp::Seats {
             return None;
         }
-        let seats = data.seats.pass_on(from, to)?;
-        Some(Data {
+        let seats = data.seats.rebalance(from, to)?;
+        Some(AppData {
             seats,
-            ..Data::default()
+            ..AppData::default()
         })
     }
 
     /// Returns whether the application's invariant holds in `actual`, the final state. `serial` is
     /// the state after executing the accepted requests on a single server.
-    pub(super) fn keeps(self, end: &Data, all: &Data) -> bool {
+    pub(super) fn invariant_holds(self, actual: &AppData, serial: &AppData) -> bool {
         match self {
-            App::Cart => all.cart.keys().all(|it| end.has_in_cart(it)),
-            App::Likes => end.likes.value() == all.likes.value(),
-            App::Bank => end.balance() >= 0,
+            ExampleApp::Cart => serial.cart.keys().all(|it| actual.has_in_cart(it)),
+            ExampleApp::Likes => actual.likes.value() == serial.likes.value(),
+            ExampleApp::Bank => actual.balance() >= 0,
             // A seat that was sold twice would make the two counts differ.
-            App::Seats => end.seats.value() == all.seats.value(),
-            App::Name => end
+            ExampleApp::Seats => actual.seats.value() == serial.seats.value(),
+            ExampleApp::Name => actual
                 .names
                 .keys()
-                .all(|name| end.names.get(name).count() == 1),
-            App::Configuration => end.version() == all.version(),
+                .all(|name| actual.names.get(name).count() == 1),
+            ExampleApp::Configuration => actual.version() == serial.version(),
         }
     }
 
     /// Returns the value to display for `data`.
-    pub fn shows(self, data: &Data) -> Shown {
+    pub fn display_value(self, data: &AppData) -> DisplayValue {
         match self {
-            App::Cart => Shown::Number(data.cart.keys().count() as u64),
-            App::Likes => Shown::Number(data.likes.value()),
-            App::Bank => Shown::Money(data.balance()),
-            App::Seats => Shown::Number(data.seats.value()),
-            App::Name => {
+            ExampleApp::Cart => DisplayValue::Number(data.cart.keys().count() as u64),
+            ExampleApp::Likes => DisplayValue::Number(data.likes.value()),
+            ExampleApp::Bank => DisplayValue::Money(data.balance()),
+            ExampleApp::Seats => DisplayValue::Number(data.seats.value()),
+            ExampleApp::Name => {
                 let latest = data.names.keys().next_back();
                 let owners = latest.into_iter().flat_map(|name| data.names.get(name));
-                Shown::Of(owners.copied().collect())
+                DisplayValue::Owners(owners.copied().collect())
             }
-            App::Configuration => Shown::Of(data.version().into_iter().map(|it| it.0).collect()),
+            ExampleApp::Configuration => {
+                DisplayValue::Owners(data.version().into_iter().map(|it| it.0).collect())
+            }
         }
     }
 }
 
-impl Wish {
+impl AppRequest {
     /// Returns whether this request reverses the usual operation, by removing an item or making a
     /// deposit. Every third request does.
-    pub(super) fn takes_back(&self) -> bool {
-        self.number.is_multiple_of(3)
+    pub(super) fn is_reversal(&self) -> bool {
+        self.sequence.is_multiple_of(3)
     }
 }
 
-impl Data {
+impl AppData {
     fn balance(&self) -> i64 {
         OPENING_BALANCE + self.account.value()
     }
 
-    pub(super) fn has_in_cart(&self, thing: &str) -> bool {
-        self.cart.keys().any(|other| other == thing)
+    pub(super) fn has_in_cart(&self, item: &str) -> bool {
+        self.cart.keys().any(|other| other == item)
     }
 
     /// Returns the current version of the configuration, if one has been written.
-    pub fn version(&self) -> Option<Version> {
+    pub fn version(&self) -> Option<ConfigVersion> {
         self.configuration.value().copied()
     }
 
     /// Returns the observable state, without CRDT metadata.
-    pub fn values(&self) -> Values {
+    pub fn observable_state(&self) -> ObservableState {
         let names = self.names.keys();
         let owners = |name: &u64| (*name, self.names.get(name).copied().collect());
-        Values {
+        ObservableState {
             cart: self.cart.keys().cloned().collect(),
             likes: self.likes.value(),
             balance: self.balance(),
@@ -301,11 +318,11 @@ impl Data {
 
 /// The observable state of all applications, without CRDT metadata.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Values {
+pub struct ObservableState {
     cart: Vec<String>,
     likes: u64,
     balance: i64,
     seats: u64,
     names: Vec<(u64, Vec<ClientId>)>,
-    configuration: Option<Version>,
+    configuration: Option<ConfigVersion>,
 }

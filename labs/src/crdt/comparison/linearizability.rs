@@ -9,46 +9,46 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use raftworks_sim::{ServerId, Time};
 
-use super::app::{Answer, App, Data, Values, Wish};
+use super::app::{AppData, AppRequest, AppResponse, ExampleApp, ObservableState};
 
 /// Maximum number of states to explore per response before giving up.
 const MAX_STATES: usize = 5_000;
 
 /// One request in the history being checked.
-pub(super) struct Call<'a> {
+pub(super) struct AppCall<'a> {
     /// The request that the client sent.
-    pub(super) wish: &'a Wish,
+    pub(super) request: &'a AppRequest,
     /// Time of the invocation.
-    pub(super) at: Time,
+    pub(super) invoked_at: Time,
     /// Time and contents of the response, or `None` if there was none.
-    pub(super) told: Option<(Time, &'a Answer)>,
+    pub(super) response: Option<(Time, &'a AppResponse)>,
 }
 
 /// Possible application states, keyed by the pending calls that have already been linearized and by
 /// the observable state.
-type States = BTreeMap<(BTreeSet<usize>, Values), Data>;
+type CandidateStates = BTreeMap<(BTreeSet<usize>, ObservableState), AppData>;
 
 /// Returns whether `calls` is linearizable, or `None` if the search exceeds `MAX_STATES`.
-pub(super) fn is_linearizable(app: App, calls: &[Call<'_>]) -> Option<bool> {
-    let begins = calls
+pub(super) fn is_linearizable(app: ExampleApp, calls: &[AppCall<'_>]) -> Option<bool> {
+    let invocations = calls
         .iter()
         .enumerate()
-        .map(|(place, call)| (call.at, false, place));
-    let ends = calls.iter().enumerate();
-    let ends = ends.filter_map(|(place, call)| Some((call.told?.0, true, place)));
+        .map(|(index, call)| (call.invoked_at, false, index));
+    let responses = calls.iter().enumerate();
+    let responses = responses.filter_map(|(index, call)| Some((call.response?.0, true, index)));
     // Invocations sort before responses at the same time, so that such calls count as concurrent.
-    let mut moments: Vec<(Time, bool, usize)> = begins.chain(ends).collect();
-    moments.sort_unstable();
-    let data = Data::default();
-    let mut states = States::from([((BTreeSet::new(), data.values()), data)]);
-    let mut open = BTreeSet::new();
-    for (_, is_end, place) in moments {
-        if !is_end {
-            open.insert(place);
+    let mut events: Vec<(Time, bool, usize)> = invocations.chain(responses).collect();
+    events.sort_unstable();
+    let data = AppData::default();
+    let mut states = CandidateStates::from([((BTreeSet::new(), data.observable_state()), data)]);
+    let mut pending = BTreeSet::new();
+    for (_, is_response, index) in events {
+        if !is_response {
+            pending.insert(index);
             continue;
         }
-        states = after_answer(app, calls, &open, states, place)?;
-        open.remove(&place);
+        states = states_after_response(app, calls, &pending, states, index)?;
+        pending.remove(&index);
         if states.is_empty() {
             return Some(false);
         }
@@ -58,34 +58,34 @@ pub(super) fn is_linearizable(app: App, calls: &[Call<'_>]) -> Option<bool> {
 
 /// Returns the possible states once call `completed` has returned and must therefore have taken
 /// effect, or `None` if there are too many.
-fn after_answer(
-    app: App,
-    calls: &[Call<'_>],
-    open: &BTreeSet<usize>,
-    mut states: States,
-    answered: usize,
-) -> Option<States> {
-    let mut after = States::new();
+fn states_after_response(
+    app: ExampleApp,
+    calls: &[AppCall<'_>],
+    pending: &BTreeSet<usize>,
+    mut states: CandidateStates,
+    completed: usize,
+) -> Option<CandidateStates> {
+    let mut after = CandidateStates::new();
     let mut seen = BTreeSet::new();
-    while let Some(((mut done, said), data)) = states.pop_first() {
-        if !seen.insert((done.clone(), said.clone())) {
+    while let Some(((mut linearized, observable), data)) = states.pop_first() {
+        if !seen.insert((linearized.clone(), observable.clone())) {
             continue;
         }
         if seen.len() > MAX_STATES {
             return None;
         }
-        if done.remove(&answered) {
-            after.insert((done, said), data);
+        if linearized.remove(&completed) {
+            after.insert((linearized, observable), data);
             continue;
         }
-        for &next in open.difference(&done) {
+        for &next in pending.difference(&linearized) {
             let call = &calls[next];
             let mut data = data.clone();
-            let (answer, _) = app.ask(&mut data, ServerId(1), Time(0), call.wish);
-            if call.told.is_none_or(|(_, told)| *told == answer) {
-                let mut done = done.clone();
-                done.insert(next);
-                states.insert((done, data.values()), data);
+            let (response, _) = app.execute(&mut data, ServerId(1), Time(0), call.request);
+            if call.response.is_none_or(|(_, actual)| *actual == response) {
+                let mut linearized = linearized.clone();
+                linearized.insert(next);
+                states.insert((linearized, data.observable_state()), data);
             }
         }
     }

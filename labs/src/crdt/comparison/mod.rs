@@ -12,65 +12,65 @@ mod outcome;
 mod replicas;
 mod simulation;
 
-pub use app::{APPS, Answer, App, Shown, Version, Wish};
-pub use outcome::{Counts, Cut, Outcome, Traffic, Verdicts};
-pub use simulation::{play, play_each_way};
+pub use app::{APPS, AppRequest, AppResponse, ConfigVersion, DisplayValue, ExampleApp};
+pub use outcome::{CrdtComparison, PartitionPeriod, RequestCounts, SyncTraffic, SystemReport};
+pub use simulation::{compare, compare_sync_protocols};
 
 use raftworks_sim::{ServerId, Time};
 
 /// The requests, responses and server values recorded for one of the two systems.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Course {
+pub struct SystemHistory {
     /// The requests, in the order in which they were sent. Both systems receive the same requests.
-    pub requests: Vec<Request>,
+    pub requests: Vec<RequestRecord>,
     /// Each change of a server's displayed value, in chronological order.
-    pub shown: Vec<(Time, ServerId, Shown)>,
+    pub values: Vec<(Time, ServerId, DisplayValue)>,
     /// Time at which every running server had all the updates that existed anywhere when the
     /// partition healed.
-    pub agreed_at: Option<Time>,
+    pub caught_up_at: Option<Time>,
 }
 
 /// A client request and its result.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Request {
+pub struct RequestRecord {
     /// The request that the client sent.
-    pub wish: Wish,
+    pub input: AppRequest,
     /// The server that the client is colocated with.
-    pub near: ServerId,
+    pub server: ServerId,
     /// Time at which the client sent the request.
-    pub at: Time,
+    pub sent_at: Time,
     /// The execution of the request, or `None` if it was never executed.
-    pub effect: Option<Effect>,
+    pub execution: Option<Execution>,
     /// Time at which the client received the response, if it did.
-    pub told_at: Option<Time>,
+    pub responded_at: Option<Time>,
 }
 
 /// The execution of a request by the application.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Effect {
+pub struct Execution {
     /// Sort key that gives the order in which this system executed its requests.
     pub order: u64,
     /// Time of execution.
     pub at: Time,
     /// The application's response.
-    pub answer: Answer,
+    pub response: AppResponse,
 }
 
-impl Request {
+impl RequestRecord {
     /// Returns the response, if the client had received it by `time`.
-    pub fn told_by(&self, time: Time) -> Option<&Answer> {
-        let effect = self.effect.as_ref()?;
-        let is_told = self.told_at.is_some_and(|at| at <= time);
-        is_told.then_some(&effect.answer)
+    pub fn response_by(&self, time: Time) -> Option<&AppResponse> {
+        let execution = self.execution.as_ref()?;
+        let has_responded = self.responded_at.is_some_and(|at| at <= time);
+        has_responded.then_some(&execution.response)
     }
 }
 
-impl Course {
+impl SystemHistory {
     /// Returns the value that `server` displayed at `time`.
-    pub fn shown_at(&self, server: ServerId, time: Time) -> Option<&Shown> {
-        let mut before = self.shown.iter().rev();
+    pub fn value_at(&self, server: ServerId, time: Time) -> Option<&DisplayValue> {
+        let mut before = self.values.iter().rev();
         let latest = before.find(|(at, id, _)| *id == server && *at <= time);
-        latest.map(|(_, _, shown)| shown)
+        latest.map(|(_, _, value)| value)
     }
 }
 

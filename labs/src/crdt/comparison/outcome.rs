@@ -3,21 +3,21 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_sim::check::history::Told;
+use raftworks_sim::check::history::LinearizabilityResult;
 use raftworks_sim::{Digest, ServerId, Time, World};
 
-use super::app::{App, Data, Shown};
-use super::linearizability::{Call, is_linearizable};
-use super::{Course, Request};
+use super::app::{AppData, DisplayValue, ExampleApp};
+use super::linearizability::{AppCall, is_linearizable};
+use super::{RequestRecord, SystemHistory};
 
 /// Allowance for a normal round trip. An unanswered request counts as pending only after this long.
 const ROUND_TRIP_US: u64 = 100_000;
 /// Step budget for checking the linearizability of the Raft history.
-const SEARCH_STEPS: u64 = 200_000;
+const MAX_SEARCH_STEPS: u64 = 200_000;
 
 /// A period during which the network was partitioned.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Cut {
+pub struct PartitionPeriod {
     /// Time at which the partition began.
     pub from: Time,
     /// Time at which the partition healed, if it did.
@@ -28,38 +28,38 @@ pub struct Cut {
 
 /// Results of the requests sent on one side of a partition while it lasted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Counts {
+pub struct RequestCounts {
     /// Number of requests that succeeded.
     pub accepted: usize,
     /// Number of requests that the application rejected.
-    pub refused: usize,
+    pub rejected: usize,
     /// Number of requests that received no response during the partition.
-    pub waiting: usize,
+    pub pending: usize,
     /// Number of the pending requests that were rejected after the partition healed.
-    pub refused_late: usize,
+    pub rejected_later: usize,
 }
 
 /// Consistency and latency results for one of the two systems.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Verdicts {
+pub struct SystemReport {
     /// Whether the history is linearizable, or `None` if the check was inconclusive.
     pub is_linearizable: Option<bool>,
     /// Whether all servers ended in the same state.
     pub converged: bool,
     /// Time from the partition healing until every server had all the updates that existed at that
     /// point.
-    pub agreed_after_us: Option<u64>,
+    pub catch_up_us: Option<u64>,
     /// Indexes of the accepted requests that a server with knowledge of all earlier requests would
     /// have rejected. These need compensation.
     pub conflicts: Vec<usize>,
     /// Whether the application's invariant held.
-    pub rule_held: bool,
+    pub invariant_holds: bool,
     /// The application's final value.
-    pub shows: Shown,
+    pub final_value: DisplayValue,
     /// Indexes of the requests whose removal of a cart item was overridden by a concurrent add.
     pub undone: Vec<usize>,
     /// Maximum latency of the requests that received a response.
-    pub slowest_us: Option<u64>,
+    pub max_latency_us: Option<u64>,
     /// The servers that were compared to determine `converged`.
     pub servers: Vec<ServerId>,
     /// Hash that identifies the run. For Raft, this is the simulator's digest at the end of the
@@ -70,119 +70,135 @@ pub struct Verdicts {
 /// The result of running one application on both systems. Each pair holds Raft first and CRDTs
 /// second.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Outcome {
+pub struct CrdtComparison {
     /// The application that was run.
-    pub app: App,
+    pub app: ExampleApp,
     /// The first network partition, if there was one.
-    pub cut: Option<Cut>,
+    pub partition: Option<PartitionPeriod>,
     /// The recorded history of each system.
-    pub courses: [Course; 2],
+    pub histories: [SystemHistory; 2],
     /// The consistency and latency results of each system.
-    pub verdicts: [Verdicts; 2],
+    pub reports: [SystemReport; 2],
     /// The cost of synchronizing the CRDT replicas.
-    pub traffic: Traffic,
+    pub traffic: SyncTraffic,
     /// End time of the scenario.
     pub until: Time,
 }
 
 /// Network and buffering costs of synchronizing the CRDT replicas.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Traffic {
+pub struct SyncTraffic {
     /// Number of messages sent, including lost ones.
     pub messages: u64,
     /// Total size of the messages in the postcard encoding.
     pub bytes: u64,
     /// Peak number of operations that one server buffered while waiting for their causal
     /// dependencies.
-    pub most_waiting: usize,
+    pub max_buffered: usize,
 }
 
 /// The history and state of one system at the end of a run.
-pub(super) struct Ended {
-    pub(super) course: Course,
-    pub(super) data: Data,
+pub(super) struct FinalState {
+    pub(super) history: SystemHistory,
+    pub(super) data: AppData,
     pub(super) converged: bool,
     pub(super) servers: Vec<ServerId>,
     pub(super) digest: Digest,
 }
 
-impl Outcome {
+impl CrdtComparison {
     pub(super) fn new(
-        app: App,
+        app: ExampleApp,
         world: &World,
-        ended: [Ended; 2],
-        cut: Option<Cut>,
-        traffic: Traffic,
-    ) -> Outcome {
-        let told = match world.linearizability(SEARCH_STEPS).told {
-            Told::Linearizable => Some(true),
-            Told::NotLinearizable => Some(false),
-            Told::Unknown => None,
+        final_states: [FinalState; 2],
+        partition: Option<PartitionPeriod>,
+        traffic: SyncTraffic,
+    ) -> CrdtComparison {
+        let raft_linearizable = match world.linearizability(MAX_SEARCH_STEPS).result {
+            LinearizabilityResult::Linearizable => Some(true),
+            LinearizabilityResult::NotLinearizable => Some(false),
+            LinearizabilityResult::Unknown => None,
         };
-        let explained = is_linearizable(app, &calls(&ended[1].course.requests));
-        let mended_at = cut.as_ref().and_then(|cut| cut.until);
-        let took_us = |request: &Request| Some(request.told_at?.0 - request.at.0);
-        let judge = |world: &Ended, is_linearizable| {
-            let course = &world.course;
-            let (conflicts, all) = replay(app, &course.requests);
-            let agreed = course.agreed_at.zip(mended_at);
-            Verdicts {
+        let crdt_linearizable = is_linearizable(app, &to_calls(&final_states[1].history.requests));
+        let healed_at = partition.as_ref().and_then(|partition| partition.until);
+        let latency_us =
+            |request: &RequestRecord| Some(request.responded_at?.0 - request.sent_at.0);
+        let report = |world: &FinalState, is_linearizable| {
+            let history = &world.history;
+            let (conflicts, serial) = replay_serially(app, &history.requests);
+            let caught_up = history.caught_up_at.zip(healed_at);
+            SystemReport {
                 is_linearizable,
                 converged: world.converged,
-                agreed_after_us: agreed.map(|(at, mended)| at.0 - mended.0),
-                rule_held: conflicts.is_empty() && app.keeps(&world.data, &all),
+                catch_up_us: caught_up.map(|(at, healed)| at.0 - healed.0),
+                invariant_holds: conflicts.is_empty() && app.invariant_holds(&world.data, &serial),
                 conflicts,
-                shows: app.shows(&world.data),
-                undone: undone(&course.requests, &world.data, &all),
-                slowest_us: course.requests.iter().filter_map(took_us).max(),
+                final_value: app.display_value(&world.data),
+                undone: undone_removals(&history.requests, &world.data, &serial),
+                max_latency_us: history.requests.iter().filter_map(latency_us).max(),
                 servers: world.servers.clone(),
                 digest: world.digest,
             }
         };
-        let verdicts = [judge(&ended[0], told), judge(&ended[1], explained)];
-        Outcome {
+        let reports = [
+            report(&final_states[0], raft_linearizable),
+            report(&final_states[1], crdt_linearizable),
+        ];
+        CrdtComparison {
             app,
-            cut,
-            verdicts,
-            courses: ended.map(|world| world.course),
+            partition,
+            reports,
+            histories: final_states.map(|world| world.history),
             traffic,
             until: world.scenario().until,
         }
     }
 
     /// Returns each side of the partition with its request counts for Raft and for CRDTs.
-    pub fn counts(&self) -> Vec<(&[ServerId], [Counts; 2])> {
-        self.counts_by(Time(u64::MAX))
+    pub fn counts(&self) -> Vec<(&[ServerId], [RequestCounts; 2])> {
+        self.counts_at(Time(u64::MAX))
     }
 
     /// Returns the request counts for each side as of `now`. The result is empty before the
     /// partition begins.
-    pub fn counts_by(&self, now: Time) -> Vec<(&[ServerId], [Counts; 2])> {
-        let Some(cut) = self.cut.as_ref().filter(|cut| cut.from <= now) else {
+    pub fn counts_at(&self, now: Time) -> Vec<(&[ServerId], [RequestCounts; 2])> {
+        let Some(partition) = self
+            .partition
+            .as_ref()
+            .filter(|partition| partition.from <= now)
+        else {
             return Vec::new();
         };
         let of_side = |side: &Vec<ServerId>| {
-            let worlds = self.courses.each_ref();
-            worlds.map(|course| count(course, cut, now, side))
+            let systems = self.histories.each_ref();
+            systems.map(|history| count_requests(history, partition, now, side))
         };
-        let sides = cut.sides.iter();
+        let sides = partition.sides.iter();
         sides.map(|side| (side.as_slice(), of_side(side))).collect()
     }
 }
 
-fn count(course: &Course, cut: &Cut, now: Time, side: &[ServerId]) -> Counts {
-    let until = cut.until.map_or(now, |until| until.min(now));
-    let asked = course.requests.iter();
-    let asked = asked.filter(|it| side.contains(&it.near) && (cut.from..until).contains(&it.at));
-    let mut counts = Counts::default();
-    for request in asked {
-        match request.told_by(until) {
-            Some(answer) if answer.done => counts.accepted += 1,
-            Some(_) => counts.refused += 1,
-            None if request.at.after_us(ROUND_TRIP_US) <= until => {
-                counts.waiting += 1;
-                let is_refused = request.told_by(now).is_some_and(|answer| !answer.done);
-                counts.refused_late += usize::from(is_refused);
+fn count_requests(
+    history: &SystemHistory,
+    partition: &PartitionPeriod,
+    now: Time,
+    side: &[ServerId],
+) -> RequestCounts {
+    let until = partition.until.map_or(now, |until| until.min(now));
+    let sent = history.requests.iter();
+    let sent = sent
+        .filter(|it| side.contains(&it.server) && (partition.from..until).contains(&it.sent_at));
+    let mut counts = RequestCounts::default();
+    for request in sent {
+        match request.response_by(until) {
+            Some(response) if response.accepted => counts.accepted += 1,
+            Some(_) => counts.rejected += 1,
+            None if request.sent_at.after_us(ROUND_TRIP_US) <= until => {
+                counts.pending += 1;
+                let is_rejected = request
+                    .response_by(now)
+                    .is_some_and(|response| !response.accepted);
+                counts.rejected_later += usize::from(is_rejected);
             }
             None => {}
         }
@@ -191,48 +207,49 @@ fn count(course: &Course, cut: &Cut, now: Time, side: &[ServerId]) -> Counts {
 }
 
 /// Converts request records into input for the linearizability checker.
-pub(super) fn calls(requests: &[Request]) -> Vec<Call<'_>> {
+pub(super) fn to_calls(requests: &[RequestRecord]) -> Vec<AppCall<'_>> {
     requests
         .iter()
-        .map(|request| Call {
-            wish: &request.wish,
-            at: request.at,
-            told: request
-                .told_at
-                .and_then(|at| Some((at, &request.effect.as_ref()?.answer))),
+        .map(|request| AppCall {
+            request: &request.input,
+            invoked_at: request.sent_at,
+            response: request
+                .responded_at
+                .and_then(|at| Some((at, &request.execution.as_ref()?.response))),
         })
         .collect()
 }
 
 /// Replays the accepted requests on a single server, in execution order. Returns the indexes of
 /// those that it rejects, and its final state.
-fn replay(app: App, requests: &[Request]) -> (Vec<usize>, Data) {
-    let done = requests.iter().enumerate().filter_map(|(place, request)| {
-        let effect = request.effect.as_ref()?;
+fn replay_serially(app: ExampleApp, requests: &[RequestRecord]) -> (Vec<usize>, AppData) {
+    let accepted = requests.iter().enumerate().filter_map(|(index, request)| {
+        let effect = request.execution.as_ref()?;
         effect
-            .answer
-            .done
-            .then_some((effect.order, effect.at, place))
+            .response
+            .accepted
+            .then_some((effect.order, effect.at, index))
     });
-    let mut done: Vec<(u64, Time, usize)> = done.collect();
-    done.sort_unstable();
-    let mut data = Data::default();
-    let refuses = |(_, at, place): &(u64, Time, usize)| {
-        let wish = &requests[*place].wish;
-        let (answer, _) = app.ask(&mut data, ServerId(1), *at, wish);
-        (!answer.done).then_some(*place)
+    let mut accepted: Vec<(u64, Time, usize)> = accepted.collect();
+    accepted.sort_unstable();
+    let mut data = AppData::default();
+    let rejected_index = |(_, at, index): &(u64, Time, usize)| {
+        let input = &requests[*index].input;
+        let (response, _) = app.execute(&mut data, ServerId(1), *at, input);
+        (!response.accepted).then_some(*index)
     };
-    let conflicts = done.iter().filter_map(refuses).collect();
+    let conflicts = accepted.iter().filter_map(rejected_index).collect();
     (conflicts, data)
 }
 
 /// Returns the index of the last removal of each item that is in the final cart but not in that of
 /// the serial replay.
-fn undone(requests: &[Request], end: &Data, all: &Data) -> Vec<usize> {
+fn undone_removals(requests: &[RequestRecord], actual: &AppData, serial: &AppData) -> Vec<usize> {
     let mut last = BTreeMap::new();
-    for (place, Request { wish, .. }) in requests.iter().enumerate() {
-        if wish.takes_back() && end.has_in_cart(&wish.key) && !all.has_in_cart(&wish.key) {
-            last.insert(&wish.key, place);
+    for (index, RequestRecord { input, .. }) in requests.iter().enumerate() {
+        if input.is_reversal() && actual.has_in_cart(&input.key) && !serial.has_in_cart(&input.key)
+        {
+            last.insert(&input.key, index);
         }
     }
     last.into_values().collect()
@@ -240,25 +257,25 @@ fn undone(requests: &[Request], end: &Data, all: &Data) -> Vec<usize> {
 
 /// Returns the connected components of the network. Two servers are adjacent if neither direction
 /// of their link is cut.
-pub(super) fn sides(world: &World) -> Vec<Vec<ServerId>> {
-    let mut left: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
-    let mut sides = Vec::new();
-    let reach = |a: ServerId, b: ServerId| {
+pub(super) fn connected_components(world: &World) -> Vec<Vec<ServerId>> {
+    let mut unvisited: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
+    let mut components = Vec::new();
+    let connected = |a: ServerId, b: ServerId| {
         let works = |from, to| world.link(from, to).is_some_and(|link| !link.cut);
         works(a, b) && works(b, a)
     };
-    while let Some(first) = left.first().copied() {
+    while let Some(first) = unvisited.first().copied() {
         let mut side = vec![first];
         let mut next = 0;
         while let Some(&server) = side.get(next) {
-            let new = |id: &&ServerId| reach(server, **id) && !side.contains(id);
-            let new: Vec<ServerId> = left.iter().filter(new).copied().collect();
+            let new = |id: &&ServerId| connected(server, **id) && !side.contains(id);
+            let new: Vec<ServerId> = unvisited.iter().filter(new).copied().collect();
             side.extend(new);
             next += 1;
         }
-        left.retain(|id| !side.contains(id));
+        unvisited.retain(|id| !side.contains(id));
         side.sort_unstable();
-        sides.push(side);
+        components.push(side);
     }
-    sides
+    components
 }

@@ -6,166 +6,174 @@ use std::collections::BTreeMap;
 use raftworks_sim::{Address, ServerId, Time, World};
 use serde::Serialize;
 
-use super::app::{App, Data};
-use super::{Course, Effect, Request, Traffic};
+use super::app::{AppData, ExampleApp};
+use super::{Execution, RequestRecord, SyncTraffic, SystemHistory};
 use crate::crdt::types::Merge;
-use crate::crdt::types::sync::Protocol;
+use crate::crdt::types::sync::SyncProtocol;
 
 /// Interval between a server's gossip rounds.
-const GOSSIP_US: u64 = 50_000;
+const GOSSIP_INTERVAL_US: u64 = 50_000;
 /// Number of peers contacted in each gossip round.
 const FAN_OUT: usize = 2;
 /// Delay before retrying a lost request, or an event at a server that is down or paused.
-const PATIENCE_US: u64 = 100_000;
+const RETRY_DELAY_US: u64 = 100_000;
 /// Maximum time for the replicas to converge after the run has ended.
-const SETTLES_US: u64 = 60_000_000;
+const MAX_SETTLE_US: u64 = 60_000_000;
 
 /// An event scheduled at one replica.
-enum Coming<M> {
+enum ReplicaEvent<M> {
     /// The request with this index has been written to disk and can be executed.
     Request(usize),
     /// The server starts a gossip round.
     Gossip,
     /// A synchronization message arrives.
-    Hear { from: ServerId, message: M },
+    Receive { from: ServerId, message: M },
 }
 
 /// Scheduled events, ordered by time and then by a sequence number that breaks ties.
-type Agenda<M> = BTreeMap<(Time, u64), (ServerId, Coming<M>)>;
+type EventQueue<M> = BTreeMap<(Time, u64), (ServerId, ReplicaEvent<M>)>;
 
-pub(super) struct Replicas<P: Protocol<Data>> {
-    app: App,
+pub(super) struct CrdtSystem<P: SyncProtocol<AppData>> {
+    app: ExampleApp,
     servers: Vec<Replica<P>>,
     /// Last observed incarnation of each server, used to detect restarts.
     incarnations: Vec<u32>,
-    coming: Agenda<P::Message>,
+    queue: EventQueue<P::Message>,
     /// Sequence number that orders both scheduled events and executed requests.
-    count: u64,
+    sequence: u64,
     /// Join of all replicas' states at the time the partition healed.
-    goal: Option<Data>,
-    pub(super) course: Course,
-    pub(super) traffic: Traffic,
+    catch_up_target: Option<AppData>,
+    pub(super) history: SystemHistory,
+    pub(super) traffic: SyncTraffic,
     /// Record of the sends and executions, to be hashed into the digest.
     pub(super) digest: Vec<u64>,
 }
 
 #[derive(Default)]
 struct Replica<P> {
-    state: Data,
+    state: AppData,
     protocol: P,
 }
 
-impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
-    pub(super) fn new(app: App, servers: usize) -> Self {
-        let mut all = Replicas {
+impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
+    pub(super) fn new(app: ExampleApp, servers: usize) -> Self {
+        let mut all = CrdtSystem {
             app,
             servers: (0..servers).map(|_| Replica::default()).collect(),
             incarnations: vec![0; servers],
-            coming: BTreeMap::new(),
-            count: 0,
-            goal: None,
-            course: Course::default(),
-            traffic: Traffic::default(),
+            queue: BTreeMap::new(),
+            sequence: 0,
+            catch_up_target: None,
+            history: SystemHistory::default(),
+            traffic: SyncTraffic::default(),
             digest: Vec::new(),
         };
         for id in 1..=servers as u64 {
             // Stagger the servers' gossip rounds.
-            let first = Time(GOSSIP_US * id / servers as u64);
-            all.plan(first, ServerId(id), Coming::Gossip);
+            let first = Time(GOSSIP_INTERVAL_US * id / servers as u64);
+            all.schedule(first, ServerId(id), ReplicaEvent::Gossip);
         }
         all
     }
 
-    pub(super) fn data(&self, server: ServerId) -> Option<&Data> {
-        let place = (server.0 as usize).checked_sub(1)?;
-        self.servers.get(place).map(|replica| &replica.state)
+    pub(super) fn data(&self, server: ServerId) -> Option<&AppData> {
+        let index = (server.0 as usize).checked_sub(1)?;
+        self.servers.get(index).map(|replica| &replica.state)
     }
 
-    fn plan(&mut self, at: Time, server: ServerId, what: Coming<P::Message>) {
-        self.count += 1;
-        self.coming.insert((at, self.count), (server, what));
+    fn schedule(&mut self, at: Time, server: ServerId, event: ReplicaEvent<P::Message>) {
+        self.sequence += 1;
+        self.queue.insert((at, self.sequence), (server, event));
     }
 
     /// Sends a request to the server that its client is colocated with.
-    pub(super) fn ask(&mut self, world: &World, request: Request) {
-        let (client, near) = (Address::Client(request.wish.client), request.near);
-        let arrives = world.arrival(client, Address::Server(near), request.at, 0);
-        let written = arrives.and_then(|at| world.written(near, at));
-        let at = written.unwrap_or(request.at.after_us(PATIENCE_US));
-        let place = self.course.requests.len();
-        self.course.requests.push(request);
-        self.plan(at, near, Coming::Request(place));
+    pub(super) fn submit(&mut self, world: &World, request: RequestRecord) {
+        let (client, server) = (Address::Client(request.input.client), request.server);
+        let arrives =
+            world.colocated_arrival_time(client, Address::Server(server), request.sent_at, 0);
+        let written = arrives.and_then(|at| world.colocated_write_time(server, at));
+        let at = written.unwrap_or(request.sent_at.after_us(RETRY_DELAY_US));
+        let index = self.history.requests.len();
+        self.history.requests.push(request);
+        self.schedule(at, server, ReplicaEvent::Request(index));
     }
 
     /// Processes the events scheduled before `until`, using the current server and link state of
     /// `world`.
     pub(super) fn run_until(&mut self, world: &World, until: Time) {
-        while let Some(next) = self.coming.first_entry()
+        while let Some(next) = self.queue.first_entry()
             && next.key().0 < until
         {
-            let ((now, _), (server, what)) = next.remove_entry();
-            self.happen(world, now, server, what);
+            let ((now, _), (server, event)) = next.remove_entry();
+            self.handle_event(world, now, server, event);
         }
     }
 
     /// Keeps gossiping until the replicas converge or `MAX_SETTLE_US` has passed. Returns whether
     /// they converged.
     pub(super) fn settle(&mut self, world: &World) -> bool {
-        let (end, mut now) = (world.now().after_us(SETTLES_US), world.now());
+        let (end, mut now) = (world.now().after_us(MAX_SETTLE_US), world.now());
         loop {
-            let asks =
-                |(_, what): &(ServerId, Coming<P::Message>)| matches!(what, Coming::Request(_));
-            let is_quiet = !self.coming.values().any(asks);
-            if now >= end || (is_quiet && self.are_equal(world)) {
-                return self.are_equal(world);
+            let is_request = |(_, event): &(ServerId, ReplicaEvent<P::Message>)| {
+                matches!(event, ReplicaEvent::Request(_))
+            };
+            let is_idle = !self.queue.values().any(is_request);
+            if now >= end || (is_idle && self.has_converged(world)) {
+                return self.has_converged(world);
             }
-            now = now.after_us(GOSSIP_US);
+            now = now.after_us(GOSSIP_INTERVAL_US);
             self.run_until(world, now);
         }
     }
 
     /// Returns whether all running servers have the same state.
-    fn are_equal(&self, world: &World) -> bool {
-        let mut running = running(world).filter_map(|id| self.data(id));
-        let first = running.next();
-        running.all(|data| Some(data) == first)
+    fn has_converged(&self, world: &World) -> bool {
+        let mut states = running_servers(world).filter_map(|id| self.data(id));
+        let first = states.next();
+        states.all(|data| Some(data) == first)
     }
 
     /// Records the join of all current states as the target for measuring catch-up time.
-    pub(super) fn set_goal(&mut self) {
-        self.goal = Some(self.all_known());
+    pub(super) fn set_catch_up_target(&mut self) {
+        self.catch_up_target = Some(self.joined_state());
     }
 
     /// Returns the join of all replicas' states.
-    pub(super) fn all_known(&self) -> Data {
-        let mut all = Data::default();
+    pub(super) fn joined_state(&self) -> AppData {
+        let mut all = AppData::default();
         let replicas = self.servers.iter();
         replicas.for_each(|replica| all.merge(&replica.state));
         all
     }
 
-    fn happen(&mut self, world: &World, now: Time, server: ServerId, what: Coming<P::Message>) {
-        let (Some(host), place) = (world.host(server), server.0 as usize - 1) else {
+    fn handle_event(
+        &mut self,
+        world: &World,
+        now: Time,
+        server: ServerId,
+        event: ReplicaEvent<P::Message>,
+    ) {
+        let (Some(host), index) = (world.host(server), server.0 as usize - 1) else {
             return;
         };
-        if std::mem::replace(&mut self.incarnations[place], host.incarnation())
+        if std::mem::replace(&mut self.incarnations[index], host.incarnation())
             != host.incarnation()
         {
-            self.servers[place].protocol.restart();
+            self.servers[index].protocol.restart();
         }
         if !host.is_up() || host.is_paused() {
-            return self.put_off(now, server, what, host.is_up());
+            return self.defer(now, server, event, host.is_up());
         }
-        match what {
-            Coming::Request(request) => self.answer(world, now, server, request),
-            Coming::Gossip => self.gossip(world, now, server),
-            Coming::Hear { from, message } => {
-                let Replica { state, protocol } = &mut self.servers[place];
-                let answer = protocol.receive(state, from, message);
-                self.traffic.most_waiting = protocol.waiting().max(self.traffic.most_waiting);
-                self.look(world, now, server);
-                if let Some(answer) = answer {
-                    self.send(world, now, (server, from), answer);
+        match event {
+            ReplicaEvent::Request(request) => self.execute_request(world, now, server, request),
+            ReplicaEvent::Gossip => self.gossip(world, now, server),
+            ReplicaEvent::Receive { from, message } => {
+                let Replica { state, protocol } = &mut self.servers[index];
+                let reply = protocol.receive(state, from, message);
+                self.traffic.max_buffered = protocol.buffered().max(self.traffic.max_buffered);
+                self.record_state(world, now, server);
+                if let Some(reply) = reply {
+                    self.send(world, now, (server, from), reply);
                 }
             }
         }
@@ -181,86 +189,96 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
         let bytes = postcard::to_allocvec(&message).map_or(0, |it| it.len() as u64);
         self.traffic.messages += 1;
         self.traffic.bytes += bytes;
-        if let Some(at) = world.arrival(Address::Server(from), Address::Server(to), now, bytes) {
+        if let Some(at) =
+            world.colocated_arrival_time(Address::Server(from), Address::Server(to), now, bytes)
+        {
             self.digest.extend([now.0, from.0, to.0, at.0]);
-            self.plan(at, to, Coming::Hear { from, message });
+            self.schedule(at, to, ReplicaEvent::Receive { from, message });
         }
     }
 
     /// Reschedules an event at a server that is down or paused. Synchronization messages to a
     /// server that is down are dropped instead.
-    fn put_off(&mut self, now: Time, server: ServerId, what: Coming<P::Message>, is_up: bool) {
-        let waits = is_up || matches!(what, Coming::Request(_) | Coming::Gossip);
-        if waits {
-            self.plan(now.after_us(PATIENCE_US), server, what);
+    fn defer(&mut self, now: Time, server: ServerId, event: ReplicaEvent<P::Message>, is_up: bool) {
+        let should_retry =
+            is_up || matches!(event, ReplicaEvent::Request(_) | ReplicaEvent::Gossip);
+        if should_retry {
+            self.schedule(now.after_us(RETRY_DELAY_US), server, event);
         }
     }
 
-    fn answer(&mut self, world: &World, now: Time, server: ServerId, place: usize) {
+    fn execute_request(&mut self, world: &World, now: Time, server: ServerId, index: usize) {
         let replica = &mut self.servers[server.0 as usize - 1];
-        let request = &mut self.course.requests[place];
-        let (answer, delta) = self.app.ask(&mut replica.state, server, now, &request.wish);
+        let request = &mut self.history.requests[index];
+        let (response, delta) = self
+            .app
+            .execute(&mut replica.state, server, now, &request.input);
         if let Some(delta) = delta {
-            replica.protocol.changed(server, delta);
+            replica.protocol.on_update(server, delta);
         }
-        let client = Address::Client(request.wish.client);
+        let client = Address::Client(request.input.client);
         self.digest
-            .extend([now.0, server.0, place as u64, u64::from(answer.done)]);
-        self.count += 1;
-        request.effect = Some(Effect {
-            order: self.count,
+            .extend([now.0, server.0, index as u64, u64::from(response.accepted)]);
+        self.sequence += 1;
+        request.execution = Some(Execution {
+            order: self.sequence,
             at: now,
-            answer,
+            response,
         });
-        request.told_at = world.arrival(Address::Server(server), client, now, 0);
-        self.look(world, now, server);
+        request.responded_at =
+            world.colocated_arrival_time(Address::Server(server), client, now, 0);
+        self.record_state(world, now, server);
     }
 
     fn gossip(&mut self, world: &World, now: Time, server: ServerId) {
         let others: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
         let others = others.iter().filter(|id| **id != server);
-        let skip = world.pick(server, now.0, others.clone().count() as u64) as usize;
-        let chosen = others
+        let skip = world.colocated_random(server, now.0, others.clone().count() as u64) as usize;
+        let peers = others
             .clone()
             .cycle()
             .skip(skip)
             .take(FAN_OUT.min(others.count()));
-        for &to in chosen {
+        for &to in peers {
             let replica = &mut self.servers[server.0 as usize - 1];
-            if let Some(delta) = self.app.help(&mut replica.state, server, to) {
-                replica.protocol.changed(server, delta);
+            if let Some(delta) = self.app.rebalance(&mut replica.state, server, to) {
+                replica.protocol.on_update(server, delta);
             }
             if let Some(message) = replica.protocol.gossip(&replica.state, to) {
                 self.send(world, now, (server, to), message);
             }
         }
-        self.plan(now.after_us(GOSSIP_US), server, Coming::Gossip);
+        self.schedule(
+            now.after_us(GOSSIP_INTERVAL_US),
+            server,
+            ReplicaEvent::Gossip,
+        );
     }
 
     /// Records the server's displayed value, and the time at which all replicas have caught up.
-    fn look(&mut self, world: &World, now: Time, server: ServerId) {
-        let Some(shown) = self.data(server).map(|data| self.app.shows(data)) else {
+    fn record_state(&mut self, world: &World, now: Time, server: ServerId) {
+        let Some(value) = self.data(server).map(|data| self.app.display_value(data)) else {
             return;
         };
-        if self.course.shown_at(server, now) != Some(&shown) {
-            self.course.shown.push((now, server, shown));
+        if self.history.value_at(server, now) != Some(&value) {
+            self.history.values.push((now, server, value));
         }
-        let Some(goal) = self
-            .goal
+        let Some(catch_up_target) = self
+            .catch_up_target
             .as_ref()
-            .filter(|_| self.course.agreed_at.is_none())
+            .filter(|_| self.history.caught_up_at.is_none())
         else {
             return;
         };
-        let mut running = running(world).filter_map(|id| self.data(id));
-        if running.all(|data| data.knows(goal)) {
-            self.course.agreed_at = Some(now);
+        let mut states = running_servers(world).filter_map(|id| self.data(id));
+        if states.all(|data| data.knows(catch_up_target)) {
+            self.history.caught_up_at = Some(now);
         }
     }
 }
 
 /// Returns the servers that are up, including paused ones.
-pub(super) fn running(world: &World) -> impl Iterator<Item = ServerId> {
+pub(super) fn running_servers(world: &World) -> impl Iterator<Item = ServerId> {
     let hosts = world.hosts().iter().filter(|host| host.is_up());
     hosts.map(raftworks_sim::Host::id)
 }

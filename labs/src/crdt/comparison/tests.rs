@@ -2,26 +2,26 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Fate, Run, Scenario, World};
+use raftworks_sim::{DeliveryOutcome, Run, Scenario, World};
 
 use super::*;
 
-fn run(app: App, scenario: Arc<Scenario>, seed: u64) -> Outcome {
+fn run(app: ExampleApp, scenario: Arc<Scenario>, seed: u64) -> CrdtComparison {
     let mut scenario = Arc::unwrap_or_clone(scenario);
     scenario.cluster.application = Some(app.name());
-    play(app, Run::new(Arc::new(scenario), seed))
+    compare(app, Run::new(Arc::new(scenario), seed))
 }
 
 const SEEDS: u64 = 20;
 
-fn outcomes(app: App) -> impl Iterator<Item = Outcome> {
+fn outcomes(app: ExampleApp) -> impl Iterator<Item = CrdtComparison> {
     let scenario = app.scenario().unwrap();
     (1..=SEEDS).map(move |seed| run(app, Arc::clone(&scenario), seed))
 }
 
 /// Partitions five servers for ten seconds while clients keep sending requests to all of them.
 #[test]
-fn a_minority_confirms_nothing_and_replicas_all() {
+fn raft_minority_blocks_while_crdts_stay_available() {
     let clients = [1, 2, 3, 4, 5]
         .map(|id| format!("client near {id} every 200ms..400ms outstanding 64\n"))
         .concat();
@@ -35,18 +35,18 @@ fn a_minority_confirms_nothing_and_replicas_all() {
         };
         assert_eq!(minority, [ServerId(1), ServerId(2)]);
         assert!(
-            raft.waiting > 50 && raft.accepted + raft.refused == 0,
+            raft.pending > 50 && raft.accepted + raft.rejected == 0,
             "{app:?}: {raft:?}"
         );
         assert!(majority.accepted > 20, "{app:?}: {majority:?}");
         assert!(
-            crdt.waiting + others.waiting == 0,
+            crdt.pending + others.pending == 0,
             "{app:?}: {crdt:?} {others:?}"
         );
-        if matches!(app, App::Cart | App::Likes) {
-            assert!(crdt.refused + others.refused == 0);
+        if matches!(app, ExampleApp::Cart | ExampleApp::Likes) {
+            assert!(crdt.rejected + others.rejected == 0);
         }
-        let [raft, crdt] = &outcome.verdicts;
+        let [raft, crdt] = &outcome.reports;
         assert_eq!((raft.is_linearizable, raft.converged), (Some(true), true));
         assert!(
             crdt.converged,
@@ -54,49 +54,55 @@ fn a_minority_confirms_nothing_and_replicas_all() {
         );
         assert_eq!(crdt.is_linearizable, Some(false), "{app:?}");
         assert!(
-            raft.rule_held && raft.conflicts.is_empty(),
+            raft.invariant_holds && raft.conflicts.is_empty(),
             "{app:?}: {raft:?}"
         );
     }
 }
 
 #[test]
-fn the_account_is_overdrawn_in_one_world_only() {
-    for outcome in outcomes(App::Bank) {
-        let [raft, crdt] = &outcome.verdicts;
-        assert_eq!((&raft.shows, raft.rule_held), (&Shown::Money(20), true));
-        assert_eq!((&crdt.shows, crdt.rule_held), (&Shown::Money(-60), false));
+fn account_is_overdrawn_only_with_crdts() {
+    for outcome in outcomes(ExampleApp::Bank) {
+        let [raft, crdt] = &outcome.reports;
+        assert_eq!(
+            (&raft.final_value, raft.invariant_holds),
+            (&DisplayValue::Money(20), true)
+        );
+        assert_eq!(
+            (&crdt.final_value, crdt.invariant_holds),
+            (&DisplayValue::Money(-60), false)
+        );
         assert_eq!(
             crdt.conflicts,
             [1],
             "the second one got money that was gone"
         );
-        let overdrawn = |course: &Course| {
-            let mut shown = course.shown.iter();
-            shown.any(|(_, _, shown)| *shown < Shown::Money(0))
+        let overdrawn = |history: &SystemHistory| {
+            let mut shown = history.values.iter();
+            shown.any(|(_, _, shown)| *shown < DisplayValue::Money(0))
         };
-        assert_eq!(outcome.courses.each_ref().map(overdrawn), [false, true]);
+        assert_eq!(outcome.histories.each_ref().map(overdrawn), [false, true]);
     }
 }
 
 /// Three of the applications keep their invariant without coordination, and three need consensus.
 #[test]
-fn each_world_is_right_for_some() {
+fn only_some_invariants_need_consensus() {
     for (app, needs_raft) in [
-        (App::Cart, false),
-        (App::Likes, false),
-        (App::Seats, false),
-        (App::Bank, true),
-        (App::Name, true),
-        (App::Configuration, true),
+        (ExampleApp::Cart, false),
+        (ExampleApp::Likes, false),
+        (ExampleApp::Seats, false),
+        (ExampleApp::Bank, true),
+        (ExampleApp::Name, true),
+        (ExampleApp::Configuration, true),
     ] {
         for outcome in outcomes(app) {
-            let [raft, crdt] = &outcome.verdicts;
-            assert!(raft.rule_held, "{app:?}: {raft:?}");
-            let calls = outcome::calls(&outcome.courses[0].requests);
+            let [raft, crdt] = &outcome.reports;
+            assert!(raft.invariant_holds, "{app:?}: {raft:?}");
+            let calls = outcome::to_calls(&outcome.histories[0].requests);
             assert_eq!(linearizability::is_linearizable(app, &calls), Some(true));
-            assert_eq!(crdt.rule_held, !needs_raft, "{app:?}: {crdt:?}");
-            assert!(raft.agreed_after_us.is_some() && crdt.agreed_after_us.is_some());
+            assert_eq!(crdt.invariant_holds, !needs_raft, "{app:?}: {crdt:?}");
+            assert!(raft.catch_up_us.is_some() && crdt.catch_up_us.is_some());
         }
     }
 }
@@ -108,30 +114,41 @@ fn no_seat_is_sold_twice() {
                 at 1s partition 1 2 | 3 4 5\nat 4s heal\n";
     let scenario = Arc::new(Scenario::parse(text).unwrap());
     for seed in 1..=SEEDS {
-        let outcome = run(App::Seats, Arc::clone(&scenario), seed);
-        let sold = outcome.courses.each_ref().map(|course| {
-            let answers = course.requests.iter().filter_map(|it| it.effect.as_ref());
-            answers.filter(|effect| effect.answer.done).count() as u64
+        let outcome = run(ExampleApp::Seats, Arc::clone(&scenario), seed);
+        let sold = outcome.histories.each_ref().map(|history| {
+            let executions = history
+                .requests
+                .iter()
+                .filter_map(|it| it.execution.as_ref());
+            executions.filter(|effect| effect.response.accepted).count() as u64
         });
         // The three servers without clients may each be left with one seat.
         assert!(sold[0] == 100 && (97..=100).contains(&sold[1]), "{sold:?}");
-        for (sold, verdicts) in sold.into_iter().zip(&outcome.verdicts) {
-            assert_eq!(verdicts.shows, Shown::Number(100 - sold));
-            assert!(verdicts.rule_held && verdicts.conflicts.is_empty());
+        for (sold, verdicts) in sold.into_iter().zip(&outcome.reports) {
+            assert_eq!(verdicts.final_value, DisplayValue::Number(100 - sold));
+            assert!(verdicts.invariant_holds && verdicts.conflicts.is_empty());
         }
     }
 }
 
 #[test]
-fn the_same_run_comes_out_again() {
-    let digest = |seed| run(App::Likes, App::Likes.scenario().unwrap(), seed).verdicts[1].digest;
+fn same_seed_gives_the_same_digest() {
+    let digest = |seed| {
+        run(
+            ExampleApp::Likes,
+            ExampleApp::Likes.scenario().unwrap(),
+            seed,
+        )
+        .reports[1]
+            .digest
+    };
     assert_eq!(digest(1), digest(1));
     assert_ne!(digest(1), digest(2));
 }
 
 /// The replicas converge despite crashes, pauses, partitions and message loss.
 #[test]
-fn replicas_converge_whatever_happens() {
+fn replicas_converge_despite_faults() {
     let text = "loss 30%\nuntil 8s\nclient near 1 every 100ms\nclient near 3 every 100ms\n\
                 at 1s crash 1\nat 2s partition 1 2 | 3 4 | 5\nat 3s restart 1\nat 3s crash 3\n\
                 at 4s pause 4\nat 5s heal\nat 6s restart 3\nat 6s resume 4\n";
@@ -139,37 +156,44 @@ fn replicas_converge_whatever_happens() {
     for (_, app) in APPS {
         for seed in 1..=SEEDS {
             let outcome = run(app, Arc::clone(&scenario), seed);
-            assert!(outcome.verdicts[1].converged, "{app:?}, seed {seed}");
-            assert_eq!(outcome.verdicts[0].is_linearizable, Some(true));
-            let told = outcome.courses[1]
+            assert!(outcome.reports[1].converged, "{app:?}, seed {seed}");
+            assert_eq!(outcome.reports[0].is_linearizable, Some(true));
+            let all_responded = outcome.histories[1]
                 .requests
                 .iter()
-                .all(|it| it.told_at.is_some());
-            assert!(told, "{app:?}, seed {seed}: everybody got an answer");
+                .all(|it| it.responded_at.is_some());
+            assert!(
+                all_responded,
+                "{app:?}, seed {seed}: everybody got an answer"
+            );
         }
     }
 }
 
 /// Healing the partition early prevents the overdraft, so both systems end with the same balance.
 #[test]
-fn what_a_reader_does_happens_in_both_worlds() {
-    let mut run = Run::new(App::Bank.scenario().unwrap(), 1);
+fn user_actions_apply_to_both_systems() {
+    let mut run = Run::new(ExampleApp::Bank.scenario().unwrap(), 1);
     run.seek_time(Time(2_500_000));
     run.act(Time(2_500_000), raftworks_sim::Action::Heal);
-    let outcome = play(
-        App::Bank,
+    let outcome = compare(
+        ExampleApp::Bank,
         Run::replay(run.scenario().clone(), 1, run.actions().to_vec()),
     );
-    assert!(outcome.verdicts.iter().all(|it| it.rule_held));
-    let shows = outcome.verdicts.map(|it| it.shows);
-    assert_eq!(shows, [Shown::Money(20), Shown::Money(20)]);
+    assert!(outcome.reports.iter().all(|it| it.invariant_holds));
+    let shows = outcome.reports.map(|it| it.final_value);
+    assert_eq!(shows, [DisplayValue::Money(20), DisplayValue::Money(20)]);
 }
 
 #[test]
-fn servers_that_stay_apart_are_not_equal() {
+fn permanent_partition_prevents_convergence() {
     let text = "until 4s\nclient near 4 every 100ms\nat 1s partition 1 2 | 3 4 5\n";
-    let outcome = run(App::Likes, Arc::new(Scenario::parse(text).unwrap()), 1);
-    assert_eq!(outcome.verdicts.map(|it| it.converged), [false, false]);
+    let outcome = run(
+        ExampleApp::Likes,
+        Arc::new(Scenario::parse(text).unwrap()),
+        1,
+    );
+    assert_eq!(outcome.reports.map(|it| it.converged), [false, false]);
 }
 
 fn parsed(text: &str) -> Arc<Scenario> {
@@ -177,7 +201,7 @@ fn parsed(text: &str) -> Arc<Scenario> {
 }
 
 #[test]
-fn both_worlds_meet_the_same_delays_and_losses() {
+fn both_systems_see_the_same_delays_and_losses() {
     let mut world = World::new(
         parsed("application likes\nlatency 1ms..40ms\nloss 30%\n"),
         1,
@@ -185,9 +209,10 @@ fn both_worlds_meet_the_same_delays_and_losses() {
     let mut lost = 0;
     for _ in 0..2_000 {
         world.step();
-        for flight in world.flights() {
-            let with_raft = (flight.fate == Fate::Arrives).then_some(flight.ends_at);
-            let without = world.arrival(flight.id.from, flight.id.to, flight.sent_at, 0);
+        for flight in world.in_flight_messages() {
+            let with_raft = (flight.outcome == DeliveryOutcome::Arrives).then_some(flight.ends_at);
+            let without =
+                world.colocated_arrival_time(flight.id.from, flight.id.to, flight.sent_at, 0);
             assert_eq!(with_raft, without);
             lost += usize::from(without.is_none());
         }
@@ -196,14 +221,17 @@ fn both_worlds_meet_the_same_delays_and_losses() {
 }
 
 #[test]
-fn every_way_of_telling_each_other_ends_with_equal_replicas() {
+fn every_sync_protocol_converges() {
     for (name, app) in APPS {
-        let text = format!("{}loss 20%\nat 3s crash 1\nat 4s restart 1\n", app.text());
+        let text = format!(
+            "{}loss 20%\nat 3s crash 1\nat 4s restart 1\n",
+            app.scenario_text()
+        );
         let run = Run::new(parsed(&text), 1);
-        assert_eq!(App::of(run.scenario()), Some(app));
-        let all = play_each_way(app, &run);
-        for (way, outcome) in &all {
-            assert!(outcome.verdicts[1].converged, "{name} by {way}");
+        assert_eq!(ExampleApp::from_scenario(run.scenario()), Some(app));
+        let all = compare_sync_protocols(app, &run);
+        for (protocol, outcome) in &all {
+            assert!(outcome.reports[1].converged, "{name} by {protocol}");
         }
         assert!(all[1].1.traffic.bytes < all[0].1.traffic.bytes, "{name}");
     }
@@ -211,31 +239,36 @@ fn every_way_of_telling_each_other_ends_with_equal_replicas() {
 }
 
 #[test]
-fn an_application_takes_the_cluster_as_it_is_now() {
+fn adapted_scenario_uses_the_current_cluster_settings() {
     let text = "servers 9\nmembers 2 3 4 5 6 7 8\nelection-timeout 1s..2s\nrule one-vote off\nat 1s set 2 -> 8 latency 90ms\n";
     let mut own = Run::new(parsed(text), 1);
     own.seek_time(Time(3_000_000));
-    let text = App::Bank.on(own.world()).unwrap().to_string();
+    let text = ExampleApp::Bank.adapt_to(own.world()).unwrap().to_string();
     for line in [
         "link 1 -> 7 latency 90ms",
         "at 14s partition 1 2 3 | 4 5 6 7",
     ] {
         assert!(text.contains(line) && !text.contains("rule"), "{text}");
     }
-    let shows = run(App::Bank, parsed(&text), 1).verdicts.map(|it| it.shows);
-    assert_eq!(shows, [Shown::Money(20), Shown::Money(-60)]);
-    assert_eq!(App::Bank.on(&World::new(parsed("servers 2"), 1)), None);
+    let shows = run(ExampleApp::Bank, parsed(&text), 1)
+        .reports
+        .map(|it| it.final_value);
+    assert_eq!(shows, [DisplayValue::Money(20), DisplayValue::Money(-60)]);
+    assert_eq!(
+        ExampleApp::Bank.adapt_to(&World::new(parsed("servers 2"), 1)),
+        None
+    );
 }
 
 #[test]
-fn what_is_put_in_wins_over_what_is_taken_out_elsewhere() {
+fn concurrent_add_undoes_a_cart_removal() {
     let text = "until 4s\nclient near 1 every 1100ms keys 1\nclient near 4 every 2500ms keys 1\nat 2s partition 1 2 | 3 4 5\nat 3500ms heal\n";
-    let [raft, crdt] = run(App::Cart, parsed(text), 1).verdicts;
+    let [raft, crdt] = run(ExampleApp::Cart, parsed(text), 1).reports;
     assert_eq!((raft.undone, crdt.undone), (vec![], vec![3]));
 }
 
 #[test]
-fn servers_without_commands_need_not_agree() {
+fn convergence_ignores_witnesses() {
     let text = "members 1 2 3 witnesses 3\nuntil 2s\nclient near 1 every 300ms\n";
-    assert!(run(App::Likes, parsed(text), 1).verdicts[0].converged);
+    assert!(run(ExampleApp::Likes, parsed(text), 1).reports[0].converged);
 }

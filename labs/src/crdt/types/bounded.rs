@@ -36,10 +36,10 @@ pub struct BoundedCounter {
 impl BoundedCounter {
     /// Increments the counter and `replica`'s share by `count`. Returns the delta.
     pub fn add(&mut self, replica: ServerId, count: u64) -> BoundedCounter {
-        self.give(replica, replica, count)
+        self.transfer(replica, replica, count)
     }
 
-    fn give(&mut self, from: ServerId, to: ServerId, count: u64) -> BoundedCounter {
+    fn transfer(&mut self, from: ServerId, to: ServerId, count: u64) -> BoundedCounter {
         let given = self.given.entry((from, to)).or_default();
         *given += count;
         BoundedCounter {
@@ -60,15 +60,15 @@ impl BoundedCounter {
     /// A replica never overestimates its own share: it sees its outgoing transfers immediately, and
     /// incoming ones only after the sender has made them.
     pub fn share(&self, replica: ServerId) -> u64 {
-        let (mut has, mut gone) = (0, self.taken.get(&replica).copied().unwrap_or(0));
+        let (mut received, mut spent) = (0, self.taken.get(&replica).copied().unwrap_or(0));
         for (&(from, to), count) in &self.given {
             if to == replica {
-                has += count;
+                received += count;
             } else if from == replica {
-                gone += count;
+                spent += count;
             }
         }
-        has.saturating_sub(gone)
+        received.saturating_sub(spent)
     }
 
     /// Decrements the counter by `count` and returns the delta, or `None` if `replica`'s share is
@@ -87,29 +87,29 @@ impl BoundedCounter {
 
     /// Transfers half of the difference between the two shares from `from` to `to`. Returns the
     /// delta, or `None` if there is nothing to transfer.
-    pub fn pass_on(&mut self, from: ServerId, to: ServerId) -> Option<BoundedCounter> {
-        let more = self.share(from).saturating_sub(self.share(to));
-        let count = Some(more / 2).filter(|count| *count > 0)?;
-        Some(self.give(from, to, count))
+    pub fn rebalance(&mut self, from: ServerId, to: ServerId) -> Option<BoundedCounter> {
+        let surplus = self.share(from).saturating_sub(self.share(to));
+        let count = Some(surplus / 2).filter(|count| *count > 0)?;
+        Some(self.transfer(from, to, count))
     }
 }
 
 impl Merge for BoundedCounter {
     fn parts(&self) -> Vec<BoundedCounter> {
-        let given = self.given.clone().into_iter().map(|one| BoundedCounter {
-            given: [one].into(),
+        let given = self.given.clone().into_iter().map(|entry| BoundedCounter {
+            given: [entry].into(),
             taken: BTreeMap::new(),
         });
-        let taken = self.taken.clone().into_iter().map(|one| BoundedCounter {
+        let taken = self.taken.clone().into_iter().map(|entry| BoundedCounter {
             given: BTreeMap::new(),
-            taken: [one].into(),
+            taken: [entry].into(),
         });
         given.chain(taken).collect()
     }
 
     fn merge(&mut self, other: &BoundedCounter) {
-        for (&way, &count) in &other.given {
-            let own = self.given.entry(way).or_default();
+        for (&pair, &count) in &other.given {
+            let own = self.given.entry(pair).or_default();
             *own = count.max(*own);
         }
         for (&replica, &count) in &other.taken {

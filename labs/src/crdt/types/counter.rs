@@ -15,9 +15,9 @@ pub struct GCounter(BTreeMap<ServerId, u64>);
 
 impl GCounter {
     /// Increments `replica`'s count by `amount` and returns the delta.
-    pub fn add(&mut self, replica: ServerId, more: u64) -> GCounter {
+    pub fn add(&mut self, replica: ServerId, amount: u64) -> GCounter {
         let own = self.0.entry(replica).or_default();
-        *own = own.saturating_add(more);
+        *own = own.saturating_add(amount);
         GCounter(BTreeMap::from([(replica, *own)]))
     }
 

@@ -13,7 +13,7 @@
 //! a.set(ServerId(1), "milk", ());
 //! let mut b = a.clone();
 //!
-//! // One replica removes the item while the other adds it again.
+//! // FaultGenerator replica removes the item while the other adds it again.
 //! a.remove("milk");
 //! b.set(ServerId(2), "milk", ());
 //! a.merge(&b);
@@ -33,12 +33,12 @@ type Dot = (ServerId, u64);
 /// The set of dots that a replica has seen: a version vector, plus any dots that arrived ahead of
 /// their predecessors.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
-struct Heard {
+struct CausalContext {
     up_to: BTreeMap<ServerId, u64>,
     more: BTreeSet<Dot>,
 }
 
-impl Heard {
+impl CausalContext {
     fn last(&self, replica: ServerId) -> u64 {
         self.up_to.get(&replica).copied().unwrap_or(0)
     }
@@ -48,13 +48,13 @@ impl Heard {
     }
 
     /// Returns whether this context contains every dot in `other`.
-    fn knows(&self, other: &Heard) -> bool {
+    fn includes(&self, other: &CausalContext) -> bool {
         let mut up_to = other.up_to.iter();
         up_to.all(|(replica, count)| *count <= self.last(*replica))
             && other.more.iter().all(|dot| self.contains(dot))
     }
 
-    fn merge(&mut self, other: &Heard) {
+    fn merge(&mut self, other: &CausalContext) {
         self.more.extend(&other.more);
         let replicas = other.up_to.keys();
         let replicas: BTreeSet<ServerId> = replicas
@@ -81,28 +81,28 @@ impl Heard {
 /// If a key is written and removed concurrently, the write wins. Concurrent writes to the same key
 /// are all kept.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
-pub struct Keyed<K, V> {
+pub struct AddWinsMap<K, V> {
     held: BTreeMap<K, BTreeMap<Dot, V>>,
     /// Reverse index from dot to key, which makes merging a small delta cheap.
     #[serde(skip)]
     keys: BTreeMap<Dot, K>,
-    heard: Heard,
+    heard: CausalContext,
 }
 
 /// A set in which an add wins over a concurrent remove.
-pub type AddWinsSet<T> = Keyed<T, ()>;
+pub type AddWinsSet<T> = AddWinsMap<T, ()>;
 
-impl<K, V> Default for Keyed<K, V> {
+impl<K, V> Default for AddWinsMap<K, V> {
     fn default() -> Self {
-        Keyed {
+        AddWinsMap {
             held: BTreeMap::new(),
             keys: BTreeMap::new(),
-            heard: Heard::default(),
+            heard: CausalContext::default(),
         }
     }
 }
 
-impl<K: Ord + Clone, V: Clone + PartialEq> Keyed<K, V> {
+impl<K: Ord + Clone, V: Clone + PartialEq> AddWinsMap<K, V> {
     /// Sets `key` to `value`, replacing all values that this replica has seen. Returns the delta.
     pub fn set(&mut self, replica: ServerId, key: K, value: V) -> Self {
         let dot = (replica, self.heard.last(replica) + 1);
@@ -142,29 +142,29 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Keyed<K, V> {
     /// Returns the dots stored here that `other` has seen and removed.
     fn removed_in(&self, other: &Self) -> Vec<Dot> {
         if other.heard.up_to.is_empty() {
-            let heard = other.heard.more.iter();
+            let seen = other.heard.more.iter();
             let removed =
-                heard.filter(|dot| self.keys.contains_key(dot) && !other.keys.contains_key(dot));
+                seen.filter(|dot| self.keys.contains_key(dot) && !other.keys.contains_key(dot));
             return removed.copied().collect();
         }
         // Both maps are sorted, so a merge join is faster than one lookup per dot.
         let mut theirs = other.keys.keys().peekable();
-        let is_gone = |dot: &&Dot| {
+        let is_removed = |dot: &&Dot| {
             while theirs.next_if(|their| their < dot).is_some() {}
             theirs.peek() != Some(dot) && other.heard.contains(dot)
         };
-        self.keys.keys().filter(is_gone).copied().collect()
+        self.keys.keys().filter(is_removed).copied().collect()
     }
 
     /// Returns the number of dots and version vector entries that are stored.
     #[cfg(test)]
-    pub(super) fn room(&self) -> usize {
+    pub(super) fn metadata_len(&self) -> usize {
         let held = self.held.values().map(BTreeMap::len);
         self.heard.up_to.len() + self.heard.more.len() + held.sum::<usize>()
     }
 }
 
-impl<K: Ord + Clone, V: Clone + PartialEq> Merge for Keyed<K, V> {
+impl<K: Ord + Clone, V: Clone + PartialEq> Merge for AddWinsMap<K, V> {
     fn merge(&mut self, other: &Self) {
         for dot in self.removed_in(other) {
             let Some(key) = self.keys.remove(&dot) else {
@@ -210,6 +210,6 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Merge for Keyed<K, V> {
     }
 
     fn knows(&self, other: &Self) -> bool {
-        self.heard.knows(&other.heard) && self.removed_in(other).is_empty()
+        self.heard.includes(&other.heard) && self.removed_in(other).is_empty()
     }
 }

@@ -31,7 +31,7 @@ pub mod sync;
 
 pub use bounded::BoundedCounter;
 pub use counter::{GCounter, PnCounter};
-pub use dots::{AddWinsSet, Keyed};
+pub use dots::{AddWinsMap, AddWinsSet};
 pub use register::LwwRegister;
 
 /// A state-based CRDT. Merging is commutative, associative and idempotent.

@@ -24,9 +24,9 @@ impl<V: Clone + PartialEq> LwwRegister<V> {
     /// The timestamp is `now`, raised if necessary so that it is later than the current value's.
     /// Ties are broken by replica ID, so all replicas pick the same winner.
     pub fn write(&mut self, replica: ServerId, now: Time, value: V) -> Self {
-        let known = self.written.as_ref();
-        let after = known.map_or(0, |((us, _), _)| us + 1);
-        self.written = Some(((now.0.max(after), replica), value));
+        let current = self.written.as_ref();
+        let min_timestamp_us = current.map_or(0, |((us, _), _)| us + 1);
+        self.written = Some(((now.0.max(min_timestamp_us), replica), value));
         self.clone()
     }
 

@@ -7,21 +7,21 @@ mod deltas;
 mod merkle;
 mod operations;
 
-pub use deltas::{Deltas, States};
-pub use merkle::Merkle;
-pub use operations::Operations;
+pub use deltas::{DeltaSync, FullStateSync};
+pub use merkle::MerkleSync;
+pub use operations::OperationSync;
 
 use raftworks_sim::ServerId;
 
 use super::Merge;
 
 /// One replica's side of a protocol that synchronizes a CRDT of type `S`.
-pub trait Protocol<S>: Default {
+pub trait SyncProtocol<S>: Default {
     /// The message type that replicas exchange.
     type Message;
 
     /// Records an update to the local state that came from `replica`.
-    fn changed(&mut self, replica: ServerId, delta: S);
+    fn on_update(&mut self, replica: ServerId, delta: S);
 
     /// Returns the message that starts an exchange with peer `to`, or `None` if there is nothing to
     /// send.
@@ -40,14 +40,14 @@ pub trait Protocol<S>: Default {
 
     /// Returns the number of received updates that are buffered until their causal dependencies
     /// arrive.
-    fn waiting(&self) -> usize {
+    fn buffered(&self) -> usize {
         0
     }
 }
 
 /// Merges all `parts` into one value. Returns `None` if there are none.
 fn join<'a, S: Merge + Default + 'a>(parts: impl Iterator<Item = &'a S>) -> Option<S> {
-    let mut all: Option<S> = None;
-    parts.for_each(|part| all.get_or_insert_default().merge(part));
-    all
+    let mut joined: Option<S> = None;
+    parts.for_each(|part| joined.get_or_insert_default().merge(part));
+    joined
 }

@@ -5,52 +5,57 @@ use std::fmt::Debug;
 use proptest::prelude::*;
 use raftworks_sim::{ServerId, Time};
 
-use super::sync::{Deltas, Merkle, Operations, Protocol};
+use super::sync::{DeltaSync, MerkleSync, OperationSync, SyncProtocol};
 use super::*;
 
 /// One step of a test with three replicas: a local update, or a merge from another replica.
 #[derive(Clone, Copy, Debug)]
-enum Move {
-    Change(usize, u8),
-    Hear(usize, usize),
+enum TestStep {
+    Update(usize, u8),
+    MergeFrom(usize, usize),
 }
 
-fn moves() -> impl Strategy<Value = Vec<Move>> {
+fn moves() -> impl Strategy<Value = Vec<TestStep>> {
     let one = prop_oneof![
-        (0..3_usize, any::<u8>()).prop_map(|(replica, what)| Move::Change(replica, what)),
-        (0..3_usize, 0..3_usize).prop_map(|(replica, other)| Move::Hear(replica, other)),
+        (0..3_usize, any::<u8>()).prop_map(|(replica, input)| TestStep::Update(replica, input)),
+        (0..3_usize, 0..3_usize).prop_map(|(replica, other)| TestStep::MergeFrom(replica, other)),
     ];
     prop::collection::vec(one, 0..40)
 }
 
 /// Runs the steps once with full-state merges and once with deltas, and asserts that the results
 /// are equal and obey the merge laws.
-fn hold<S: Merge + Default + Debug>(moves: &[Move], change: impl Fn(&mut S, ServerId, u8) -> S) {
+fn check_crdt<S: Merge + Default + Debug>(
+    moves: &[TestStep],
+    change: impl Fn(&mut S, ServerId, u8) -> S,
+) {
     let mut states: [S; 3] = Default::default();
-    let mut replicas: [(S, Deltas<S>); 3] = Default::default();
+    let mut replicas: [(S, DeltaSync<S>); 3] = Default::default();
     for &next in moves {
         match next {
-            Move::Change(who, what) => {
-                let before = states[who].clone();
-                let delta = change(&mut states[who], id(who), what);
-                assert!(states[who].knows(&before), "a change only adds");
+            TestStep::Update(replica_index, input) => {
+                let before = states[replica_index].clone();
+                let delta = change(&mut states[replica_index], id(replica_index), input);
+                assert!(states[replica_index].knows(&before), "a change only adds");
                 let mut same = before;
                 same.merge(&delta);
-                assert_eq!(same, states[who], "the delta is the change");
-                let delta = change(&mut replicas[who].0, id(who), what);
-                replicas[who].1.changed(id(who), delta);
+                assert_eq!(same, states[replica_index], "the delta is the change");
+                let delta = change(&mut replicas[replica_index].0, id(replica_index), input);
+                replicas[replica_index]
+                    .1
+                    .on_update(id(replica_index), delta);
             }
-            Move::Hear(who, from) => {
+            TestStep::MergeFrom(replica_index, from) => {
                 let other = states[from].clone();
-                states[who].merge(&other);
-                talk(&mut replicas, from, who);
+                states[replica_index].merge(&other);
+                exchange(&mut replicas, from, replica_index);
             }
         }
         for (state, replica) in states.iter().zip(&replicas) {
             assert_eq!(*state, replica.0, "deltas bring about the same");
         }
     }
-    laws(&states);
+    assert_merge_laws(&states);
     for state in &states {
         let mut again = S::default();
         state.parts().iter().for_each(|part| again.merge(part));
@@ -63,7 +68,11 @@ fn id(replica: usize) -> ServerId {
 }
 
 /// Runs one gossip exchange to completion and returns the number of messages sent.
-fn talk<S, P: Protocol<S>>(replicas: &mut [(S, P)], mut from: usize, mut to: usize) -> usize {
+fn exchange<S, P: SyncProtocol<S>>(
+    replicas: &mut [(S, P)],
+    mut from: usize,
+    mut to: usize,
+) -> usize {
     let (state, protocol) = &replicas[from];
     let (mut next, mut count) = (protocol.gossip(state, id(to)), 0);
     while let Some(message) = next {
@@ -74,12 +83,12 @@ fn talk<S, P: Protocol<S>>(replicas: &mut [(S, P)], mut from: usize, mut to: usi
     count
 }
 
-fn count_one<P: Protocol<GCounter>>(replicas: &mut [(GCounter, P)], who: usize) {
-    let (state, protocol) = &mut replicas[who];
-    protocol.changed(id(who), state.add(id(who), 1));
+fn increment<P: SyncProtocol<GCounter>>(replicas: &mut [(GCounter, P)], replica: usize) {
+    let (state, protocol) = &mut replicas[replica];
+    protocol.on_update(id(replica), state.add(id(replica), 1));
 }
 
-fn laws<S: Merge + Debug>([a, b, c]: &[S; 3]) {
+fn assert_merge_laws<S: Merge + Debug>([a, b, c]: &[S; 3]) {
     let join = |one: &S, other: &S| {
         let mut both = one.clone();
         both.merge(other);
@@ -93,20 +102,20 @@ fn laws<S: Merge + Debug>([a, b, c]: &[S; 3]) {
 
 proptest! {
     #[test]
-    fn counters(moves in moves()) {
-        hold(&moves, |it: &mut GCounter, who, what| it.add(who, what.into()));
-        hold(&moves, |it: &mut PnCounter, who, what| it.add(who, i64::from(what) - 100));
+    fn counters_obey_the_merge_laws(moves in moves()) {
+        check_crdt(&moves, |it: &mut GCounter, who, what| it.add(who, what.into()));
+        check_crdt(&moves, |it: &mut PnCounter, who, what| it.add(who, i64::from(what) - 100));
     }
 
     #[test]
-    fn a_number_with_a_bound(moves in moves()) {
-        hold(&moves, |it: &mut BoundedCounter, who, what| {
+    fn bounded_counter_obeys_the_merge_laws(moves in moves()) {
+        check_crdt(&moves, |it: &mut BoundedCounter, who, what| {
             let count = what.into();
             let next = ServerId(who.0 % 3 + 1);
             let changed = match what % 3 {
                 0 => Some(it.add(who, count)),
                 1 => it.take(who, count),
-                _ => it.pass_on(who, next),
+                _ => it.rebalance(who, next),
             };
             let all = (1..=3).map(|id| it.share(ServerId(id))).sum::<u64>();
             assert!(it.share(who) <= it.value() && it.value() <= all, "{it:?}");
@@ -115,22 +124,22 @@ proptest! {
     }
 
     #[test]
-    fn registers(moves in moves()) {
-        hold(&moves, |it: &mut LwwRegister<u8>, who, what| it.write(who, Time(what.into()), what));
+    fn lww_register_obeys_the_merge_laws(moves in moves()) {
+        check_crdt(&moves, |it: &mut LwwRegister<u8>, who, what| it.write(who, Time(what.into()), what));
     }
 
     #[test]
-    fn sets_and_maps(moves in moves()) {
-        hold(&moves, |it: &mut AddWinsSet<u8>, who, what| match what % 2 {
+    fn sets_and_maps_obey_the_merge_laws(moves in moves()) {
+        check_crdt(&moves, |it: &mut AddWinsSet<u8>, who, what| match what % 2 {
             0 => it.set(who, what % 8, ()),
             _ => it.remove(what % 8 - 1),
         });
-        hold(&moves, |it: &mut Keyed<u8, u8>, who, what| it.set(who, what % 4, what));
+        check_crdt(&moves, |it: &mut AddWinsMap<u8, u8>, who, what| it.set(who, what % 4, what));
     }
 }
 
 #[test]
-fn adding_wins_over_removing_and_leaves_no_trace() {
+fn add_wins_and_removal_leaves_no_tombstones() {
     let [a, b] = [ServerId(1), ServerId(2)];
     let mut one = AddWinsSet::default();
     one.set(a, "milk", ());
@@ -144,43 +153,43 @@ fn adding_wins_over_removing_and_leaves_no_trace() {
         one.set(a, "milk", ());
     }
     one.remove("milk");
-    assert_eq!((one.keys().count(), one.room()), (0, 2));
+    assert_eq!((one.keys().count(), one.metadata_len()), (0, 2));
 }
 
 #[test]
-fn whoever_was_away_for_long_gets_the_whole_value() {
-    let mut both: [(GCounter, Deltas<GCounter>); 2] = Default::default();
-    (0..2_000).for_each(|_| count_one(&mut both, 0));
-    talk(&mut both, 0, 1);
+fn lagging_peer_receives_the_full_state() {
+    let mut both: [(GCounter, DeltaSync<GCounter>); 2] = Default::default();
+    (0..2_000).for_each(|_| increment(&mut both, 0));
+    exchange(&mut both, 0, 1);
     assert_eq!(both[1].0.value(), 2_000);
-    assert_eq!(talk(&mut both, 0, 1), 0, "it was acknowledged");
-    assert_eq!(talk(&mut both, 1, 0), 0, "nothing is sent back");
+    assert_eq!(exchange(&mut both, 0, 1), 0, "it was acknowledged");
+    assert_eq!(exchange(&mut both, 1, 0), 0, "nothing is sent back");
     both[0].1.restart();
-    assert_eq!(talk(&mut both, 0, 1), 2, "it forgot what they have");
+    assert_eq!(exchange(&mut both, 0, 1), 2, "it forgot what they have");
 }
 
 #[test]
-fn an_operation_waits_for_what_its_author_had_seen() {
-    let mut all: [(GCounter, Operations<GCounter>); 3] = Default::default();
-    count_one(&mut all, 0);
-    talk(&mut all, 0, 1);
-    count_one(&mut all, 1);
-    talk(&mut all, 1, 2);
-    assert_eq!((all[2].0.value(), all[2].1.waiting()), (0, 1));
-    talk(&mut all, 0, 2);
-    assert_eq!((all[2].0.value(), all[2].1.waiting()), (2, 0));
+fn operation_waits_for_its_causal_dependencies() {
+    let mut all: [(GCounter, OperationSync<GCounter>); 3] = Default::default();
+    increment(&mut all, 0);
+    exchange(&mut all, 0, 1);
+    increment(&mut all, 1);
+    exchange(&mut all, 1, 2);
+    assert_eq!((all[2].0.value(), all[2].1.buffered()), (0, 1));
+    exchange(&mut all, 0, 2);
+    assert_eq!((all[2].0.value(), all[2].1.buffered()), (2, 0));
 }
 
 #[test]
-fn hashes_find_two_differences_among_a_thousand_in_few_messages() {
+fn merkle_sync_reconciles_large_sets_in_few_messages() {
     let mut set = AddWinsSet::default();
     for key in 0..1_000 {
         set.set(id(0), key, ());
     }
-    let mut both = [(set.clone(), Merkle), (set, Merkle)];
-    assert_eq!(talk(&mut both, 0, 1), 1);
+    let mut both = [(set.clone(), MerkleSync), (set, MerkleSync)];
+    assert_eq!(exchange(&mut both, 0, 1), 1);
     both[0].0.remove(7);
     both[1].0.set(id(1), 1_000, ());
-    assert!(talk(&mut both, 0, 1) <= 9);
+    assert!(exchange(&mut both, 0, 1) <= 9);
     assert_eq!((&both[0].0, both[0].0.keys().count()), (&both[1].0, 1_000));
 }

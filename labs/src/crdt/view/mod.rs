@@ -10,8 +10,8 @@ mod verdicts;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub use crate::crdt::comparison::{App, Outcome};
-use crate::crdt::comparison::{Counts, Cut, Shown, play};
+pub use crate::crdt::comparison::{CrdtComparison, ExampleApp};
+use crate::crdt::comparison::{DisplayValue, PartitionPeriod, RequestCounts, compare};
 use raftworks_sim::{ClientId, Run, ServerId, Time};
 
 pub use picture::draw;
@@ -24,191 +24,212 @@ use raftworks_view::pace::APPLICATION_PLAYBACK_S;
 use raftworks_view::words::situations::{capital, number};
 
 /// The applications in display order, starting with one that needs Raft and one that does not.
-pub const ORDER: [App; 6] = [
-    App::Bank,
-    App::Likes,
-    App::Name,
-    App::Seats,
-    App::Cart,
-    App::Configuration,
+pub const APP_ORDER: [ExampleApp; 6] = [
+    ExampleApp::Bank,
+    ExampleApp::Likes,
+    ExampleApp::Name,
+    ExampleApp::Seats,
+    ExampleApp::Cart,
+    ExampleApp::Configuration,
 ];
 
 /// Everything that the CRDT lab displays at one point in time.
 #[derive(Clone, PartialEq, Debug)]
-pub struct WorldsView {
+pub struct ComparisonView {
     /// Short description of the application.
     pub app: &'static str,
     /// The caption's headline, which summarizes the run so far.
     pub headline: &'static str,
     /// The rest of the caption: an explanation, or what happens next.
-    pub more: String,
+    pub explanation: String,
     /// The current state: the responses on each side of the partition, and the value that the
     /// servers agree on.
-    pub rows: Vec<Row>,
+    pub rows: Vec<ComparisonRow>,
     /// The final consistency and latency results.
-    pub verdicts: Vec<Row>,
+    pub results: Vec<ComparisonRow>,
     /// Descriptions of the conflicts that the CRDT run ends with.
     pub conflicts: Vec<String>,
     /// The data for drawing each system.
-    pub worlds: [WorldView; 2],
+    pub systems: [SystemView; 2],
     /// Whether the network is currently partitioned.
-    pub is_cut: bool,
+    pub is_partitioned: bool,
     /// Whether every side of the partition has had a request accepted by the CRDTs, so that nothing
     /// new happens until it heals.
-    pub is_told: bool,
+    pub awaits_healing: bool,
     /// Whether the demonstration has finished.
     pub is_over: bool,
     /// The application to suggest next, and the label of its button.
-    pub next: (App, &'static str),
+    pub next: (ExampleApp, &'static str),
 }
 
 /// A table row that compares the two systems.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Row {
+pub struct ComparisonRow {
     /// The row's label.
     pub name: String,
     /// The values for Raft and for CRDTs.
-    pub cells: [Fact; 2],
+    pub cells: [ComparisonCell; 2],
 }
 
 /// A displayed value that can be flagged as a violation.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Fact {
+pub struct ComparisonCell {
     /// The localized text.
     pub text: String,
     /// Whether the value violates the application's invariant.
-    pub is_bad: bool,
+    pub is_violation: bool,
 }
 
 /// The state of one system at one point in time.
 #[derive(Clone, PartialEq, Debug)]
-pub struct WorldView {
+pub struct SystemView {
     /// The localized name of the system.
     pub name: &'static str,
     /// Each server's value, grouped by side of the partition.
-    pub sides: Vec<Vec<Fact>>,
+    pub sides: Vec<Vec<ComparisonCell>>,
     /// A summary of the responses on each side of the partition.
-    pub told: Vec<Fact>,
+    pub responses: Vec<ComparisonCell>,
 }
 
 /// The phase of the demonstration, which selects the caption.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Stage {
+enum DemoStage {
     Before,
-    Cut,
+    Partitioned,
     /// Both sides of the partition have sent requests, which is where the systems diverge.
-    Asked,
-    Mended,
+    Diverged,
+    Healed,
     After,
 }
 
 /// Limits on the size of a run, because the UI is blocked while the comparison is computed.
-const MOST_EVENTS: u64 = 100_000;
-const MOST_REQUESTS: usize = 500;
+const MAX_EVENTS: u64 = 100_000;
+const MAX_REQUESTS: usize = 500;
 
 /// Replays `run` on both systems. Returns `None` if its scenario has no application or it is too
 /// large to compute without freezing the UI.
-pub fn outcome(run: &Run) -> Option<Outcome> {
-    let (app, until) = (App::of(run.scenario())?, run.scenario().until);
-    let again = Run::replay(
+pub fn comparison(run: &Run) -> Option<CrdtComparison> {
+    let (app, until) = (
+        ExampleApp::from_scenario(run.scenario())?,
+        run.scenario().until,
+    );
+    let replay = Run::replay(
         Arc::clone(run.scenario()),
         run.seed(),
         run.actions().to_vec(),
     );
-    let mut trial = again.fork();
-    while trial.next_event_by(until).is_some() {
-        if trial.moment() > MOST_EVENTS {
+    let mut dry_run = replay.fork();
+    while dry_run.next_event_by(until).is_some() {
+        if dry_run.moment() > MAX_EVENTS {
             return None;
         }
     }
-    (trial.world().history().records().count() <= MOST_REQUESTS).then(|| play(app, again))
+    (dry_run.world().history().records().count() <= MAX_REQUESTS).then(|| compare(app, replay))
 }
 
 /// Builds the view of `comparison` at time `now`.
-pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
-    let place = place_of(outcome.app);
-    let (app, next) = (&words::app_words(outcome.app), (place + 1) % ORDER.len());
-    let stage = stage(outcome, now);
-    let (headline, more) = sentence(outcome, stage);
-    let (counts, is_cut_now) = (outcome.counts_by(now), is_cut(outcome.cut.as_ref(), now));
-    let told = |side: usize, world: usize| {
-        let counts = counts.get(side).map(|(_, counts)| counts[world]);
-        Fact {
-            text: told(app, counts.unwrap_or_default(), is_cut_now),
-            is_bad: has_conflict(outcome, world, now, side_of(outcome.cut.as_ref(), side)),
+pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
+    let index = app_index(comparison.app);
+    let (app, next) = (
+        &words::app_words(comparison.app),
+        (index + 1) % APP_ORDER.len(),
+    );
+    let stage = stage(comparison, now);
+    let (headline, explanation) = caption(comparison, stage);
+    let (counts, is_partitioned) = (
+        comparison.counts_at(now),
+        is_partitioned_at(comparison.partition.as_ref(), now),
+    );
+    let response_cell = |side: usize, system: usize| {
+        let counts = counts.get(side).map(|(_, counts)| counts[system]);
+        ComparisonCell {
+            text: summarize_responses(app, counts.unwrap_or_default(), is_partitioned),
+            is_violation: has_conflict(
+                comparison,
+                system,
+                now,
+                side_of(comparison.partition.as_ref(), side),
+            ),
         }
     };
-    let sides = outcome.cut.iter().flat_map(|cut| &cut.sides).enumerate();
-    let row = |(side, servers): (usize, &Vec<ServerId>)| Row {
+    let sides = comparison
+        .partition
+        .iter()
+        .flat_map(|partition| &partition.sides)
+        .enumerate();
+    let row = |(side, servers): (usize, &Vec<ServerId>)| ComparisonRow {
         name: capital(&match servers.len() {
             1 => t!("crdt-side-of-one").to_owned(),
             count => t!("crdt-side", count = number(count)),
         }),
-        cells: [told(side, 0), told(side, 1)],
+        cells: [response_cell(side, 0), response_cell(side, 1)],
     };
-    let mut rows: Vec<Row> = sides.map(row).collect();
-    let agreed = [0, 1].map(|world| agreed(outcome, world, now));
+    let mut rows: Vec<ComparisonRow> = sides.map(row).collect();
+    let agreed = [0, 1].map(|system| agreed_value(comparison, system, now));
     let do_all_agree = agreed.iter().all(Option::is_some);
-    let not_yet = Fact {
+    let not_yet = ComparisonCell {
         text: t!("crdt-not-yet").to_owned(),
-        is_bad: false,
+        is_violation: false,
     };
-    rows.push(Row {
+    rows.push(ComparisonRow {
         name: t!("crdt-agree-on").to_owned(),
-        cells: agreed.map(|fact| fact.unwrap_or_else(|| not_yet.clone())),
+        cells: agreed.map(|cell| cell.unwrap_or_else(|| not_yet.clone())),
     });
-    WorldsView {
+    ComparisonView {
         app: app.is,
         headline,
-        more,
+        explanation,
         rows,
-        verdicts: verdicts::rows(outcome),
-        conflicts: conflicts(outcome),
-        worlds: [(0, t!("crdt-with-raft")), (1, t!("crdt-without"))].map(|(world, name)| {
-            WorldView {
+        results: verdicts::rows(comparison),
+        conflicts: conflicts(comparison),
+        systems: [(0, t!("crdt-with-raft")), (1, t!("crdt-without"))].map(|(system, name)| {
+            SystemView {
                 name,
-                sides: sides_of(outcome)
+                sides: sides_of(comparison)
                     .iter()
-                    .map(|side| servers(outcome, world, now, side))
+                    .map(|side| servers(comparison, system, now, side))
                     .collect(),
-                told: (0..counts.len()).map(|side| told(side, world)).collect(),
+                responses: (0..counts.len())
+                    .map(|side| response_cell(side, system))
+                    .collect(),
             }
         }),
-        is_cut: is_cut_now,
-        is_told: stage == Stage::Asked,
+        is_partitioned,
+        awaits_healing: stage == DemoStage::Diverged,
         // While clients keep sending requests, some server always lags. Wait until all agree,
         // unless they never converge.
-        is_over: stage == Stage::After
-            && now >= end(outcome)
-            && (do_all_agree || !have_converged(outcome)),
+        is_over: stage == DemoStage::After
+            && now >= playback_end(comparison)
+            && (do_all_agree || !have_converged(comparison)),
         next: if headline == t!("crdt-in-time") {
-            (outcome.app, t!("crdt-again"))
+            (comparison.app, t!("crdt-again"))
         } else {
-            (ORDER[next], words::app_words(ORDER[next]).go)
+            (APP_ORDER[next], words::app_words(APP_ORDER[next]).go)
         },
     }
 }
 
 /// Returns the headline and explanation for `stage`. Application-specific captions are used only if
 /// the run matches what they describe.
-fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
-    let (app, without) = (words::app_words(outcome.app), &outcome.verdicts[1]);
-    let askers: Vec<u32> = outcome.courses[1]
+fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, String) {
+    let (app, crdt) = (words::app_words(comparison.app), &comparison.reports[1]);
+    let clients: Vec<u32> = comparison.histories[1]
         .requests
         .iter()
-        .map(|it| it.wish.client.0)
+        .map(|it| it.input.client.0)
         .collect();
-    let sides = sides_of(outcome);
-    let are_rivals = app.gets.is_some() && askers.starts_with(&[1, 2]);
-    let is_usual = sides.len() == 2 && (are_rivals || app.gets.is_none() && !askers.is_empty());
-    let shows_it = is_usual
-        && if are_rivals {
-            askers.len() == 2 && !without.rule_held
+    let sides = sides_of(comparison);
+    let clients_compete = app.gets.is_some() && clients.starts_with(&[1, 2]);
+    let is_standard_setup =
+        sides.len() == 2 && (clients_compete || app.gets.is_none() && !clients.is_empty());
+    let matches_lesson = is_standard_setup
+        && if clients_compete {
+            clients.len() == 2 && !crdt.invariant_holds
         } else {
-            without.rule_held
+            crdt.invariant_holds
         };
-    let (headline, more) = match stage {
-        Stage::Before if is_usual => {
+    let (headline, explanation) = match stage {
+        DemoStage::Before if is_standard_setup => {
             return (
                 app.before,
                 t!(
@@ -218,41 +239,52 @@ fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
                 ),
             );
         }
-        Stage::Before => (t!("crdt-same-requests"), t!("crdt-the-difference")),
-        Stage::Asked if shows_it => (app.during, t!("crdt-the-difference")),
-        Stage::Cut | Stage::Asked => (t!("crdt-is-cut"), t!("crdt-the-difference")),
-        Stage::Mended => (t!("crdt-is-mended"), t!("crdt-the-difference")),
-        Stage::After if !without.converged && without.conflicts.is_empty() => {
+        DemoStage::Before => (t!("crdt-same-requests"), t!("crdt-the-difference")),
+        DemoStage::Diverged if matches_lesson => (app.during, t!("crdt-the-difference")),
+        DemoStage::Partitioned | DemoStage::Diverged => {
+            (t!("crdt-is-cut"), t!("crdt-the-difference"))
+        }
+        DemoStage::Healed => (t!("crdt-is-mended"), t!("crdt-the-difference")),
+        DemoStage::After if !crdt.converged && crdt.conflicts.is_empty() => {
             (t!("crdt-not-equal"), t!("crdt-the-difference"))
         }
-        Stage::After if shows_it && without.converged => (app.after, app.lesson),
-        Stage::After if !without.rule_held => {
-            let first = conflicts(outcome).into_iter().next();
+        DemoStage::After if matches_lesson && crdt.converged => (app.after, app.lesson),
+        DemoStage::After if !crdt.invariant_holds => {
+            let first = conflicts(comparison).into_iter().next();
             return (t!("crdt-rule-broken"), first.unwrap_or_default());
         }
-        Stage::After if is_usual => (t!("crdt-in-time"), t!("crdt-nothing-lost")),
-        Stage::After => (t!("crdt-rule-held"), t!("crdt-nothing-lost")),
+        DemoStage::After if is_standard_setup => (t!("crdt-in-time"), t!("crdt-nothing-lost")),
+        DemoStage::After => (t!("crdt-rule-held"), t!("crdt-nothing-lost")),
     };
-    (headline, more.to_owned())
+    (headline, explanation.to_owned())
 }
 
 /// Returns each caption's start time in microseconds, and the time needed to read its new text in
 /// milliseconds.
-pub fn cues(outcome: &Outcome) -> Vec<(u64, f64)> {
-    let cut = outcome.cut.iter().flat_map(|cut| {
-        let read = cut.from.after_us(passed_us(outcome.until, CUT_S));
-        [Some(cut.from), Some(read), cut.until]
+pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
+    let partition = comparison.partition.iter().flat_map(|partition| {
+        let read = partition
+            .from
+            .after_us(simulated_us(comparison.until, PARTITION_CAPTION_S));
+        [Some(partition.from), Some(read), partition.until]
     });
-    let answers = outcome.courses[1].requests.iter().map(|it| it.told_at);
-    let mut times: BTreeSet<Time> = cut.chain(answers).flatten().collect();
-    times.extend([Time(0), decided_at(outcome)]);
+    let response_times = comparison.histories[1]
+        .requests
+        .iter()
+        .map(|it| it.responded_at);
+    let mut times: BTreeSet<Time> = partition.chain(response_times).flatten().collect();
+    times.extend([Time(0), decided_at(comparison)]);
     let (mut cues, mut before) = (Vec::new(), ("", String::new()));
     for time in times {
-        let said = sentence(outcome, stage(outcome, time));
-        if said != before {
-            let more = if said.1 == before.1 { "" } else { &said.1 };
-            cues.push((time.0, reading_ms(&[said.0, more].join(" "))));
-            before = said;
+        let current = caption(comparison, stage(comparison, time));
+        if current != before {
+            let more = if current.1 == before.1 {
+                ""
+            } else {
+                &current.1
+            };
+            cues.push((time.0, reading_ms(&[current.0, more].join(" "))));
+            before = current;
         }
     }
     cues
@@ -260,160 +292,184 @@ pub fn cues(outcome: &Outcome) -> Vec<(u64, f64)> {
 
 /// Returns the servers on each side of the partition, or one group of all servers if there is no
 /// partition.
-fn sides_of(outcome: &Outcome) -> Vec<Vec<ServerId>> {
-    let last = outcome.courses[1].shown.iter().map(|it| it.1.0).max();
+fn sides_of(comparison: &CrdtComparison) -> Vec<Vec<ServerId>> {
+    let last = comparison.histories[1].values.iter().map(|it| it.1.0).max();
     let all = || vec![(1..=last.unwrap_or(0)).map(ServerId).collect()];
-    outcome
-        .cut
+    comparison
+        .partition
         .as_ref()
-        .map_or_else(all, |cut| cut.sides.clone())
+        .map_or_else(all, |partition| partition.sides.clone())
 }
 
-fn have_converged(outcome: &Outcome) -> bool {
-    outcome.verdicts.iter().all(|it| it.converged)
+fn have_converged(comparison: &CrdtComparison) -> bool {
+    comparison.reports.iter().all(|it| it.converged)
 }
 
-fn place_of(app: App) -> usize {
-    ORDER.iter().position(|other| *other == app).unwrap_or(0)
+fn app_index(app: ExampleApp) -> usize {
+    APP_ORDER
+        .iter()
+        .position(|other| *other == app)
+        .unwrap_or(0)
 }
 
 /// Minimum real time for which the caption about the partition is shown.
-const CUT_S: u64 = 2;
+const PARTITION_CAPTION_S: u64 = 2;
 /// Real time for which the last caption is shown before playback stops.
-const LAST_S: u64 = 4;
+const FINAL_CAPTION_S: u64 = 4;
 
 /// Converts `seconds` of playback into simulated microseconds, for a scenario that ends at `until`.
-fn passed_us(until: Time, seconds: u64) -> u64 {
+fn simulated_us(until: Time, seconds: u64) -> u64 {
     until.0 * seconds / APPLICATION_PLAYBACK_S
 }
 
 /// Returns the earliest time at which the final result is known.
-fn decided_at(outcome: &Outcome) -> Time {
-    let [with_raft, without] = &outcome.courses;
-    let agreed = with_raft.agreed_at.zip(without.agreed_at);
+fn decided_at(comparison: &CrdtComparison) -> Time {
+    let [raft, crdt] = &comparison.histories;
+    let caught_up = raft.caught_up_at.zip(crdt.caught_up_at);
     // If requests can conflict, the result is not known until the last response.
-    let may_conflict = words::app_words(outcome.app).gets.is_some();
-    let done = without
+    let may_conflict = words::app_words(comparison.app).gets.is_some();
+    let done = crdt
         .requests
         .iter()
-        .filter_map(|it| it.told_at.filter(|_| may_conflict));
-    done.fold(agreed.map_or(outcome.until, |(a, b)| a.max(b)), Time::max)
+        .filter_map(|it| it.responded_at.filter(|_| may_conflict));
+    done.fold(
+        caught_up.map_or(comparison.until, |(a, b)| a.max(b)),
+        Time::max,
+    )
 }
 
-fn end(outcome: &Outcome) -> Time {
-    decided_at(outcome).after_us(passed_us(outcome.until, LAST_S))
+fn playback_end(comparison: &CrdtComparison) -> Time {
+    decided_at(comparison).after_us(simulated_us(comparison.until, FINAL_CAPTION_S))
 }
 
-fn is_cut(cut: Option<&Cut>, now: Time) -> bool {
-    let until = |cut: &Cut| cut.until.unwrap_or(Time(u64::MAX));
-    cut.is_some_and(|cut| (cut.from..until(cut)).contains(&now))
+fn is_partitioned_at(partition: Option<&PartitionPeriod>, now: Time) -> bool {
+    let until = |partition: &PartitionPeriod| partition.until.unwrap_or(Time(u64::MAX));
+    partition.is_some_and(|partition| (partition.from..until(partition)).contains(&now))
 }
 
-fn stage(outcome: &Outcome, now: Time) -> Stage {
-    if now >= decided_at(outcome) {
-        return Stage::After;
+fn stage(comparison: &CrdtComparison, now: Time) -> DemoStage {
+    if now >= decided_at(comparison) {
+        return DemoStage::After;
     }
-    if outcome.cut.as_ref().is_none_or(|cut| now < cut.from) {
-        return Stage::Before;
-    }
-    let counts = outcome.counts_by(now);
-    let have_all_asked = counts.iter().all(|(_, [_, without])| without.accepted > 0);
-    let is_cut_read = outcome
-        .cut
+    if comparison
+        .partition
         .as_ref()
-        .is_none_or(|cut| now >= cut.from.after_us(passed_us(outcome.until, CUT_S)));
-    if have_all_asked && is_cut_read {
-        Stage::Asked
-    } else if is_cut(outcome.cut.as_ref(), now) {
-        Stage::Cut
+        .is_none_or(|partition| now < partition.from)
+    {
+        return DemoStage::Before;
+    }
+    let counts = comparison.counts_at(now);
+    let all_sides_accepted = counts.iter().all(|(_, [_, crdt])| crdt.accepted > 0);
+    let is_caption_read = comparison.partition.as_ref().is_none_or(|partition| {
+        now >= partition
+            .from
+            .after_us(simulated_us(comparison.until, PARTITION_CAPTION_S))
+    });
+    if all_sides_accepted && is_caption_read {
+        DemoStage::Diverged
+    } else if is_partitioned_at(comparison.partition.as_ref(), now) {
+        DemoStage::Partitioned
     } else {
-        Stage::Mended
+        DemoStage::Healed
     }
 }
 
 /// Returns the servers on the given side of the partition.
-fn side_of(cut: Option<&Cut>, side: usize) -> &[ServerId] {
-    let side = cut.and_then(|cut| cut.sides.get(side));
+fn side_of(partition: Option<&PartitionPeriod>, side: usize) -> &[ServerId] {
+    let side = partition.and_then(|partition| partition.sides.get(side));
     side.map_or(&[], Vec::as_slice)
 }
 
 /// Returns whether one of `servers` has executed a conflicting request by `now`.
-fn has_conflict(outcome: &Outcome, world: usize, now: Time, servers: &[ServerId]) -> bool {
-    let course = &outcome.courses[world];
-    let mut conflicts = outcome.verdicts[world].conflicts.iter();
+fn has_conflict(
+    comparison: &CrdtComparison,
+    system: usize,
+    now: Time,
+    servers: &[ServerId],
+) -> bool {
+    let history = &comparison.histories[system];
+    let mut conflicts = comparison.reports[system].conflicts.iter();
     conflicts.any(|request| {
-        let request = &course.requests[*request];
-        let is_done = request
-            .effect
+        let request = &history.requests[*request];
+        let is_executed = request
+            .execution
             .as_ref()
             .is_some_and(|effect| effect.at <= now);
-        is_done && servers.contains(&request.near)
+        is_executed && servers.contains(&request.server)
     })
 }
 
 /// Summarizes the responses on one side of the partition as localized text.
-fn told(app: &AppWords, counts: Counts, is_cut: bool) -> String {
-    match (counts.waiting, counts.accepted, counts.refused) {
+fn summarize_responses(app: &AppWords, counts: RequestCounts, is_partitioned: bool) -> String {
+    match (counts.pending, counts.accepted, counts.rejected) {
         (0, 0, 0) => t!("crdt-nobody").to_owned(),
         (0, 0, _) => t!("crdt-refused").to_owned(),
         (0, 1, _) if app.gets.is_some() => app.gets.unwrap_or_default().to_owned(),
         (0, done, _) => t!("crdt-answered", count = done),
-        (1, ..) if is_cut => t!("crdt-waits").to_owned(),
-        (waiting, ..) if is_cut => t!("crdt-wait", count = waiting),
-        (1, ..) if counts.refused_late > 0 => t!("crdt-waited-in-vain").to_owned(),
+        (1, ..) if is_partitioned => t!("crdt-waits").to_owned(),
+        (waiting, ..) if is_partitioned => t!("crdt-wait", count = waiting),
+        (1, ..) if counts.rejected_later > 0 => t!("crdt-waited-in-vain").to_owned(),
         (1, ..) => t!("crdt-waited").to_owned(),
-        (waiting, ..) if counts.refused_late > 0 => t!(
+        (waiting, ..) if counts.rejected_later > 0 => t!(
             "crdt-have-waited-in-vain",
             count = waiting,
-            refused = counts.refused_late
+            refused = counts.rejected_later
         ),
         (waiting, ..) => t!("crdt-have-waited", count = waiting),
     }
 }
 
-fn servers(outcome: &Outcome, world: usize, now: Time, ids: &[ServerId]) -> Vec<Fact> {
-    let course = &outcome.courses[world];
-    let (has_ended, sides) = (now >= decided_at(outcome), sides_of(outcome));
-    let fact = |id: ServerId| {
+fn servers(
+    comparison: &CrdtComparison,
+    system: usize,
+    now: Time,
+    ids: &[ServerId],
+) -> Vec<ComparisonCell> {
+    let history = &comparison.histories[system];
+    let (has_ended, sides) = (now >= decided_at(comparison), sides_of(comparison));
+    let cell = |id: ServerId| {
         let mut own = sides.iter().filter(|side| side.contains(&id) || has_ended);
-        Fact {
-            text: course.shown_at(id, now).map(shown).unwrap_or_default(),
-            is_bad: own.any(|side| has_conflict(outcome, world, now, side)),
+        ComparisonCell {
+            text: history
+                .value_at(id, now)
+                .map(format_value)
+                .unwrap_or_default(),
+            is_violation: own.any(|side| has_conflict(comparison, system, now, side)),
         }
     };
-    ids.iter().copied().map(fact).collect()
+    ids.iter().copied().map(cell).collect()
 }
 
 /// Returns the value that all servers display, or `None` if they differ or the network is
 /// partitioned.
-fn agreed(outcome: &Outcome, world: usize, now: Time) -> Option<Fact> {
-    let servers = servers(outcome, world, now, &outcome.verdicts[world].servers);
+fn agreed_value(comparison: &CrdtComparison, system: usize, now: Time) -> Option<ComparisonCell> {
+    let servers = servers(comparison, system, now, &comparison.reports[system].servers);
     let first = servers.first().cloned().unwrap_or_default();
     let is_same = servers.iter().all(|server| server.text == first.text);
-    (is_same && !is_cut(outcome.cut.as_ref(), now)).then_some(first)
+    (is_same && !is_partitioned_at(comparison.partition.as_ref(), now)).then_some(first)
 }
 
-fn person(client: ClientId) -> String {
+fn client_label(client: ClientId) -> String {
     // Client 0 is the user, so the named people start at client 1.
-    let place = (client.0 as usize).checked_sub(1);
+    let index = (client.0 as usize).checked_sub(1);
     let people = [t!("crdt-person-first"), t!("crdt-person-second")];
-    let person = place.and_then(|place| people.get(place));
+    let person = index.and_then(|index| people.get(index));
     person.map_or_else(|| words::client_name(client.0), |name| (*name).to_owned())
 }
 
-fn shown(value: &Shown) -> String {
+fn format_value(value: &DisplayValue) -> String {
     match value {
-        Shown::Number(number) => number.to_string(),
-        Shown::Money(money) => {
+        DisplayValue::Number(number) => number.to_string(),
+        DisplayValue::Money(money) => {
             let sign = if *money < 0 { "\u{2212}" } else { "" };
             t!(
                 "crdt-money",
                 amount = format!("{sign}{}", money.unsigned_abs())
             )
         }
-        Shown::Of(clients) => match &clients[..] {
+        DisplayValue::Owners(clients) => match &clients[..] {
             [] => t!("crdt-nobody").to_owned(),
-            [one] => person(*one),
+            [one] => client_label(*one),
             _ => t!("crdt-both").to_owned(),
         },
     }

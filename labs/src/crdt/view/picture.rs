@@ -5,7 +5,7 @@
 
 use std::f64::consts::TAU;
 
-use super::{Fact, WorldView, WorldsView};
+use super::{ComparisonCell, ComparisonView, SystemView};
 use crate::experiment::charts::Chart;
 use crate::t;
 use raftworks_view::fixed::tenths;
@@ -13,46 +13,46 @@ use raftworks_view::picture::Point;
 use raftworks_view::picture::svg::{Anchor, Drawing};
 
 /// Target number of servers to draw. In larger clusters, each side shows only its first few.
-const MOST_SERVERS: usize = 9;
+const MAX_SERVERS: usize = 9;
 /// Width and height in pixels at which one system is drawn at scale 1.
-const DESIGNED: (f64, f64) = (400.0, 520.0);
+const REFERENCE_SIZE: (f64, f64) = (400.0, 520.0);
 
 /// Draws both systems in an area of the given width and height, in pixels.
-pub fn draw(view: &WorldsView, (width, height): (f64, f64)) -> Chart {
+pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
     let mut drawing = Drawing::default();
     if width < 1.0 || height < 1.0 {
         return Chart::new(view.headline, drawing, (width, height));
     }
     let is_tall = width < 500.0 && height > width;
-    let (across, down) = if is_tall {
+    let (area_width, down) = if is_tall {
         (width, height / 2.0)
     } else {
         (width / 2.0, height)
     };
-    for (place, world) in view.worlds.iter().enumerate() {
-        let place = place as f64;
+    for (index, system) in view.systems.iter().enumerate() {
+        let index = index as f64;
         let corner = if is_tall {
             Point {
                 x: 0.0,
-                y: place * down,
+                y: index * down,
             }
         } else {
             Point {
-                x: place * across,
+                x: index * area_width,
                 y: 0.0,
             }
         };
         let area = Area {
             corner,
-            width: across,
+            width: area_width,
             height: down,
         };
-        area.draw(world, view.is_cut, &mut drawing);
+        area.draw(system, view.is_partitioned, &mut drawing);
     }
     let (from, to) = if is_tall {
         ((24.0, down), (width - 24.0, down))
     } else {
-        ((across, 32.0), (across, height - 32.0))
+        ((area_width, 32.0), (area_width, height - 32.0))
     };
     let at = |(x, y): (f64, f64)| Point { x, y };
     drawing.line("between", at(from), at(to));
@@ -67,8 +67,8 @@ struct Area {
 }
 
 impl Area {
-    fn draw(&self, world: &WorldView, is_cut: bool, drawing: &mut Drawing) {
-        let scale = (self.width / DESIGNED.0).min(self.height / DESIGNED.1);
+    fn draw(&self, system: &SystemView, is_partitioned: bool, drawing: &mut Drawing) {
+        let scale = (self.width / REFERENCE_SIZE.0).min(self.height / REFERENCE_SIZE.1);
         let scale = scale.clamp(0.5, 1.3);
         // Leave space above the ring for the title and one side's responses, and below it for the
         // other side's.
@@ -77,39 +77,43 @@ impl Area {
             .min(self.height * 0.28)
             .min(free)
             .max(20.0);
-        let middle = self.corner.plus(self.width / 2.0, self.height / 2.0 + 10.0);
+        let center = self
+            .corner
+            .offset(self.width / 2.0, self.height / 2.0 + 10.0);
         let head = self
             .corner
-            .plus(24.0 * scale.min(1.0), 8.0 + 28.0 * scale.min(1.0));
+            .offset(24.0 * scale.min(1.0), 8.0 + 28.0 * scale.min(1.0));
         drawing.text(
             "world",
             head,
             19.0 * scale.max(0.8),
             Anchor::Start,
-            world.name,
+            system.name,
         );
-        let all: usize = world.sides.iter().map(Vec::len).sum();
-        let shown = |side: &Vec<Fact>| {
-            (side.len() * MOST_SERVERS / all.max(1))
+        let all: usize = system.sides.iter().map(Vec::len).sum();
+        let shown = |side: &Vec<ComparisonCell>| {
+            (side.len() * MAX_SERVERS / all.max(1))
                 .max(1)
                 .min(side.len())
         };
-        let counts: Vec<usize> = world.sides.iter().map(shown).collect();
+        let counts: Vec<usize> = system.sides.iter().map(shown).collect();
         let step = TAU / counts.iter().sum::<usize>().max(2) as f64;
         let size = (37.0 * scale).min(radius * (step / 2.0).sin() * 0.95);
-        let on_ring = |angle: f64, far: f64| middle.plus(far * angle.sin(), -far * angle.cos());
+        let on_ring = |angle: f64, distance: f64| {
+            center.offset(distance * angle.sin(), -distance * angle.cos())
+        };
         // Angles run clockwise from the top.
         let mut angle = -step * counts.first().copied().unwrap_or(0) as f64 / 2.0;
         let mut borders = Vec::new();
-        for (side, count) in world.sides.iter().zip(counts) {
+        for (side, count) in system.sides.iter().zip(counts) {
             borders.push(on_ring(angle, radius * 1.3));
             for server in &side[..count] {
-                purse(server, on_ring(angle + step / 2.0, radius), size, drawing);
+                draw_server(server, on_ring(angle + step / 2.0, radius), size, drawing);
                 angle += step;
             }
         }
-        if is_cut {
-            drawing.path("divides", &cut(&borders, middle), None);
+        if is_partitioned {
+            drawing.path("divides", &partition_path(&borders, center), None);
         }
         if borders.len() != 2 {
             return;
@@ -119,33 +123,33 @@ impl Area {
             radius + size + 10.0 + 14.0 * scale,
         ];
         let nothing = t!("crdt-nobody");
-        let told = world.told.iter().zip(notes);
-        for (told, down) in told.filter(|(told, _)| told.text != nothing) {
-            let at = middle.plus(0.0, down);
+        let response = system.responses.iter().zip(notes);
+        for (response, down) in response.filter(|(response, _)| response.text != nothing) {
+            let at = center.offset(0.0, down);
             drawing.text(
-                class("told", told),
+                class("told", response),
                 at,
                 (15.0 * scale).max(13.0),
                 Anchor::Middle,
-                &told.text,
+                &response.text,
             );
         }
     }
 }
 
 /// Draws a server as a circle that contains its value.
-fn purse(server: &Fact, at: Point, radius: f64, drawing: &mut Drawing) {
+fn draw_server(server: &ComparisonCell, at: Point, radius: f64, drawing: &mut Drawing) {
     drawing.circle(class("purse", server), at, radius, None);
     // Use a smaller font for long text, so that it fits in the circle.
-    let part = if server.text.chars().count() > 5 {
+    let font_ratio = if server.text.chars().count() > 5 {
         0.4
     } else {
         0.49
     };
-    let size = (radius * part).max(11.0);
+    let size = (radius * font_ratio).max(11.0);
     drawing.text(
         class("holds", server),
-        at.plus(0.0, size / 3.0),
+        at.offset(0.0, size / 3.0),
         size,
         Anchor::Middle,
         &server.text,
@@ -154,19 +158,19 @@ fn purse(server: &Fact, at: Point, radius: f64, drawing: &mut Drawing) {
 
 /// Returns the SVG path of the partition: one curve for two sides, and otherwise a line from the
 /// center to each border.
-fn cut(borders: &[Point], middle: Point) -> String {
+fn partition_path(borders: &[Point], center: Point) -> String {
     let at = |point: &Point| format!("{} {}", tenths(point.x), tenths(point.y));
     if let [left, right] = borders {
-        return format!("M{}Q{} {}", at(left), at(&middle), at(right));
+        return format!("M{}Q{} {}", at(left), at(&center), at(right));
     }
     let spokes = borders
         .iter()
-        .map(|end| ["M", &at(&middle), "L", &at(end)].concat());
+        .map(|end| ["M", &at(&center), "L", &at(end)].concat());
     spokes.collect()
 }
 
-fn class(name: &'static str, fact: &Fact) -> &'static str {
-    match (name, fact.is_bad) {
+fn class(name: &'static str, cell: &ComparisonCell) -> &'static str {
+    match (name, cell.is_violation) {
         ("purse", true) => "purse is-bad",
         ("holds", true) => "holds is-bad",
         ("told", true) => "told is-bad",

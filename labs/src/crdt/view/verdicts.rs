@@ -1,47 +1,52 @@
 //! Final results of the CRDT lab: the comparison table and the list of conflicts in the CRDT run.
 
-use crate::crdt::comparison::{Outcome, Verdicts};
+use crate::crdt::comparison::{CrdtComparison, SystemReport};
 
-use super::{Fact, Row, person};
+use super::{ComparisonCell, ComparisonRow, client_label};
 use crate::crdt::words;
 use crate::t;
 use raftworks_view::i18n;
 
 /// Maximum number of conflicts that are listed individually.
-const MOST_CONFLICTS: usize = 5;
+const MAX_LISTED_CONFLICTS: usize = 5;
 
 /// Returns the rows of the table of final results.
-pub(super) fn rows(outcome: &Outcome) -> Vec<Row> {
-    let row = |name: &str, say: fn(&Verdicts) -> String| Row {
+pub(super) fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
+    let row = |name: &str, format_cell: fn(&SystemReport) -> String| ComparisonRow {
         name: name.to_owned(),
-        cells: outcome.verdicts.each_ref().map(|it| Fact {
-            text: say(it),
-            is_bad: false,
+        cells: comparison.reports.each_ref().map(|it| ComparisonCell {
+            text: format_cell(it),
+            is_violation: false,
         }),
     };
-    let mut rule = row(words::app_words(outcome.app).rule, |it| {
-        answer(Some(it.rule_held))
+    let mut invariant = row(words::app_words(comparison.app).rule, |it| {
+        yes_or_no(Some(it.invariant_holds))
     });
-    for (cell, verdicts) in rule.cells.iter_mut().zip(&outcome.verdicts) {
-        cell.is_bad = !verdicts.rule_held;
+    for (cell, report) in invariant.cells.iter_mut().zip(&comparison.reports) {
+        cell.is_violation = !report.invariant_holds;
     }
     vec![
-        rule,
-        row(t!("crdt-linearizable"), |it| answer(it.is_linearizable)),
-        row(t!("crdt-converged"), |it| answer(Some(it.converged))),
-        row(t!("crdt-caught-up"), |it| span(it.agreed_after_us)),
-        row(t!("crdt-slowest"), |it| span(it.slowest_us)),
+        invariant,
+        row(t!("crdt-linearizable"), |it| yes_or_no(it.is_linearizable)),
+        row(t!("crdt-converged"), |it| yes_or_no(Some(it.converged))),
+        row(t!("crdt-caught-up"), |it| {
+            format_optional_duration(it.catch_up_us)
+        }),
+        row(t!("crdt-slowest"), |it| {
+            format_optional_duration(it.max_latency_us)
+        }),
     ]
 }
 
-fn answer(so: Option<bool>) -> String {
-    so.map_or(t!("crdt-unknown"), |so| {
-        if so { t!("crdt-yes") } else { t!("crdt-no") }
-    })
-    .to_owned()
+fn yes_or_no(value: Option<bool>) -> String {
+    value
+        .map_or(t!("crdt-unknown"), |value| {
+            if value { t!("crdt-yes") } else { t!("crdt-no") }
+        })
+        .to_owned()
 }
 
-fn span(us: Option<u64>) -> String {
+fn format_optional_duration(us: Option<u64>) -> String {
     us.map_or_else(|| t!("crdt-nobody").to_owned(), i18n::span)
 }
 
@@ -49,22 +54,27 @@ fn span(us: Option<u64>) -> String {
 /// client.
 ///
 /// Only the first few are listed, followed by a count of the rest.
-pub fn conflicts(outcome: &Outcome) -> Vec<String> {
-    let without = &outcome.verdicts[1];
-    let tell = |request: &usize| {
-        let request = &outcome.courses[1].requests[*request];
-        let what = words::app_words(outcome.app).conflict?(&person(request.wish.client));
+pub fn conflicts(comparison: &CrdtComparison) -> Vec<String> {
+    let crdt = &comparison.reports[1];
+    let describe = |request: &usize| {
+        let request = &comparison.histories[1].requests[*request];
+        let description =
+            words::app_words(comparison.app).conflict?(&client_label(request.input.client));
         Some(t!(
             "crdt-conflict-at",
-            time = i18n::time(request.at.0),
-            server = request.near,
-            conflict = what
+            time = i18n::time(request.sent_at.0),
+            server = request.server,
+            conflict = description
         ))
     };
-    let mut all = without.conflicts.iter().chain(&without.undone);
-    let mut told: Vec<String> = all.by_ref().take(MOST_CONFLICTS).filter_map(tell).collect();
+    let mut all = crdt.conflicts.iter().chain(&crdt.undone);
+    let mut lines: Vec<String> = all
+        .by_ref()
+        .take(MAX_LISTED_CONFLICTS)
+        .filter_map(describe)
+        .collect();
     if let more @ 1.. = all.count() {
-        told.push(t!("crdt-more-conflicts", count = more));
+        lines.push(t!("crdt-more-conflicts", count = more));
     }
-    told
+    lines
 }

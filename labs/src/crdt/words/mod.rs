@@ -2,7 +2,7 @@
 
 pub(crate) use raftworks_view::words::client_name;
 
-use crate::crdt::comparison::App;
+use crate::crdt::comparison::ExampleApp;
 use crate::t;
 
 /// What is said of an application.
@@ -29,7 +29,7 @@ pub struct AppWords {
 }
 
 /// Returns the texts of an application.
-pub fn app_words(app: App) -> AppWords {
+pub fn app_words(app: ExampleApp) -> AppWords {
     macro_rules! app_words {
         ($id:literal, $conflict:expr, $gets:expr) => {
             AppWords {
@@ -46,24 +46,24 @@ pub fn app_words(app: App) -> AppWords {
         };
     }
     match app {
-        App::Bank => app_words!(
+        ExampleApp::Bank => app_words!(
             "crdt-app-bank",
             Some(|person| t!("crdt-app-bank-conflict", person)),
             Some(t!("crdt-app-bank-gets"))
         ),
-        App::Likes => app_words!("crdt-app-likes", None, None),
-        App::Name => app_words!(
+        ExampleApp::Likes => app_words!("crdt-app-likes", None, None),
+        ExampleApp::Name => app_words!(
             "crdt-app-name",
             Some(|person| t!("crdt-app-name-conflict", person)),
             Some(t!("crdt-app-name-gets"))
         ),
-        App::Seats => app_words!("crdt-app-seats", None, None),
-        App::Cart => app_words!(
+        ExampleApp::Seats => app_words!("crdt-app-seats", None, None),
+        ExampleApp::Cart => app_words!(
             "crdt-app-cart",
             Some(|person| t!("crdt-app-cart-conflict", person)),
             None
         ),
-        App::Configuration => app_words!(
+        ExampleApp::Configuration => app_words!(
             "crdt-app-configuration",
             Some(|person| t!("crdt-app-configuration-conflict", person)),
             Some(t!("crdt-app-configuration-gets"))

@@ -1,7 +1,7 @@
 //! Charts of cumulative distribution functions (CDFs), with one curve per sample.
 
 use raftworks_view::picture::Point;
-use raftworks_view::picture::svg::{Anchor, Drawing, path_through};
+use raftworks_view::picture::svg::{Anchor, Drawing, polyline};
 
 use super::{
     AxisScale, Chart, ChartSize, LABEL_FONT, TICK_FONT, TITLE_POSITION, ellipsize, text_width,
@@ -123,7 +123,7 @@ impl<'a> CdfPlot<'a> {
             let label = format!("{percent} %");
             drawing.text(
                 "axis",
-                start.plus(-10.0, 4.5),
+                start.offset(-10.0, 4.5),
                 TICK_FONT,
                 Anchor::End,
                 label,
@@ -132,7 +132,7 @@ impl<'a> CdfPlot<'a> {
         // A narrow chart labels every second tick.
         let spacing = (self.right - self.left) / ticks.len() as f64;
         for &tick in ticks.iter().step_by(if spacing > 48.0 { 1 } else { 2 }) {
-            let at = self.point(tick, 0.0).plus(0.0, 24.0);
+            let at = self.point(tick, 0.0).offset(0.0, 24.0);
             drawing.text(
                 "axis",
                 at,
@@ -184,7 +184,7 @@ impl<'a> CdfPlot<'a> {
         } else {
             "curve"
         };
-        drawing.path(class, &path_through(points, false), None);
+        drawing.path(class, &polyline(points, false), None);
         for &(value, fraction) in &curve.published {
             drawing.circle("dot", self.point(value, fraction), 5.0, None);
         }
@@ -237,7 +237,7 @@ impl<'a> CdfPlot<'a> {
             (Anchor::End, -12.0, on_curve.x - self.left)
         };
         let text = ellipsize(&curve.name, LABEL_FONT, space - 12.0);
-        let (at, width) = (on_curve.plus(offset, 5.0), text_width(&text, LABEL_FONT));
+        let (at, width) = (on_curve.offset(offset, 5.0), text_width(&text, LABEL_FONT));
         let left = if is_right { at.x } else { at.x - width };
         CurveLabel {
             text,

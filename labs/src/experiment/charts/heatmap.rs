@@ -33,12 +33,12 @@ pub fn heatmap(
     };
     let mut drawing = titled_drawing(title);
     for (column, label) in columns.iter().enumerate() {
-        let at = corner(column, rows.len()).plus(cell_width / 2.0, 24.0);
+        let at = corner(column, rows.len()).offset(cell_width / 2.0, 24.0);
         let label = ellipsize(label, TICK_FONT, cell_width);
         drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);
     }
     for (row, label) in rows.iter().enumerate() {
-        let at = corner(0, row).plus(-12.0, cell_height / 2.0 + 4.5);
+        let at = corner(0, row).offset(-12.0, cell_height / 2.0 + 4.5);
         let label = ellipsize(label, TICK_FONT, left - 36.0);
         drawing.text("axis", at, TICK_FONT, Anchor::End, label);
     }
@@ -51,10 +51,10 @@ pub fn heatmap(
         };
         let opacity = MIN_OPACITY + intensity * (MAX_OPACITY - MIN_OPACITY);
         let size = (cell_width - 3.0, cell_height - 3.0);
-        drawing.shade("heat", corner.plus(1.5, 1.5), size, opacity);
+        drawing.translucent_rectangle("heat", corner.offset(1.5, 1.5), size, opacity);
         let label = unit.format(value);
         if text_width(&label, LABEL_FONT) < cell_width && cell_height > 18.0 {
-            let center = corner.plus(cell_width / 2.0, cell_height / 2.0 + 5.0);
+            let center = corner.offset(cell_width / 2.0, cell_height / 2.0 + 5.0);
             drawing.text("heat", center, LABEL_FONT, Anchor::Middle, label);
         }
     }

@@ -39,7 +39,7 @@ impl Chart {
     pub(crate) fn new(name: &str, drawing: Drawing, size: ChartSize) -> Chart {
         Chart {
             name: name.to_owned(),
-            drawing: drawing.into_text(),
+            drawing: drawing.into_markup(),
             size,
         }
     }
@@ -54,7 +54,7 @@ impl Chart {
              <rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>\n",
             escape::xml(&self.name),
             escape::xml(description),
-            style::of_charts(),
+            style::chart_css(),
             self.drawing
         )
     }

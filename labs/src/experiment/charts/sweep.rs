@@ -1,7 +1,7 @@
 //! The line chart of a one-parameter sweep, with a confidence band.
 
 use raftworks_view::picture::Point;
-use raftworks_view::picture::svg::{Anchor, Drawing, path_through};
+use raftworks_view::picture::svg::{Anchor, Drawing, polyline};
 
 use super::{
     AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,
@@ -32,7 +32,7 @@ pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: Cha
         .enumerate()
         .filter(|(_, it)| it.value.is_infinite())
     {
-        let at = plot.point(index, point.value).plus(0.0, -6.0);
+        let at = plot.point(index, point.value).offset(0.0, -6.0);
         drawing.text(
             "name is-yours",
             at,
@@ -43,7 +43,7 @@ pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: Cha
     }
     let lower = plot.line(|it| it.interval.0).into_iter();
     let upper = plot.line(|it| it.interval.1).into_iter();
-    drawing.path("doubt", &path_through(lower.chain(upper.rev()), true), None);
+    drawing.path("doubt", &polyline(lower.chain(upper.rev()), true), None);
     let lines = [
         (
             "curve",
@@ -60,14 +60,14 @@ pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: Cha
     ];
     let needs_labels = points.iter().any(|point| point.p99.is_some());
     for (line_class, label_class, line, label) in lines {
-        drawing.path(line_class, &path_through(line.iter().copied(), false), None);
+        drawing.path(line_class, &polyline(line.iter().copied(), false), None);
         for point in &line {
             drawing.circle("dot", *point, 4.0, None);
         }
         if let Some(first) = line.first().filter(|_| needs_labels) {
             drawing.text(
                 label_class,
-                first.plus(-8.0, -12.0),
+                first.offset(-8.0, -12.0),
                 LABEL_FONT,
                 Anchor::Start,
                 label,
@@ -131,7 +131,7 @@ impl<'a> SweepPlot<'a> {
             let label = self.scale.unit.format(tick);
             drawing.text(
                 "axis",
-                start.plus(-10.0, 4.5),
+                start.offset(-10.0, 4.5),
                 TICK_FONT,
                 Anchor::End,
                 label,

@@ -1,10 +1,10 @@
 //! The sliders and URL parameters of the election lab.
 
-use raftworks_sim::scenario::{Us, parse_time};
-use raftworks_sim::{Span, World};
+use raftworks_sim::scenario::{DisplayMicros, parse_time};
+use raftworks_sim::{DelayDistribution, World};
 use raftworks_view::i18n;
-use raftworks_view::link::{LinkError, Pairs, Wanted};
-use raftworks_view::page::Room;
+use raftworks_view::link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::page::Tab;
 
 use crate::failover::case::ElectionTiming;
 use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
@@ -32,7 +32,7 @@ impl Default for ElectionParameters {
 }
 
 impl LabParameters for ElectionParameters {
-    const ROOM: Room = Room::Lab("elections");
+    const ROOM: Tab = Tab::Lab("elections");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         let mut query = vec![(ASK, format_timing(self.timing))];
@@ -136,7 +136,7 @@ impl TimingSlider {
         let [min, max] = [steps.first(), steps.last()].map(|us| offset_us + us.unwrap_or(&0));
         let us = parse_time(text).map(|time| time.0);
         us.filter(|us| (min..=max).contains(us))
-            .ok_or((text, Wanted::TimeBetween(min, max)))
+            .ok_or((text, ExpectedValue::TimeBetween(min, max)))
     }
 }
 
@@ -144,9 +144,9 @@ fn format_timing(timing: ElectionTiming) -> String {
     let (min_us, max_us) = timing.election_timeout;
     format!(
         "election-timeout {} round-trip {} disk {}",
-        Span::between(min_us, max_us),
-        Us(timing.round_trip_us),
-        Us(timing.disk_us)
+        DelayDistribution::between(min_us, max_us),
+        DisplayMicros(timing.round_trip_us),
+        DisplayMicros(timing.disk_us)
     )
 }
 
@@ -164,7 +164,12 @@ fn parse_timing(text: &str) -> Result<ElectionTiming, InvalidValue<'_>> {
             }
             "round-trip" => timing.round_trip_us = TimingSlider::RoundTrip.parse(value, 0)?,
             "disk" => timing.disk_us = TimingSlider::Disk.parse(value, 0)?,
-            _ => return Err((name, Wanted::OneOf("election-timeout, round-trip, disk"))),
+            _ => {
+                return Err((
+                    name,
+                    ExpectedValue::OneOf("election-timeout, round-trip, disk"),
+                ));
+            }
         }
     }
     Ok(timing)

@@ -2,59 +2,64 @@
 
 use std::cell::RefCell;
 
-use crate::quorum::plan::{NoWay, Step, Way, plan};
-use crate::quorum::tolerance::{Outlook, Quorums, Reach, TooMany};
+use crate::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, plan};
+use crate::quorum::tolerance::{Connectivity, FaultTolerance, QuorumSystem, TooManyVoters};
 use raftworks_sim::{Configuration, ServerId, World};
 
 /// Cache of the most recent quorum system, fault tolerance and membership plan. It is safe to
 /// discard at any time.
 #[derive(Default)]
-pub struct Known {
-    quorums: RefCell<Option<(Configuration, Quorums)>>,
-    outlook: RefCell<Option<(Reach, Outlook)>>,
-    steps: RefCell<Option<(Trip, Steps)>>,
+pub struct QuorumCache {
+    quorums: RefCell<Option<(Configuration, QuorumSystem)>>,
+    fault_tolerance: RefCell<Option<(Connectivity, FaultTolerance)>>,
+    steps: RefCell<Option<(PlanKey, PlanResult)>>,
 }
 
 /// Inputs of a membership plan: configuration, target voters, strategy and leader.
-type Trip = (Configuration, Vec<ServerId>, Way, Option<ServerId>);
-type Steps = Result<Vec<Step>, NoWay>;
+type PlanKey = (
+    Configuration,
+    Vec<ServerId>,
+    ChangeStrategy,
+    Option<ServerId>,
+);
+type PlanResult = Result<Vec<MembershipStep>, PlanError>;
 
-impl Known {
+impl QuorumCache {
     /// Returns the cluster's fault tolerance, recomputing it only if the configuration or
     /// connectivity has changed.
-    pub(super) fn outlook(
+    pub(super) fn fault_tolerance(
         &self,
         configuration: &Configuration,
         world: &World,
-    ) -> Result<Outlook, TooMany> {
-        let mut known = self.quorums.borrow_mut();
-        if known.as_ref().is_none_or(|(of, _)| of != configuration) {
-            let quorums = Quorums::of(configuration)?;
-            *known = Some((configuration.clone(), quorums));
-            *self.outlook.borrow_mut() = None;
+    ) -> Result<FaultTolerance, TooManyVoters> {
+        let mut cached = self.quorums.borrow_mut();
+        if cached.as_ref().is_none_or(|(of, _)| of != configuration) {
+            let quorums = QuorumSystem::of(configuration)?;
+            *cached = Some((configuration.clone(), quorums));
+            *self.fault_tolerance.borrow_mut() = None;
         }
-        let Some((_, quorums)) = &*known else {
-            return Err(TooMany(0));
+        let Some((_, quorums)) = &*cached else {
+            return Err(TooManyVoters(0));
         };
-        let reach = quorums.reach(world);
-        let mut last = self.outlook.borrow_mut();
-        let same = last.take().filter(|(before, _)| *before == reach);
-        let (_, outlook) = last.insert(same.unwrap_or_else(|| {
-            let outlook = quorums.outlook(&reach);
-            (reach, outlook)
+        let connectivity = quorums.connectivity(world);
+        let mut last = self.fault_tolerance.borrow_mut();
+        let hit = last.take().filter(|(before, _)| *before == connectivity);
+        let (_, tolerance) = last.insert(hit.unwrap_or_else(|| {
+            let tolerance = quorums.assess(&connectivity);
+            (connectivity, tolerance)
         }));
-        Ok(outlook.clone())
+        Ok(tolerance.clone())
     }
 
     /// Returns the membership plan for `key`. `failure_probability` is not part of the cache key,
     /// so it must be the same in every call.
-    pub(super) fn steps(&self, asked: Trip, down: f64) -> Steps {
-        let mut known = self.steps.borrow_mut();
-        let same = known.take().filter(|(before, _)| *before == asked);
-        let (_, steps) = known.insert(same.unwrap_or_else(|| {
-            let (from, to, way, leader) = &asked;
-            let steps = plan(from, to, *way, *leader, down);
-            (asked, steps)
+    pub(super) fn steps(&self, key: PlanKey, failure_probability: f64) -> PlanResult {
+        let mut cached = self.steps.borrow_mut();
+        let hit = cached.take().filter(|(before, _)| *before == key);
+        let (_, steps) = cached.insert(hit.unwrap_or_else(|| {
+            let (from, to, strategy, leader) = &key;
+            let steps = plan(from, to, *strategy, *leader, failure_probability);
+            (key, steps)
         }));
         steps.clone()
     }

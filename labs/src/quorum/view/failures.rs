@@ -1,21 +1,24 @@
 //! Fault tolerance view: shows how many more servers can fail after the user has hypothetically
 //! stopped servers or cut links.
 
-use crate::quorum::overlap::recounted;
-use crate::quorum::tolerance::TooMany;
-use raftworks_sim::check::availability::Outlook;
+use crate::quorum::overlap::disjoint_excluding_unreachable;
+use crate::quorum::tolerance::TooManyVoters;
+use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
 
-use super::{Asked, Button, Facts, Known, LabView, Turned, risk};
+use super::{
+    LabButton, LabDetails, QuorumCache, QuorumLabView, QuorumQuestion, WhatIf,
+    show_disjoint_quorums,
+};
 use crate::parameters::LabParameters;
 use crate::quorum::words;
 use crate::t;
-use raftworks_view::command::Command;
-use raftworks_view::picture::Imagined;
+use raftworks_view::command::UiCommand;
+use raftworks_view::picture::WhatIfOverlay;
 
 /// Returns the actions that would apply `what_if` to the cluster.
-fn actions(world: &World, turned: &Turned) -> Vec<Action> {
-    let servers = turned.servers.iter().filter_map(|&id| {
+fn actions(world: &World, what_if: &WhatIf) -> Vec<Action> {
+    let servers = what_if.servers.iter().filter_map(|&id| {
         let (host, it) = (world.host(id)?, Selector::Server(id));
         Some(match (host.is_up(), host.is_paused()) {
             (false, _) => Action::Restart(it),
@@ -23,7 +26,7 @@ fn actions(world: &World, turned: &Turned) -> Vec<Action> {
             (true, false) => Action::Crash(it),
         })
     });
-    let links = turned.links.iter().map(|&(from, to)| {
+    let links = what_if.links.iter().map(|&(from, to)| {
         let is_cut = world.link(from, to).is_some_and(|link| link.cut);
         let (from, to) = (Selector::Server(from), Selector::Server(to));
         if is_cut {
@@ -39,88 +42,97 @@ fn actions(world: &World, turned: &Turned) -> Vec<Action> {
 pub(super) fn view(
     world: &World,
     configuration: &Configuration,
-    turned: &Turned,
-    known: &Known,
-) -> LabView {
-    let actions = actions(world, turned);
+    what_if: &WhatIf,
+    cache: &QuorumCache,
+) -> QuorumLabView {
+    let actions = actions(world, what_if);
     // Apply the actions to a clone, so that the simulator determines their effect.
-    let tried = (!actions.is_empty()).then(|| {
-        let mut tried = world.clone();
+    let hypothetical = (!actions.is_empty()).then(|| {
+        let mut hypothetical = world.clone();
         for action in &actions {
-            tried.act(tried.now(), action.clone());
+            hypothetical.act(hypothetical.now(), action.clone());
         }
-        tried
+        hypothetical
     });
-    let tried = tried.as_ref().unwrap_or(world);
-    let runs = |host: &&Host| host.is_up() && !host.is_paused();
-    let off = tried.hosts().iter().filter(|host| !runs(host));
+    let hypothetical = hypothetical.as_ref().unwrap_or(world);
+    let is_running = |host: &&Host| host.is_up() && !host.is_paused();
+    let off = hypothetical.hosts().iter().filter(|host| !is_running(host));
     let off: Vec<ServerId> = off.map(Host::id).collect();
-    let mut view = LabView {
+    let mut view = QuorumLabView {
         question: t!("quorum-title"),
-        more: t!("quorum-tap").to_owned(),
-        facts: Facts::Outages,
-        picture: Imagined {
+        explanation: t!("quorum-tap").to_owned(),
+        details: LabDetails::Downtime,
+        overlay: WhatIfOverlay {
             labels: off
                 .iter()
                 .map(|&id| (id, t!("quorum-off").to_owned()))
                 .collect(),
-            links: turned.links.clone(),
-            ..Imagined::default()
+            toggled_links: what_if.links.clone(),
+            ..WhatIfOverlay::default()
         },
-        ..LabView::default()
+        ..QuorumLabView::default()
     };
-    let put_back = Command::Page(Asked::default().into_change());
-    if !actions.is_empty() || turned.recounts {
-        view.main = Some(Button::new("turn-back", t!("quorum-put-back"), put_back));
+    let reset = UiCommand::Ui(QuorumQuestion::default().into_change());
+    if !actions.is_empty() || what_if.exclude_down {
+        view.primary = Some(LabButton::new("turn-back", t!("quorum-put-back"), reset));
     }
-    if !actions.is_empty() && !turned.recounts {
-        let do_it = Button::new("do-it", t!("quorum-do-it"), Command::Act(actions));
-        view.others.push(do_it);
+    if !actions.is_empty() && !what_if.exclude_down {
+        let apply = LabButton::new("do-it", t!("quorum-do-it"), UiCommand::Act(actions));
+        view.secondary.push(apply);
     }
     let all = configuration.all().into_iter();
     let voters = all.filter(|&id| configuration.is_voter(id));
-    let (silent, heard): (Vec<ServerId>, Vec<ServerId>) = voters.partition(|id| off.contains(id));
-    view.picture.off = off;
-    let outlook = match known.outlook(configuration, tried) {
-        Ok(outlook) => outlook,
-        Err(TooMany(voters)) => {
+    let (down_voters, running_voters): (Vec<ServerId>, Vec<ServerId>) =
+        voters.partition(|id| off.contains(id));
+    view.overlay.down = off;
+    let tolerance = match cache.fault_tolerance(configuration, hypothetical) {
+        Ok(tolerance) => tolerance,
+        Err(TooManyVoters(voters)) => {
             view.headline = t!("quorum-too-many", count = voters);
             return view;
         }
     };
-    if outlook.works {
-        let all = silent.len() + heard.len();
-        view.headline = words::may_fail(all, silent.len(), outlook.more, &outlook.needed);
-        let needed = outlook
-            .needed
+    if tolerance.is_available {
+        let all = down_voters.len() + running_voters.len();
+        view.headline = words::may_fail(
+            all,
+            down_voters.len(),
+            tolerance.remaining,
+            &tolerance.critical,
+        );
+        let critical = tolerance
+            .critical
             .iter()
             .map(|&id| (id, t!("quorum-needed").to_owned()));
-        view.picture.labels.extend(needed);
-        view.picture.together = vec![outlook.needed];
-        if let Some(winners) = winners(tried, &heard) {
-            view.more = raftworks_view::about_servers!(&winners, "status-only-can-win");
+        view.overlay.labels.extend(critical);
+        view.overlay.quorums = vec![tolerance.critical];
+        if let Some(winners) = winners(hypothetical, &running_voters) {
+            view.explanation = raftworks_view::about_servers!(&winners, "status-only-can-win");
         }
         return view;
     }
     t!("quorum-nobody").clone_into(&mut view.headline);
-    t!("quorum-no-quorum").clone_into(&mut view.more);
-    match recounted(&heard, &silent) {
-        Some(apart) if turned.recounts => {
-            view.picture.off.clear();
-            view.picture.labels.clear();
-            let mut view = risk(view, &apart);
-            view.more.push(' ');
-            view.more.push_str(t!("quorum-only-cut-off"));
+    t!("quorum-no-quorum").clone_into(&mut view.explanation);
+    match disjoint_excluding_unreachable(&running_voters, &down_voters) {
+        Some(disjoint) if what_if.exclude_down => {
+            view.overlay.down.clear();
+            view.overlay.labels.clear();
+            let mut view = show_disjoint_quorums(view, &disjoint);
+            view.explanation.push(' ');
+            view.explanation.push_str(t!("quorum-only-cut-off"));
             view
         }
         Some(_) => {
-            let asked = Asked::Failures(Turned {
-                recounts: true,
-                ..turned.clone()
+            let question = QuorumQuestion::Failures(WhatIf {
+                exclude_down: true,
+                ..what_if.clone()
             });
-            let recount = Command::Page(asked.into_change());
-            view.others
-                .push(Button::new("recount", t!("quorum-recount"), recount));
+            let exclude_down = UiCommand::Ui(question.into_change());
+            view.secondary.push(LabButton::new(
+                "recount",
+                t!("quorum-recount"),
+                exclude_down,
+            ));
             view
         }
         None => view,
@@ -129,11 +141,14 @@ pub(super) fn view(
 
 /// Returns the running voters that could win an election, if network faults leave only some of them
 /// able to.
-fn winners(tried: &World, heard: &[ServerId]) -> Option<Vec<ServerId>> {
-    let now = Outlook::new(tried);
-    let ids = || tried.hosts().iter().map(Host::id);
-    let is_cut = ids().any(|from| ids().any(|to| from != to && !now.gets_through(from, to)));
-    let winners = heard.iter().copied().filter(|id| now.could_win(*id));
+fn winners(hypothetical: &World, running_voters: &[ServerId]) -> Option<Vec<ServerId>> {
+    let analysis = QuorumAnalysis::new(hypothetical);
+    let ids = || hypothetical.hosts().iter().map(Host::id);
+    let is_cut = ids().any(|from| ids().any(|to| from != to && !analysis.can_reach(from, to)));
+    let winners = running_voters
+        .iter()
+        .copied()
+        .filter(|id| analysis.could_win(*id));
     let winners: Vec<ServerId> = winners.collect();
-    (is_cut && !winners.is_empty() && winners.len() < heard.len()).then_some(winners)
+    (is_cut && !winners.is_empty() && winners.len() < running_voters.len()).then_some(winners)
 }

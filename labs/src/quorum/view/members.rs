@@ -1,57 +1,73 @@
 //! Membership change view: the user picks the target voters, sees the plan and executes it step by
 //! step.
 
-use crate::quorum::plan::{NoWay, Step, Warning, Way};
+use crate::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning};
 use raftworks_sim::{
-    Action, Configuration, EventKind, Host, MemberChange, Refusal, Selector, ServerId, Skipped,
-    World,
+    Action, AdminRefusal, Configuration, EventKind, Host, MemberChange, Selector, ServerId,
+    SkipReason, World,
 };
 
-use super::{Asked, Button, Facts, Known, LabView, StepView};
+use super::{LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion};
 use crate::parameters::LabParameters;
 use crate::quorum::words::{self, servers};
 use crate::t;
-use raftworks_view::command::Command;
-use raftworks_view::page::{Change, Panel};
-use raftworks_view::picture::Imagined;
+use raftworks_view::command::UiCommand;
+use raftworks_view::page::{Panel, UiChange};
+use raftworks_view::picture::WhatIfOverlay;
 use raftworks_view::words::situations::{capital, number};
 
 /// Fraction of the time that each server is assumed to be down when evaluating a step.
-const DOWN: f64 = 0.01;
+const FAILURE_PROBABILITY: f64 = 0.01;
 
 /// Builds the view of the plan that leads to the `target` voters.
 pub(super) fn view(
     world: &World,
     configuration: &Configuration,
-    (wanted, way): (&[ServerId], Way),
-    known: &Known,
-) -> LabView {
-    let ways = [
-        (Way::OneByOne, "one-by-one", t!("quorum-one-by-one")),
-        (Way::AtOnce, "at-once", t!("quorum-at-once")),
+    (target, strategy): (&[ServerId], ChangeStrategy),
+    cache: &QuorumCache,
+) -> QuorumLabView {
+    let strategies = [
+        (
+            ChangeStrategy::SingleServer,
+            "one-by-one",
+            t!("quorum-one-by-one"),
+        ),
+        (
+            ChangeStrategy::JointConsensus,
+            "at-once",
+            t!("quorum-at-once"),
+        ),
     ];
-    let ways = ways.into_iter().map(|(other, name, label)| {
-        let wanted = wanted.to_vec();
-        let asked = Asked::Members { wanted, way: other };
-        let command = Command::Page(asked.into_change());
-        (Button::new(name, label, command), other == way)
+    let strategies = strategies.into_iter().map(|(other, name, label)| {
+        let target = target.to_vec();
+        let asked = QuorumQuestion::Members {
+            target,
+            strategy: other,
+        };
+        let command = UiCommand::Ui(asked.into_change());
+        (LabButton::new(name, label, command), other == strategy)
     });
-    let mut view = LabView {
+    let mut view = QuorumLabView {
         question: t!("quorum-who-decides"),
-        picture: picture(world, configuration.voters(), wanted),
-        ..LabView::default()
+        overlay: membership_overlay(world, configuration.voters(), target),
+        ..QuorumLabView::default()
     };
-    let asked = (configuration.clone(), wanted.to_vec(), way, world.leader());
-    let steps = known.steps(asked, DOWN);
-    let other = Command::Page(Change::Panel(Panel::Members));
-    let other = Button::new("members", t!("quorum-members"), other);
+    let asked = (
+        configuration.clone(),
+        target.to_vec(),
+        strategy,
+        world.leader(),
+    );
+    let steps = cache.steps(asked, FAILURE_PROBABILITY);
+    let other = UiCommand::Ui(UiChange::ShowPanel(Panel::Members));
+    let other = LabButton::new("members", t!("quorum-members"), other);
     match &steps {
         Ok(steps) if steps.is_empty() => {
-            view.headline = match wanted.len() {
+            view.headline = match target.len() {
                 1 => t!("quorum-one-decides").to_owned(),
                 voters => capital(&t!("quorum-decide", voters = number(voters))),
             };
-            t!("quorum-tap-members").clone_into(&mut view.more);
+            t!("quorum-tap-members").clone_into(&mut view.explanation);
         }
         Ok(steps) => {
             let asked = steps.iter().filter(|step| step.change.is_some()).count();
@@ -59,76 +75,83 @@ pub(super) fn view(
                 0 | 1 => t!("quorum-one-step").to_owned(),
                 _ => capital(&t!("quorum-steps", count = number(asked))),
             };
-            let least = steps.iter().map(|step| step.failures).min();
-            view.more = t!("quorum-on-the-way", may_fail = may_fail(least.unwrap_or(0)));
+            let min_tolerance = steps.iter().map(|step| step.fault_tolerance).min();
+            view.explanation = t!(
+                "quorum-on-the-way",
+                may_fail = tolerance_phrase(min_tolerance.unwrap_or(0))
+            );
             if let Some(change) = steps[0].change.clone() {
-                let label = does(&steps[0]);
+                let label = step_label(&steps[0]);
                 let action = Action::Change { change, by: None };
-                view.waits = refused(world, &action);
-                view.main = Some(Button::new("next-step", label, Command::Act(vec![action])));
+                view.disabled_reason = refusal_reason(world, &action);
+                view.primary = Some(LabButton::new(
+                    "next-step",
+                    label,
+                    UiCommand::Act(vec![action]),
+                ));
             }
         }
-        Err(why) => {
+        Err(reason) => {
             t!("quorum-no-way").clone_into(&mut view.headline);
-            view.more = match why {
-                NoWay::Members(error) => {
-                    let refusal = Refusal::Members(error.clone());
-                    words::why_skipped(&Skipped::Refused(refusal))
+            view.explanation = match reason {
+                PlanError::InvalidConfiguration(error) => {
+                    let refusal = AdminRefusal::Members(error.clone());
+                    words::why_skipped(&SkipReason::Refused(refusal))
                 }
-                NoWay::TooMany(too_many) => t!("quorum-too-many", count = too_many.0),
+                PlanError::TooManyVoters(too_many) => t!("quorum-too-many", count = too_many.0),
             };
         }
     }
-    view.others.push(other);
+    view.secondary.push(other);
     let steps = steps.unwrap_or_default();
-    view.facts = Facts::Steps {
-        ways: ways.collect(),
-        steps: steps.iter().map(told).collect(),
+    view.details = LabDetails::Steps {
+        strategies: strategies.collect(),
+        steps: steps.iter().map(step_view).collect(),
     };
     view
 }
 
 /// Returns an overlay that highlights the target voters and labels the servers that join or leave.
-fn picture(world: &World, now: &[ServerId], wanted: &[ServerId]) -> Imagined {
-    let labels = |id: &ServerId| match (now.contains(id), wanted.contains(id)) {
+fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) -> WhatIfOverlay {
+    let labels = |id: &ServerId| match (current.contains(id), target.contains(id)) {
         (false, true) => Some((*id, t!("quorum-comes").to_owned())),
         (true, false) => Some((*id, t!("quorum-goes").to_owned())),
         _ => None,
     };
     let ids: Vec<ServerId> = world.hosts().iter().map(Host::id).collect();
-    let takes_part = |id: &ServerId| wanted.contains(id);
-    Imagined {
-        off: ids.iter().copied().filter(|id| !takes_part(id)).collect(),
+    let is_target = |id: &ServerId| target.contains(id);
+    WhatIfOverlay {
+        down: ids.iter().copied().filter(|id| !is_target(id)).collect(),
         labels: ids.iter().filter_map(labels).collect(),
-        together: vec![wanted.to_vec()],
-        ..Imagined::default()
+        quorums: vec![target.to_vec()],
+        ..WhatIfOverlay::default()
     }
 }
 
 /// Returns the reason that the leader would refuse `action` now, for example because the previous
 /// change is not yet committed.
-fn refused(world: &World, action: &Action) -> Option<String> {
-    let mut tried = world.clone();
-    match &tried.act(tried.now(), action.clone()).kind {
+fn refusal_reason(world: &World, action: &Action) -> Option<String> {
+    let mut dry_run = world.clone();
+    match &dry_run.act(dry_run.now(), action.clone()).kind {
         EventKind::Acted { skipped, .. } => skipped.as_ref().map(words::why_skipped),
         _ => None,
     }
 }
 
-fn told(step: &Step) -> StepView {
+fn step_view(step: &MembershipStep) -> PlanStepView {
     let warning = step.warning.map(|warning| match warning {
-        Warning::Fewer => t!("quorum-fewer"),
-        Warning::Even => t!("quorum-even-buys-nothing"),
+        StepWarning::Fewer => t!("quorum-fewer"),
+        StepWarning::Even => t!("quorum-even-buys-nothing"),
     });
-    StepView {
-        does: does(step),
-        tolerates: may_fail(step.failures),
+    PlanStepView {
+        description: step_label(step),
+        fault_tolerance: tolerance_phrase(step.fault_tolerance),
         warning: warning.or(step.is_joint.then_some(t!("quorum-while-both"))),
     }
 }
 
 /// Returns a mid-sentence phrase such as "any one may fail".
-fn may_fail(failures: usize) -> String {
+fn tolerance_phrase(failures: usize) -> String {
     match failures {
         0 => t!("quorum-none-fails").to_owned(),
         1 => t!("quorum-one-fails").to_owned(),
@@ -137,16 +160,18 @@ fn may_fail(failures: usize) -> String {
 }
 
 /// Returns the label that describes a step.
-fn does(step: &Step) -> String {
-    let one = |who: &Selector| match who {
+fn step_label(step: &MembershipStep) -> String {
+    let server_name = |selector: &Selector| match selector {
         Selector::Server(id) => servers(&[*id]),
         other => other.to_string(),
     };
     match &step.change {
         None => t!("quorum-by-itself").to_owned(),
-        Some(MemberChange::AddLearner(who)) => t!("quorum-teach", servers = one(who)),
-        Some(MemberChange::AddVoter(who)) => t!("quorum-add", server = one(who)),
-        Some(MemberChange::Remove(who)) => t!("quorum-remove", server = one(who)),
+        Some(MemberChange::AddLearner(selector)) => {
+            t!("quorum-teach", servers = server_name(selector))
+        }
+        Some(MemberChange::AddVoter(selector)) => t!("quorum-add", server = server_name(selector)),
+        Some(MemberChange::Remove(selector)) => t!("quorum-remove", server = server_name(selector)),
         Some(MemberChange::Replace { members, .. }) if !step.is_joint => {
             t!("quorum-teach", servers = servers(&members.learners))
         }

@@ -11,57 +11,57 @@ mod placement;
 mod question;
 mod sizes;
 
-pub use crate::quorum::plan::Way;
-pub use cache::Known;
-pub use downtime::{Outage, YEAR, advised, outages};
-pub use question::{Asked, Turned, questions};
+pub use crate::quorum::plan::ChangeStrategy;
+pub use cache::QuorumCache;
+pub use downtime::{AnnualDowntime, SECONDS_PER_YEAR, annual_downtimes, voter_advice};
+pub use question::{QuorumQuestion, WhatIf, lab_commands};
 
-use crate::quorum::overlap::{Apart, Risk};
+use crate::quorum::overlap::{DisjointPair, SafetyRisk};
 use raftworks_sim::{Quorums, Rule, World};
 
 use crate::quorum::words;
 use crate::t;
-use raftworks_view::command::Command;
-use raftworks_view::picture::Imagined;
+use raftworks_view::command::UiCommand;
+use raftworks_view::picture::WhatIfOverlay;
 
 /// The quorum lab's answer to one question about a cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct LabView {
+pub struct QuorumLabView {
     /// The question being answered.
     pub question: &'static str,
     /// The answer, in one sentence.
     pub headline: String,
     /// An explanation of the answer, or a hint about what to try next.
-    pub more: String,
+    pub explanation: String,
     /// The hypothetical state to draw over the cluster view.
-    pub picture: Imagined,
+    pub overlay: WhatIfOverlay,
     /// Number of voters in the current configuration.
     pub voters: usize,
     /// Supporting data shown below the answer.
-    pub facts: Facts,
+    pub details: LabDetails,
     /// The primary button, if there is one.
-    pub main: Option<Button>,
+    pub primary: Option<LabButton>,
     /// The reason that the primary button is disabled, if it is.
-    pub waits: Option<String>,
+    pub disabled_reason: Option<String>,
     /// Secondary buttons.
-    pub others: Vec<Button>,
+    pub secondary: Vec<LabButton>,
 }
 
 /// A button shown with an answer in the quorum lab.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Button {
+pub struct LabButton {
     /// Language-independent identifier, used by tests.
     pub name: &'static str,
     /// The localized label.
     pub label: String,
     /// The command to run when the button is pressed.
-    pub command: Command,
+    pub command: UiCommand,
 }
 
-impl Button {
-    fn new(name: &'static str, label: impl Into<String>, command: Command) -> Button {
+impl LabButton {
+    fn new(name: &'static str, label: impl Into<String>, command: UiCommand) -> LabButton {
         let label = label.into();
-        Button {
+        LabButton {
             name,
             label,
             command,
@@ -71,16 +71,16 @@ impl Button {
 
 /// Supporting data shown below an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub enum Facts {
+pub enum LabDetails {
     /// Annual downtime for several cluster sizes.
     #[default]
-    Outages,
+    Downtime,
     /// The plan for a membership change.
     Steps {
         /// One button for each change strategy, and whether that strategy is selected.
-        ways: Vec<(Button, bool)>,
+        strategies: Vec<(LabButton, bool)>,
         /// The steps of the selected plan.
-        steps: Vec<StepView>,
+        steps: Vec<PlanStepView>,
     },
     /// The election and commit quorum sizes.
     Sizes(Quorums),
@@ -90,33 +90,37 @@ pub enum Facts {
 
 /// One step of a membership change plan, as localized text.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct StepView {
+pub struct PlanStepView {
     /// Description of the change.
-    pub does: String,
+    pub description: String,
     /// The fault tolerance after the step.
-    pub tolerates: String,
+    pub fault_tolerance: String,
     /// A caveat about the resulting configuration, if there is one.
     pub warning: Option<&'static str>,
 }
 
 /// Builds the view that answers `question` for the cluster in `world`.
-pub fn lab(world: &World, asked: &Asked, known: &Known) -> LabView {
-    let Some(configuration) = raftworks_view::settings::governing(world) else {
-        return LabView {
+pub fn quorum_lab_view(
+    world: &World,
+    question: &QuorumQuestion,
+    cache: &QuorumCache,
+) -> QuorumLabView {
+    let Some(configuration) = raftworks_view::settings::effective_configuration(world) else {
+        return QuorumLabView {
             question: t!("quorum-title"),
             headline: t!("quorum-nobody").to_owned(),
-            ..LabView::default()
+            ..QuorumLabView::default()
         };
     };
-    let view = match asked {
-        Asked::Failures(turned) => failures::view(world, configuration, turned, known),
-        Asked::Members { wanted, way } => {
-            members::view(world, configuration, (wanted, *way), known)
+    let view = match question {
+        QuorumQuestion::Failures(what_if) => failures::view(world, configuration, what_if, cache),
+        QuorumQuestion::Members { target, strategy } => {
+            members::view(world, configuration, (target, *strategy), cache)
         }
-        Asked::Leader => placement::view(world, configuration),
-        Asked::Sizes(sizes) => sizes::view(configuration, *sizes),
+        QuorumQuestion::Leader => placement::view(world, configuration),
+        QuorumQuestion::Sizes(sizes) => sizes::view(configuration, *sizes),
     };
-    LabView {
+    QuorumLabView {
         voters: configuration.voters().len(),
         ..view
     }
@@ -124,26 +128,26 @@ pub fn lab(world: &World, asked: &Asked, known: &Known) -> LabView {
 
 /// Highlights two disjoint quorums in `view`, and adds a button that demonstrates the resulting
 /// violation.
-fn risk(mut view: LabView, apart: &Apart) -> LabView {
-    let [first, second] = apart.quorums.each_ref().map(|ids| words::servers(ids));
-    let (headline, more) = match apart.risk {
-        Risk::TwoLeaders => (
+fn show_disjoint_quorums(mut view: QuorumLabView, disjoint: &DisjointPair) -> QuorumLabView {
+    let [first, second] = disjoint.quorums.each_ref().map(|ids| words::servers(ids));
+    let (headline, explanation) = match disjoint.risk {
+        SafetyRisk::TwoLeaders => (
             t!("quorum-two-leaders"),
             t!("quorum-elected-by", first, second),
         ),
-        Risk::LostWrite => (
+        SafetyRisk::LostWrite => (
             t!("quorum-lost-write"),
             t!("quorum-unknown-to", first, second),
         ),
     };
     headline.clone_into(&mut view.headline);
-    view.more = more;
-    view.picture.together = apart.quorums.to_vec();
-    view.picture.is_wrong = true;
-    let watch = |rule| Button::new("watch", t!("quorum-watch"), Command::TakeAway(rule));
-    let watch = Rule::find(apart.risk.rule()).map(watch);
-    let before = std::mem::replace(&mut view.main, watch);
-    view.others.splice(0..0, before);
+    view.explanation = explanation;
+    view.overlay.quorums = disjoint.quorums.to_vec();
+    view.overlay.is_unsafe = true;
+    let watch = |rule| LabButton::new("watch", t!("quorum-watch"), UiCommand::DisableRule(rule));
+    let watch = Rule::find(disjoint.risk.rule()).map(watch);
+    let previous_primary = std::mem::replace(&mut view.primary, watch);
+    view.secondary.splice(0..0, previous_primary);
     view
 }
 

@@ -1,60 +1,65 @@
 //! Leader placement view: shows the estimated commit latency for each possible leader.
 
-use crate::quorum::placement::leaders;
+use crate::quorum::placement::rank_leaders;
 use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
 
-use super::{Button, Facts, LabView};
+use super::{LabButton, LabDetails, QuorumLabView};
 use crate::quorum::words::servers;
 use crate::t;
-use raftworks_view::command::{Command, verb_of};
+use raftworks_view::command::{UiCommand, action_label};
 use raftworks_view::i18n::span;
-use raftworks_view::picture::Imagined;
+use raftworks_view::picture::WhatIfOverlay;
 use raftworks_view::words::situations::capital;
 
 /// Minimum relative reduction in latency that justifies a leadership transfer.
-const WORTH: f64 = 0.1;
+const MIN_IMPROVEMENT: f64 = 0.1;
 
 /// Builds the view that labels each server with its commit latency and recommends a leader.
-pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
-    let all = leaders(world, configuration);
-    let view = LabView {
+pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabView {
+    let estimates = rank_leaders(world, configuration);
+    let view = QuorumLabView {
         question: t!("quorum-who-leads"),
-        facts: Facts::Nothing,
-        picture: Imagined {
-            labels: all.iter().map(|(id, takes)| (*id, span(*takes))).collect(),
-            ..Imagined::default()
+        details: LabDetails::Nothing,
+        overlay: WhatIfOverlay {
+            labels: estimates
+                .iter()
+                .map(|(id, latency_us)| (*id, span(*latency_us)))
+                .collect(),
+            ..WhatIfOverlay::default()
         },
-        ..LabView::default()
+        ..QuorumLabView::default()
     };
-    let (Some(&(best, quickest)), Some(&(_, slowest))) = (all.first(), all.last()) else {
-        return LabView {
+    let (Some(&(best, fastest_us)), Some(&(_, slowest_us))) = (estimates.first(), estimates.last())
+    else {
+        return QuorumLabView {
             headline: t!("quorum-nobody").to_owned(),
-            more: t!("quorum-no-quorum").to_owned(),
+            explanation: t!("quorum-no-quorum").to_owned(),
             ..view
         };
     };
     let name = |id: ServerId| servers(&[id]);
-    let is_worth = |takes: u64| takes as f64 * (1.0 - WORTH) > quickest as f64;
-    let now = all.iter().find(|(id, _)| Some(*id) == world.leader());
-    let (headline, more) = match now {
-        _ if !is_worth(slowest) => (
+    let is_worth_transfer =
+        |latency_us: u64| latency_us as f64 * (1.0 - MIN_IMPROVEMENT) > fastest_us as f64;
+    let current = estimates.iter().find(|(id, _)| Some(*id) == world.leader());
+    let (headline, explanation) = match current {
+        _ if !is_worth_transfer(slowest_us) => (
             t!("quorum-any-may-lead").to_owned(),
-            t!("quorum-commits-after", duration = span(quickest)),
+            t!("quorum-commits-after", duration = span(fastest_us)),
         ),
-        Some(&(id, takes)) if !is_worth(takes) => (
+        Some(&(id, latency_us)) if !is_worth_transfer(latency_us) => (
             capital(&t!("quorum-leads-well", server = name(id))),
             t!(
                 "quorum-others-take",
-                duration = span(takes),
-                slowest = span(slowest)
+                duration = span(latency_us),
+                slowest = span(slowest_us)
             ),
         ),
-        Some(&(id, takes)) => (
+        Some(&(id, latency_us)) => (
             capital(&t!("quorum-should-lead", server = name(best))),
             t!(
                 "quorum-instead-of",
-                duration = span(quickest),
-                current = span(takes),
+                duration = span(fastest_us),
+                current = span(latency_us),
                 leader = name(id)
             ),
         ),
@@ -62,20 +67,26 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
             capital(&t!("quorum-should-lead", server = name(best))),
             t!(
                 "quorum-others-take",
-                duration = span(quickest),
-                slowest = span(slowest)
+                duration = span(fastest_us),
+                slowest = span(slowest_us)
             ),
         ),
     };
-    let hand_over = now.filter(|(_, takes)| is_worth(*takes)).map(|_| {
-        let to = Selector::Server(best);
-        let action = Action::Transfer { to, by: None };
-        Button::new("hand-over", verb_of(&action), Command::Act(vec![action]))
-    });
-    LabView {
+    let transfer = current
+        .filter(|(_, latency_us)| is_worth_transfer(*latency_us))
+        .map(|_| {
+            let to = Selector::Server(best);
+            let action = Action::Transfer { to, by: None };
+            LabButton::new(
+                "hand-over",
+                action_label(&action),
+                UiCommand::Act(vec![action]),
+            )
+        });
+    QuorumLabView {
         headline,
-        more: [&more, " ", t!("quorum-how-soon")].concat(),
-        main: hand_over,
+        explanation: [&explanation, " ", t!("quorum-how-soon")].concat(),
+        primary: transfer,
         ..view
     }
 }

@@ -1,44 +1,44 @@
 //! Quorum size view: shows whether given election and commit quorum sizes are safe.
 
-use crate::quorum::overlap::too_small;
-use crate::quorum::tolerance::Quorums;
+use crate::quorum::overlap::disjoint_for_sizes;
+use crate::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums as Sizes};
 
-use super::{Button, Facts, LabView, risk};
+use super::{LabButton, LabDetails, QuorumLabView, show_disjoint_quorums};
 use crate::quorum::words;
 use crate::t;
-use raftworks_view::command::Command;
+use raftworks_view::command::UiCommand;
 
 /// Builds the view for `sizes`: two disjoint quorums if the sizes are unsafe, and otherwise their
 /// fault tolerance.
-pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> LabView {
+pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> QuorumLabView {
     let voters = configuration.voters();
     let sizes = Sizes {
         election: sizes.election.clamp(1, voters.len().max(1)),
         commit: sizes.commit.clamp(1, voters.len().max(1)),
     };
-    let view = LabView {
+    let view = QuorumLabView {
         question: t!("quorum-is-less-enough"),
-        facts: Facts::Sizes(sizes),
-        ..LabView::default()
+        details: LabDetails::Sizes(sizes),
+        ..QuorumLabView::default()
     };
-    if let Some(apart) = too_small(voters, sizes) {
-        return risk(view, &apart);
+    if let Some(disjoint) = disjoint_for_sizes(voters, sizes) {
+        return show_disjoint_quorums(view, &disjoint);
     }
     let members = Members::new(voters.to_vec()).and_then(|members| members.with_quorums(sizes));
     let quorums = members
         .ok()
-        .and_then(|members| Quorums::of(&members.into()).ok());
-    let failures = quorums.map_or(0, |quorums| quorums.guaranteed_failures());
+        .and_then(|members| QuorumSystem::of(&members.into()).ok());
+    let fault_tolerance = quorums.map_or(0, |quorums| quorums.fault_tolerance());
     let change = MemberChange::Quorums(sizes);
-    let use_these = Command::Act(vec![Action::Change { change, by: None }]);
+    let apply = UiCommand::Act(vec![Action::Change { change, by: None }]);
     let is_new = configuration
         .members()
         .is_some_and(|members| members.quorums() != sizes);
-    LabView {
-        headline: words::may_fail(voters.len(), 0, failures, voters),
-        more: t!("quorum-all-meet").to_owned(),
-        main: is_new.then(|| Button::new("use-these", t!("experiment-use-these"), use_these)),
+    QuorumLabView {
+        headline: words::may_fail(voters.len(), 0, fault_tolerance, voters),
+        explanation: t!("quorum-all-meet").to_owned(),
+        primary: is_new.then(|| LabButton::new("use-these", t!("experiment-use-these"), apply)),
         ..view
     }
 }

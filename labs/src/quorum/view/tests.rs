@@ -3,36 +3,36 @@
 use super::*;
 use crate::run_of;
 use raftworks_sim::{Action, Run, Selector, ServerId};
-use raftworks_view::page::Change;
+use raftworks_view::page::UiChange;
 
 fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
     ids.into_iter().map(ServerId).collect()
 }
 
-fn asked(run: &Run, asked: &Asked) -> LabView {
-    lab(run.world(), asked, &Known::default())
+fn view_for(run: &Run, question: &QuorumQuestion) -> QuorumLabView {
+    quorum_lab_view(run.world(), question, &QuorumCache::default())
 }
 
-fn without(text: &str, servers: &[u64]) -> LabView {
+fn view_with_toggled(text: &str, servers: &[u64]) -> QuorumLabView {
     let servers = ids(servers.iter().copied());
-    let turned = Turned {
+    let what_if = WhatIf {
         servers,
-        ..Turned::default()
+        ..WhatIf::default()
     };
-    asked(&run_of(text, 2_000_000), &Asked::Failures(turned))
+    view_for(&run_of(text, 2_000_000), &QuorumQuestion::Failures(what_if))
 }
 
 /// Returns the actions that `button` applies to the cluster.
-fn actions(button: &Button) -> &[Action] {
+fn actions(button: &LabButton) -> &[Action] {
     match &button.command {
-        Command::Act(actions) => actions,
+        UiCommand::Act(actions) => actions,
         other => panic!("{other:?}"),
     }
 }
 
 #[test]
-fn it_says_how_many_may_fail() {
-    let headline = |turned: &[u64]| without("servers 5\n", turned).headline;
+fn headline_reports_remaining_fault_tolerance() {
+    let headline = |toggled: &[u64]| view_with_toggled("servers 5\n", toggled).headline;
     assert_eq!(headline(&[]), "Any two of five may fail.");
     assert_eq!(
         headline(&[1]),
@@ -44,25 +44,25 @@ fn it_says_how_many_may_fail() {
     );
     assert_eq!(headline(&[1, 2, 3]), "Nobody can lead any more.");
     assert_eq!(
-        without("servers 2\n", &[]).headline,
+        view_with_toggled("servers 2\n", &[]).headline,
         "None may fail: each of them is needed."
     );
 }
 
 #[test]
-fn who_is_down_can_be_put_back() {
+fn toggling_a_crashed_server_offers_a_restart() {
     let text = "servers 3\nat 1s crash 3\n";
-    let now = without(text, &[]);
-    assert_eq!(now.picture.off, ids([3]));
-    assert_eq!(now.picture.together, [ids([1, 2])]);
-    let back = without(text, &[3]);
+    let now = view_with_toggled(text, &[]);
+    assert_eq!(now.overlay.down, ids([3]));
+    assert_eq!(now.overlay.quorums, [ids([1, 2])]);
+    let back = view_with_toggled(text, &[3]);
     assert_eq!(back.headline, "Any one of three may fail.");
     let restart = Action::Restart(Selector::Server(ServerId(3)));
-    assert_eq!(actions(&back.others[0]), [restart]);
+    assert_eq!(actions(&back.secondary[0]), [restart]);
 }
 
 #[test]
-fn links_are_cut_in_thought_one_way_too() {
+fn clicking_a_link_cycles_through_hypothetical_cuts() {
     let run = run_of("servers 3\n", 2_000_000);
     let leader = run.world().leader().unwrap().0;
     let [a, b] = [1, 2, 3]
@@ -72,85 +72,95 @@ fn links_are_cut_in_thought_one_way_too() {
     else {
         panic!("two follow");
     };
-    let tapped = |times: usize, ends: [(u64, u64); 2]| {
-        let mut imagined = Asked::default();
+    let after_clicks = |times: usize, ends: [(u64, u64); 2]| {
+        let mut question = QuorumQuestion::default();
         for (a, b) in ends {
             let link = raftworks_view::Selection::Link(ServerId(a.min(b)), ServerId(a.max(b)));
-            (0..times).for_each(|_| imagined.tap(link));
+            (0..times).for_each(|_| question.on_click(link));
         }
-        asked(&run, &imagined)
+        view_for(&run, &question)
     };
     // A cut in either direction stops the leader from exchanging messages with its followers.
     for times in 1..=3 {
-        let view = tapped(times, [(leader, a), (leader, b)]);
+        let view = after_clicks(times, [(leader, a), (leader, b)]);
         assert_eq!(
             view.headline,
             format!("Now servers {a} and {b} are needed.")
         );
-        assert!(view.more.starts_with("Only servers"), "{}", view.more);
+        assert!(
+            view.explanation.starts_with("Only servers"),
+            "{}",
+            view.explanation
+        );
     }
-    assert_eq!(tapped(4, [(leader, a), (leader, b)]).picture.links, []);
+    assert_eq!(
+        after_clicks(4, [(leader, a), (leader, b)])
+            .overlay
+            .toggled_links,
+        []
+    );
     // Cut only the link between the two followers. Clicking it twice leaves one direction cut.
-    let view = tapped(1, [(a, b), (a, b)]);
-    assert_eq!(view.picture.links.len(), 1);
+    let view = after_clicks(1, [(a, b), (a, b)]);
+    assert_eq!(view.overlay.toggled_links.len(), 1);
 }
 
 #[test]
-fn to_count_only_those_that_run_makes_two_leaders() {
-    let nobody = without("servers 5\n", &[3, 4, 5]);
-    let recount = nobody.others.last().unwrap();
-    let Command::Page(Change::Lab(state)) = &recount.command else {
+fn excluding_down_servers_allows_two_leaders() {
+    let nobody = view_with_toggled("servers 5\n", &[3, 4, 5]);
+    let recount = nobody.secondary.last().unwrap();
+    let UiCommand::Ui(UiChange::OpenQuorumLab(state)) = &recount.command else {
         panic!("{recount:?}");
     };
     let question = state.parameters.downcast_ref().unwrap();
-    let view = asked(&run_of("servers 5\n", 2_000_000), question);
+    let view = view_for(&run_of("servers 5\n", 2_000_000), question);
     assert_eq!(view.headline, "Two lead at once.");
-    assert_eq!(view.picture.together, [ids([1, 2]), ids([3, 4])]);
-    assert!(view.picture.is_wrong && view.picture.off.is_empty());
+    assert_eq!(view.overlay.quorums, [ids([1, 2]), ids([3, 4])]);
+    assert!(view.overlay.is_unsafe && view.overlay.down.is_empty());
     assert!(
-        matches!(view.main.unwrap().command, Command::TakeAway(rule) if rule.name() == "strict-majority")
+        matches!(view.primary.unwrap().command, UiCommand::DisableRule(rule) if rule.name() == "strict-majority")
     );
 }
 
 #[test]
-fn quorums_that_are_too_small_are_named() {
+fn unsafe_sizes_show_disjoint_quorums() {
     let run = run_of("servers 5\n", 2_000_000);
-    let view = |election, commit| asked(&run, &Asked::Sizes(Quorums { election, commit }));
+    let view =
+        |election, commit| view_for(&run, &QuorumQuestion::Sizes(Quorums { election, commit }));
     let two = view(2, 2);
     assert!(
-        two.more
+        two.explanation
             .contains("servers 1 and 2, the other by servers 3 and 4"),
         "{}",
-        two.more
+        two.explanation
     );
     let lost = view(3, 2);
     assert_eq!(lost.headline, "A leader may lack a write.");
-    assert_eq!(lost.picture.together, [ids([1, 2, 3]), ids([4, 5])]);
+    assert_eq!(lost.overlay.quorums, [ids([1, 2, 3]), ids([4, 5])]);
     let safe = view(4, 2);
     assert_eq!(safe.headline, "Any one of five may fail.");
     assert_eq!(
-        actions(safe.main.as_ref().unwrap())[0].to_string(),
+        actions(safe.primary.as_ref().unwrap())[0].to_string(),
         "quorums 4 2"
     );
-    assert_eq!(view(3, 3).main, None);
+    assert_eq!(view(3, 3).primary, None);
 }
 
 #[test]
-fn the_steps_are_gone_in_the_readers_cluster() {
+fn primary_button_executes_the_plan_step_by_step() {
     let mut run = run_of("servers 5\nmembers 1 2 3\n", 2_000_000);
-    let question = Asked::Members {
-        wanted: ids(1..=5),
-        way: Way::OneByOne,
+    let question = QuorumQuestion::Members {
+        target: ids(1..=5),
+        strategy: ChangeStrategy::SingleServer,
     };
-    let known = Known::default();
+    let cache = QuorumCache::default();
     let mut done = Vec::new();
     for _ in 0..100 {
-        let view = lab(run.world(), &question, &known);
-        let Some(next) = &view.main else {
+        let view = quorum_lab_view(run.world(), &question, &cache);
+        let Some(next) = &view.primary else {
             assert_eq!(view.headline, "Five servers decide.");
             break;
         };
-        if view.waits.is_none() {
+        if view.disabled_reason.is_none() {
             done.push(next.label.clone());
             let now = run.world().now();
             run.act(now, actions(next)[0].clone());
@@ -166,39 +176,39 @@ fn the_steps_are_gone_in_the_readers_cluster() {
 }
 
 #[test]
-fn a_step_says_what_it_tolerates() {
+fn plan_steps_report_fault_tolerance() {
     let run = run_of("servers 5\n", 2_000_000);
     let view = |last| {
-        let wanted = ids(1..=last);
-        let way = Way::OneByOne;
-        asked(&run, &Asked::Members { wanted, way })
+        let target = ids(1..=last);
+        let strategy = ChangeStrategy::SingleServer;
+        view_for(&run, &QuorumQuestion::Members { target, strategy })
     };
     let three = view(3);
     assert_eq!(three.headline, "Two steps to go.");
-    assert_eq!(three.more, "At any time, any one may fail.");
-    let Facts::Steps { steps, .. } = three.facts else {
+    assert_eq!(three.explanation, "At any time, any one may fail.");
+    let LabDetails::Steps { steps, .. } = three.details else {
         panic!("no steps");
     };
     assert_eq!(steps[0].warning, Some("fewer than before"));
     assert_eq!(
-        (&*steps[1].tolerates, steps[1].warning),
+        (&*steps[1].fault_tolerance, steps[1].warning),
         ("any one may fail", None)
     );
     assert_eq!(view(0).headline, "Not like this.");
 }
 
 #[test]
-fn a_fourth_server_makes_it_worse() {
-    let outages = outages(0.01);
-    let lengths: Vec<&str> = outages.iter().map(|it| it.length.as_str()).collect();
+fn even_cluster_sizes_have_more_downtime() {
+    let outages = annual_downtimes(0.01);
+    let lengths: Vec<&str> = outages.iter().map(|it| it.duration.as_str()).collect();
     assert_eq!(lengths, ["2.6 h", "5.2 h", "5 min", "10 min", "11 s"]);
-    let longer: Vec<Option<u64>> = outages.iter().map(|it| it.longer_than).collect();
+    let longer: Vec<Option<u64>> = outages.iter().map(|it| it.worse_than).collect();
     assert_eq!(longer, [None, Some(3), None, Some(5), None]);
 }
 
 #[test]
-fn what_would_be_better_can_be_done() {
-    let advised = |text: &str| advised(run_of(text, 2_000_000).world(), 0.01);
+fn advice_offers_a_membership_change() {
+    let advised = |text: &str| voter_advice(run_of(text, 2_000_000).world(), 0.01);
     let (labels, button) = advised("servers 4\n").unwrap();
     assert!(
         labels.ends_with("works 99.9702 % of the time instead of 99.9408 %."),
@@ -212,25 +222,25 @@ fn what_would_be_better_can_be_done() {
     );
     assert!(matches!(
         button.command,
-        Command::Page(Change::Lab(state)) if matches!(state.parameters.downcast_ref(), Some(Asked::Members { .. }))
+        UiCommand::Ui(UiChange::OpenQuorumLab(state)) if matches!(state.parameters.downcast_ref(), Some(QuorumQuestion::Members { .. }))
     ));
     assert_eq!(advised("servers 5\n"), None);
 }
 
 #[test]
-fn where_the_servers_are_decides_who_should_lead() {
-    let near = asked(&run_of("servers 5\n", 2_000_000), &Asked::Leader);
+fn recommended_leader_depends_on_link_latency() {
+    let near = view_for(&run_of("servers 5\n", 2_000_000), &QuorumQuestion::Leader);
     assert_eq!(near.headline, "It does not matter who leads.");
-    assert!(near.main.is_none() && near.picture.labels.len() == 5);
+    assert!(near.primary.is_none() && near.overlay.labels.len() == 5);
     let far = "servers 3\nlatency 2ms\nlink 1 <-> 2 latency 40ms\nlink 1 <-> 3 latency 40ms\n\
                server 2 campaign off\nserver 3 campaign off\n";
-    let view = asked(&run_of(far, 2_000_000), &Asked::Leader);
+    let view = view_for(&run_of(far, 2_000_000), &QuorumQuestion::Leader);
     assert_eq!(view.headline, "Server 2 should lead.");
-    let [Action::Transfer { to, .. }] = actions(view.main.as_ref().unwrap()) else {
+    let [Action::Transfer { to, .. }] = actions(view.primary.as_ref().unwrap()) else {
         panic!("{view:?}");
     };
     assert_eq!(*to, Selector::Server(ServerId(2)));
     let down = "servers 3\nat 1s crash 1\nat 1s crash 2\n";
-    let view = asked(&run_of(down, 2_000_000), &Asked::Leader);
+    let view = view_for(&run_of(down, 2_000_000), &QuorumQuestion::Leader);
     assert_eq!(view.headline, "Nobody can lead any more.");
 }

@@ -1,6 +1,6 @@
 //! The laboratory of attacks on messages.
 
-use crate::security::{Alarm, Outcome, Threat};
+use crate::security::{Alert, AttackOutcome, Threat};
 use crate::t;
 use raftworks_sim::Protection;
 
@@ -33,23 +33,23 @@ pub fn threat_name(threat: Threat) -> &'static str {
 }
 
 /// Returns the name of an attack's outcome.
-pub fn outcome_name(outcome: Outcome) -> &'static str {
+pub fn outcome_name(outcome: AttackOutcome) -> &'static str {
     match outcome {
-        Outcome::Broken => t!("security-outcomes-broken"),
-        Outcome::Caught => t!("security-outcomes-caught"),
-        Outcome::NoLeader => t!("security-outcomes-no-leader"),
-        Outcome::Read => t!("security-outcomes-read"),
-        Outcome::Stopped => t!("security-outcomes-stopped"),
-        Outcome::Harmless => t!("security-outcomes-harmless"),
+        AttackOutcome::Broken => t!("security-outcomes-broken"),
+        AttackOutcome::Caught => t!("security-outcomes-caught"),
+        AttackOutcome::NoLeader => t!("security-outcomes-no-leader"),
+        AttackOutcome::Read => t!("security-outcomes-read"),
+        AttackOutcome::Stopped => t!("security-outcomes-stopped"),
+        AttackOutcome::Harmless => t!("security-outcomes-harmless"),
     }
 }
 
 /// Returns the name of a protection level.
 pub fn protection_name(protection: Protection) -> &'static str {
     match protection {
-        Protection::Nothing => t!("security-protections-nothing"),
-        Protection::Keys => t!("security-protections-keys"),
-        Protection::Numbers => t!("security-protections-numbers"),
+        Protection::Off => t!("security-protections-nothing"),
+        Protection::Mac => t!("security-protections-keys"),
+        Protection::AntiReplay => t!("security-protections-numbers"),
         Protection::Encryption => t!("security-protections-encryption"),
         Protection::Signatures => t!("security-protections-signatures"),
     }
@@ -58,9 +58,9 @@ pub fn protection_name(protection: Protection) -> &'static str {
 /// Returns what a protection level adds to the previous one.
 pub fn protection_description(protection: Protection) -> &'static str {
     match protection {
-        Protection::Nothing => t!("security-adds-nothing"),
-        Protection::Keys => t!("security-adds-keys"),
-        Protection::Numbers => t!("security-adds-numbers"),
+        Protection::Off => t!("security-adds-nothing"),
+        Protection::Mac => t!("security-adds-keys"),
+        Protection::AntiReplay => t!("security-adds-numbers"),
         Protection::Encryption => t!("security-adds-encryption"),
         Protection::Signatures => t!("security-adds-signatures"),
     }
@@ -69,21 +69,21 @@ pub fn protection_description(protection: Protection) -> &'static str {
 /// Returns the label of the button that enables a protection level.
 pub fn protection_button(protection: Protection) -> &'static str {
     match protection {
-        Protection::Nothing => t!("security-protect-nothing"),
-        Protection::Keys => t!("security-protect-keys"),
-        Protection::Numbers => t!("security-protect-numbers"),
+        Protection::Off => t!("security-protect-nothing"),
+        Protection::Mac => t!("security-protect-keys"),
+        Protection::AntiReplay => t!("security-protect-numbers"),
         Protection::Encryption => t!("security-protect-encryption"),
         Protection::Signatures => t!("security-protect-signatures"),
     }
 }
 
 /// Returns the name of an alarm.
-pub fn alarm_name(alarm: Alarm) -> &'static str {
+pub fn alarm_name(alarm: Alert) -> &'static str {
     match alarm {
-        Alarm::Forged => t!("security-alarms-forged"),
-        Alarm::Repeated => t!("security-alarms-repeated"),
-        Alarm::TooOld => t!("security-alarms-too-old"),
-        Alarm::NoLeader => t!("security-alarms-no-leader"),
-        Alarm::Contradiction => t!("security-alarms-contradiction"),
+        Alert::Forged => t!("security-alarms-forged"),
+        Alert::Replayed => t!("security-alarms-repeated"),
+        Alert::Expired => t!("security-alarms-too-old"),
+        Alert::NoLeader => t!("security-alarms-no-leader"),
+        Alert::Equivocation => t!("security-alarms-contradiction"),
     }
 }

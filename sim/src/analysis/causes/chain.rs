@@ -3,32 +3,37 @@
 
 use raftworks_core::{ElectionReason, Note, ServerId, Term, VoteRefusal};
 
-use super::{Fact, Step, happened, lane_of, last_before, last_done, last_start, step};
+use super::{
+    CausalFact, ExplanationStep, happened, lane_of, last_action, last_before, last_downtime, step,
+};
 use crate::check::safety::{Property, Violation};
-use crate::replay::event_index::{Brief, Marks, Outline, What};
+use crate::replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag};
 use crate::replay::run::Run;
 use crate::world::event::{Event, EventKind};
 
 /// Maximum number of causal links to follow.
-const MOST_LINKS: usize = 10;
+const MAX_CHAIN_LEN: usize = 10;
 
 /// Returns the causal chain of the event with index `number`, starting with that event.
-pub(super) fn of_event(run: &Run, number: u64) -> Vec<Step> {
-    let votes = both_votes(run, number);
+pub(super) fn explain_event(run: &Run, number: u64) -> Vec<ExplanationStep> {
+    let votes = explain_double_vote(run, number);
     if !votes.is_empty() {
         return happened(run, number).into_iter().chain(votes).collect();
     }
     let mut steps = Vec::new();
     let mut next = Some(number);
-    for _ in 0..MOST_LINKS {
+    for _ in 0..MAX_CHAIN_LEN {
         let Some(event) = next.and_then(|number| run.event_at(number)) else {
             break;
         };
         let number = event.number;
-        steps.push(step(Some(number), Fact::Happened(Box::new(event.clone()))));
-        let beside = beside(run, &event);
-        let ended = beside.1;
-        for other in beside.0 {
+        steps.push(step(
+            Some(number),
+            CausalFact::Happened(Box::new(event.clone())),
+        ));
+        let side_causes = side_causes(run, &event);
+        let ended = side_causes.1;
+        for other in side_causes.0 {
             let known = other.event.is_some() && steps.iter().any(|s| s.event == other.event);
             if !known {
                 steps.push(other);
@@ -42,8 +47,8 @@ pub(super) fn of_event(run: &Run, number: u64) -> Vec<Step> {
 
 /// Explains an Election Safety or one-vote violation at event `number`. Returns both votes of the
 /// server that voted twice, and any crash between them that made it forget the first.
-fn both_votes(run: &Run, number: u64) -> Vec<Step> {
-    let two_lead = |violation: &Violation| {
+fn explain_double_vote(run: &Run, number: u64) -> Vec<ExplanationStep> {
+    let is_double_vote = |violation: &Violation| {
         let property = violation.property;
         violation.event == number
             && matches!(
@@ -51,35 +56,44 @@ fn both_votes(run: &Run, number: u64) -> Vec<Step> {
                 Property::ElectionSafety | Property::OneVotePerTerm
             )
     };
-    let Some(briefs) = run.outline().map(Outline::briefs) else {
+    let Some(summaries) = run.event_index().map(EventIndex::summaries) else {
         return Vec::new();
     };
-    let Some(last) = briefs.get(number as usize) else {
+    let Some(last) = summaries.get(number as usize) else {
         return Vec::new();
     };
-    if !run.world().violations().iter().any(two_lead) {
+    if !run.world().violations().iter().any(is_double_vote) {
         return Vec::new();
     }
     let term = last.term();
-    let votes =
-        |brief: &Brief| brief.marks.has(Marks::VOTE | Marks::ELECTION) && brief.term() == term;
-    let mut firsts: Vec<(ServerId, ServerId, u64)> = Vec::new();
-    for (_, place) in briefs
+    let votes = |summary: &EventSummary| {
+        summary
+            .flags
+            .intersects(EventFlags::VOTE | EventFlags::ELECTION)
+            && summary.term() == term
+    };
+    let mut first_votes: Vec<(ServerId, ServerId, u64)> = Vec::new();
+    for (_, event_number) in summaries
         .iter()
         .zip(0..=number)
-        .filter(|(brief, _)| votes(brief))
+        .filter(|(summary, _)| votes(summary))
     {
-        let Some(event) = run.event_at(place) else {
+        let Some(event) = run.event_at(event_number) else {
             continue;
         };
         for (voter, candidate) in votes_in(&event, term) {
-            let Some(&(_, first, at)) = firsts.iter().find(|(other, ..)| *other == voter) else {
-                firsts.push((voter, candidate, place));
+            let Some(&(_, first, at)) = first_votes.iter().find(|(other, ..)| *other == voter)
+            else {
+                first_votes.push((voter, candidate, event_number));
                 continue;
             };
             if first != candidate {
-                let crash = last_done(run, place, What::Crash, Some(voter));
-                let all = [Some(at), crash.filter(|&crash| crash > at), Some(place)];
+                let crash = last_action(run, event_number, EventTag::Crash, Some(voter));
+                let all = [
+                    Some(at),
+                    crash.filter(|&crash| crash > at),
+                    Some(event_number),
+                ];
                 let steps = all.into_iter().flatten();
                 return steps.filter_map(|number| happened(run, number)).collect();
             }
@@ -109,7 +123,9 @@ fn before(run: &Run, event: &Event) -> Option<u64> {
         // A retry is caused by the client's previous attempt.
         EventKind::ClientActed { client } => {
             let lane = run.world().hosts().len() + client.0 as usize;
-            let asks = |brief: &Brief| brief.what == What::Client && brief.lane() == Some(lane);
+            let asks = |summary: &EventSummary| {
+                summary.tag == EventTag::Client && summary.lane() == Some(lane)
+            };
             let retried = event.effects.iter();
             let mut retried =
                 retried.filter(|e| matches!(e, crate::world::event::Effect::Retried { .. }));
@@ -122,14 +138,16 @@ fn before(run: &Run, event: &Event) -> Option<u64> {
 }
 
 /// Returns additional causes of `event`, and whether they explain it fully and so end the chain.
-fn beside(run: &Run, event: &Event) -> (Vec<Step>, bool) {
+fn side_causes(run: &Run, event: &Event) -> (Vec<ExplanationStep>, bool) {
     for (server, note) in &event.notes {
         match note {
             Note::ElectionStarted { reason, .. } | Note::PreElectionStarted { reason, .. } => {
                 match reason {
-                    ElectionReason::TimedOut => return (silence_before(run, event, *server), true),
+                    ElectionReason::TimedOut => {
+                        return (explain_timeout(run, event, *server), true);
+                    }
                     ElectionReason::NoWinner => {
-                        return (election_before(run, event, *server), true);
+                        return (explain_split_vote(run, event, *server), true);
                     }
                     _ => {}
                 }
@@ -144,46 +162,47 @@ fn beside(run: &Run, event: &Event) -> (Vec<Step>, bool) {
 }
 
 /// Explains why `server` did not hear from a leader before its election timeout (§5.2).
-fn silence_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
+fn explain_timeout(run: &Run, event: &Event, server: ServerId) -> Vec<ExplanationStep> {
     let lane = lane_of(server);
-    let set = timer_set(run, event.number, server);
+    let set = last_timer_reset(run, event.number, server);
     let since = set.and_then(|number| {
-        let brief = run.outline()?.briefs().get(number as usize)?;
-        Some((number, brief.time))
+        let summary = run.event_index()?.summaries().get(number as usize)?;
+        Some((number, summary.time))
     });
     let mut steps = Vec::new();
     let from = since.map_or(0, |(number, _)| number);
     if let Some((number, time)) = since {
-        let fact = Fact::HeardNothing {
+        let fact = CausalFact::TimedOut {
             server,
             since: time,
         };
         steps.push(step(Some(number), fact));
     }
     // Find the first `AppendEntries` lost since the timer was reset, and the latest fault.
-    let inside = |wanted: &dyn Fn(&Brief) -> bool| {
-        let briefs = run.outline()?.briefs();
-        let later = briefs
+    let find_since_reset = |wanted: &dyn Fn(&EventSummary) -> bool| {
+        let summaries = run.event_index()?.summaries();
+        let later = summaries
             .iter_from(from as usize)
             .take((event.number - from) as usize);
-        let place = later.into_iter().position(wanted)?;
-        Some(from + place as u64)
+        let event_number = later.into_iter().position(wanted)?;
+        Some(from + event_number as u64)
     };
-    let lost = inside(&|brief| {
-        let heard = matches!(brief.what, What::Lost | What::Missed) && brief.lane() == Some(lane);
-        let append = brief.message() == Some(crate::net::message::MessageKind::AppendEntries);
-        heard && append
+    let lost = find_since_reset(&|summary| {
+        let is_lost = matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown)
+            && summary.lane() == Some(lane);
+        let append = summary.message() == Some(crate::net::message::MessageKind::AppendEntries);
+        is_lost && append
     });
     steps.extend(lost.and_then(|number| happened(run, number)));
-    let fault = [What::Crash, What::Pause, What::Cut]
+    let fault = [EventTag::Crash, EventTag::Pause, EventTag::Cut]
         .into_iter()
-        .filter_map(|what| last_done(run, event.number, what, None))
+        .filter_map(|what| last_action(run, event.number, what, None))
         .max();
     // A fault also counts if it happened while the last heartbeat was in flight.
-    let briefs = run
-        .outline()
-        .map(crate::replay::event_index::Outline::briefs);
-    let heartbeat = briefs.and_then(|briefs| briefs.get(from as usize)?.cause());
+    let summaries = run
+        .event_index()
+        .map(crate::replay::event_index::EventIndex::summaries);
+    let heartbeat = summaries.and_then(|summaries| summaries.get(from as usize)?.cause());
     let recent = fault.filter(|&fault| fault >= heartbeat.unwrap_or(from) || lost.is_some());
     steps.extend(recent.and_then(|number| happened(run, number)));
     steps
@@ -191,30 +210,36 @@ fn silence_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
 
 /// Returns the last event that reset the election timer of `server`. A restart does so without
 /// setting the `TIMER` flag.
-fn timer_set(run: &Run, before: u64, server: ServerId) -> Option<u64> {
+fn last_timer_reset(run: &Run, before: u64, server: ServerId) -> Option<u64> {
     let lane = lane_of(server);
-    let timer = |brief: &Brief| brief.marks.has(Marks::TIMER) && brief.lane() == Some(lane);
+    let timer = |summary: &EventSummary| {
+        summary.flags.intersects(EventFlags::TIMER) && summary.lane() == Some(lane)
+    };
     let set = last_before(run, before, timer);
-    set.max(last_start(run, before, server).map(|start| start.up))
+    set.max(last_downtime(run, before, server).map(|start| start.up))
 }
 
 /// Explains why the previous election had no winner: its start, the last refusal and the last lost
 /// message.
-fn election_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
+fn explain_split_vote(run: &Run, event: &Event, server: ServerId) -> Vec<ExplanationStep> {
     let lane = lane_of(server);
-    let began = |brief: &Brief| brief.marks.has(Marks::ELECTION) && brief.lane() == Some(lane);
+    let began = |summary: &EventSummary| {
+        summary.flags.intersects(EventFlags::ELECTION) && summary.lane() == Some(lane)
+    };
     let Some(number) = last_before(run, event.number, began) else {
         return Vec::new();
     };
-    let mut steps: Vec<Step> = happened(run, number).into_iter().collect();
-    let refused = |brief: &Brief| {
-        brief.marks.has(Marks::REFUSED) && brief.other() == Some(lane) && brief.lane().is_some()
+    let mut steps: Vec<ExplanationStep> = happened(run, number).into_iter().collect();
+    let refused = |summary: &EventSummary| {
+        summary.flags.intersects(EventFlags::REFUSED)
+            && summary.sender_lane() == Some(lane)
+            && summary.lane().is_some()
     };
     let refusal = last_before(run, event.number, refused).filter(|&refusal| refusal > number);
     steps.extend(refusal.and_then(|number| happened(run, number)));
-    let lost = |brief: &Brief| {
-        matches!(brief.what, What::Lost | What::Missed)
-            && (brief.other() == Some(lane) || brief.lane() == Some(lane))
+    let lost = |summary: &EventSummary| {
+        matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown)
+            && (summary.sender_lane() == Some(lane) || summary.lane() == Some(lane))
     };
     let lost = last_before(run, event.number, lost).filter(|&lost| lost > number);
     steps.extend(lost.and_then(|number| happened(run, number)));
@@ -222,21 +247,28 @@ fn election_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
 }
 
 /// Returns the earlier event that led `voter` to refuse its vote.
-fn refusal(run: &Run, event: &Event, voter: ServerId, reason: &VoteRefusal) -> Vec<Step> {
+fn refusal(
+    run: &Run,
+    event: &Event,
+    voter: ServerId,
+    reason: &VoteRefusal,
+) -> Vec<ExplanationStep> {
     let lane = lane_of(voter);
-    let at_voter = |marks: Marks| {
-        let found = move |brief: &Brief| brief.marks.has(marks) && brief.lane() == Some(lane);
+    let at_voter = |marks: EventFlags| {
+        let found = move |summary: &EventSummary| {
+            summary.flags.intersects(marks) && summary.lane() == Some(lane)
+        };
         last_before(run, event.number, found)
     };
     let cause = match reason {
         VoteRefusal::AlreadyVoted { for_candidate } if *for_candidate == voter => {
-            at_voter(Marks::ELECTION)
+            at_voter(EventFlags::ELECTION)
         }
-        VoteRefusal::AlreadyVoted { .. } => at_voter(Marks::VOTE),
-        VoteRefusal::LogBehind { .. } => at_voter(Marks::APPENDED),
-        VoteRefusal::LeaderAlive { .. } => timer_set(run, event.number, voter),
-        VoteRefusal::StaleTerm { .. } => at_voter(Marks::TERM | Marks::ELECTION),
-        VoteRefusal::Leading => at_voter(Marks::LEADER),
+        VoteRefusal::AlreadyVoted { .. } => at_voter(EventFlags::VOTE),
+        VoteRefusal::LogBehind { .. } => at_voter(EventFlags::APPENDED),
+        VoteRefusal::LeaderAlive { .. } => last_timer_reset(run, event.number, voter),
+        VoteRefusal::StaleTerm { .. } => at_voter(EventFlags::TERM | EventFlags::ELECTION),
+        VoteRefusal::Leading => at_voter(EventFlags::LEADER),
         _ => None,
     };
     cause

@@ -11,21 +11,21 @@ mod quorum;
 
 use raftworks_core::{CommitStatus, Index, Role, ServerId, Term, Time};
 
-pub use self::client::{Whereabouts, whereabouts};
+pub use self::client::{RequestLocation, locate_request};
 pub use crate::check::availability::Obstacle;
-use crate::check::availability::{Outlook, Standing};
+use crate::check::availability::{Availability, QuorumAnalysis};
 use crate::client::ClientId;
 use crate::node::host::Host;
-use crate::replay::event_index::{Brief, Marks, What};
+use crate::replay::event_index::{EventFlags, EventSummary, EventTag};
 use crate::replay::run::Run;
 use crate::world::event::Event;
 
 /// Maximum number of steps in an explanation.
-pub const MOST_STEPS: usize = 16;
+pub const MAX_STEPS: usize = 16;
 
 /// A "why?" question about a run at its playhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Question {
+pub enum CausalQuery {
     /// Why did the event with this index happen?
     Event(u64),
     /// Why did this server start an election?
@@ -47,25 +47,25 @@ pub enum Question {
     /// Why was this client's last read stale?
     Stale(ClientId),
     /// Why is the cluster not making progress?
-    Silence,
+    NoProgress,
 }
 
 /// One step of an explanation: a fact and the event that established it.
 #[derive(Clone, Debug)]
-pub struct Step {
+pub struct ExplanationStep {
     /// Index of the related event, if there is one.
     pub event: Option<u64>,
     /// The fact that this step states.
-    pub fact: Fact,
+    pub fact: CausalFact,
 }
 
 /// A statement about a run's state or history.
 #[derive(Clone, Debug)]
-pub enum Fact {
+pub enum CausalFact {
     /// An event occurred.
     Happened(Box<Event>),
     /// A server did not hear from a leader for an election timeout (§5.2).
-    HeardNothing {
+    TimedOut {
         /// The server that timed out.
         server: ServerId,
         /// Time at which its election timer was last reset.
@@ -74,7 +74,7 @@ pub enum Fact {
     /// The progress toward a quorum.
     Quorum {
         /// The purpose of the quorum.
-        need: Need,
+        need: QuorumPurpose,
         /// Voters that already count toward it.
         have: Vec<ServerId>,
         /// Voters that do not.
@@ -111,18 +111,18 @@ pub enum Fact {
         index: Index,
     },
     /// The cluster has a leader that reaches a quorum.
-    Works {
+    Available {
         /// The leader.
         leader: ServerId,
     },
     /// There is no leader.
     NoLeader,
     /// No server could win an election.
-    NobodyCanWin,
+    NoElectableServer,
     /// This server is the best placed to win, but is not allowed to start elections.
     MayNotLead(ServerId),
     /// A server that could win an election is about to time out.
-    ElectionComes {
+    ElectionPending {
         /// The first such server to time out.
         server: ServerId,
         /// Its election deadline.
@@ -136,7 +136,7 @@ pub enum Fact {
         voter: ServerId,
     },
     /// A client has a pending request.
-    Asked {
+    RequestPending {
         /// The waiting client.
         client: ClientId,
         /// The server that it last sent the request to.
@@ -168,15 +168,15 @@ pub enum Fact {
         applied: Index,
     },
     /// The request or its response is in flight.
-    StillTravelling,
+    InFlight,
     /// The client will retry when its request times out, for example because the request or the
     /// response was lost.
-    AsksAgain {
+    WillRetry {
         /// Time of the retry.
         at: Time,
     },
     /// The state that a read observed, compared with what was committed when it completed.
-    ReadSaw {
+    ReadObserved {
         /// Last applied index of the responding server.
         applied: Index,
         /// Highest commit index on any server.
@@ -195,7 +195,7 @@ pub enum Fact {
 
 /// The purpose for which a quorum is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Need {
+pub enum QuorumPurpose {
     /// Electing this server.
     Elect(ServerId),
     /// Committing the entry at this index.
@@ -207,54 +207,57 @@ pub enum Need {
 /// Answers `query` at the run's playhead, starting with the effect and continuing with its causes.
 ///
 /// Returns an empty list if there is nothing to explain. `run` must have its event index enabled.
-pub fn ask(run: &Run, question: Question) -> Vec<Step> {
-    let mut steps = match question {
-        Question::Event(number) => chain::of_event(run, number),
-        Question::Election(server) => of_last(run, server, Marks::ELECTION),
-        Question::Refusal(server) => of_last(run, server, Marks::REFUSED),
-        Question::SteppedDown(server) => of_last(run, server, Marks::STEP_DOWN),
-        Question::Overwritten(server) => of_last(run, server, Marks::REMOVED),
-        Question::Down(server) => {
-            let crash = last_start(run, run.moment(), server);
-            crash.map_or_else(Vec::new, |crash| chain::of_event(run, crash.down))
+pub fn explain(run: &Run, query: CausalQuery) -> Vec<ExplanationStep> {
+    let mut steps = match query {
+        CausalQuery::Event(number) => chain::explain_event(run, number),
+        CausalQuery::Election(server) => explain_last(run, server, EventFlags::ELECTION),
+        CausalQuery::Refusal(server) => explain_last(run, server, EventFlags::REFUSED),
+        CausalQuery::SteppedDown(server) => explain_last(run, server, EventFlags::STEP_DOWN),
+        CausalQuery::Overwritten(server) => explain_last(run, server, EventFlags::REMOVED),
+        CausalQuery::Down(server) => {
+            let crash = last_downtime(run, run.moment(), server);
+            crash.map_or_else(Vec::new, |crash| chain::explain_event(run, crash.down))
         }
-        Question::NotElected(server) => quorum::not_elected(run, server),
-        Question::Entry(index) => quorum::entry(run, index),
-        Question::Silence => quorum::silence(run),
-        Question::Waiting(client) => client::waiting(run, client),
-        Question::Stale(client) => client::stale(run, client),
+        CausalQuery::NotElected(server) => quorum::explain_not_elected(run, server),
+        CausalQuery::Entry(index) => quorum::explain_entry(run, index),
+        CausalQuery::NoProgress => quorum::explain_no_progress(run),
+        CausalQuery::Waiting(client) => client::waiting(run, client),
+        CausalQuery::Stale(client) => client::explain_stale_read(run, client),
     };
-    steps.truncate(MOST_STEPS);
+    steps.truncate(MAX_STEPS);
     steps
 }
 
 /// Returns the queries that apply to the whole cluster, most relevant first: unavailability, the
 /// user's pending request, the first uncommitted entry, the latest event, and then other clients.
-pub fn about_cluster(run: &Run) -> Vec<Question> {
+pub fn cluster_queries(run: &Run) -> Vec<CausalQuery> {
     let world = run.world();
-    let last = run.moment().checked_sub(1).map(Question::Event);
+    let last = run.moment().checked_sub(1).map(CausalQuery::Event);
     let leader = world.leader().and_then(|id| world.host(id));
-    let open = leader.and_then(|host| open_entry(run, host));
+    let open = leader.and_then(|host| first_uncommitted(run, host));
     let waiting = world.clients().iter();
     let waiting = waiting.filter(|client| client.current().is_some());
-    let waiting = waiting.map(|client| Question::Waiting(client.id()));
+    let waiting = waiting.map(|client| CausalQuery::Waiting(client.id()));
     // Workload clients almost always have a pending request, so they rank low.
-    let (yours, others): (Vec<Question>, Vec<Question>) =
-        waiting.partition(|question| *question == Question::Waiting(ClientId::READER));
-    let silence = Some(Question::Silence);
-    let (stands, works) = if serves(run) {
+    let (user, others): (Vec<CausalQuery>, Vec<CausalQuery>) =
+        waiting.partition(|query| *query == CausalQuery::Waiting(ClientId::USER));
+    let silence = Some(CausalQuery::NoProgress);
+    let (stands, works) = if is_available(run) {
         (None, silence)
     } else {
         (silence, None)
     };
-    let state = stands.into_iter().chain(yours);
-    let state = state.chain(open.map(Question::Entry)).chain(last);
+    let state = stands.into_iter().chain(user);
+    let state = state.chain(open.map(CausalQuery::Entry)).chain(last);
     state.chain(others).chain(works).collect()
 }
 
 /// Returns whether the cluster can commit writes.
-fn serves(run: &Run) -> bool {
-    matches!(Outlook::new(run.world()).standing(), Standing::Serves(_))
+fn is_available(run: &Run) -> bool {
+    matches!(
+        QuorumAnalysis::new(run.world()).availability(),
+        Availability::Available(_)
+    )
 }
 
 /// Returns the highest index committed up to the playhead.
@@ -264,7 +267,7 @@ fn serves(run: &Run) -> bool {
 fn committed(run: &Run) -> Index {
     let hosts = run.world().hosts().iter();
     let known = hosts.map(|host| host.node().commit_index()).max();
-    let commits = run.outline().map(|outline| outline.pulse().commits());
+    let commits = run.event_index().map(|outline| outline.metrics().commits());
     let latest = commits.and_then(|commits| {
         let before = commits.partition_point(|commit| commit.number < run.moment());
         commits.get(before.checked_sub(1)?)
@@ -275,79 +278,79 @@ fn committed(run: &Run) -> Index {
 }
 
 /// Returns the index of the first uncommitted entry in the log of `host`.
-fn open_entry(run: &Run, host: &Host) -> Option<Index> {
+fn first_uncommitted(run: &Run, host: &Host) -> Option<Index> {
     let next = committed(run).next();
     (next <= host.node().log().last().index).then_some(next)
 }
 
 /// Returns the queries that apply to server `id`, most relevant first: its current state, then the
 /// events since its last restart, newest first.
-pub fn about_server(run: &Run, id: ServerId) -> Vec<Question> {
+pub fn server_queries(run: &Run, id: ServerId) -> Vec<CausalQuery> {
     let Some(host) = run.world().host(id) else {
         return Vec::new();
     };
-    let open = open_entry(run, host).map(Question::Entry);
+    let open = first_uncommitted(run, host).map(CausalQuery::Entry);
     if !host.is_up() {
-        let down = Question::Down(id);
+        let down = CausalQuery::Down(id);
         return [Some(down), open].into_iter().flatten().collect();
     }
     let candidate = matches!(host.node().role(), Role::Candidate | Role::PreCandidate);
-    let candidate = candidate.then_some(Question::NotElected(id));
-    let silence = (!serves(run)).then_some(Question::Silence);
+    let candidate = candidate.then_some(CausalQuery::NotElected(id));
+    let silence = (!is_available(run)).then_some(CausalQuery::NoProgress);
     let now = candidate.into_iter().chain(silence);
-    let (leaders, others) = if host.leads() {
+    let (leaders, others) = if host.is_leader() {
         (open, None)
     } else {
         (None, open)
     };
     let marked = [
-        (Marks::ELECTION, Question::Election(id)),
-        (Marks::STEP_DOWN, Question::SteppedDown(id)),
-        (Marks::REFUSED, Question::Refusal(id)),
-        (Marks::REMOVED, Question::Overwritten(id)),
+        (EventFlags::ELECTION, CausalQuery::Election(id)),
+        (EventFlags::STEP_DOWN, CausalQuery::SteppedDown(id)),
+        (EventFlags::REFUSED, CausalQuery::Refusal(id)),
+        (EventFlags::REMOVED, CausalQuery::Overwritten(id)),
     ];
-    let happened = |(marks, question)| Some((last_marked(run, id, marks)?, question));
-    let mut past: Vec<(u64, Question)> = marked.into_iter().filter_map(happened).collect();
+    let happened = |(flags, query)| Some((last_flagged(run, id, flags)?, query));
+    let mut past: Vec<(u64, CausalQuery)> = marked.into_iter().filter_map(happened).collect();
     // For a leader, the election that it won comes first.
-    let leads = |question: &Question| host.leads() && matches!(question, Question::Election(_));
-    past.sort_by_key(|(number, question)| (!leads(question), std::cmp::Reverse(*number)));
-    let past = past.into_iter().map(|(_, question)| question);
+    let leads = |query: &CausalQuery| host.is_leader() && matches!(query, CausalQuery::Election(_));
+    past.sort_by_key(|(number, query)| (!leads(query), std::cmp::Reverse(*number)));
+    let past = past.into_iter().map(|(_, query)| query);
     now.chain(leaders).chain(past).chain(others).collect()
 }
 
 /// Returns the queries that apply to client `id`.
-pub fn about_client(run: &Run, id: ClientId) -> Vec<Question> {
+pub fn client_queries(run: &Run, id: ClientId) -> Vec<CausalQuery> {
     let Some(client) = run.world().clients().get(id.0 as usize) else {
         return Vec::new();
     };
-    let mut questions = Vec::new();
+    let mut queries = Vec::new();
     if client.current().is_some() {
-        questions.push(Question::Waiting(id));
+        queries.push(CausalQuery::Waiting(id));
     }
-    if client::read_something(client) {
-        questions.push(Question::Stale(id));
+    if client::last_completed_read(client) {
+        queries.push(CausalQuery::Stale(id));
     }
-    questions
+    queries
 }
 
-fn of_last(run: &Run, server: ServerId, marks: Marks) -> Vec<Step> {
-    let last = last_marked(run, server, marks);
-    last.map_or_else(Vec::new, |number| chain::of_event(run, number))
+fn explain_last(run: &Run, server: ServerId, flags: EventFlags) -> Vec<ExplanationStep> {
+    let last = last_flagged(run, server, flags);
+    last.map_or_else(Vec::new, |number| chain::explain_event(run, number))
 }
 
 /// Returns the last event before the playhead at `server` that has any of `flags`. Ignores events
 /// before the server's last crash.
-fn last_marked(run: &Run, server: ServerId, marks: Marks) -> Option<u64> {
-    let last = last_before(run, run.moment(), |brief| {
-        brief.marks.has(marks) && brief.lane() == Some(lane_of(server))
+fn last_flagged(run: &Run, server: ServerId, flags: EventFlags) -> Option<u64> {
+    let last = last_before(run, run.moment(), |summary| {
+        summary.flags.intersects(flags) && summary.lane() == Some(lane_of(server))
     });
-    let start = last_start(run, run.moment(), server);
+    let start = last_downtime(run, run.moment(), server);
     last.filter(|&last| start.is_none_or(|start| last > start.down))
 }
 
 /// A server's crash and subsequent restart.
 #[derive(Clone, Copy)]
-struct Start {
+struct Downtime {
     /// Index of the event in which the server went down.
     down: u64,
     /// Index of the event in which it restarted. Equal to `down` if it is still down.
@@ -355,15 +358,18 @@ struct Start {
 }
 
 /// Returns the most recent downtime of `server` that began before event `before`.
-fn last_start(run: &Run, before: u64, server: ServerId) -> Option<Start> {
-    let turns = run.outline()?.turns();
+fn last_downtime(run: &Run, before: u64, server: ServerId) -> Option<Downtime> {
+    let role_changes = run.event_index()?.role_changes();
     let mut up = None;
-    let own = turns.iter().rev().filter(|turn| turn.server == server);
-    for turn in own.skip_while(|turn| turn.number >= before) {
-        let (number, runs) = (turn.number, turn.role.is_some());
+    let own = role_changes
+        .iter()
+        .rev()
+        .filter(|change| change.server == server);
+    for change in own.skip_while(|change| change.number >= before) {
+        let (number, runs) = (change.number, change.role.is_some());
         if !runs {
             let up = up.unwrap_or(number);
-            return Some(Start { down: number, up });
+            return Some(Downtime { down: number, up });
         }
         up = Some(number);
     }
@@ -371,21 +377,21 @@ fn last_start(run: &Run, before: u64, server: ServerId) -> Option<Start> {
 }
 
 /// Returns the last event before `before` that satisfies `predicate`.
-fn last_before(run: &Run, before: u64, is_it: impl Fn(&Brief) -> bool) -> Option<u64> {
-    let briefs = run.outline()?.briefs();
+fn last_before(run: &Run, before: u64, predicate: impl Fn(&EventSummary) -> bool) -> Option<u64> {
+    let summaries = run.event_index()?.summaries();
     let mut earlier = (0..before).rev();
-    earlier.find(|&number| briefs.get(number as usize).is_some_and(&is_it))
+    earlier.find(|&number| summaries.get(number as usize).is_some_and(&predicate))
 }
 
 /// Returns the last action tagged `tag` before event `before` that targeted `server`, or any target
 /// if `server` is `None`.
-fn last_done(run: &Run, before: u64, what: What, server: Option<ServerId>) -> Option<u64> {
-    last_before(run, before, |brief| {
+fn last_action(run: &Run, before: u64, tag: EventTag, server: Option<ServerId>) -> Option<u64> {
+    last_before(run, before, |summary| {
         let lane = server.map(lane_of);
-        let meant = lane.is_none_or(|lane| {
-            brief.lane() == Some(lane) || (lane < 32 && brief.concerned() & (1 << lane) != 0)
+        let is_target = lane.is_none_or(|lane| {
+            summary.lane() == Some(lane) || (lane < 32 && summary.target_mask() & (1 << lane) != 0)
         });
-        brief.what == what && meant
+        summary.tag == tag && is_target
     })
 }
 
@@ -393,13 +399,13 @@ fn lane_of(server: ServerId) -> usize {
     (server.0 as usize).saturating_sub(1)
 }
 
-fn step(event: Option<u64>, fact: Fact) -> Step {
-    Step { event, fact }
+fn step(event: Option<u64>, fact: CausalFact) -> ExplanationStep {
+    ExplanationStep { event, fact }
 }
 
-fn happened(run: &Run, number: u64) -> Option<Step> {
+fn happened(run: &Run, number: u64) -> Option<ExplanationStep> {
     let event = run.event_at(number)?;
-    Some(step(Some(number), Fact::Happened(Box::new(event))))
+    Some(step(Some(number), CausalFact::Happened(Box::new(event))))
 }
 
 /// Returns the commit status of the entry at `index` on `leader`.

@@ -3,13 +3,13 @@
 
 use serde::Serialize;
 
-use crate::check::history::{End, Explanation, Moment, Record};
+use crate::check::history::{KeyAnalysis, Moment, OperationRecord, OperationStatus};
 use crate::client::{Invocation, ReadMode};
-use crate::node::command::{Change, Outcome};
+use crate::node::command::{CommandKind, CommandResult};
 use crate::world::World;
 
 /// Step budget of the linearizability search, per key.
-const SEARCH_STEPS: u64 = 5_000_000;
+const MAX_SEARCH_STEPS: u64 = 5_000_000;
 
 /// A client operation.
 #[derive(Serialize, Debug)]
@@ -125,16 +125,16 @@ fn mode_name(mode: ReadMode) -> &'static str {
     }
 }
 
-impl From<&Record> for OperationReport {
-    fn from(record: &Record) -> OperationReport {
+impl From<&OperationRecord> for OperationReport {
+    fn from(record: &OperationRecord) -> OperationReport {
         let text = |text: &std::sync::Arc<str>| text.as_ref().to_owned();
         let (mut kind, mut mode, mut expected, mut value) = ("read", None, None, None);
         match &record.invocation {
             Invocation::Read { mode: of, .. } => mode = Some(mode_name(*of)),
-            Invocation::Command(command) => match command.change() {
-                Change::Get => mode = Some(mode_name(ReadMode::Log)),
-                Change::Set { value: new } => (kind, value) = ("write", Some(text(new))),
-                Change::CompareAndSet {
+            Invocation::Command(command) => match command.kind() {
+                CommandKind::Get => mode = Some(mode_name(ReadMode::Log)),
+                CommandKind::Set { value: new } => (kind, value) = ("write", Some(text(new))),
+                CommandKind::CompareAndSet {
                     expected: old,
                     value: new,
                 } => {
@@ -143,25 +143,27 @@ impl From<&Record> for OperationReport {
                 }
             },
         }
-        let (end, ended) = match &record.end {
-            End::Open => ("open", None),
-            End::Answered { at, .. } => ("answered", Some(*at)),
-            End::GivenUp { at } => ("given-up", Some(*at)),
-            End::Failed { at, .. } => ("failed", Some(*at)),
+        let (end, ended) = match &record.status {
+            OperationStatus::Pending => ("open", None),
+            OperationStatus::Completed { at, .. } => ("answered", Some(*at)),
+            OperationStatus::Abandoned { at } => ("given-up", Some(*at)),
+            OperationStatus::Failed { at, .. } => ("failed", Some(*at)),
         };
-        let by = match &record.end {
-            End::Answered { by, .. } | End::Failed { by, .. } => Some(by.0),
-            End::Open | End::GivenUp { .. } => None,
+        let by = match &record.status {
+            OperationStatus::Completed { by, .. } | OperationStatus::Failed { by, .. } => {
+                Some(by.0)
+            }
+            OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
         };
-        let answer = match &record.end {
-            End::Answered { outcome, index, .. } => Some((outcome, index.0)),
+        let answer = match &record.status {
+            OperationStatus::Completed { outcome, index, .. } => Some((outcome, index.0)),
             _ => None,
         };
         let outcome = answer.map(|(outcome, _)| match outcome {
-            Outcome::Done => ("done", None),
-            Outcome::Unequal { current } => ("unequal", current.as_ref()),
-            Outcome::Value { value } => ("value", value.as_ref()),
-            Outcome::Forgotten => ("forgotten", None),
+            CommandResult::Done => ("done", None),
+            CommandResult::Mismatch { current } => ("unequal", current.as_ref()),
+            CommandResult::Value { value } => ("value", value.as_ref()),
+            CommandResult::Expired => ("forgotten", None),
         });
         OperationReport {
             number: record.number,
@@ -173,8 +175,8 @@ impl From<&Record> for OperationReport {
             expected,
             value,
             invoked: record.invoked.into(),
-            asked: record.asked.servers().map(|id| id.0).collect(),
-            attempts: record.asked.count(),
+            asked: record.contacted.servers().map(|id| id.0).collect(),
+            attempts: record.contacted.count(),
             end,
             ended: ended.map(MomentReport::from),
             by,
@@ -187,10 +189,10 @@ impl From<&Record> for OperationReport {
 }
 
 impl SearchReport {
-    fn of(key: &str, explanation: &Explanation) -> SearchReport {
+    fn new(key: &str, explanation: &KeyAnalysis) -> SearchReport {
         SearchReport {
             key: key.to_owned(),
-            verdict: explanation.told.name(),
+            verdict: explanation.result.name(),
             order: explanation.order.clone(),
             stuck: explanation.stuck,
             conflict: explanation.conflict,
@@ -201,13 +203,13 @@ impl SearchReport {
 
 impl LinearizabilityReport {
     /// Checks the client history of `world` up to its latest event.
-    pub fn of(world: &World) -> LinearizabilityReport {
-        let found = world.linearizability(SEARCH_STEPS);
+    pub fn new(world: &World) -> LinearizabilityReport {
+        let found = world.linearizability(MAX_SEARCH_STEPS);
         let searched = found.searched.iter();
         let suspicions = world.suspicions().iter();
         LinearizabilityReport {
-            verdict: found.told.name(),
-            searched: searched.map(|(key, e)| SearchReport::of(key, e)).collect(),
+            verdict: found.result.name(),
+            searched: searched.map(|(key, e)| SearchReport::new(key, e)).collect(),
             suspicions: suspicions
                 .map(|suspicion| SuspicionReport {
                     event: suspicion.event,
@@ -215,7 +217,7 @@ impl LinearizabilityReport {
                     key: suspicion.key.as_ref().to_owned(),
                     operation: suspicion.operation,
                     detail: suspicion.detail.to_string(),
-                    verdict: suspicion.explanation.told.name(),
+                    verdict: suspicion.analysis.result.name(),
                 })
                 .collect(),
         }

@@ -108,7 +108,7 @@ pub fn role_name(role: Role) -> &'static str {
 }
 
 impl ConfigurationReport {
-    fn of(configuration: &Configuration, index: Index) -> ConfigurationReport {
+    fn new(configuration: &Configuration, index: Index) -> ConfigurationReport {
         let ids = |list: &[ServerId]| list.iter().map(|id| id.0).collect::<Vec<u64>>();
         let members = configuration.members();
         let outgoing = configuration.outgoing();
@@ -149,7 +149,7 @@ impl From<&Host> for ServerReport {
             term: server.term().0,
             voted_for: server.voted_for().map(|id| id.0),
             snapshot_index: server.snapshot().map_or(0, |s| s.last.index.0),
-            configuration: ConfigurationReport::of(
+            configuration: ConfigurationReport::new(
                 server.configuration(),
                 server.configuration_index(),
             ),

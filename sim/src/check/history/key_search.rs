@@ -4,14 +4,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{End, History, Record};
-use crate::check::linearizability::{Call, Search, Step, Value, Verdict};
+use super::{History, OperationRecord, OperationStatus};
+use crate::check::linearizability::{
+    LinearizabilitySearch, RegisterCall, RegisterOp, RegisterValue, SearchVerdict,
+};
 use crate::client::Invocation;
-use crate::node::command::{Change, Outcome};
+use crate::node::command::{CommandKind, CommandResult};
 
 /// Result of a linearizability check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Told {
+pub enum LinearizabilityResult {
     /// Some sequential order of the operations explains every response.
     Linearizable,
     /// No sequential order explains every response.
@@ -20,13 +22,13 @@ pub enum Told {
     Unknown,
 }
 
-impl Told {
+impl LinearizabilityResult {
     /// Returns a stable, machine-readable name.
     pub fn name(self) -> &'static str {
         match self {
-            Told::Linearizable => "linearizable",
-            Told::NotLinearizable => "not-linearizable",
-            Told::Unknown => "unknown",
+            LinearizabilityResult::Linearizable => "linearizable",
+            LinearizabilityResult::NotLinearizable => "not-linearizable",
+            LinearizabilityResult::Unknown => "unknown",
         }
     }
 }
@@ -34,9 +36,9 @@ impl Told {
 /// Result of the linearizability search for one key. Operations are identified by their numbers in
 /// the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Explanation {
+pub struct KeyAnalysis {
     /// Whether the key's history is linearizable, is not, or is undecided.
-    pub told: Told,
+    pub result: LinearizabilityResult,
     /// Longest valid partial linearization found.
     pub order: Vec<u64>,
     /// Operation whose response cannot be explained after `order`, if the history is not
@@ -50,44 +52,44 @@ pub struct Explanation {
 
 /// A resumable linearizability search over the operations on one key.
 #[derive(Clone, Debug)]
-pub struct Investigation {
+pub struct KeySearch {
     numbers: Vec<u64>,
-    calls: Vec<Call>,
-    search: Search,
+    calls: Vec<RegisterCall>,
+    search: LinearizabilitySearch,
     /// Whether the history still contains its oldest operations.
     complete: bool,
 }
 
-impl Investigation {
+impl KeySearch {
     /// Prepares a search over the operations on `key`. Stale reads are excluded, since they make no
     /// guarantee.
-    pub fn new(history: &History, key: &str) -> Investigation {
-        let mut values = Values::default();
+    pub fn new(history: &History, key: &str) -> KeySearch {
+        let mut values = ValueInterner::default();
         let mut numbers = Vec::new();
         let mut calls = Vec::new();
         for record in history.records() {
             if record.invocation.key() != key || record.is_stale_read() {
                 continue;
             }
-            if let Some(step) = step_of(record, &mut values) {
+            if let Some(step) = register_op(record, &mut values) {
                 numbers.push(record.number);
-                calls.push(Call {
+                calls.push(RegisterCall {
                     invoked: record.invoked.event,
                     returned: record.returned().map(|at| at.event),
                     step,
                 });
             }
         }
-        Investigation {
-            search: Search::new(&calls),
+        KeySearch {
+            search: LinearizabilitySearch::new(&calls),
             numbers,
             calls,
-            complete: history.forgotten() == 0,
+            complete: history.evicted() == 0,
         }
     }
 
     /// Returns the operations in the form that the search uses.
-    pub fn calls(&self) -> &[Call] {
+    pub fn calls(&self) -> &[RegisterCall] {
         &self.calls
     }
 
@@ -97,41 +99,45 @@ impl Investigation {
     }
 
     /// Runs at most `budget` steps. Returns the result, or `None` if the search has not finished.
-    pub fn step(&mut self, budget: u64) -> Option<Explanation> {
+    pub fn step(&mut self, budget: u64) -> Option<KeyAnalysis> {
         if !self.complete {
-            return Some(self.explain(&self.search.verdict()));
+            return Some(self.analyze(&self.search.verdict()));
         }
         let verdict = self.search.step(budget)?;
-        Some(self.explain(&verdict))
+        Some(self.analyze(&verdict))
     }
 
     /// Runs at most `budget` steps and returns the result, which is unknown if the search has not
     /// reached a verdict.
-    pub fn finish(&mut self, budget: u64) -> Explanation {
+    pub fn finish(&mut self, budget: u64) -> KeyAnalysis {
         match self.step(budget) {
-            Some(explanation) => explanation,
-            None => self.explain(&self.search.verdict()),
+            Some(analysis) => analysis,
+            None => self.analyze(&self.search.verdict()),
         }
     }
 
-    fn explain(&self, verdict: &Verdict) -> Explanation {
-        let number = |&place: &usize| self.numbers.get(place).copied();
-        let (mut told, stuck) = match verdict {
-            Verdict::Linearizable { .. } => (Told::Linearizable, None),
-            Verdict::NotLinearizable { stuck, .. } => (Told::NotLinearizable, number(stuck)),
-            Verdict::Unknown { .. } => (Told::Unknown, None),
+    fn analyze(&self, verdict: &SearchVerdict) -> KeyAnalysis {
+        let number = |&index: &usize| self.numbers.get(index).copied();
+        let (mut result, stuck) = match verdict {
+            SearchVerdict::Linearizable { .. } => (LinearizabilityResult::Linearizable, None),
+            SearchVerdict::NotLinearizable { stuck, .. } => {
+                (LinearizabilityResult::NotLinearizable, number(stuck))
+            }
+            SearchVerdict::Unknown { .. } => (LinearizabilityResult::Unknown, None),
         };
         if !self.complete {
-            told = Told::Unknown;
+            result = LinearizabilityResult::Unknown;
         }
         let order = verdict.order();
-        let changes = |place: &&usize| {
-            let call = self.calls.get(**place);
-            call.is_some_and(|call| !matches!(call.step, Step::Read(_) | Step::Kept(..)))
+        let is_write = |index: &&usize| {
+            let call = self.calls.get(**index);
+            call.is_some_and(|call| {
+                !matches!(call.step, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
+            })
         };
-        let conflict = stuck.and_then(|_| order.iter().rfind(changes).and_then(number));
-        Explanation {
-            told,
+        let conflict = stuck.and_then(|_| order.iter().rfind(is_write).and_then(number));
+        KeyAnalysis {
+            result,
             order: order.iter().filter_map(number).collect(),
             stuck,
             conflict,
@@ -142,43 +148,43 @@ impl Investigation {
 
 /// Interns string values as integers. Zero stands for an unset key.
 #[derive(Default)]
-struct Values(BTreeMap<Arc<str>, Value>);
+struct ValueInterner(BTreeMap<Arc<str>, RegisterValue>);
 
-impl Values {
-    fn number(&mut self, value: Option<&Arc<str>>) -> Value {
+impl ValueInterner {
+    fn intern(&mut self, value: Option<&Arc<str>>) -> RegisterValue {
         let Some(value) = value else { return 0 };
-        let next = self.0.len() as Value + 1;
+        let next = self.0.len() as RegisterValue + 1;
         *self.0.entry(Arc::clone(value)).or_insert(next)
     }
 }
 
 /// Converts a record to a register operation. Returns `None` for failed operations and for reads
 /// without a response.
-fn step_of(record: &Record, values: &mut Values) -> Option<Step> {
-    let outcome = match &record.end {
-        End::Answered { outcome, .. } => Some(outcome),
-        End::Open | End::GivenUp { .. } => None,
-        End::Failed { .. } => return None,
+fn register_op(record: &OperationRecord, values: &mut ValueInterner) -> Option<RegisterOp> {
+    let outcome = match &record.status {
+        OperationStatus::Completed { outcome, .. } => Some(outcome),
+        OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
+        OperationStatus::Failed { .. } => return None,
     };
     let found = match outcome {
-        Some(Outcome::Value { value } | Outcome::Unequal { current: value }) => {
-            values.number(value.as_ref())
+        Some(CommandResult::Value { value } | CommandResult::Mismatch { current: value }) => {
+            values.intern(value.as_ref())
         }
         _ => 0,
     };
     let Invocation::Command(command) = &record.invocation else {
-        return outcome.map(|_| Step::Read(found));
+        return outcome.map(|_| RegisterOp::Read(found));
     };
-    match command.change() {
-        Change::Set { value } => Some(Step::Write(values.number(Some(value)))),
-        Change::Get => outcome.map(|_| Step::Read(found)),
-        Change::CompareAndSet { expected, value } => {
-            let expected = values.number(expected.as_ref());
-            let new = values.number(Some(value));
+    match command.kind() {
+        CommandKind::Set { value } => Some(RegisterOp::Write(values.intern(Some(value)))),
+        CommandKind::Get => outcome.map(|_| RegisterOp::Read(found)),
+        CommandKind::CompareAndSet { expected, value } => {
+            let expected = values.intern(expected.as_ref());
+            let new = values.intern(Some(value));
             Some(match outcome {
-                Some(Outcome::Done) => Step::Swapped(expected, new),
-                Some(Outcome::Unequal { .. }) => Step::Kept(expected, found),
-                _ => Step::MaybeSwapped(expected, new),
+                Some(CommandResult::Done) => RegisterOp::CasSucceeded(expected, new),
+                Some(CommandResult::Mismatch { .. }) => RegisterOp::CasFailed(expected, found),
+                _ => RegisterOp::CasUnknown(expected, new),
             })
         }
     }

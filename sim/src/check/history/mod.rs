@@ -10,9 +10,9 @@ mod window;
 use raftworks_core::{Index, ServerId, Time};
 
 use crate::client::{ClientId, Invocation, ReadMode};
-use crate::node::command::{Command, Outcome};
-pub use key_search::{Explanation, Investigation, Told};
-use window::Window;
+use crate::node::command::{Command, CommandResult};
+pub use key_search::{KeyAnalysis, KeySearch, LinearizabilityResult};
+use window::SlidingWindow;
 
 /// A position in a run: an event index and its time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -25,22 +25,22 @@ pub struct Moment {
 
 /// Status of an operation, as seen by its client.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum End {
+pub enum OperationStatus {
     /// The client is still waiting for a response.
-    Open,
+    Pending,
     /// The client received a successful response.
-    Answered {
+    Completed {
         /// Arrival of the response.
         at: Moment,
         /// Server that responded.
         by: ServerId,
         /// Result in the response.
-        outcome: Outcome,
+        outcome: CommandResult,
         /// Log index of the command or, for a read, the last index that the server had applied.
         index: Index,
     },
     /// The client gave up without learning the result. The operation may still take effect.
-    GivenUp {
+    Abandoned {
         /// Position at which the client gave up.
         at: Moment,
     },
@@ -56,31 +56,31 @@ pub enum End {
 
 /// Effect of a command, recorded when the first server applies it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct TookEffect {
+pub struct CommandEffect {
     /// Log index at which the command took effect.
     pub index: Index,
     /// Result of the command.
-    pub outcome: Outcome,
+    pub outcome: CommandResult,
     /// Position at which the command was first applied.
     pub at: Moment,
 }
 
 /// Maximum number of contacted servers to retain per operation.
-const MAX_ASKED: usize = 6;
+const MAX_CONTACTED: usize = 6;
 
 /// The servers that a client most recently contacted for one operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Asked {
-    servers: [u8; MAX_ASKED],
+pub struct ContactedServers {
+    servers: [u8; MAX_CONTACTED],
     count: u32,
 }
 
-impl Asked {
+impl ContactedServers {
     fn push(&mut self, server: ServerId) {
-        if self.count as usize >= MAX_ASKED {
+        if self.count as usize >= MAX_CONTACTED {
             self.servers.rotate_left(1);
         }
-        let last = (self.count as usize).min(MAX_ASKED - 1);
+        let last = (self.count as usize).min(MAX_CONTACTED - 1);
         self.servers[last] = server.0 as u8;
         self.count += 1;
     }
@@ -99,7 +99,7 @@ impl Asked {
 
 /// History record of one client operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Record {
+pub struct OperationRecord {
     /// Number of the operation within the run, starting at 0.
     pub number: u64,
     /// Client that issued the operation.
@@ -109,19 +109,19 @@ pub struct Record {
     /// Position at which the client first sent the request.
     pub invoked: Moment,
     /// Servers that the client contacted.
-    pub asked: Asked,
+    pub contacted: ContactedServers,
     /// Effect of the command, once any server has applied it.
-    pub effect: Option<TookEffect>,
+    pub effect: Option<CommandEffect>,
     /// Current status of the operation.
-    pub end: End,
+    pub status: OperationStatus,
     /// Index of the latest write to the key that any client had observed before this operation
     /// began.
-    pub(crate) must_see: Index,
+    pub(crate) min_version: Index,
     /// Highest index of any command that had completed before this operation began.
     pub(crate) must_follow: Index,
 }
 
-impl Record {
+impl OperationRecord {
     /// Returns whether this is a stale read, which may return a value of any age.
     pub fn is_stale_read(&self) -> bool {
         matches!(
@@ -135,17 +135,19 @@ impl Record {
 
     /// Returns the position at which the client received a success or failure response, if it has.
     pub fn returned(&self) -> Option<Moment> {
-        match self.end {
-            End::Answered { at, .. } | End::Failed { at, .. } => Some(at),
-            End::Open | End::GivenUp { .. } => None,
+        match self.status {
+            OperationStatus::Completed { at, .. } | OperationStatus::Failed { at, .. } => Some(at),
+            OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
         }
     }
 
     /// Returns the position at which the client received a response or gave up, if it has.
     pub fn ended(&self) -> Option<Moment> {
-        match self.end {
-            End::Open => None,
-            End::Answered { at, .. } | End::GivenUp { at } | End::Failed { at, .. } => Some(at),
+        match self.status {
+            OperationStatus::Pending => None,
+            OperationStatus::Completed { at, .. }
+            | OperationStatus::Abandoned { at }
+            | OperationStatus::Failed { at, .. } => Some(at),
         }
     }
 }
@@ -153,9 +155,9 @@ impl Record {
 /// The client operations of a run, in order of invocation.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    records: Window<Record>,
+    records: SlidingWindow<OperationRecord>,
     /// Mapping from sequence number to operation number, for each client.
-    clients: Vec<Window<u64>>,
+    clients: Vec<SlidingWindow<u64>>,
 }
 
 impl History {
@@ -170,22 +172,22 @@ impl History {
     }
 
     /// Returns the number of old operations that have been evicted.
-    pub fn forgotten(&self) -> u64 {
-        self.records.first()
+    pub fn evicted(&self) -> u64 {
+        self.records.start()
     }
 
     /// Returns the operation with the given number, or `None` if it was evicted or does not exist.
-    pub fn get(&self, number: u64) -> Option<&Record> {
+    pub fn get(&self, number: u64) -> Option<&OperationRecord> {
         self.records.get(number)
     }
 
     /// Returns the retained operations in order of invocation.
-    pub fn records(&self) -> impl Iterator<Item = &Record> {
+    pub fn records(&self) -> impl Iterator<Item = &OperationRecord> {
         self.records.iter()
     }
 
     /// Looks up an operation by client and sequence number.
-    pub fn of_client(&self, client: ClientId, sequence: u64) -> Option<&Record> {
+    pub fn get_by_sequence(&self, client: ClientId, sequence: u64) -> Option<&OperationRecord> {
         self.get(self.number_of(client, sequence)?)
     }
 
@@ -200,42 +202,42 @@ impl History {
         client: ClientId,
         invocation: &Invocation,
         now: Moment,
-        must_see: Index,
+        min_version: Index,
         must_follow: Index,
     ) -> u64 {
         let number = self.records.end();
-        let place = client.0 as usize;
-        if self.clients.len() <= place {
-            self.clients.resize_with(place + 1, Window::default);
+        let slot = client.0 as usize;
+        if self.clients.len() <= slot {
+            self.clients.resize_with(slot + 1, SlidingWindow::default);
         }
         // Clients invoke operations in sequence order, so this only ever appends.
-        while self.clients[place].end() < invocation.sequence() {
-            self.clients[place].push(number);
+        while self.clients[slot].end() < invocation.sequence() {
+            self.clients[slot].push(number);
         }
-        self.records.push(Record {
+        self.records.push(OperationRecord {
             number,
             client,
             invocation: invocation.clone(),
             invoked: now,
-            asked: Asked::default(),
+            contacted: ContactedServers::default(),
             effect: None,
-            end: End::Open,
-            must_see,
+            status: OperationStatus::Pending,
+            min_version,
             must_follow,
         });
         number
     }
 
     /// Records an attempt sent to `server`.
-    pub(crate) fn asks(&mut self, number: u64, server: ServerId) {
+    pub(crate) fn record_attempt(&mut self, number: u64, server: ServerId) {
         if let Some(record) = self.records.get_mut(number) {
-            record.asked.push(server);
+            record.contacted.push(server);
         }
     }
 
     /// Records the first application of a command. Returns `false` if the history has no matching
     /// invocation.
-    pub(crate) fn took_effect(&mut self, command: &Command, effect: TookEffect) -> bool {
+    pub(crate) fn record_effect(&mut self, command: &Command, effect: CommandEffect) -> bool {
         let number = self.number_of(command.client(), command.sequence());
         match number.and_then(|number| self.records.get_mut(number)) {
             Some(record) => {
@@ -247,8 +249,8 @@ impl History {
     }
 
     /// Forgets the effects of all entries after index `kept`.
-    pub(crate) fn give_up_after(&mut self, kept: Index) {
-        for number in self.records.first()..self.records.end() {
+    pub(crate) fn discard_after(&mut self, kept: Index) {
+        for number in self.records.start()..self.records.end() {
             if let Some(record) = self.records.get_mut(number) {
                 record.effect.take_if(|effect| effect.index > kept);
                 record.must_follow = record.must_follow.min(kept);
@@ -257,9 +259,9 @@ impl History {
     }
 
     /// Sets the final status of an operation.
-    pub(crate) fn end(&mut self, number: u64, end: End) {
+    pub(crate) fn set_status(&mut self, number: u64, status: OperationStatus) {
         if let Some(record) = self.records.get_mut(number) {
-            record.end = end;
+            record.status = status;
         }
     }
 }
@@ -269,12 +271,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_latest_servers_are_named() {
-        let mut asked = Asked::default();
+    fn keeps_the_most_recently_contacted_servers() {
+        let mut contacted = ContactedServers::default();
         for server in 1..=8 {
-            asked.push(ServerId(server));
+            contacted.push(ServerId(server));
         }
-        assert_eq!(asked.count(), 8);
-        assert!(asked.servers().map(|id| id.0).eq(3..=8));
+        assert_eq!(contacted.count(), 8);
+        assert!(contacted.servers().map(|id| id.0).eq(3..=8));
     }
 }

@@ -1,32 +1,32 @@
 //! Append-only list that bounds its size by evicting its older half. Clones share storage.
 
-use crate::replay::chunked_vec::Chunked;
+use crate::replay::chunked_vec::ChunkedVec;
 
 /// Capacity of each half, and so the minimum number of recent elements retained.
-const HALF: usize = 50_000;
+const HALF_CAPACITY: usize = 50_000;
 
 /// A sliding window over a sequence. Elements keep their indexes when older ones are evicted.
 #[derive(Clone, Debug)]
-pub(super) struct Window<T> {
-    older: Chunked<T>,
-    newer: Chunked<T>,
+pub(super) struct SlidingWindow<T> {
+    older: ChunkedVec<T>,
+    newer: ChunkedVec<T>,
     /// Index of the first element of `newer`.
     middle: u64,
 }
 
-impl<T> Default for Window<T> {
+impl<T> Default for SlidingWindow<T> {
     fn default() -> Self {
-        Window {
-            older: Chunked::default(),
-            newer: Chunked::default(),
+        SlidingWindow {
+            older: ChunkedVec::default(),
+            newer: ChunkedVec::default(),
             middle: 0,
         }
     }
 }
 
-impl<T: Clone> Window<T> {
+impl<T: Clone> SlidingWindow<T> {
     /// Returns the index of the oldest retained element.
-    pub(super) fn first(&self) -> u64 {
+    pub(super) fn start(&self) -> u64 {
         self.middle - self.older.len() as u64
     }
 
@@ -36,25 +36,25 @@ impl<T: Clone> Window<T> {
     }
 
     pub(super) fn push(&mut self, element: T) {
-        if self.newer.len() >= HALF {
+        if self.newer.len() >= HALF_CAPACITY {
             self.middle = self.end();
             self.older = std::mem::take(&mut self.newer);
         }
         self.newer.push(element);
     }
 
-    pub(super) fn get(&self, number: u64) -> Option<&T> {
-        match number.checked_sub(self.middle) {
-            Some(place) => self.newer.get(place as usize),
-            None => self.older.get(number.checked_sub(self.first())? as usize),
+    pub(super) fn get(&self, index: u64) -> Option<&T> {
+        match index.checked_sub(self.middle) {
+            Some(offset) => self.newer.get(offset as usize),
+            None => self.older.get(index.checked_sub(self.start())? as usize),
         }
     }
 
-    pub(super) fn get_mut(&mut self, number: u64) -> Option<&mut T> {
-        let first = self.first();
-        match number.checked_sub(self.middle) {
-            Some(place) => self.newer.get_mut(place as usize),
-            None => self.older.get_mut(number.checked_sub(first)? as usize),
+    pub(super) fn get_mut(&mut self, index: u64) -> Option<&mut T> {
+        let first = self.start();
+        match index.checked_sub(self.middle) {
+            Some(offset) => self.newer.get_mut(offset as usize),
+            None => self.older.get_mut(index.checked_sub(first)? as usize),
         }
     }
 
@@ -68,20 +68,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_latest_elements_keep_their_numbers() {
-        let mut window = Window::default();
-        for number in 0..3 * HALF as u64 + 7 {
-            window.push(number);
-            assert_eq!(window.get(number), Some(&number));
-            assert!(window.end() - window.first() <= 2 * HALF as u64);
+    fn indexes_are_stable_across_eviction() {
+        let mut window = SlidingWindow::default();
+        for index in 0..3 * HALF_CAPACITY as u64 + 7 {
+            window.push(index);
+            assert_eq!(window.get(index), Some(&index));
+            assert!(window.end() - window.start() <= 2 * HALF_CAPACITY as u64);
         }
-        assert_eq!(window.first(), 2 * HALF as u64);
-        assert_eq!(window.get(window.first() - 1), None);
+        assert_eq!(window.start(), 2 * HALF_CAPACITY as u64);
+        assert_eq!(window.get(window.start() - 1), None);
         assert_eq!(window.get(window.end()), None);
-        assert!(window.iter().copied().eq(window.first()..window.end()));
+        assert!(window.iter().copied().eq(window.start()..window.end()));
         let before = window.clone();
-        *window.get_mut(window.first()).expect("it is kept") = 1;
-        assert_eq!(before.get(before.first()), Some(&before.first()));
-        assert_eq!(window.get(window.first()), Some(&1));
+        *window.get_mut(window.start()).expect("it is kept") = 1;
+        assert_eq!(before.get(before.start()), Some(&before.start()));
+        assert_eq!(window.get(window.start()), Some(&1));
     }
 }

@@ -10,70 +10,74 @@
 //! verdict.
 //!
 //! ```
-//! use raftworks_sim::check::linearizability::{Call, Search, Step, Verdict};
+//! use raftworks_sim::check::linearizability::{RegisterCall, LinearizabilitySearch, RegisterOp, SearchVerdict};
 //!
 //! // The read begins after the write has completed, but finds the register unset.
 //! let history = [
-//!     Call { invoked: 0, returned: Some(1), step: Step::Write(7) },
-//!     Call { invoked: 2, returned: Some(3), step: Step::Read(0) },
+//!     RegisterCall { invoked: 0, returned: Some(1), step: RegisterOp::Write(7) },
+//!     RegisterCall { invoked: 2, returned: Some(3), step: RegisterOp::Read(0) },
 //! ];
-//! let verdict = Search::new(&history).finish(1_000);
-//! assert!(matches!(verdict, Verdict::NotLinearizable { .. }));
+//! let verdict = LinearizabilitySearch::new(&history).finish(1_000);
+//! assert!(matches!(verdict, SearchVerdict::NotLinearizable { .. }));
 //! ```
 
 mod search;
 mod values;
 mod visited;
 
-pub use search::Search;
+pub use search::LinearizabilitySearch;
 
 /// A register value, interned as an integer. Zero means that the register is unset.
-pub type Value = u32;
+pub type RegisterValue = u32;
 
 /// An operation on a register, together with the result that its client observed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Step {
+pub enum RegisterOp {
     /// A write of this value. A write without a response may or may not have taken effect.
-    Write(Value),
+    Write(RegisterValue),
     /// A read that returned this value.
-    Read(Value),
+    Read(RegisterValue),
     /// A successful compare-and-set from the first value to the second.
-    Swapped(Value, Value),
+    CasSucceeded(RegisterValue, RegisterValue),
     /// A failed compare-and-set that expected the first value and found the second.
-    Kept(Value, Value),
+    CasFailed(RegisterValue, RegisterValue),
     /// A compare-and-set from the first value to the second, with no response.
-    MaybeSwapped(Value, Value),
+    CasUnknown(RegisterValue, RegisterValue),
 }
 
-impl Step {
+impl RegisterOp {
     /// Returns the register's value after the operation, or `None` if the observed result is
     /// impossible when the register holds `value`.
-    pub fn apply(self, value: Value) -> Option<Value> {
+    pub fn apply(self, value: RegisterValue) -> Option<RegisterValue> {
         match self {
-            Step::Write(new) => Some(new),
-            Step::Read(found) => (found == value).then_some(value),
-            Step::Swapped(expected, new) => (expected == value).then_some(new),
-            Step::Kept(expected, found) => (found == value && expected != value).then_some(value),
-            Step::MaybeSwapped(expected, new) => Some(if expected == value { new } else { value }),
+            RegisterOp::Write(new) => Some(new),
+            RegisterOp::Read(found) => (found == value).then_some(value),
+            RegisterOp::CasSucceeded(expected, new) => (expected == value).then_some(new),
+            RegisterOp::CasFailed(expected, found) => {
+                (found == value && expected != value).then_some(value)
+            }
+            RegisterOp::CasUnknown(expected, new) => {
+                Some(if expected == value { new } else { value })
+            }
         }
     }
 }
 
 /// One operation in a register's history, with its real-time interval.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Call {
+pub struct RegisterCall {
     /// Logical time of the invocation.
     pub invoked: u64,
     /// Logical time of the response, or `None` if there was none. A response precedes any
     /// invocation with the same time.
     pub returned: Option<u64>,
     /// The operation and its observed result.
-    pub step: Step,
+    pub step: RegisterOp,
 }
 
 /// Result of a search. Operations are identified by their indexes in the searched slice.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum SearchVerdict {
     /// The history is linearizable.
     Linearizable {
         /// A valid linearization.
@@ -86,7 +90,7 @@ pub enum Verdict {
         /// Operation that must be linearized next, but cannot be.
         stuck: usize,
         /// Value of the register after `order`.
-        value: Value,
+        value: RegisterValue,
     },
     /// The search has not reached a verdict.
     Unknown {
@@ -95,22 +99,22 @@ pub enum Verdict {
     },
 }
 
-impl Verdict {
+impl SearchVerdict {
     /// Returns a stable, machine-readable name.
     pub fn name(&self) -> &'static str {
         match self {
-            Verdict::Linearizable { .. } => "linearizable",
-            Verdict::NotLinearizable { .. } => "not-linearizable",
-            Verdict::Unknown { .. } => "unknown",
+            SearchVerdict::Linearizable { .. } => "linearizable",
+            SearchVerdict::NotLinearizable { .. } => "not-linearizable",
+            SearchVerdict::Unknown { .. } => "unknown",
         }
     }
 
     /// Returns the longest valid linearization found, which may be partial.
     pub fn order(&self) -> &[usize] {
         match self {
-            Verdict::Linearizable { order }
-            | Verdict::NotLinearizable { order, .. }
-            | Verdict::Unknown { order } => order,
+            SearchVerdict::Linearizable { order }
+            | SearchVerdict::NotLinearizable { order, .. }
+            | SearchVerdict::Unknown { order } => order,
         }
     }
 }

@@ -1,100 +1,107 @@
 //! Pruning support: counts how many of the remaining operations read or write each register value.
 
-use super::{Call, Step, Value};
+use super::{RegisterCall, RegisterOp, RegisterValue};
 
 /// Reader and writer counts per value, indexed by dense value id.
 #[derive(Clone, Debug)]
-pub(super) struct Values {
+pub(super) struct ValueCounts {
     /// Original value of each dense id. Id 0 is the unset register.
-    names: Vec<Value>,
+    originals: Vec<RegisterValue>,
     /// Number of remaining completed operations that must observe each value.
-    needed: Vec<u32>,
+    readers: Vec<u32>,
     /// Number of remaining operations that can write each value.
-    made: Vec<u32>,
+    writers: Vec<u32>,
 }
 
-impl Values {
+impl ValueCounts {
     /// Rewrites the values in `steps` to dense ids, and counts their readers and writers.
-    pub(super) fn new(steps: &mut [Step], calls: &[Call]) -> Values {
-        let mut names: Vec<Value> = vec![0];
+    pub(super) fn new(steps: &mut [RegisterOp], calls: &[RegisterCall]) -> ValueCounts {
+        let mut originals: Vec<RegisterValue> = vec![0];
         for step in steps.iter() {
-            let (first, second) = parts(*step);
-            names.push(first);
-            names.extend(second);
+            let (first, second) = operands(*step);
+            originals.push(first);
+            originals.extend(second);
         }
-        names.sort_unstable();
-        names.dedup();
-        let number = |name: Value| names.binary_search(&name).unwrap_or_default() as Value;
+        originals.sort_unstable();
+        originals.dedup();
+        let number = |name: RegisterValue| {
+            originals.binary_search(&name).unwrap_or_default() as RegisterValue
+        };
         for step in steps.iter_mut() {
             *step = match *step {
-                Step::Write(a) => Step::Write(number(a)),
-                Step::Read(a) => Step::Read(number(a)),
-                Step::Swapped(a, b) => Step::Swapped(number(a), number(b)),
-                Step::Kept(a, b) => Step::Kept(number(a), number(b)),
-                Step::MaybeSwapped(a, b) => Step::MaybeSwapped(number(a), number(b)),
+                RegisterOp::Write(a) => RegisterOp::Write(number(a)),
+                RegisterOp::Read(a) => RegisterOp::Read(number(a)),
+                RegisterOp::CasSucceeded(a, b) => RegisterOp::CasSucceeded(number(a), number(b)),
+                RegisterOp::CasFailed(a, b) => RegisterOp::CasFailed(number(a), number(b)),
+                RegisterOp::CasUnknown(a, b) => RegisterOp::CasUnknown(number(a), number(b)),
             };
         }
-        let count = names.len();
-        let mut values = Values {
-            names,
-            needed: vec![0; count],
-            made: vec![0; count],
+        let count = originals.len();
+        let mut values = ValueCounts {
+            originals,
+            readers: vec![0; count],
+            writers: vec![0; count],
         };
         for (step, call) in steps.iter().zip(calls) {
-            values.put_back(*step, call.returned.is_some());
+            values.add(*step, call.returned.is_some());
         }
         values
     }
 
     /// Returns the original value of a dense id.
-    pub(super) fn name(&self, value: Value) -> Value {
-        self.names.get(value as usize).copied().unwrap_or_default()
+    pub(super) fn original(&self, value: RegisterValue) -> RegisterValue {
+        self.originals
+            .get(value as usize)
+            .copied()
+            .unwrap_or_default()
     }
 
     /// Returns whether `value` may be overwritten. `by_reader` is true if the overwriting operation
     /// is itself one of its readers.
-    pub(super) fn can_lose(&self, value: Value, by_need: bool) -> bool {
-        let needed = self.needed[value as usize] - u32::from(by_need);
-        needed == 0 || self.made[value as usize] > 0
+    pub(super) fn can_overwrite(&self, value: RegisterValue, by_reader: bool) -> bool {
+        let needed = self.readers[value as usize] - u32::from(by_reader);
+        needed == 0 || self.writers[value as usize] > 0
     }
 
     /// Removes a linearized operation from the counts.
-    pub(super) fn take(&mut self, step: Step, answered: bool) {
-        let (needs, makes) = needs_and_makes(step);
-        if let Some(value) = needs.filter(|_| answered) {
-            self.needed[value as usize] -= 1;
+    pub(super) fn remove(&mut self, step: RegisterOp, is_completed: bool) {
+        let (reads, writes) = reads_and_writes(step);
+        if let Some(value) = reads.filter(|_| is_completed) {
+            self.readers[value as usize] -= 1;
         }
-        if let Some(value) = makes {
-            self.made[value as usize] -= 1;
+        if let Some(value) = writes {
+            self.writers[value as usize] -= 1;
         }
     }
 
     /// Adds an operation to the counts, initially or when backtracking.
-    pub(super) fn put_back(&mut self, step: Step, answered: bool) {
-        let (needs, makes) = needs_and_makes(step);
-        if let Some(value) = needs.filter(|_| answered) {
-            self.needed[value as usize] += 1;
+    pub(super) fn add(&mut self, step: RegisterOp, is_completed: bool) {
+        let (reads, writes) = reads_and_writes(step);
+        if let Some(value) = reads.filter(|_| is_completed) {
+            self.readers[value as usize] += 1;
         }
-        if let Some(value) = makes {
-            self.made[value as usize] += 1;
+        if let Some(value) = writes {
+            self.writers[value as usize] += 1;
         }
     }
 }
 
-fn parts(step: Step) -> (Value, Option<Value>) {
+fn operands(step: RegisterOp) -> (RegisterValue, Option<RegisterValue>) {
     match step {
-        Step::Write(a) | Step::Read(a) => (a, None),
-        Step::Swapped(a, b) | Step::Kept(a, b) | Step::MaybeSwapped(a, b) => (a, Some(b)),
+        RegisterOp::Write(a) | RegisterOp::Read(a) => (a, None),
+        RegisterOp::CasSucceeded(a, b)
+        | RegisterOp::CasFailed(a, b)
+        | RegisterOp::CasUnknown(a, b) => (a, Some(b)),
     }
 }
 
 /// Returns the value that an operation must observe, and the value that it writes.
-fn needs_and_makes(step: Step) -> (Option<Value>, Option<Value>) {
+fn reads_and_writes(step: RegisterOp) -> (Option<RegisterValue>, Option<RegisterValue>) {
     match step {
-        Step::Write(a) => (None, Some(a)),
-        Step::Read(a) | Step::Kept(_, a) => (Some(a), None),
-        Step::Swapped(a, b) => (Some(a), Some(b)),
+        RegisterOp::Write(a) => (None, Some(a)),
+        RegisterOp::Read(a) | RegisterOp::CasFailed(_, a) => (Some(a), None),
+        RegisterOp::CasSucceeded(a, b) => (Some(a), Some(b)),
         // Without a response, the operation need not have observed anything.
-        Step::MaybeSwapped(_, b) => (None, Some(b)),
+        RegisterOp::CasUnknown(_, b) => (None, Some(b)),
     }
 }

@@ -6,12 +6,12 @@
 //! unresolved operations, not on the length of the history. States are compared in full, so hash
 //! collisions cannot affect the result.
 
-use super::Value;
-use crate::replay::digest::{finish, mix};
+use super::RegisterValue;
+use crate::replay::digest::{avalanche, mix};
 
 /// Hash set with linear probing, whose variable-length keys are stored back to back in `words`.
 #[derive(Clone, Debug)]
-pub(super) struct Visited {
+pub(super) struct VisitedStates {
     words: Vec<u64>,
     /// Offset of each key in `words` plus one, or 0 for an empty slot. The length is a power of
     /// two.
@@ -20,9 +20,9 @@ pub(super) struct Visited {
     key: Vec<u64>,
 }
 
-impl Visited {
-    pub(super) fn new() -> Visited {
-        Visited {
+impl VisitedStates {
+    pub(super) fn new() -> VisitedStates {
+        VisitedStates {
             words: Vec::new(),
             table: vec![0; 64],
             count: 0,
@@ -31,21 +31,26 @@ impl Visited {
     }
 
     /// Inserts a state and returns whether it is new.
-    pub(super) fn insert(&mut self, answered: &[u64], open: &[u64], value: Value) -> bool {
-        self.make_key(answered, open, value);
+    pub(super) fn insert(
+        &mut self,
+        completed: &[u64],
+        pending: &[u64],
+        value: RegisterValue,
+    ) -> bool {
+        self.make_key(completed, pending, value);
         if self.count * 2 >= self.table.len() {
             self.grow();
         }
         let mask = self.table.len() - 1;
-        let mut place = hash(&self.key) as usize & mask;
+        let mut slot = hash(&self.key) as usize & mask;
         loop {
-            match self.table[place] {
+            match self.table[slot] {
                 0 => break,
-                begin if self.set_at(begin) == self.key => return false,
-                _ => place = (place + 1) & mask,
+                begin if self.key_at(begin) == self.key => return false,
+                _ => slot = (slot + 1) & mask,
             }
         }
-        self.table[place] = self.words.len() as u32 + 1;
+        self.table[slot] = self.words.len() as u32 + 1;
         self.words.extend_from_slice(&self.key);
         self.count += 1;
         true
@@ -53,22 +58,22 @@ impl Visited {
 
     /// Encodes a state into `self.key`: two header words with the value and lengths, then both
     /// trimmed bit sets.
-    fn make_key(&mut self, answered: &[u64], open: &[u64], value: Value) {
-        let full = answered
+    fn make_key(&mut self, completed: &[u64], pending: &[u64], value: RegisterValue) {
+        let full = completed
             .iter()
             .take_while(|&&word| word == u64::MAX)
             .count();
-        let answered = trimmed(&answered[full..]);
-        let open = trimmed(open);
+        let completed = trimmed(&completed[full..]);
+        let pending = trimmed(pending);
         self.key.clear();
         self.key.push(u64::from(value) | (full as u64) << 32);
         self.key
-            .push(answered.len() as u64 | (open.len() as u64) << 32);
-        self.key.extend_from_slice(answered);
-        self.key.extend_from_slice(open);
+            .push(completed.len() as u64 | (pending.len() as u64) << 32);
+        self.key.extend_from_slice(completed);
+        self.key.extend_from_slice(pending);
     }
 
-    fn set_at(&self, begin: u32) -> &[u64] {
+    fn key_at(&self, begin: u32) -> &[u64] {
         let begin = begin as usize - 1;
         let lengths = self.words[begin + 1];
         let length = 2 + (lengths & 0xFFFF_FFFF) as usize + (lengths >> 32) as usize;
@@ -80,11 +85,11 @@ impl Visited {
         self.table = vec![0; old.len() * 2];
         let mask = self.table.len() - 1;
         for begin in old.into_iter().filter(|&begin| begin != 0) {
-            let mut place = hash(self.set_at(begin)) as usize & mask;
-            while self.table[place] != 0 {
-                place = (place + 1) & mask;
+            let mut slot = hash(self.key_at(begin)) as usize & mask;
+            while self.table[slot] != 0 {
+                slot = (slot + 1) & mask;
             }
-            self.table[place] = begin;
+            self.table[slot] = begin;
         }
     }
 }
@@ -96,7 +101,7 @@ fn trimmed(words: &[u64]) -> &[u64] {
 }
 
 fn hash(key: &[u64]) -> u64 {
-    finish(key.iter().fold(0x9E37_79B9, |hash, &word| mix(hash, word)))
+    avalanche(key.iter().fold(0x9E37_79B9, |hash, &word| mix(hash, word)))
 }
 
 #[cfg(test)]
@@ -104,10 +109,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_is_new_once_whatever_its_form() {
-        let mut visited = Visited::new();
+    fn state_is_new_only_on_first_insert() {
+        let mut visited = VisitedStates::new();
         let full = u64::MAX;
-        let sets: [(&[u64], &[u64], Value); 8] = [
+        let sets: [(&[u64], &[u64], RegisterValue); 8] = [
             (&[], &[], 0),
             (&[], &[], 1),
             (&[1], &[], 0),
@@ -117,12 +122,12 @@ mod tests {
             (&[0, 1], &[], 0),
             (&[full, 0, 1], &[5], 0),
         ];
-        for (answered, open, value) in sets {
+        for (completed, pending, value) in sets {
             assert!(
-                visited.insert(answered, open, value),
-                "{answered:?} {open:?}"
+                visited.insert(completed, pending, value),
+                "{completed:?} {pending:?}"
             );
-            assert!(!visited.insert(answered, open, value));
+            assert!(!visited.insert(completed, pending, value));
         }
         assert!(
             !visited.insert(&[1, 0, 0], &[0], 0),

@@ -12,43 +12,47 @@
 
 use raftworks_core::{Backoff, Config, ServerId};
 
-use crate::fault::Calm;
-use crate::world::settings::{ClusterSettings, Pace, Span};
+use crate::fault::HealedQuorum;
+use crate::world::settings::{ApplyLatency, ClusterSettings, DelayDistribution};
 
 /// Accepted probability that a correct cluster misses the limit, in parts per 10^18.
-const FORGIVEN: u128 = 1_000_000_000;
-const WHOLE: u128 = 1_000_000_000_000_000_000;
+const FALSE_ALARM_PROBABILITY: u128 = 1_000_000_000;
+const PROBABILITY_SCALE: u128 = 1_000_000_000_000_000_000;
 const MILLION: u64 = 1_000_000;
 
 /// Maximum factor by which exponential backoff multiplies a timeout.
-const MOST_DOUBLED: u64 = 64;
+const MAX_BACKOFF_FACTOR: u64 = 64;
 
 /// Time limits for the liveness requirements, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Bounds {
+pub struct LivenessBounds {
     /// Maximum time from healing until the whole healed quorum acknowledges a leader.
     pub leader_us: u64,
     /// Minimum time for which that leader must remain leader.
-    pub leads_us: u64,
+    pub stable_leader_us: u64,
     /// Maximum time from a client's request to its response.
-    pub answer_us: u64,
+    pub response_us: u64,
     /// Maximum time from acknowledging the leader until all healed servers have applied the entries
     /// it had then.
     pub convergence_us: u64,
 }
 
-impl Bounds {
+impl LivenessBounds {
     /// Computes the limits for a healed quorum. Returns `None` if the settings do not guarantee
     /// recovery.
-    pub fn of(settings: &ClusterSettings, calm: &Calm, behind: &Behind) -> Option<Bounds> {
-        if behind.strangers && !settings.options.own.is_empty() {
+    pub fn compute(
+        settings: &ClusterSettings,
+        healed: &HealedQuorum,
+        lag: &ReplicationLag,
+    ) -> Option<LivenessBounds> {
+        if lag.asymmetric_candidates && !settings.options.overrides.is_empty() {
             return None;
         }
-        let settings = &slowest(settings, &calm.core)?;
+        let settings = &worst_case(settings, &healed.servers)?;
         let timeout = settings.election_timeout;
-        let hop_us = 2 * calm.quick_us;
-        let rivals = calm.core.len() as u64 - 1;
-        let (spread_us, longest_us) = candidates_of(settings);
+        let hop_us = 2 * healed.max_latency_us;
+        let rivals = healed.servers.len() as u64 - 1;
+        let (spread_us, longest_us) = timeout_spread_and_max(settings);
         let window_us = 2 * hop_us * (1 + u64::from(settings.options.pre_vote));
         if rivals > 0 && spread_us <= rivals * window_us {
             return None;
@@ -56,8 +60,8 @@ impl Bounds {
         let failing_ppm = (rivals * window_us * MILLION)
             .checked_div(spread_us)
             .unwrap_or(0);
-        let failing_ppm = if behind.strangers {
-            failing_ppm.max(MILLION - overtakes_ppm(settings))
+        let failing_ppm = if lag.asymmetric_candidates {
+            failing_ppm.max(MILLION - follower_first_ppm(settings))
         } else {
             failing_ppm
         };
@@ -69,20 +73,20 @@ impl Bounds {
         // An old leader may first have to notice that it has lost its quorum, and a restarted
         // server must wait out its lease.
         let start_us = 2 * timeout.max_us;
-        let steps = behind.entries + behind.snapshot_parts + 16;
-        let Pace { apply_us, load_us } = settings.options.pace;
+        let steps = lag.entries + lag.snapshot_chunks + 16;
+        let ApplyLatency { apply_us, load_us } = settings.options.apply_latency;
         // A server may load three snapshots: its own, one that was in flight, and the leader's
         // latest.
         let load_us = 3 * load_us;
         let step_us = 2 * hop_us + settings.heartbeat_us + apply_us;
-        let asking_us: u64 = settings.servers * 2;
-        let patience = settings.clients.iter().map(|client| client.timeout_us);
-        let travels_us = settings.link.latency.max_us;
-        Some(Bounds {
+        let max_attempts: u64 = settings.servers * 2;
+        let client_timeouts = settings.clients.iter().map(|client| client.timeout_us);
+        let max_latency_us = settings.link.latency.max_us;
+        Some(LivenessBounds {
             leader_us: start_us + rounds * round_us,
-            leads_us: 2 * timeout.max_us,
-            answer_us: asking_us * patience.max().unwrap_or(0)
-                + 16 * travels_us
+            stable_leader_us: 2 * timeout.max_us,
+            response_us: max_attempts * client_timeouts.max().unwrap_or(0)
+                + 16 * max_latency_us
                 + timeout.max_us
                 // The client's entry may have to wait until the slowest follower has caught up.
                 + steps * step_us
@@ -97,55 +101,58 @@ impl Bounds {
 ///
 /// Returns `None` if one server's heartbeat interval is not below another's minimum election
 /// timeout.
-fn slowest(settings: &ClusterSettings, core: &[ServerId]) -> Option<ClusterSettings> {
-    let configs: Vec<Config> = core.iter().map(|&id| settings.config_of(id)).collect();
+fn worst_case(settings: &ClusterSettings, quorum: &[ServerId]) -> Option<ClusterSettings> {
+    let configs: Vec<Config> = quorum
+        .iter()
+        .map(|&id| settings.server_config(id))
+        .collect();
     let all = || configs.iter();
     let longest = all().map(|own| own.election_timeout_max_us).max()?;
     let spread = |own: &Config| own.election_timeout_max_us - own.election_timeout_min_us;
     let narrowest = all().map(spread).min()?;
     let heartbeat_us = all().map(|own| own.heartbeat_interval_us).max()?;
-    let patience_us = all().map(|own| own.election_timeout_min_us).min()?;
-    let mut slowest = settings.clone();
-    slowest.election_timeout = Span::between(longest - narrowest, longest);
-    slowest.heartbeat_us = heartbeat_us;
-    slowest.options.pre_vote = all().any(|own| own.pre_vote);
-    let paces = || core.iter().map(|&id| settings.pace_of(id));
-    slowest.options.pace = Pace {
+    let min_timeout_us = all().map(|own| own.election_timeout_min_us).min()?;
+    let mut worst_case = settings.clone();
+    worst_case.election_timeout = DelayDistribution::between(longest - narrowest, longest);
+    worst_case.heartbeat_us = heartbeat_us;
+    worst_case.options.pre_vote = all().any(|own| own.pre_vote);
+    let paces = || quorum.iter().map(|&id| settings.server_apply_latency(id));
+    worst_case.options.apply_latency = ApplyLatency {
         apply_us: paces().map(|pace| pace.apply_us).max()?,
         load_us: paces().map(|pace| pace.load_us).max()?,
     };
-    (heartbeat_us < patience_us).then_some(slowest)
+    (heartbeat_us < min_timeout_us).then_some(worst_case)
 }
 
 /// Replication lag of the slowest server in the healed quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Behind {
+pub struct ReplicationLag {
     /// Number of entries to catch up on, assuming one entry per message.
     pub entries: u64,
     /// Number of chunks in a snapshot of the state machine.
-    pub snapshot_parts: u64,
+    pub snapshot_chunks: u64,
     /// Whether one healed server can start elections without requesting a vote from another that
     /// can also campaign.
-    pub strangers: bool,
+    pub asymmetric_candidates: bool,
 }
 
 /// Returns the narrowest range and the maximum of the follower and candidate timeouts, in
 /// microseconds.
-fn candidates_of(settings: &ClusterSettings) -> (u64, u64) {
+fn timeout_spread_and_max(settings: &ClusterSettings) -> (u64, u64) {
     let timeout = settings.election_timeout;
-    let (low, high, doublings) = match settings.options.backoff {
+    let (low, high, backoff_factor) = match settings.options.backoff {
         Backoff::Redraw => (timeout.min_us, timeout.max_us, 1),
-        Backoff::Exponential => (timeout.min_us, timeout.max_us, MOST_DOUBLED),
+        Backoff::Exponential => (timeout.min_us, timeout.max_us, MAX_BACKOFF_FACTOR),
         Backoff::CandidateRange { min_us, max_us } => (min_us, max_us, 1),
-        Backoff::Both { min_us, max_us } => (min_us, max_us, MOST_DOUBLED),
+        Backoff::Both { min_us, max_us } => (min_us, max_us, MAX_BACKOFF_FACTOR),
     };
     let spread = (high - low).min(timeout.max_us - timeout.min_us);
-    (spread, high * doublings)
+    (spread, high * backoff_factor)
 }
 
 /// Returns the probability that a follower's timeout is shorter than a candidate's, in parts per
 /// million.
-fn overtakes_ppm(settings: &ClusterSettings) -> u64 {
+fn follower_first_ppm(settings: &ClusterSettings) -> u64 {
     const SAMPLES: u64 = 64;
     let timeout = settings.election_timeout;
     let (low, high) = match settings.options.backoff {
@@ -168,9 +175,9 @@ fn overtakes_ppm(settings: &ClusterSettings) -> u64 {
 /// Returns the number of rounds needed for the probability that all of them fail to drop to one in
 /// a billion.
 fn rounds_for(failing_ppm: u64) -> u64 {
-    let mut all_fail = WHOLE;
+    let mut all_fail = PROBABILITY_SCALE;
     let mut rounds = 0;
-    while all_fail > FORGIVEN {
+    while all_fail > FALSE_ALARM_PROBABILITY {
         all_fail = all_fail * u128::from(failing_ppm) / u128::from(MILLION);
         rounds += 1;
     }

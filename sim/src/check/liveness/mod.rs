@@ -14,21 +14,23 @@ mod verdict;
 use raftworks_core::{Index, ServerId, Term, Time};
 
 use crate::client::{Client, ClientId};
-use crate::fault::Calm;
+use crate::fault::HealedQuorum;
 use crate::node::host::Host;
 use crate::replay::digest::Digest;
 use crate::world::World;
 
-pub use bounds::{Behind, Bounds};
-pub use recovery::Recovery;
-pub use verdict::{DEMANDS, Demand, Missing, NAME, Outcome, Verdict};
+pub use bounds::{LivenessBounds, ReplicationLag};
+pub use recovery::RecoveryMonitor;
+pub use verdict::{
+    LivenessFailure, LivenessRequirement, LivenessVerdict, NAME, REQUIREMENTS, RequirementResult,
+};
 
 /// Number of times a leaderless cluster must return to the same state to count as livelocked.
 const LIVELOCK_RETURNS: u32 = 3;
 
 /// A leader that the healed quorum acknowledges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Reign {
+struct AcknowledgedLeader {
     leader: ServerId,
     term: Term,
     since: Time,
@@ -38,35 +40,35 @@ struct Reign {
 
 /// Checks that a cluster recovers, starting from the time its quorum is healed.
 #[derive(Clone, Debug)]
-pub struct Liveness {
-    calm: Calm,
-    bounds: Option<Bounds>,
-    reign: Option<Reign>,
+pub struct LivenessChecker {
+    healed: HealedQuorum,
+    bounds: Option<LivenessBounds>,
+    tenure: Option<AcknowledgedLeader>,
     /// Time from which client requests count, and the number of operations each client must
     /// complete to be sure that one was sent after that time.
-    asking: Option<(Time, Vec<u64>)>,
-    met: [Option<Time>; DEMANDS.len()],
+    client_targets: Option<(Time, Vec<u64>)>,
+    met_at: [Option<Time>; REQUIREMENTS.len()],
     /// Hash of the cluster state at the start of each election, and the number of times it
     /// occurred.
-    seen: Vec<(u64, u32)>,
+    election_states: Vec<(u64, u32)>,
     latest_term: Term,
-    verdict: Option<Verdict>,
+    verdict: Option<LivenessVerdict>,
 }
 
-impl Liveness {
+impl LivenessChecker {
     /// Starts checking a cluster whose quorum has just been healed. Returns `None` if no quorum is
     /// healed.
-    pub fn new(world: &World) -> Option<Liveness> {
-        let calm = world.calm()?.clone();
-        let behind = behind(world, &calm);
-        let bounds = Bounds::of(world.settings(), &calm, &behind);
-        let mut liveness = Liveness {
-            calm,
+    pub fn new(world: &World) -> Option<LivenessChecker> {
+        let healed = world.healed_quorum()?.clone();
+        let replication_lag = replication_lag(world, &healed);
+        let bounds = LivenessBounds::compute(world.settings(), &healed, &replication_lag);
+        let mut liveness = LivenessChecker {
+            healed,
             bounds,
-            reign: None,
-            asking: None,
-            met: [None; DEMANDS.len()],
-            seen: Vec::new(),
+            tenure: None,
+            client_targets: None,
+            met_at: [None; REQUIREMENTS.len()],
+            election_states: Vec::new(),
             latest_term: Term(0),
             verdict: None,
         };
@@ -76,152 +78,157 @@ impl Liveness {
 
     /// Returns the time at which the quorum was healed.
     pub fn since(&self) -> Time {
-        self.calm.since
+        self.healed.since
     }
 
     /// Returns the time limits for recovery, or `None` if recovery is not guaranteed.
-    pub fn bounds(&self) -> Option<Bounds> {
+    pub fn bounds(&self) -> Option<LivenessBounds> {
         self.bounds
     }
 
     /// Returns the verdict, or `None` if it is still undecided.
-    pub fn verdict(&self) -> Option<&Verdict> {
+    pub fn verdict(&self) -> Option<&LivenessVerdict> {
         self.verdict.as_ref()
     }
 
     /// Inspects the cluster after an event, and returns the verdict once it is decided.
-    pub fn observe(&mut self, world: &World) -> Option<&Verdict> {
+    pub fn observe(&mut self, world: &World) -> Option<&LivenessVerdict> {
         if self.verdict.is_none() {
-            self.look(world);
+            self.update(world);
         }
         self.verdict.as_ref()
     }
 
-    fn look(&mut self, world: &World) {
+    fn update(&mut self, world: &World) {
         let Some(bounds) = self.bounds else {
             return self.decide(None);
         };
         let now = world.now();
-        self.follow_leader(world);
-        let Some(reign) = self.reign else {
-            self.note_state(world);
-            if now > self.calm.since.after_us(bounds.leader_us) {
-                let missing = self.no_leader(world, bounds.leader_us);
-                self.fail(world, Demand::Leader, missing);
+        self.track_leader(world);
+        let Some(tenure) = self.tenure else {
+            self.record_election_state(world);
+            if now > self.healed.since.after_us(bounds.leader_us) {
+                let failure = self.no_leader_failure(world, bounds.leader_us);
+                self.fail(world, LivenessRequirement::Leader, failure);
             }
             return;
         };
-        if now >= reign.since.after_us(bounds.leads_us) {
-            self.meet(Demand::StableLeader, now);
+        if now >= tenure.since.after_us(bounds.stable_leader_us) {
+            self.mark_met(LivenessRequirement::StableLeader, now);
         }
-        if self.unmet(Demand::Answers) && self.clients_answered(world) {
-            self.meet(Demand::Answers, now);
+        if self.is_unmet(LivenessRequirement::Responses) && self.clients_progressed(world) {
+            self.mark_met(LivenessRequirement::Responses, now);
         }
-        if self.unmet(Demand::Convergence) && self.converged(world, reign) {
-            self.meet(Demand::Convergence, now);
+        if self.is_unmet(LivenessRequirement::Convergence) && self.converged(world, tenure) {
+            self.mark_met(LivenessRequirement::Convergence, now);
         }
-        let leading = world.host(reign.leader);
+        let leading = world.host(tenure.leader);
         let joint = leading.is_some_and(|host| host.node().configuration().is_joint());
         if !joint {
-            self.meet(Demand::LeavesJoint, now);
+            self.mark_met(LivenessRequirement::LeavesJoint, now);
         }
-        self.conclude(world, reign, bounds);
+        self.conclude(world, tenure, bounds);
     }
 
     /// Decides the verdict if every requirement is met or one is overdue.
-    fn conclude(&mut self, world: &World, reign: Reign, bounds: Bounds) {
+    fn conclude(&mut self, world: &World, tenure: AcknowledgedLeader, bounds: LivenessBounds) {
         let now = world.now();
-        if self.met.iter().all(Option::is_some) {
+        if self.met_at.iter().all(Option::is_some) {
             return self.decide(None);
         }
         let late = |from: Time, us: u64| now > from.after_us(us);
         let asked = self
-            .asking
+            .client_targets
             .as_ref()
-            .map_or(reign.since, |(since, _)| *since);
+            .map_or(tenure.since, |(since, _)| *since);
         let pause = world.settings().clients.iter();
-        let pause_us = pause.map(|client| client.pause.max_us).max().unwrap_or(0);
-        if self.unmet(Demand::Answers) && late(asked, bounds.answer_us * 2 + pause_us) {
-            let within_us = bounds.answer_us;
+        let pause_us = pause
+            .map(|client| client.think_time.max_us)
+            .max()
+            .unwrap_or(0);
+        if self.is_unmet(LivenessRequirement::Responses)
+            && late(asked, bounds.response_us * 2 + pause_us)
+        {
+            let within_us = bounds.response_us;
             self.fail(
                 world,
-                Demand::Answers,
-                Missing::Answers { asked, within_us },
+                LivenessRequirement::Responses,
+                LivenessFailure::Responses { asked, within_us },
             );
-        } else if self.unmet(Demand::Convergence) && late(reign.since, bounds.convergence_us) {
-            let hosts = self.calm.core.iter().filter_map(|&id| world.host(id));
+        } else if self.is_unmet(LivenessRequirement::Convergence)
+            && late(tenure.since, bounds.convergence_us)
+        {
+            let hosts = self.healed.servers.iter().filter_map(|&id| world.host(id));
             let applied = hosts.map(|host| (host.id(), host.node().last_applied()));
-            let missing = Missing::Convergence {
-                last: reign.last,
+            let failure = LivenessFailure::Convergence {
+                last: tenure.last,
                 applied: applied.collect(),
             };
-            self.fail(world, Demand::Convergence, missing);
-        } else if self.unmet(Demand::LeavesJoint)
-            && late(reign.since, bounds.convergence_us + bounds.answer_us)
+            self.fail(world, LivenessRequirement::Convergence, failure);
+        } else if self.is_unmet(LivenessRequirement::LeavesJoint)
+            && late(tenure.since, bounds.convergence_us + bounds.response_us)
         {
-            let missing = Missing::LeavesJoint(reign.leader);
-            self.fail(world, Demand::LeavesJoint, missing);
+            let failure = LivenessFailure::LeavesJoint(tenure.leader);
+            self.fail(world, LivenessRequirement::LeavesJoint, failure);
         }
     }
 
     /// Tracks the leader that the healed quorum acknowledges. A leader may be lost again, as long
     /// as a new one emerges before the deadline.
-    fn follow_leader(&mut self, world: &World) {
+    fn track_leader(&mut self, world: &World) {
         let now = world.now();
-        match self.reign {
-            Some(reign) if leads(world, reign.leader, reign.term) => {}
-            Some(_) if self.unmet(Demand::StableLeader) => {
-                self.reign = None;
-                self.met = [None; DEMANDS.len()];
-                self.asking = None;
+        match self.tenure {
+            Some(tenure) if leads_term(world, tenure.leader, tenure.term) => {}
+            Some(_) if self.is_unmet(LivenessRequirement::StableLeader) => {
+                self.tenure = None;
+                self.met_at = [None; REQUIREMENTS.len()];
+                self.client_targets = None;
             }
             // The leader was stable for long enough, so its successor takes over the remaining
             // requirements.
-            Some(reign) => {
-                if let Some(leader) = acknowledged(world, &self.calm.core) {
-                    self.reign = Some(Reign {
+            Some(tenure) => {
+                if let Some(leader) = acknowledged_leader(world, &self.healed.servers) {
+                    self.tenure = Some(AcknowledgedLeader {
                         leader: leader.0,
                         term: leader.1,
-                        ..reign
+                        ..tenure
                     });
                 }
             }
             None => {}
         }
-        if self.reign.is_none()
-            && let Some((leader, term)) = acknowledged(world, &self.calm.core)
+        if self.tenure.is_none()
+            && let Some((leader, term)) = acknowledged_leader(world, &self.healed.servers)
         {
             let host = world.host(leader);
-            self.reign = Some(Reign {
+            self.tenure = Some(AcknowledgedLeader {
                 leader,
                 term,
                 since: now,
                 last: host.map_or(Index::ZERO, |host| host.node().log().last().index),
             });
-            self.meet(Demand::Leader, now);
+            self.mark_met(LivenessRequirement::Leader, now);
             let enough = |client: &Client| {
-                let under_way = client.under_way().len() as u64;
-                client.completed() + under_way + 1
+                let in_flight = client.in_flight().len() as u64;
+                client.completed() + in_flight + 1
             };
-            self.asking = Some((now, world.clients().iter().map(enough).collect()));
+            self.client_targets = Some((now, world.clients().iter().map(enough).collect()));
         }
     }
 
     /// Returns whether every automatic client has completed an operation that it sent after the
     /// leader was acknowledged.
-    fn clients_answered(&self, world: &World) -> bool {
-        let Some((_, enough)) = &self.asking else {
+    fn clients_progressed(&self, world: &World) -> bool {
+        let Some((_, enough)) = &self.client_targets else {
             return false;
         };
         let mut both = world.clients().iter().zip(enough);
-        both.all(|(client, &enough)| {
-            client.id() == ClientId::READER || client.completed() >= enough
-        })
+        both.all(|(client, &enough)| client.id() == ClientId::USER || client.completed() >= enough)
     }
 
-    fn converged(&self, world: &World, reign: Reign) -> bool {
-        let members = members(world, &self.calm.core, reign.leader);
-        let hosts: Vec<&Host> = members.filter(|host| keeps_state(host)).collect();
+    fn converged(&self, world: &World, tenure: AcknowledgedLeader) -> bool {
+        let members = members(world, &self.healed.servers, tenure.leader);
+        let hosts: Vec<&Host> = members.filter(|host| has_state_machine(host)).collect();
         let states = hosts.iter().map(|host| {
             let mut digest = Digest::new();
             for byte in host.store().image(true) {
@@ -231,7 +238,7 @@ impl Liveness {
         });
         let reached = hosts
             .iter()
-            .all(|host| host.node().last_applied() >= reign.last);
+            .all(|host| host.node().last_applied() >= tenure.last);
         if !reached {
             return false;
         }
@@ -240,49 +247,49 @@ impl Liveness {
         !states.iter().any(|a| states.iter().any(|b| differ(a, b)))
     }
 
-    fn unmet(&self, demand: Demand) -> bool {
-        self.met[demand as usize].is_none()
+    fn is_unmet(&self, requirement: LivenessRequirement) -> bool {
+        self.met_at[requirement as usize].is_none()
     }
 
-    fn meet(&mut self, demand: Demand, now: Time) {
-        self.met[demand as usize].get_or_insert(now);
+    fn mark_met(&mut self, requirement: LivenessRequirement, now: Time) {
+        self.met_at[requirement as usize].get_or_insert(now);
     }
 
     /// Fails an overdue requirement, unless a removed server is disrupting the cluster and no
     /// option protects against that.
-    fn fail(&mut self, world: &World, demand: Demand, missing: Missing) {
-        if disturbed(world, &self.calm.core) {
+    fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
+        if has_disruptive_server(world, &self.healed.servers) {
             self.bounds = None;
             return self.decide(None);
         }
-        self.decide(Some((demand, missing)));
+        self.decide(Some((requirement, failure)));
     }
 
-    fn decide(&mut self, mut missing: Option<(Demand, Missing)>) {
-        let promised = self.bounds.is_some();
-        let looked_at = DEMANDS.iter().zip(self.met).filter(|_| promised);
-        let mut outcomes: Vec<Outcome> = Vec::new();
-        for (&demand, met_at) in looked_at {
-            let late = missing.take_if(|(late, _)| *late == demand);
+    fn decide(&mut self, mut failure: Option<(LivenessRequirement, LivenessFailure)>) {
+        let guaranteed = self.bounds.is_some();
+        let checked = REQUIREMENTS.iter().zip(self.met_at).filter(|_| guaranteed);
+        let mut outcomes: Vec<RequirementResult> = Vec::new();
+        for (&requirement, met_at) in checked {
+            let late = failure.take_if(|(late, _)| *late == requirement);
             if met_at.is_some() || late.is_some() {
-                outcomes.push(Outcome {
-                    demand,
+                outcomes.push(RequirementResult {
+                    requirement,
                     met_at,
-                    missing: late.map(|(_, missing)| missing),
+                    failure: late.map(|(_, failure)| failure),
                 });
             }
         }
-        self.verdict = Some(Verdict {
-            since: self.calm.since,
-            core: self.calm.core.clone(),
-            outcomes,
-            promised,
+        self.verdict = Some(LivenessVerdict {
+            since: self.healed.since,
+            quorum: self.healed.servers.clone(),
+            results: outcomes,
+            guaranteed,
         });
     }
 
     /// Records the cluster state when a new term begins, to detect livelock. Current terms are
     /// stored relative to the highest, so that states can repeat.
-    fn note_state(&mut self, world: &World) {
+    fn record_election_state(&mut self, world: &World) {
         let hosts = || world.hosts().iter().filter(|host| host.is_up());
         let highest = hosts().map(|host| host.node().term()).max();
         let highest = highest.unwrap_or_default();
@@ -303,17 +310,21 @@ impl Liveness {
             ]);
         }
         let state = state.value();
-        match self.seen.iter_mut().find(|(other, _)| *other == state) {
+        match self
+            .election_states
+            .iter_mut()
+            .find(|(other, _)| *other == state)
+        {
             Some((_, times)) => *times += 1,
-            None => self.seen.push((state, 1)),
+            None => self.election_states.push((state, 1)),
         }
     }
 
-    fn no_leader(&self, world: &World, within_us: u64) -> Missing {
-        let returns = self.seen.iter().map(|(_, times)| *times).max();
-        let hosts = self.calm.core.iter().filter_map(|&id| world.host(id));
+    fn no_leader_failure(&self, world: &World, within_us: u64) -> LivenessFailure {
+        let returns = self.election_states.iter().map(|(_, times)| *times).max();
+        let hosts = self.healed.servers.iter().filter_map(|&id| world.host(id));
         let roles = hosts.map(|host| (host.id(), host.node().role(), host.node().term()));
-        Missing::Leader {
+        LivenessFailure::Leader {
             within_us,
             returns: returns
                 .filter(|times| *times > LIVELOCK_RETURNS)
@@ -323,77 +334,78 @@ impl Liveness {
     }
 }
 
-fn leads(world: &World, leader: ServerId, term: Term) -> bool {
+fn leads_term(world: &World, leader: ServerId, term: Term) -> bool {
     let host = world.host(leader);
-    host.is_some_and(|host| host.leads() && host.node().term() == term)
+    host.is_some_and(|host| host.is_leader() && host.node().term() == term)
 }
 
 /// Returns the healed servers that are in the leader's configuration.
 fn members<'a>(
     world: &'a World,
-    core: &'a [ServerId],
+    quorum: &'a [ServerId],
     leader: ServerId,
 ) -> impl Iterator<Item = &'a Host> {
     let counts = move |id: &ServerId| {
         let leading = world.host(leader);
         leading.is_some_and(|host| host.node().configuration().contains(*id))
     };
-    let ids = core.iter().copied().filter(counts);
+    let ids = quorum.iter().copied().filter(counts);
     ids.filter_map(|id| world.host(id))
 }
 
 /// Returns the healed leader with the highest term, if all healed members of its configuration
 /// follow it.
-fn acknowledged(world: &World, core: &[ServerId]) -> Option<(ServerId, Term)> {
-    let leaders = core
+fn acknowledged_leader(world: &World, quorum: &[ServerId]) -> Option<(ServerId, Term)> {
+    let leaders = quorum
         .iter()
-        .filter(|id| world.host(**id).is_some_and(Host::leads));
+        .filter(|id| world.host(**id).is_some_and(Host::is_leader));
     let &leader = leaders.max_by_key(|id| world.host(**id).map(|host| host.node().term()))?;
     let term = world.host(leader)?.node().term();
     let follows = |host: &Host| {
         let server = host.node();
         server.term() == term && server.leader() == Some(leader)
     };
-    let all = members(world, core, leader).all(|host| host.id() == leader || follows(host));
+    let all = members(world, quorum, leader).all(|host| host.id() == leader || follows(host));
     all.then_some((leader, term))
 }
 
 /// Returns whether a removed server keeps starting elections, with neither pre-vote nor leader
 /// stickiness to protect the others (dissertation 4.2.3).
-fn disturbed(world: &World, core: &[ServerId]) -> bool {
-    let hosts = || core.iter().filter_map(|&id| world.host(id));
+fn has_disruptive_server(world: &World, quorum: &[ServerId]) -> bool {
+    let hosts = || quorum.iter().filter_map(|&id| world.host(id));
     let latest = hosts().max_by_key(|host| host.node().commit_index());
     let removed = |host: &Host| {
         let by = latest.is_some_and(|by| !by.node().configuration().contains(host.id()));
         by && host.node().may_campaign() && !host.node().config().pre_vote
     };
-    let listens = |host: &Host| !host.node().config().leader_stickiness;
-    hosts().any(removed) && hosts().any(listens)
+    let is_disruptable = |host: &Host| !host.node().config().leader_stickiness;
+    hosts().any(removed) && hosts().any(is_disruptable)
 }
 
 /// Returns whether the host has a complete state machine, which current and former witnesses do
 /// not.
-fn keeps_state(host: &Host) -> bool {
+fn has_state_machine(host: &Host) -> bool {
     host.node().has_commands()
 }
 
-fn behind(world: &World, calm: &Calm) -> Behind {
+fn replication_lag(world: &World, healed: &HealedQuorum) -> ReplicationLag {
     let hosts = || world.hosts().iter();
     let last = hosts().map(|host| host.node().log().last().index.0).max();
-    let core = || calm.core.iter().filter_map(|&id| world.host(id));
-    let least = core().map(|host| host.node().last_applied().0).min();
+    let quorum = || healed.servers.iter().filter_map(|&id| world.host(id));
+    let least = quorum().map(|host| host.node().last_applied().0).min();
     let image = hosts()
         .map(|host| host.store().image(true).len() as u64)
         .max();
-    let campaigns = || core().filter(|host| host.node().may_campaign());
-    let asks = |host: &Host, other: &Host| host.node().configuration().is_voter(other.id());
-    let strangers = campaigns().any(|host| {
+    let campaigns = || quorum().filter(|host| host.node().may_campaign());
+    let requests_vote_from =
+        |host: &Host, other: &Host| host.node().configuration().is_voter(other.id());
+    let asymmetric_candidates = campaigns().any(|host| {
         let mut others = campaigns().filter(|other| other.id() != host.id());
-        others.any(|other| !asks(host, other))
+        others.any(|other| !requests_vote_from(host, other))
     });
-    Behind {
-        strangers,
+    ReplicationLag {
+        asymmetric_candidates,
         entries: last.unwrap_or(0).saturating_sub(least.unwrap_or(0)),
-        snapshot_parts: image.unwrap_or(0) / world.settings().options.chunk_bytes.max(1) + 1,
+        snapshot_chunks: image.unwrap_or(0) / world.settings().options.chunk_bytes.max(1) + 1,
     }
 }

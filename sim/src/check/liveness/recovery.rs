@@ -1,15 +1,15 @@
 //! Starts the liveness check whenever a run permanently heals a quorum.
 
-use super::{Liveness, Verdict};
+use super::{LivenessChecker, LivenessVerdict};
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::EventKind;
 
 /// Watches a run from its start, and checks liveness once a quorum is healed.
 #[derive(Clone, Debug, Default)]
-pub struct Recovery(Option<Liveness>);
+pub struct RecoveryMonitor(Option<LivenessChecker>);
 
-impl Recovery {
+impl RecoveryMonitor {
     /// Inspects the cluster after an event.
     pub fn observe(&mut self, world: &World) {
         let kind = world.last_event().map(|event| &event.kind);
@@ -20,7 +20,7 @@ impl Recovery {
         }) = kind
         {
             match action {
-                Action::Settle => self.0 = Liveness::new(world),
+                Action::Settle => self.0 = LivenessChecker::new(world),
                 Action::Write { .. }
                 | Action::Read { .. }
                 | Action::CompareAndSet { .. }
@@ -37,12 +37,12 @@ impl Recovery {
     }
 
     /// Returns whether a quorum has been healed and the verdict is still undecided.
-    pub fn is_open(&self) -> bool {
+    pub fn is_pending(&self) -> bool {
         self.0.is_some() && self.verdict().is_none()
     }
 
     /// Returns the verdict, if a quorum was healed and the run has continued for long enough.
-    pub fn verdict(&self) -> Option<&Verdict> {
-        self.0.as_ref().and_then(Liveness::verdict)
+    pub fn verdict(&self) -> Option<&LivenessVerdict> {
+        self.0.as_ref().and_then(LivenessChecker::verdict)
     }
 }

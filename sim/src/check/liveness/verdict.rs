@@ -4,20 +4,20 @@ use std::fmt;
 
 use raftworks_core::{Index, Role, ServerId, Term, Time};
 
-use crate::scenario::Us;
+use crate::scenario::DisplayMicros;
 
 /// Display name of the liveness property.
 pub const NAME: &str = "Liveness";
 
 /// A condition that the healed quorum must reach in bounded time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Demand {
+pub enum LivenessRequirement {
     /// All healed servers acknowledge one leader.
     Leader,
     /// The leader stays in office for a minimum time.
     StableLeader,
     /// Requests sent after the leader was acknowledged receive responses.
-    Answers,
+    Responses,
     /// The healed servers catch up and their state machines agree.
     Convergence,
     /// The leader leaves any joint configuration.
@@ -25,29 +25,29 @@ pub enum Demand {
 }
 
 /// All requirements, in the order in which they are reported.
-pub const DEMANDS: [Demand; 5] = [
-    Demand::Leader,
-    Demand::StableLeader,
-    Demand::Answers,
-    Demand::Convergence,
-    Demand::LeavesJoint,
+pub const REQUIREMENTS: [LivenessRequirement; 5] = [
+    LivenessRequirement::Leader,
+    LivenessRequirement::StableLeader,
+    LivenessRequirement::Responses,
+    LivenessRequirement::Convergence,
+    LivenessRequirement::LeavesJoint,
 ];
 
-impl fmt::Display for Demand {
+impl fmt::Display for LivenessRequirement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Demand::Leader => "a leader acknowledged by the healed quorum",
-            Demand::StableLeader => "a stable leader",
-            Demand::Answers => "responses to clients",
-            Demand::Convergence => "the same state on all healed servers",
-            Demand::LeavesJoint => "no joint configuration",
+            LivenessRequirement::Leader => "a leader acknowledged by the healed quorum",
+            LivenessRequirement::StableLeader => "a stable leader",
+            LivenessRequirement::Responses => "responses to clients",
+            LivenessRequirement::Convergence => "the same state on all healed servers",
+            LivenessRequirement::LeavesJoint => "no joint configuration",
         })
     }
 }
 
 /// Details of a requirement that was not met in time.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Missing {
+pub enum LivenessFailure {
     /// No leader was acknowledged.
     Leader {
         /// Time limit, in microseconds.
@@ -58,7 +58,7 @@ pub enum Missing {
         roles: Vec<(ServerId, Role, Term)>,
     },
     /// A client received no response.
-    Answers {
+    Responses {
         /// Time from which requests counted.
         asked: Time,
         /// Time limit, in microseconds.
@@ -75,101 +75,106 @@ pub enum Missing {
     LeavesJoint(ServerId),
 }
 
-impl fmt::Display for Missing {
+impl fmt::Display for LivenessFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Missing::Leader {
+            LivenessFailure::Leader {
                 within_us,
                 returns,
                 roles,
             } => {
-                write!(f, "no leader within {}", Us(*within_us))?;
+                write!(f, "no leader within {}", DisplayMicros(*within_us))?;
                 if let Some(times) = returns {
                     write!(
                         f,
                         ", and a livelock: the cluster came back {times} times to one state"
                     )?;
                 }
-                let mut before = "; ";
+                let mut separator = "; ";
                 roles.iter().try_for_each(|(id, role, term)| {
-                    write!(f, "{before}{id} {role:?} in term {term}")?;
-                    before = ", ";
+                    write!(f, "{separator}{id} {role:?} in term {term}")?;
+                    separator = ", ";
                     Ok(())
                 })
             }
-            Missing::Answers { asked, within_us } => {
-                write!(f, "asked after {}, within {}", Us(asked.0), Us(*within_us))
+            LivenessFailure::Responses { asked, within_us } => {
+                write!(
+                    f,
+                    "asked after {}, within {}",
+                    DisplayMicros(asked.0),
+                    DisplayMicros(*within_us)
+                )
             }
-            Missing::Convergence { last, applied } => {
+            LivenessFailure::Convergence { last, applied } => {
                 write!(
                     f,
                     "entry {last} is not applied everywhere, or state machines differ"
                 )?;
-                let mut before = ": ";
+                let mut separator = ": ";
                 applied.iter().try_for_each(|(id, index)| {
-                    write!(f, "{before}server {id} {index}")?;
-                    before = ", ";
+                    write!(f, "{separator}server {id} {index}")?;
+                    separator = ", ";
                     Ok(())
                 })
             }
-            Missing::LeavesJoint(leader) => write!(f, "server {leader} is still joint"),
+            LivenessFailure::LeavesJoint(leader) => write!(f, "server {leader} is still joint"),
         }
     }
 }
 
 /// Result of checking one requirement.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Outcome {
+pub struct RequirementResult {
     /// Requirement that was checked.
-    pub demand: Demand,
+    pub requirement: LivenessRequirement,
     /// Time at which it was met, if it was.
     pub met_at: Option<Time>,
     /// Details of the failure, if it was not met.
-    pub missing: Option<Missing>,
+    pub failure: Option<LivenessFailure>,
 }
 
 /// Result of the liveness check.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Verdict {
+pub struct LivenessVerdict {
     /// Time at which the quorum was healed.
     pub since: Time,
     /// Servers in the healed quorum.
-    pub core: Vec<ServerId>,
+    pub quorum: Vec<ServerId>,
     /// Results of the requirements that were met or missed, in order. The check stops at the first
     /// miss.
-    pub outcomes: Vec<Outcome>,
+    pub results: Vec<RequirementResult>,
     /// Whether the settings guarantee recovery. If not, nothing was required.
-    pub promised: bool,
+    pub guaranteed: bool,
 }
 
-impl Verdict {
+impl LivenessVerdict {
     /// Returns whether no requirement was missed.
     pub fn holds(&self) -> bool {
         self.missed().is_none()
     }
 
     /// Returns the result of the requirement that was missed, if any.
-    pub fn missed(&self) -> Option<&Outcome> {
-        let mut outcomes = self.outcomes.iter();
+    pub fn missed(&self) -> Option<&RequirementResult> {
+        let mut outcomes = self.results.iter();
         outcomes.find(|outcome| outcome.met_at.is_none())
     }
 }
 
-impl fmt::Display for Verdict {
+impl fmt::Display for LivenessVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let core: Vec<String> = self.core.iter().map(ToString::to_string).collect();
+        let core: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
         write!(
             f,
             "servers {} were healed at {}; ",
             core.join(" "),
-            Us(self.since.0)
+            DisplayMicros(self.since.0)
         )?;
         match self.missed() {
-            None if !self.promised => f.write_str("these settings do not guarantee recovery"),
+            None if !self.guaranteed => f.write_str("these settings do not guarantee recovery"),
             None => f.write_str("they recovered"),
             Some(failed) => {
-                write!(f, "missing: {}: ", failed.demand)?;
-                failed.missing.iter().try_for_each(|missing| missing.fmt(f))
+                write!(f, "missing: {}: ", failed.requirement)?;
+                failed.failure.iter().try_for_each(|missing| missing.fmt(f))
             }
         }
     }

@@ -3,7 +3,7 @@
 
 use raftworks_core::{Body, Configuration, Entry, Index, Members, Message, Role, ServerId, Term};
 
-use super::{Changed, Node};
+use super::{AbstractState, UnjustifiedChange};
 use crate::net::message::Packet;
 use crate::node::command::Command;
 use crate::node::host::Host;
@@ -20,7 +20,7 @@ fn message_of(event: &Event) -> Option<&Message<Command>> {
 }
 
 /// Returns the votes that the server has received in its current term, including any in this event.
-pub(super) fn votes(old: &Node, new: &Node, event: &Event) -> Vec<ServerId> {
+pub(super) fn votes(old: &AbstractState, new: &AbstractState, event: &Event) -> Vec<ServerId> {
     let mut votes = if new.term() == old.term() && new.incarnation == old.incarnation {
         old.votes.clone()
     } else {
@@ -36,9 +36,14 @@ pub(super) fn votes(old: &Node, new: &Node, event: &Event) -> Vec<ServerId> {
 }
 
 /// Returns the first state change that the event does not justify, if any.
-pub(super) fn judge(old: &Node, new: &Node, host: &Host, event: &Event) -> Option<Changed> {
+pub(super) fn find_unjustified_change(
+    old: &AbstractState,
+    new: &AbstractState,
+    host: &Host,
+    event: &Event,
+) -> Option<UnjustifiedChange> {
     if (old.up, old.incarnation) != (new.up, new.incarnation) || !new.up {
-        return (!restarted(new, host)).then_some(Changed::Restart);
+        return (!restart_allowed(new, host)).then_some(UnjustifiedChange::Restart);
     }
     let message = message_of(event);
     // `UpdateTerm`, unless the server ignored the message because it has a live leader.
@@ -48,15 +53,21 @@ pub(super) fn judge(old: &Node, new: &Node, host: &Host, event: &Event) -> Optio
     let timed_out = new.term() == Term(term.0 + 1);
     let guards = [
         (
-            Changed::Term,
+            UnjustifiedChange::Term,
             new.term() == term || (timed_out && may_time_out(old, new, host, event)),
         ),
-        (Changed::Vote, vote(old, new, timed_out, message)),
-        (Changed::Role, role(old, new, timed_out, host, event)),
-        (Changed::Log, log(old, new, message)),
-        (Changed::Commit, commit(old, new, host, message)),
         (
-            Changed::Applied,
+            UnjustifiedChange::Vote,
+            vote_allowed(old, new, timed_out, message),
+        ),
+        (
+            UnjustifiedChange::Role,
+            role_allowed(old, new, timed_out, host, event),
+        ),
+        (UnjustifiedChange::Log, log_allowed(old, new, message)),
+        (UnjustifiedChange::Commit, commit(old, new, host, message)),
+        (
+            UnjustifiedChange::Applied,
             old.applied <= new.applied && new.applied <= new.commit,
         ),
     ];
@@ -65,7 +76,7 @@ pub(super) fn judge(old: &Node, new: &Node, host: &Host, event: &Event) -> Optio
 }
 
 /// `Restart`: only persisted state survives.
-fn restarted(new: &Node, host: &Host) -> bool {
+fn restart_allowed(new: &AbstractState, host: &Host) -> bool {
     let disk = host.disk();
     let covered = disk.snapshot().map_or(Index::ZERO, |s| s.last.index);
     new.hard_state == disk.hard_state()
@@ -76,7 +87,7 @@ fn restarted(new: &Node, host: &Host) -> bool {
 }
 
 /// Returns whether a timer fired, or an action may have forced a timeout.
-fn its_time_ran_out(event: &Event) -> bool {
+fn timer_fired(event: &Event) -> bool {
     match &event.kind {
         EventKind::DeadlinePassed { .. } => true,
         EventKind::Acted { skipped, .. } => skipped.is_none(),
@@ -86,24 +97,29 @@ fn its_time_ran_out(event: &Event) -> bool {
 
 /// `Timeout`: a non-leader starts an election and votes for itself, triggered by a timer,
 /// `TimeoutNow` or a pre-vote.
-fn may_time_out(old: &Node, new: &Node, host: &Host, event: &Event) -> bool {
-    let was_told = message_of(event).is_some_and(|message| {
+fn may_time_out(old: &AbstractState, new: &AbstractState, host: &Host, event: &Event) -> bool {
+    let triggered_by_message = message_of(event).is_some_and(|message| {
         matches!(
             message.body,
             Body::TimeoutNow | Body::RequestPreVoteReply { granted: true, .. }
         )
     });
-    let reason = was_told || its_time_ran_out(event);
-    let leads_on = old.role == Role::Leader && new.term() == Term(old.term().0 + 1);
+    let reason = triggered_by_message || timer_fired(event);
+    let was_leader = old.role == Role::Leader && new.term() == Term(old.term().0 + 1);
     reason
-        && !leads_on
+        && !was_leader
         && new.hard_state.voted_for == Some(host.id())
         && matches!(new.role, Role::Candidate | Role::Leader)
 }
 
 /// `HandleRequestVoteRequest`: a server votes once per term, for a requesting candidate whose log
 /// is at least as up to date.
-fn vote(old: &Node, new: &Node, timed_out: bool, message: Option<&Message<Command>>) -> bool {
+fn vote_allowed(
+    old: &AbstractState,
+    new: &AbstractState,
+    timed_out: bool,
+    message: Option<&Message<Command>>,
+) -> bool {
     let before = old
         .hard_state
         .voted_for
@@ -125,7 +141,13 @@ fn vote(old: &Node, new: &Node, timed_out: bool, message: Option<&Message<Comman
         && (last.term, last.index.0) >= own
 }
 
-fn role(old: &Node, new: &Node, timed_out: bool, host: &Host, event: &Event) -> bool {
+fn role_allowed(
+    old: &AbstractState,
+    new: &AbstractState,
+    timed_out: bool,
+    host: &Host,
+    event: &Event,
+) -> bool {
     let same_term = old.term() == new.term();
     if same_term && old.role == new.role {
         return true;
@@ -139,9 +161,9 @@ fn role(old: &Node, new: &Node, timed_out: bool, host: &Host, event: &Event) -> 
         leads && term == new.term()
     });
     match new.role {
-        Role::Leader => become_leader(old, new, timed_out, host),
+        Role::Leader => may_become_leader(old, new, timed_out, host),
         Role::Candidate => timed_out,
-        Role::PreCandidate => same_term && its_time_ran_out(event),
+        Role::PreCandidate => same_term && timer_fired(event),
         Role::Follower if !same_term || from_leader => true,
         // A leader may step down when it has lost its quorum or is no longer a voter.
         Role::Follower if old.role == Role::Leader => {
@@ -153,15 +175,24 @@ fn role(old: &Node, new: &Node, timed_out: bool, host: &Host, event: &Event) -> 
 }
 
 /// `BecomeLeader`: a candidate has votes from a quorum. Its own vote counts only once persisted.
-fn become_leader(old: &Node, new: &Node, timed_out: bool, host: &Host) -> bool {
+fn may_become_leader(
+    old: &AbstractState,
+    new: &AbstractState,
+    timed_out: bool,
+    host: &Host,
+) -> bool {
     let me = host.id();
     let own = host.disk().hard_state() == new.hard_state;
     let has = |id: ServerId| (id == me && own) || new.votes.contains(&id);
     let candidate = old.role == Role::Candidate && old.term() == new.term();
-    (candidate || timed_out) && decides(host.node().configuration(), &has, true)
+    (candidate || timed_out) && has_quorum(host.node().configuration(), &has, true)
 }
 
-fn decides(configuration: &Configuration, has: &impl Fn(ServerId) -> bool, election: bool) -> bool {
+fn has_quorum(
+    configuration: &Configuration,
+    has: &impl Fn(ServerId) -> bool,
+    election: bool,
+) -> bool {
     let quorum = |members: &Members| {
         let count = members.voters().iter().filter(|&&id| has(id)).count();
         let quorums = members.quorums();
@@ -179,17 +210,21 @@ fn decides(configuration: &Configuration, has: &impl Fn(ServerId) -> bool, elect
 
 /// Returns whether `ClientRequest`, `HandleAppendEntriesRequest` or a snapshot justifies the new
 /// log.
-fn log(old: &Node, new: &Node, message: Option<&Message<Command>>) -> bool {
+fn log_allowed(
+    old: &AbstractState,
+    new: &AbstractState,
+    message: Option<&Message<Command>>,
+) -> bool {
     let current = message.filter(|message| message.term == new.term());
     match current.map(|message| &message.body) {
         Some(Body::AppendEntries {
             previous, entries, ..
         }) => {
             let covered = previous.index < old.base;
-            let before = covered || old.at(previous.index) == Some(previous.term);
+            let before = covered || old.term_at(previous.index) == Some(previous.term);
             new.log
                 == if before {
-                    stored(old, entries)
+                    log_after_append(old, entries)
                 } else {
                     old.log.clone()
                 }
@@ -197,7 +232,7 @@ fn log(old: &Node, new: &Node, message: Option<&Message<Command>>) -> bool {
         Some(Body::InstallSnapshot { snapshot, .. }) if new.log != old.log => {
             let last = snapshot.last;
             let replaced = new.log.len() as u64 == last.index.0;
-            replaced && new.at(last.index) == Some(last.term)
+            replaced && new.term_at(last.index) == Some(last.term)
         }
         _ if new.role == Role::Leader => {
             let grown = new.log.get(old.log.len()..);
@@ -212,21 +247,26 @@ fn log(old: &Node, new: &Node, message: Option<&Message<Command>>) -> bool {
 
 /// Returns the log after appending `entries` as in Figure 2: matching entries stay, and the log is
 /// replaced from the first conflict onwards.
-fn stored(old: &Node, entries: &[Entry<Command>]) -> Vec<Term> {
-    let mut stored = old.log.clone();
+fn log_after_append(old: &AbstractState, entries: &[Entry<Command>]) -> Vec<Term> {
+    let mut log_after_append = old.log.clone();
     for entry in entries.iter().filter(|entry| entry.index > old.base) {
-        let place = entry.index.0 as usize - 1;
-        if stored.get(place) != Some(&entry.term) {
-            stored.truncate(place);
-            stored.push(entry.term);
+        let offset = entry.index.0 as usize - 1;
+        if log_after_append.get(offset) != Some(&entry.term) {
+            log_after_append.truncate(offset);
+            log_after_append.push(entry.term);
         }
     }
-    stored
+    log_after_append
 }
 
 /// Returns whether `AdvanceCommitIndex`, a message from the leader or a snapshot justifies the new
 /// commit index.
-fn commit(old: &Node, new: &Node, host: &Host, message: Option<&Message<Command>>) -> bool {
+fn commit(
+    old: &AbstractState,
+    new: &AbstractState,
+    host: &Host,
+    message: Option<&Message<Command>>,
+) -> bool {
     if new.commit == old.commit {
         return true;
     }
@@ -243,14 +283,14 @@ fn commit(old: &Node, new: &Node, host: &Host, message: Option<&Message<Command>
             new.commit == verified.min(*commit)
         }
         Some(Body::InstallSnapshot { snapshot, .. }) => new.commit == snapshot.last.index,
-        _ => new.role != Role::Leader && old.role == Role::Leader || counted(new, host),
+        _ => new.role != Role::Leader && old.role == Role::Leader || quorum_committed(new, host),
     };
     grows && reason
 }
 
 /// Returns whether the leader's new commit index is an entry of its own term that a quorum has
 /// stored (§5.4.2).
-fn counted(new: &Node, host: &Host) -> bool {
+fn quorum_committed(new: &AbstractState, host: &Host) -> bool {
     let server = host.node();
     let has = |id: ServerId| {
         let follower = server.follower(id);
@@ -262,6 +302,6 @@ fn counted(new: &Node, host: &Host) -> bool {
     let joint = configuration
         .members()
         .is_some_and(|_| server.configuration_index() > new.commit && !configuration.is_joint());
-    let own_term = new.at(new.commit) == Some(new.term());
-    own_term && new.role == Role::Leader && (joint || decides(configuration, &has, false))
+    let own_term = new.term_at(new.commit) == Some(new.term());
+    own_term && new.role == Role::Leader && (joint || has_quorum(configuration, &has, false))
 }

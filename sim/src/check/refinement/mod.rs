@@ -19,24 +19,24 @@ use crate::world::World;
 use crate::world::event::EventKind;
 
 /// Maximum number of violations to retain.
-const MAX_DEPARTURES: usize = 10;
+const MAX_VIOLATIONS: usize = 10;
 
 /// A state change that the specification does not allow.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Departure {
+pub struct RefinementViolation {
     /// Index of the event that caused the change.
     pub event: u64,
     /// Server whose state changed.
     pub server: ServerId,
     /// Part of the state that changed without justification.
-    pub what: Changed,
+    pub change: UnjustifiedChange,
 }
 
 /// A change to a server's state that no action of the specification justifies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Changed {
+pub enum UnjustifiedChange {
     /// The state changed in an event that does not involve the server.
-    Anything,
+    Unrelated,
     /// The state after a restart does not match the disk.
     Restart,
     /// The term changed without a message from a higher term (`UpdateTerm`) or a timeout
@@ -56,35 +56,35 @@ pub enum Changed {
     Applied,
 }
 
-impl fmt::Display for Changed {
+impl fmt::Display for UnjustifiedChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Changed::Anything => "changed in an event that is not about it",
-            Changed::Restart => "did not start from what its disk holds",
-            Changed::Term => "changed its term without a reason",
-            Changed::Vote => "gave its vote without a reason",
-            Changed::Role => "changed its role without a reason",
-            Changed::Log => "changed its log without a reason",
-            Changed::Commit => "moved its commitIndex without a reason",
-            Changed::Applied => "applied what is not committed",
+            UnjustifiedChange::Unrelated => "changed in an event that is not about it",
+            UnjustifiedChange::Restart => "did not start from what its disk holds",
+            UnjustifiedChange::Term => "changed its term without a reason",
+            UnjustifiedChange::Vote => "gave its vote without a reason",
+            UnjustifiedChange::Role => "changed its role without a reason",
+            UnjustifiedChange::Log => "changed its log without a reason",
+            UnjustifiedChange::Commit => "moved its commitIndex without a reason",
+            UnjustifiedChange::Applied => "applied what is not committed",
         })
     }
 }
 
-impl fmt::Display for Departure {
+impl fmt::Display for RefinementViolation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Departure {
+        let RefinementViolation {
             event,
             server,
-            what,
+            change,
         } = self;
-        write!(f, "event {event}: server {server} {what}")
+        write!(f, "event {event}: server {server} {change}")
     }
 }
 
 /// Abstract state of one server.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Node {
+struct AbstractState {
     up: bool,
     incarnation: u32,
     hard_state: HardState,
@@ -100,9 +100,9 @@ struct Node {
     votes: Vec<ServerId>,
 }
 
-impl Node {
+impl AbstractState {
     /// Captures the current state of `host`. `before` supplies the terms of compacted entries.
-    fn of(host: &Host, before: &[Term]) -> Node {
+    fn capture(host: &Host, before: &[Term]) -> AbstractState {
         let server = host.node();
         let log = server.log();
         let base = log.base();
@@ -113,7 +113,7 @@ impl Node {
         }
         let entries = log.range(base.index.next(), log.last().index);
         terms.extend(entries.map(|entry| entry.term));
-        Node {
+        AbstractState {
             up: host.is_up(),
             incarnation: host.incarnation(),
             hard_state: HardState {
@@ -133,7 +133,7 @@ impl Node {
         self.hard_state.term
     }
 
-    fn at(&self, index: Index) -> Option<Term> {
+    fn term_at(&self, index: Index) -> Option<Term> {
         match index {
             Index::ZERO => Some(Term(0)),
             _ => self.log.get(index.0 as usize - 1).copied(),
@@ -143,21 +143,24 @@ impl Node {
 
 /// Checks each event of a run against the specification.
 #[derive(Clone, Debug)]
-pub(crate) struct Spec {
-    nodes: Vec<Node>,
-    departures: Vec<Departure>,
+pub(crate) struct RefinementChecker {
+    nodes: Vec<AbstractState>,
+    violations: Vec<RefinementViolation>,
 }
 
-impl Spec {
-    pub(crate) fn new(hosts: &[Host]) -> Spec {
-        Spec {
-            nodes: hosts.iter().map(|host| Node::of(host, &[])).collect(),
-            departures: Vec::new(),
+impl RefinementChecker {
+    pub(crate) fn new(hosts: &[Host]) -> RefinementChecker {
+        RefinementChecker {
+            nodes: hosts
+                .iter()
+                .map(|host| AbstractState::capture(host, &[]))
+                .collect(),
+            violations: Vec::new(),
         }
     }
 
-    pub(crate) fn departures(&self) -> &[Departure] {
-        &self.departures
+    pub(crate) fn violations(&self) -> &[RefinementViolation] {
+        &self.violations
     }
 
     /// Checks the state changes made by the latest event.
@@ -165,32 +168,32 @@ impl Spec {
         let Some(event) = world.last_event() else {
             return;
         };
-        for (place, host) in world.hosts().iter().enumerate() {
-            let old = &self.nodes[place];
-            let mut new = Node::of(host, &old.log);
-            let changed = if concerns(&event.kind, host.id()) {
+        for (index, host) in world.hosts().iter().enumerate() {
+            let old = &self.nodes[index];
+            let mut new = AbstractState::capture(host, &old.log);
+            let changed = if may_affect(&event.kind, host.id()) {
                 new.votes = guards::votes(old, &new, event);
-                guards::judge(old, &new, host, event)
+                guards::find_unjustified_change(old, &new, host, event)
             } else {
                 new.votes.clone_from(&old.votes);
-                (*old != new).then_some(Changed::Anything)
+                (*old != new).then_some(UnjustifiedChange::Unrelated)
             };
-            if let Some(what) = changed
-                && self.departures.len() < MAX_DEPARTURES
+            if let Some(change) = changed
+                && self.violations.len() < MAX_VIOLATIONS
             {
-                self.departures.push(Departure {
+                self.violations.push(RefinementViolation {
                     event: event.number,
                     server: host.id(),
-                    what,
+                    change,
                 });
             }
-            self.nodes[place] = new;
+            self.nodes[index] = new;
         }
     }
 }
 
 /// Returns whether an event of this kind may change the state of `server`.
-fn concerns(kind: &EventKind, server: ServerId) -> bool {
+fn may_affect(kind: &EventKind, server: ServerId) -> bool {
     match kind {
         EventKind::Delivered { message, packet } => {
             let serves = !matches!(packet, Some(Packet::Response(_)));

@@ -10,13 +10,13 @@ use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 
-use super::responses::Promise;
-use super::{Checks, Detail, Property};
-use crate::check::history::{Explanation, History, Investigation, Moment, Told};
-use crate::client::{Answer, ClientId, Invocation};
+use super::responses::Guarantee;
+use super::{Checker, Property, ViolationDetail};
+use crate::check::history::{History, KeyAnalysis, KeySearch, LinearizabilityResult, Moment};
+use crate::client::{ClientId, Invocation, ResponseBody};
 
 /// Step budget for a search during the run. A search that exceeds it has an unknown result.
-const SEARCH_STEPS: u64 = 200_000;
+const SEARCH_STEP_BUDGET: u64 = 200_000;
 
 /// Maximum number of suspicions to retain.
 const MAX_SUSPICIONS: usize = 20;
@@ -33,16 +33,16 @@ pub struct Suspicion {
     /// Number of the operation in the history.
     pub operation: u64,
     /// Description of the mismatch.
-    pub detail: Detail,
+    pub detail: ViolationDetail,
     /// Result of searching for a linearization of the key's history up to this response.
-    pub explanation: Explanation,
+    pub analysis: KeyAnalysis,
 }
 
 /// Search state of a key for which the log order is no longer a proof of linearizability.
 #[derive(Clone, Copy, Debug)]
-struct Doubt {
-    told: Told,
-    answers: u64,
+struct SuspectKey {
+    result: LinearizabilityResult,
+    responses: u64,
     search_after: u64,
 }
 
@@ -50,121 +50,128 @@ struct Doubt {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Suspicions {
     list: Vec<Suspicion>,
-    doubts: BTreeMap<Arc<str>, Doubt>,
+    suspect_keys: BTreeMap<Arc<str>, SuspectKey>,
 }
 
 /// Linearizability of a run's client history, with the evidence for it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Linearizability {
     /// Overall result across all keys.
-    pub told: Told,
+    pub result: LinearizabilityResult,
     /// Search results for the keys that the log order does not explain. If this is empty, the log
     /// order itself proves linearizability.
-    pub searched: Vec<(Arc<str>, Explanation)>,
+    pub searched: Vec<(Arc<str>, KeyAnalysis)>,
 }
 
-impl Checks {
+impl Checker {
     pub(super) fn moment(&self) -> Moment {
         Moment {
-            event: self.found.event(),
-            time: self.found.time(),
+            event: self.results.event(),
+            time: self.results.time(),
         }
     }
 
     /// Records the invocation of an operation and returns its number in the history.
-    pub(crate) fn invoked(&mut self, client: ClientId, invocation: &Invocation) -> u64 {
+    pub(crate) fn on_invoke(&mut self, client: ClientId, invocation: &Invocation) -> u64 {
         let now = self.moment();
-        self.answers.begin(client, invocation, now)
+        self.responses.begin(client, invocation, now)
     }
 
     /// Records that the client sent a request for the operation to `server`.
-    pub(crate) fn asks(&mut self, number: u64, server: ServerId) {
-        self.answers.history.asks(number, server);
+    pub(crate) fn on_request_sent(&mut self, number: u64, server: ServerId) {
+        self.responses.history.record_attempt(number, server);
     }
 
     /// Records that the client abandoned the operation.
-    pub(crate) fn given_up(&mut self, number: u64) {
+    pub(crate) fn on_abandon(&mut self, number: u64) {
         let now = self.moment();
-        self.answers.given_up(number, now);
+        self.responses.on_abandon(number, now);
     }
 
     /// Records a failure response.
     ///
     /// The operation may still appear in the log, now or later, so the log order alone no longer
     /// proves its key linearizable.
-    pub(crate) fn failed(&mut self, number: u64, by: ServerId) {
+    pub(crate) fn on_failure_response(&mut self, number: u64, by: ServerId) {
         let now = self.moment();
-        let fault = self.answers.failed(number, by, now);
-        if let Some(record) = self.answers.history.get(number) {
-            self.suspicions.begin(record.invocation.key().into());
+        let fault = self.responses.on_failure(number, by, now);
+        if let Some(record) = self.responses.history.get(number) {
+            self.suspicions.mark_suspect(record.invocation.key().into());
         }
-        if let Some(detail) = fault.and_then(|_| self.search_for(number, fault)) {
-            self.found.fails(Property::Linearizability, detail);
+        if let Some(detail) = fault.and_then(|_| self.search_linearization(number, fault)) {
+            self.results
+                .record_failure(Property::Linearizability, detail);
         }
     }
 
     /// Records a successful response and checks I21 to I23.
-    pub(crate) fn answered(&mut self, number: u64, by: ServerId, answer: &Answer) {
+    pub(crate) fn on_response(&mut self, number: u64, by: ServerId, answer: &ResponseBody) {
         let now = self.moment();
-        let faults = self.answers.answered(number, by, answer, now);
-        if faults.promise == Promise::None {
+        let errors = self.responses.answered(number, by, answer, now);
+        if errors.guarantee == Guarantee::None {
             return;
         }
-        if faults.promise == Promise::Command {
-            let mut check = |property, fault: Option<Detail>| match fault {
-                None => self.found.passes(property, 1),
-                Some(detail) => self.found.fails(property, detail),
+        if errors.guarantee == Guarantee::Command {
+            let mut check = |property, fault: Option<ViolationDetail>| match fault {
+                None => self.results.record_passes(property, 1),
+                Some(detail) => self.results.record_failure(property, detail),
             };
-            check(Property::ExactlyOnce, faults.effect);
-            check(Property::RealTimeOrder, faults.order);
+            check(Property::ExactlyOnce, errors.effect);
+            check(Property::RealTimeOrder, errors.order);
         }
-        if faults.state.is_none() && self.suspicions.doubts.is_empty() {
-            self.found.passes(Property::Linearizability, 1);
+        if errors.state.is_none() && self.suspicions.suspect_keys.is_empty() {
+            self.results.record_passes(Property::Linearizability, 1);
             return;
         }
-        match self.search_for(number, faults.state) {
-            None => self.found.passes(Property::Linearizability, 1),
-            Some(detail) => self.found.fails(Property::Linearizability, detail),
+        match self.search_linearization(number, errors.state) {
+            None => self.results.record_passes(Property::Linearizability, 1),
+            Some(detail) => self
+                .results
+                .record_failure(Property::Linearizability, detail),
         }
     }
 
     /// Searches for a linearization if this response contradicts the log, or if its key is due for
     /// another search. Returns the violation to report, if any.
     #[cold]
-    fn search_for(&mut self, number: u64, fault: Option<Detail>) -> Option<Detail> {
-        let record = self.answers.history.get(number)?;
+    fn search_linearization(
+        &mut self,
+        number: u64,
+        fault: Option<ViolationDetail>,
+    ) -> Option<ViolationDetail> {
+        let record = self.responses.history.get(number)?;
         let (client, sequence) = (record.client, record.invocation.sequence());
         let key: Arc<str> = record.invocation.key().into();
         let due = self.suspicions.is_due(&key);
         if fault.is_none() && !due {
             return None;
         }
-        if self.suspicions.told(&key) == Some(Told::NotLinearizable) {
+        if self.suspicions.last_result(&key) == Some(LinearizabilityResult::NotLinearizable) {
             // Further operations cannot make a history linearizable again.
             return fault;
         }
-        let mut search = Investigation::new(&self.answers.history, &key);
-        let explanation = search.finish(SEARCH_STEPS);
-        let detail = fault.unwrap_or(Detail::NoOrder { client, sequence });
-        let told = explanation.told;
-        self.suspicions.doubt(&key, told);
-        if fault.is_none() && told != Told::NotLinearizable {
+        let mut search = KeySearch::new(&self.responses.history, &key);
+        let explanation = search.finish(SEARCH_STEP_BUDGET);
+        let detail = fault.unwrap_or(ViolationDetail::NotLinearizable { client, sequence });
+        let result = explanation.result;
+        self.suspicions.set_result(&key, result);
+        if fault.is_none() && result != LinearizabilityResult::NotLinearizable {
             return None;
         }
         self.suspicions.push(Suspicion {
-            event: self.found.event(),
-            time: self.found.time(),
+            event: self.results.event(),
+            time: self.results.time(),
             key,
             operation: number,
             detail,
-            explanation,
+            analysis: explanation,
         });
-        (told != Told::Linearizable).then_some(detail)
+        (result != LinearizabilityResult::Linearizable).then_some(detail)
     }
 
     /// Returns the history of client operations.
     pub(crate) fn history(&self) -> &History {
-        &self.answers.history
+        &self.responses.history
     }
 
     /// Returns the responses that the log order does not explain.
@@ -176,18 +183,20 @@ impl Checks {
     /// each key that the log order does not explain.
     pub(crate) fn linearizability(&self, budget: u64) -> Linearizability {
         let search = |key: &Arc<str>| {
-            let mut investigation = Investigation::new(&self.answers.history, key);
-            (Arc::clone(key), investigation.finish(budget))
+            let mut key_search = KeySearch::new(&self.responses.history, key);
+            (Arc::clone(key), key_search.finish(budget))
         };
-        let searched: Vec<_> = self.suspicions.doubts.keys().map(search).collect();
-        let any = |told: Told| searched.iter().any(|(_, found)| found.told == told);
+        let searched: Vec<_> = self.suspicions.suspect_keys.keys().map(search).collect();
+        let any = |result: LinearizabilityResult| {
+            searched.iter().any(|(_, found)| found.result == result)
+        };
         Linearizability {
-            told: if any(Told::NotLinearizable) {
-                Told::NotLinearizable
-            } else if any(Told::Unknown) {
-                Told::Unknown
+            result: if any(LinearizabilityResult::NotLinearizable) {
+                LinearizabilityResult::NotLinearizable
+            } else if any(LinearizabilityResult::Unknown) {
+                LinearizabilityResult::Unknown
             } else {
-                Told::Linearizable
+                LinearizabilityResult::Linearizable
             },
             searched,
         }
@@ -195,8 +204,8 @@ impl Checks {
 }
 
 impl Suspicions {
-    fn told(&self, key: &Arc<str>) -> Option<Told> {
-        self.doubts.get(key).map(|doubt| doubt.told)
+    fn last_result(&self, key: &Arc<str>) -> Option<LinearizabilityResult> {
+        self.suspect_keys.get(key).map(|doubt| doubt.result)
     }
 
     fn push(&mut self, suspicion: Suspicion) {
@@ -207,26 +216,26 @@ impl Suspicions {
 
     /// Counts a response on `key` and returns whether another search is due.
     fn is_due(&mut self, key: &Arc<str>) -> bool {
-        let Some(doubt) = self.doubts.get_mut(key) else {
+        let Some(doubt) = self.suspect_keys.get_mut(key) else {
             return false;
         };
-        doubt.answers += 1;
-        let due = doubt.answers >= doubt.search_after;
+        doubt.responses += 1;
+        let due = doubt.responses >= doubt.search_after;
         if due {
             doubt.search_after *= 2;
         }
         due
     }
 
-    fn doubt(&mut self, key: &Arc<str>, told: Told) {
-        self.begin(Arc::clone(key)).told = told;
+    fn set_result(&mut self, key: &Arc<str>, result: LinearizabilityResult) {
+        self.mark_suspect(Arc::clone(key)).result = result;
     }
 
     /// Marks `key` as needing a search from now on, and returns its search state.
-    fn begin(&mut self, key: Arc<str>) -> &mut Doubt {
-        self.doubts.entry(key).or_insert(Doubt {
-            told: Told::Unknown,
-            answers: 0,
+    fn mark_suspect(&mut self, key: Arc<str>) -> &mut SuspectKey {
+        self.suspect_keys.entry(key).or_insert(SuspectKey {
+            result: LinearizabilityResult::Unknown,
+            responses: 0,
             search_after: 1,
         })
     }

@@ -4,25 +4,25 @@ use std::sync::Arc;
 
 use raftworks_core::{Index, ServerId, Term};
 
-use super::hashed_log::{Log, Record};
-use super::write_once_map::Firsts;
+use super::hashed_log::{HashedEntry, HashedLog};
+use super::write_once_map::WriteOnceMap;
 
 /// Maximum number of elections whose logs are retained. More are needed only if a server stays
 /// isolated for that many elections.
-const MAX_REMEMBERED: usize = 256;
+const MAX_RETAINED_ELECTIONS: usize = 256;
 
 /// A successful election, with the winner's log at that time.
 #[derive(Clone, Debug)]
-pub(super) struct Election {
+pub(super) struct WonElection {
     pub(super) term: Term,
     pub(super) leader: ServerId,
-    pub(super) log: Arc<Log>,
+    pub(super) log: Arc<HashedLog>,
 }
 
-impl Election {
+impl WonElection {
     /// Returns whether this term's leader has, or once had, the log prefix that ends with this
     /// entry. It either held the entry when elected, or created it afterwards.
-    pub(super) fn has(&self, index: Index, record: Record) -> bool {
+    pub(super) fn leader_had(&self, index: Index, record: HashedEntry) -> bool {
         if index.0 <= self.log.len() {
             self.log.get(index) == Some(record)
         } else {
@@ -34,13 +34,13 @@ impl Election {
 
 /// The leaders of all terms, plus the elections whose logs may still be needed.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Elections {
+pub(super) struct ElectionHistory {
     /// First leader elected in each term.
-    leaders: Firsts<Term, ServerId>,
-    recent: Vec<Election>,
+    leaders: WriteOnceMap<Term, ServerId>,
+    recent: Vec<WonElection>,
 }
 
-impl Elections {
+impl ElectionHistory {
     /// Returns the first leader elected in `term`.
     pub(super) fn leader(&self, term: Term) -> Option<ServerId> {
         self.leaders.get(term)
@@ -48,7 +48,7 @@ impl Elections {
 
     /// Returns the latest election in `term`, if it is still retained.
     #[inline]
-    pub(super) fn find(&self, term: Term) -> Option<&Election> {
+    pub(super) fn find(&self, term: Term) -> Option<&WonElection> {
         match self.recent.last() {
             Some(last) if last.term == term => Some(last),
             _ => self.up_to(term).last().filter(|e| e.term == term),
@@ -57,7 +57,7 @@ impl Elections {
 
     /// Returns the election that `leader` won in `term`, or else the latest one in that term. The
     /// two differ only if the term had several leaders.
-    pub(super) fn won_by(&self, term: Term, leader: ServerId) -> Option<&Election> {
+    pub(super) fn won_by(&self, term: Term, leader: ServerId) -> Option<&WonElection> {
         let latest = self.find(term)?;
         if latest.leader == leader {
             return Some(latest);
@@ -67,13 +67,13 @@ impl Elections {
         Some(others.next().unwrap_or(latest))
     }
 
-    fn up_to(&self, term: Term) -> &[Election] {
-        let place = self.recent.partition_point(|known| known.term <= term);
-        &self.recent[..place]
+    fn up_to(&self, term: Term) -> &[WonElection] {
+        let offset = self.recent.partition_point(|known| known.term <= term);
+        &self.recent[..offset]
     }
 
     /// Returns the retained elections of terms after `term`.
-    pub(super) fn after(&self, term: Term) -> &[Election] {
+    pub(super) fn after(&self, term: Term) -> &[WonElection] {
         match self.recent.last() {
             Some(last) if last.term > term => &self.recent[self.up_to(term).len()..],
             _ => &[],
@@ -82,14 +82,14 @@ impl Elections {
 
     /// Records an election and returns the first leader of its term. Evicts the elections of terms
     /// before `oldest`.
-    pub(super) fn add(&mut self, election: Election, oldest: Term) -> ServerId {
+    pub(super) fn add(&mut self, election: WonElection, oldest: Term) -> ServerId {
         self.recent.retain(|known| known.term >= oldest);
-        if self.recent.len() >= MAX_REMEMBERED {
+        if self.recent.len() >= MAX_RETAINED_ELECTIONS {
             self.recent.remove(0);
         }
-        let first = self.leaders.first(election.term, election.leader);
-        let place = self.up_to(election.term).len();
-        self.recent.insert(place, election);
+        let first = self.leaders.get_or_insert(election.term, election.leader);
+        let offset = self.up_to(election.term).len();
+        self.recent.insert(offset, election);
         first
     }
 }

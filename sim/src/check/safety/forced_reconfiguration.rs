@@ -8,17 +8,17 @@
 use raftworks_core::{Index, ServerId};
 
 use super::property::Property;
-use super::violation::Detail;
-use super::{Checks, place};
+use super::violation::ViolationDetail;
+use super::{Checker, server_slot};
 
-impl Checks {
+impl Checker {
     /// Records that `server` is about to start with a forced configuration.
-    pub(crate) fn members_forced(&mut self, server: ServerId) {
-        let own = &self.servers[place(server)].durable;
+    pub(crate) fn on_forced_reconfiguration(&mut self, server: ServerId) {
+        let own = &self.servers[server_slot(server)].durable;
         let forced = own.last().index;
         if let Some(record) = own.get(forced) {
             // No leader created this entry, so the checker has not seen it yet.
-            self.ghosts.agrees(forced, record);
+            self.ghost_entries.register(forced, record);
         }
         let committed = self.committed.log();
         let common = (0..=committed.len().min(own.len())).rev().map(Index);
@@ -26,19 +26,19 @@ impl Checks {
         let kept = common.next().unwrap_or_default();
         let last = self.committed.last();
         let complete = self
-            .found
+            .results
             .check(Property::LeaderCompleteness, kept == last, || {
-                Detail::GivenUp {
+                ViolationDetail::LostByForcedReconfiguration {
                     server,
                     first: kept.next(),
                     last,
                 }
             });
         if !complete {
-            self.committed.give_up_after(kept);
+            self.committed.discard_after(kept);
             self.applied.truncate(kept.0 as usize);
-            self.sessions.give_up_after(kept);
-            self.answers.give_up_after(kept);
+            self.sessions.discard_after(kept);
+            self.responses.discard_after(kept);
         }
     }
 }

@@ -8,40 +8,40 @@ use std::sync::Arc;
 
 use raftworks_core::{Index, Term};
 
-use super::hashed_log::Log;
-use super::quorum::Deciding;
-use crate::replay::chunked_vec::Chunked;
+use super::hashed_log::HashedLog;
+use super::quorum::QuorumConfig;
+use crate::replay::chunked_vec::ChunkedVec;
 
 /// The committed log, with the term in which each entry was committed.
 #[derive(Clone, Debug)]
-pub(super) struct Committed {
-    log: Log,
+pub(super) struct GhostLog {
+    log: HashedLog,
     /// Lowest term in which each entry is known to have been committed. The terms never decrease
     /// along the log, because committing an entry also commits all earlier ones.
-    terms: Chunked<Term>,
+    terms: ChunkedVec<Term>,
     /// Committed configurations in log order, starting with the cluster's initial one.
-    configurations: Arc<Vec<Deciding>>,
+    configurations: Arc<Vec<QuorumConfig>>,
 }
 
 /// Result of extending the committed log.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Outcome {
+pub(super) struct ExtendResult {
     /// Whether an entry is newly committed, or was committed in a lower term than previously known.
-    pub(super) news: bool,
+    pub(super) changed: bool,
     /// Index at which the new log disagrees with the committed log, if it does.
     pub(super) conflict: Option<Index>,
 }
 
-impl Committed {
-    pub(super) fn new(first: Deciding) -> Committed {
-        Committed {
-            log: Log::default(),
-            terms: Chunked::default(),
+impl GhostLog {
+    pub(super) fn new(first: QuorumConfig) -> GhostLog {
+        GhostLog {
+            log: HashedLog::default(),
+            terms: ChunkedVec::default(),
             configurations: Arc::new(vec![first]),
         }
     }
 
-    pub(super) fn log(&self) -> &Log {
+    pub(super) fn log(&self) -> &HashedLog {
         &self.log
     }
 
@@ -51,9 +51,9 @@ impl Committed {
     }
 
     /// Returns the lowest term in which the entry at `index` is known to have been committed.
-    pub(super) fn term_at(&self, index: Index) -> Option<Term> {
-        let place = (index.0 as usize).checked_sub(1)?;
-        self.terms.get(place).copied()
+    pub(super) fn commit_term_at(&self, index: Index) -> Option<Term> {
+        let offset = (index.0 as usize).checked_sub(1)?;
+        self.terms.get(offset).copied()
     }
 
     /// Returns the term in which the last entry was committed.
@@ -62,31 +62,31 @@ impl Committed {
     }
 
     /// Returns the configuration in effect at `index`.
-    pub(super) fn configuration_at(&self, index: Index) -> &Deciding {
+    pub(super) fn configuration_at(&self, index: Index) -> &QuorumConfig {
         let all = self.configurations.iter().rev();
         let mut before = all.filter(|known| known.index <= index);
         before.next().unwrap_or(&self.configurations[0])
     }
 
-    pub(super) fn latest_configuration(&self) -> &Deciding {
+    pub(super) fn latest_configuration(&self) -> &QuorumConfig {
         let last = self.configurations.last();
         last.unwrap_or(&self.configurations[0])
     }
 
-    pub(super) fn configuration(&mut self, deciding: Deciding) {
-        if deciding.index > self.latest_configuration().index {
-            Arc::make_mut(&mut self.configurations).push(deciding);
+    pub(super) fn push_configuration(&mut self, quorum_config: QuorumConfig) {
+        if quorum_config.index > self.latest_configuration().index {
+            Arc::make_mut(&mut self.configurations).push(quorum_config);
         }
     }
 
     /// Records that `log` was committed up to `index` in `term`.
-    pub(super) fn extend(&mut self, log: &Log, index: Index, term: Term) -> Outcome {
+    pub(super) fn extend(&mut self, log: &HashedLog, index: Index, term: Term) -> ExtendResult {
         let known = self.log.len();
-        let mut news = false;
+        let mut changed = false;
         let last_known = Index(known.min(index.0));
         if !self.log.agrees_with(log, last_known) {
-            return Outcome {
-                news: false,
+            return ExtendResult {
+                changed: false,
                 conflict: Some(last_known),
             };
         }
@@ -94,26 +94,31 @@ impl Committed {
             if let Some(record) = log.get(Index(index)) {
                 self.log.push(record);
                 self.terms.push(term);
-                news = true;
+                changed = true;
             }
         }
         // A commit in an older term can be discovered late. Lower the recorded terms to match.
-        let mut place = last_known.0 as usize;
-        while place > 0 && self.terms.get(place - 1).is_some_and(|known| *known > term) {
-            if let Some(known) = self.terms.get_mut(place - 1) {
+        let mut offset = last_known.0 as usize;
+        while offset > 0
+            && self
+                .terms
+                .get(offset - 1)
+                .is_some_and(|known| *known > term)
+        {
+            if let Some(known) = self.terms.get_mut(offset - 1) {
                 *known = term;
-                news = true;
+                changed = true;
             }
-            place -= 1;
+            offset -= 1;
         }
-        Outcome {
-            news,
+        ExtendResult {
+            changed,
             conflict: None,
         }
     }
 
     /// Discards all entries after `kept`, as if they had never been committed.
-    pub(super) fn give_up_after(&mut self, kept: Index) {
+    pub(super) fn discard_after(&mut self, kept: Index) {
         self.log.truncate_from(kept.next());
         self.terms.truncate(kept.0 as usize);
         Arc::make_mut(&mut self.configurations).retain(|known| known.index <= kept);
@@ -121,7 +126,7 @@ impl Committed {
 
     /// Returns the index and commit term of the first entry that was committed before `term` and is
     /// missing from `log`.
-    pub(super) fn missing(&self, log: &Log, term: Term) -> Option<(Index, Term)> {
+    pub(super) fn first_missing(&self, log: &HashedLog, term: Term) -> Option<(Index, Term)> {
         // Commit terms are sorted, so binary search for the last one below `term`.
         let (mut low, mut high) = (0, self.terms.len());
         if self.latest_term() < term {

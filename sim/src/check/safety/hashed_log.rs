@@ -7,18 +7,18 @@ use std::collections::BTreeMap;
 
 use raftworks_core::{Entry, Index, Payload, Position, ServerId, Term};
 
-use super::quorum::{Servers, bit};
+use super::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
-use crate::replay::chunked_vec::Chunked;
+use crate::replay::chunked_vec::ChunkedVec;
 use crate::replay::digest::mix;
-use crate::replay::event_hash::hash_of;
+use crate::replay::event_hash::payload_hash;
 
 /// A log entry, reduced to its term and prefix hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Record {
+pub(super) struct HashedEntry {
     pub(super) term: Term,
     /// Hash of the log up to and including this entry.
-    pub(super) prefix: u64,
+    pub(super) prefix_hash: u64,
 }
 
 /// Returns the hash of a single entry, given the hash of its payload.
@@ -28,41 +28,41 @@ pub(super) fn entry_hash(term: Term, payload: u64) -> u64 {
 
 /// The checker's copy of a log.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Log {
-    records: Chunked<Record>,
+pub(super) struct HashedLog {
+    records: ChunkedVec<HashedEntry>,
     /// Copy of the last entry, or the default if the log is empty.
-    end: Record,
+    last_entry: HashedEntry,
 }
 
-impl Log {
+impl HashedLog {
     pub(super) fn len(&self) -> u64 {
         self.records.len() as u64
     }
 
-    pub(super) fn get(&self, index: Index) -> Option<Record> {
-        let place = (index.0 as usize).checked_sub(1)?;
-        self.records.get(place).copied()
+    pub(super) fn get(&self, index: Index) -> Option<HashedEntry> {
+        let offset = (index.0 as usize).checked_sub(1)?;
+        self.records.get(offset).copied()
     }
 
     /// Returns the index and term of the last entry.
     pub(super) fn last(&self) -> Position {
         Position {
-            term: self.end.term,
+            term: self.last_entry.term,
             index: Index(self.len()),
         }
     }
 
     /// Returns the hash of the log up to `index`, or `None` if the log is shorter than that.
-    pub(super) fn prefix(&self, index: Index) -> Option<u64> {
+    pub(super) fn prefix_hash(&self, index: Index) -> Option<u64> {
         match index {
             Index::ZERO => Some(0),
-            _ => self.get(index).map(|record| record.prefix),
+            _ => self.get(index).map(|record| record.prefix_hash),
         }
     }
 
     /// Returns whether both logs reach `index` and are identical up to it.
-    pub(super) fn agrees_with(&self, other: &Log, index: Index) -> bool {
-        match (self.prefix(index), other.prefix(index)) {
+    pub(super) fn agrees_with(&self, other: &HashedLog, index: Index) -> bool {
+        match (self.prefix_hash(index), other.prefix_hash(index)) {
             (Some(ours), Some(theirs)) => ours == theirs,
             _ => false,
         }
@@ -70,24 +70,27 @@ impl Log {
 
     /// Returns whether the log contains exactly this entry. If the payload is omitted, as for a
     /// witness, only the term is compared.
-    pub(super) fn has(&self, entry: &Entry<Command>) -> bool {
+    pub(super) fn contains(&self, entry: &Entry<Command>) -> bool {
         let Some(record) = self.get(entry.index) else {
             return false;
         };
         if record.term != entry.term || entry.payload == Payload::Omitted {
             return record.term == entry.term;
         }
-        let before = self.prefix(entry.index.previous()).unwrap_or(0);
-        record.prefix == mix(before, entry_hash(entry.term, hash_of(&entry.payload)))
+        let before = self.prefix_hash(entry.index.previous()).unwrap_or(0);
+        record.prefix_hash == mix(before, entry_hash(entry.term, payload_hash(&entry.payload)))
     }
 
-    pub(super) fn append(&mut self, term: Term, payload: u64) -> Record {
-        let prefix = mix(self.end.prefix, entry_hash(term, payload));
-        self.push(Record { term, prefix })
+    pub(super) fn append(&mut self, term: Term, payload: u64) -> HashedEntry {
+        let prefix = mix(self.last_entry.prefix_hash, entry_hash(term, payload));
+        self.push(HashedEntry {
+            term,
+            prefix_hash: prefix,
+        })
     }
 
-    pub(super) fn push(&mut self, record: Record) -> Record {
-        self.end = record;
+    pub(super) fn push(&mut self, record: HashedEntry) -> HashedEntry {
+        self.last_entry = record;
         self.records.push(record);
         record
     }
@@ -95,7 +98,7 @@ impl Log {
     pub(super) fn truncate_from(&mut self, first: Index) {
         if first.0 <= self.len() {
             self.records.truncate(first.previous().0 as usize);
-            self.end = self.records.last().copied().unwrap_or_default();
+            self.last_entry = self.records.last().copied().unwrap_or_default();
         }
     }
 }
@@ -105,33 +108,33 @@ impl Log {
 /// For each entry, this stores its prefix hash and the servers that persisted it while in the
 /// entry's term.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Ghosts {
+pub(super) struct GhostEntries {
     /// First entry seen at each index.
-    first: Chunked<Ghost>,
+    first: ChunkedVec<GhostEntry>,
     /// Entries of other terms seen at those indexes.
-    others: BTreeMap<(Index, Term), Ghost>,
+    others: BTreeMap<(Index, Term), GhostEntry>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Ghost {
-    record: Record,
+struct GhostEntry {
+    record: HashedEntry,
     /// Servers that persisted the entry while in its term.
-    holders: Servers,
+    holders: ServerSet,
 }
 
-impl Ghosts {
+impl GhostEntries {
     /// Registers an entry that appeared in a log. Returns whether its prefix hash matches earlier
     /// sightings of the same index and term (Log Matching).
-    pub(super) fn agrees(&mut self, index: Index, record: Record) -> bool {
-        let place = index.0 as usize - 1;
-        if place == self.first.len() {
-            self.first.push(Ghost { record, holders: 0 });
+    pub(super) fn register(&mut self, index: Index, record: HashedEntry) -> bool {
+        let offset = index.0 as usize - 1;
+        if offset == self.first.len() {
+            self.first.push(GhostEntry { record, holders: 0 });
             return true;
         }
-        match self.first.get(place) {
+        match self.first.get(offset) {
             Some(ghost) if ghost.record.term == record.term => ghost.record == record,
             _ => {
-                let fresh = Ghost { record, holders: 0 };
+                let fresh = GhostEntry { record, holders: 0 };
                 let ghost = self.others.entry((index, record.term)).or_insert(fresh);
                 ghost.record == record
             }
@@ -139,7 +142,7 @@ impl Ghosts {
     }
 
     /// Looks up an entry by index and term.
-    fn find(&self, index: Index, term: Term) -> Option<Record> {
+    fn find(&self, index: Index, term: Term) -> Option<HashedEntry> {
         let first = self
             .first
             .get(index.0 as usize - 1)
@@ -149,7 +152,7 @@ impl Ghosts {
     }
 
     /// Returns the servers that persisted the entry while in its term.
-    pub(super) fn holders(&self, index: Index, record: Record) -> Servers {
+    pub(super) fn holders(&self, index: Index, record: HashedEntry) -> ServerSet {
         let first = self.first.get(index.0 as usize - 1);
         let others = || self.others.get(&(index, record.term));
         let ghost = first.filter(|g| g.record == record).or_else(others);
@@ -157,27 +160,36 @@ impl Ghosts {
     }
 
     /// Records that `server` persisted the entry, and returns the updated set of holders.
-    pub(super) fn hold(&mut self, index: Index, record: Record, server: ServerId) -> Servers {
-        let place = index.0 as usize - 1;
-        let ghost = match self.first.get_mut(place) {
+    pub(super) fn add_holder(
+        &mut self,
+        index: Index,
+        record: HashedEntry,
+        server: ServerId,
+    ) -> ServerSet {
+        let offset = index.0 as usize - 1;
+        let ghost = match self.first.get_mut(offset) {
             Some(ghost) if ghost.record == record => Some(ghost),
             _ => self.others.get_mut(&(index, record.term)),
         };
         let Some(ghost) = ghost.filter(|ghost| ghost.record == record) else {
             return 0;
         };
-        ghost.holders |= bit(server);
+        ghost.holders |= server_bit(server);
         ghost.holders
     }
 }
 
 /// Appends `entry` to `log`. If the payload is omitted, as for a witness, reuses the hash seen in
 /// another server's log.
-pub(super) fn append(log: &mut Log, ghosts: &Ghosts, entry: &Entry<Command>) -> Record {
+pub(super) fn append(
+    log: &mut HashedLog,
+    ghosts: &GhostEntries,
+    entry: &Entry<Command>,
+) -> HashedEntry {
     if entry.payload == Payload::Omitted
         && let Some(known) = ghosts.find(entry.index, entry.term)
     {
         return log.push(known);
     }
-    log.append(entry.term, hash_of(&entry.payload))
+    log.append(entry.term, payload_hash(&entry.payload))
 }

@@ -4,19 +4,19 @@ use std::sync::Arc;
 
 use raftworks_core::{Configuration, Entry, HardState, Index, Payload, ServerId, Snapshot, Term};
 
-use super::elections::Election;
-use super::hashed_log::Log;
+use super::elections::WonElection;
+use super::hashed_log::HashedLog;
 use super::property::Property;
-use super::quorum::{Deciding, bit};
-use super::violation::Detail;
-use super::{Checks, Seen, hashed_log, place};
+use super::quorum::{QuorumConfig, server_bit};
+use super::violation::ViolationDetail;
+use super::{Checker, ObservedState, hashed_log, server_slot};
 use crate::node::command::Command;
 use crate::node::disk::PendingWrite;
 
 /// Server startup.
-impl Checks {
+impl Checker {
     /// Records the contents of a server's disk at its first start.
-    pub(crate) fn disk_found<'a>(
+    pub(crate) fn on_first_start<'a>(
         &mut self,
         server: ServerId,
         hard_state: HardState,
@@ -32,84 +32,93 @@ impl Checks {
     }
 
     /// Records a restart from disk, and checks the recovered term and configuration.
-    pub(crate) fn restarted(&mut self, server: ServerId, seen: Seen, own: &Configuration) {
+    pub(crate) fn on_restart(
+        &mut self,
+        server: ServerId,
+        observed: ObservedState,
+        configuration: &Configuration,
+    ) {
         let record = self.record_mut(server);
         record.start();
         let durable = record.hard_state.term;
-        record.seen = seen;
-        self.found
-            .check(Property::TermMonotonicity, seen.term == durable, || {
-                Detail::TermWrong {
+        record.observed = observed;
+        self.results
+            .check(Property::TermMonotonicity, observed.term == durable, || {
+                ViolationDetail::TermWrong {
                     server,
-                    term: seen.term,
+                    term: observed.term,
                     before: durable,
                 }
             });
-        self.check_configuration(server, own);
+        self.check_configuration(server, configuration);
     }
 
     /// Records that a server's disk was rolled back to the given contents. The server is about to
     /// start from it.
-    pub(crate) fn disk_replaced(
+    pub(crate) fn on_disk_replaced(
         &mut self,
         server: ServerId,
         hard_state: HardState,
         snapshot: Option<&Snapshot>,
         entries: &[Entry<Command>],
     ) {
-        self.wiped(server);
+        self.wipe_disk(server);
         if let Some(snapshot) = snapshot {
-            self.install_durable(server, snapshot);
+            self.on_snapshot_persisted(server, snapshot);
         }
         if let Some(first) = entries.first() {
             // Pass term 0: these entries already counted toward commitment when they were first
             // written.
-            self.log_durable(server, Term(0), first.index, entries);
+            self.on_log_persisted(server, Term(0), first.index, entries);
         }
         self.record_mut(server).hard_state = hard_state;
     }
 
     /// Records that a starting server discards its log from `first` onwards.
-    pub(crate) fn cut_off(&mut self, server: ServerId, first: Index) {
+    pub(crate) fn on_startup_truncation(&mut self, server: ServerId, first: Index) {
         let term = self.record(server).hard_state.term;
-        self.removed(server, term, first);
+        self.truncate_log(server, term, first);
     }
 
     /// Records that a server's disk was erased.
-    fn wiped(&mut self, server: ServerId) {
+    fn wipe_disk(&mut self, server: ServerId) {
         self.record_mut(server).wipe();
     }
 }
 
 /// In-memory logs.
-impl Checks {
+impl Checker {
     /// Records that a server replaced its in-memory log from `first` onwards with `entries`.
     ///
     /// `leads` is true if the server was the leader of `term` both before and after the change.
-    pub(crate) fn log_changed(
+    pub(crate) fn on_log_changed(
         &mut self,
         server: ServerId,
         term: Term,
-        leads: bool,
+        is_leader: bool,
         first: Index,
         entries: &[Entry<Command>],
     ) {
         // Rewriting identical entries is not a change.
         let log = &self.record(server).memory;
-        let same = entries.iter().take_while(|entry| log.has(entry)).count();
+        let same = entries
+            .iter()
+            .take_while(|entry| log.contains(entry))
+            .count();
         let first = Index(first.0 + same as u64);
         let removes = first.0 <= log.len();
-        if leads {
-            self.found.check(Property::LeaderAppendOnly, !removes, || {
-                Detail::LeaderRemoved {
-                    leader: server,
-                    term,
-                    index: first,
-                }
-            });
+        if is_leader {
+            self.results
+                .check(Property::LeaderAppendOnly, !removes, || {
+                    ViolationDetail::LeaderRemoved {
+                        leader: server,
+                        term,
+                        index: first,
+                    }
+                });
         }
         if removes {
-            self.removed(server, term, first);
+            self.truncate_log(server, term, first);
         }
         for entry in &entries[same..] {
             self.append(server, entry);
@@ -117,13 +126,13 @@ impl Checks {
                 && entry.term == term
                 && self.elections.leader(term) == Some(server)
             {
-                self.proposed(server, term, entry.index, configuration);
+                self.on_configuration_appended(server, term, entry.index, configuration);
             }
         }
     }
 
     /// Returns the last recorded position of a server's in-memory log.
-    pub(crate) fn log_seen(&self, server: ServerId) -> raftworks_core::Position {
+    pub(crate) fn last_log_position(&self, server: ServerId) -> raftworks_core::Position {
         self.record(server).memory.last()
     }
 
@@ -131,18 +140,18 @@ impl Checks {
     ///
     /// This is needed when the disk is so backlogged that the server changed its log without
     /// issuing a write.
-    pub(crate) fn log_found<'a>(
+    pub(crate) fn resync_log<'a>(
         &mut self,
         server: ServerId,
         term: Term,
-        leads: bool,
+        is_leader: bool,
         entries: impl DoubleEndedIterator<Item = &'a Entry<Command>>,
     ) {
         let log = &self.record(server).memory;
         let mut changed: Vec<Entry<Command>> = Vec::new();
         let mut first = Index(1);
         for entry in entries.rev() {
-            if log.has(entry) {
+            if log.contains(entry) {
                 first = entry.index.next();
                 break;
             }
@@ -150,14 +159,14 @@ impl Checks {
             changed.push(entry.clone());
         }
         changed.reverse();
-        self.log_changed(server, term, leads, first, &changed);
+        self.on_log_changed(server, term, is_leader, first, &changed);
     }
 
     /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is the
     /// server's term.
-    fn removed(&mut self, server: ServerId, term: Term, first: Index) {
-        let record = &mut self.servers[place(server)];
-        let commit = record.seen.commit;
+    fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
+        let record = &mut self.servers[server_slot(server)];
+        let commit = record.observed.commit;
         let committed = self.committed.log();
         // Checking the first entry is enough: if it is not committed, no later one is. An entry
         // committed in a term after the server's own may be removed, because a message from an
@@ -165,12 +174,12 @@ impl Checks {
         let held = committed.agrees_with(&record.memory, first)
             && self
                 .committed
-                .term_at(first)
+                .commit_term_at(first)
                 .is_some_and(|known| known <= term);
-        self.found.check(
+        self.results.check(
             Property::NoCommittedTruncation,
             first > commit && !held,
-            || Detail::CommittedRemoved {
+            || ViolationDetail::CommittedRemoved {
                 server,
                 index: first,
                 commit,
@@ -178,30 +187,31 @@ impl Checks {
             },
         );
         record.memory.truncate_from(first);
-        record.configuration_due |= record.configurations.truncate_from(first);
+        record.configuration_dirty |= record.configurations.truncate_from(first);
     }
 
     fn append(&mut self, server: ServerId, entry: &Entry<Command>) {
-        let record = &mut self.servers[place(server)];
-        let appended = hashed_log::append(&mut record.memory, &self.ghosts, entry);
+        let record = &mut self.servers[server_slot(server)];
+        let appended = hashed_log::append(&mut record.memory, &self.ghost_entries, entry);
         if let Payload::Configuration(configuration) = &entry.payload {
-            let deciding = Deciding::of(entry.index, configuration);
-            record.configurations.push(deciding);
-            record.configuration_due = true;
+            let quorum_config = QuorumConfig::new(entry.index, configuration);
+            record.configurations.push(quorum_config);
+            record.configuration_dirty = true;
         }
-        let agrees = self.ghosts.agrees(entry.index, appended);
-        self.found
-            .check(Property::LogMatching, agrees, || Detail::LogsDiffer {
+        let agrees = self.ghost_entries.register(entry.index, appended);
+        self.results.check(Property::LogMatching, agrees, || {
+            ViolationDetail::LogsDiffer {
                 server,
                 index: entry.index,
                 term: entry.term,
-            });
+            }
+        });
     }
 
     /// Replaces a server's in-memory log with the prefix that `snapshot` covers, truncating any
     /// conflicting entries.
-    pub(super) fn replace_memory(&mut self, server: ServerId, snapshot: &Snapshot) {
-        let Some(log) = self.log_up_to(server, snapshot, false) else {
+    pub(super) fn replace_log_with_snapshot(&mut self, server: ServerId, snapshot: &Snapshot) {
+        let Some(log) = self.snapshot_prefix(server, snapshot, false) else {
             return;
         };
         let memory = &self.record(server).memory;
@@ -210,19 +220,24 @@ impl Checks {
         let mut agree = agree.skip_while(|&index| !memory.agrees_with(&log, index));
         let first = agree.next().unwrap_or(Index::ZERO).next();
         if first.0 <= memory.len() {
-            self.removed(server, snapshot.last.term, first);
+            self.truncate_log(server, snapshot.last.term, first);
         }
         let record = self.record_mut(server);
         record.memory = log;
-        let deciding = Deciding::of(snapshot.last.index, &snapshot.configuration);
-        record.configurations.reset(deciding);
-        record.configuration_due = true;
+        let quorum_config = QuorumConfig::new(snapshot.last.index, &snapshot.configuration);
+        record.configurations.reset(quorum_config);
+        record.configuration_dirty = true;
     }
 
     /// Returns the log prefix that `snapshot` covers, or `None` if the server keeps its own log
     /// because it contains the snapshot's last entry.
-    fn log_up_to(&self, server: ServerId, snapshot: &Snapshot, durable: bool) -> Option<Log> {
-        let has = |log: &&Log| {
+    fn snapshot_prefix(
+        &self,
+        server: ServerId,
+        snapshot: &Snapshot,
+        durable: bool,
+    ) -> Option<HashedLog> {
+        let has = |log: &&HashedLog| {
             let record = log.get(snapshot.last.index);
             record.is_some_and(|record| record.term == snapshot.last.term)
         };
@@ -237,7 +252,7 @@ impl Checks {
         }
         // The prefix is usually committed. If not, the server that took the snapshot had the
         // entries.
-        let taker = self.servers.get(place(snapshot.taken_by));
+        let taker = self.servers.get(server_slot(snapshot.taken_by));
         let others = taker.into_iter().chain(&self.servers);
         let others = others.flat_map(|record| [&record.memory, &record.durable]);
         let mut all = std::iter::once(self.committed.log()).chain(others);
@@ -248,29 +263,29 @@ impl Checks {
 }
 
 /// Disk writes.
-impl Checks {
+impl Checker {
     /// Records a completed disk write.
-    pub(crate) fn written(&mut self, server: ServerId, write: &PendingWrite) {
+    pub(crate) fn on_write_completed(&mut self, server: ServerId, write: &PendingWrite) {
         if let Some(hard_state) = write.hard_state {
-            self.hard_state_durable(server, hard_state);
+            self.on_hard_state_persisted(server, hard_state);
         }
         if let Some(snapshot) = write.installed() {
-            self.install_durable(server, snapshot);
+            self.on_snapshot_persisted(server, snapshot);
         }
         if let Some(log) = write.log {
-            self.log_durable(server, write.term, log.first, &write.entries);
+            self.on_log_persisted(server, write.term, log.first, &write.entries);
         }
     }
 
     /// Records that a server persisted its term and vote.
-    pub(crate) fn hard_state_durable(&mut self, server: ServerId, hard_state: HardState) {
+    pub(crate) fn on_hard_state_persisted(&mut self, server: ServerId, hard_state: HardState) {
         let record = self.record_mut(server);
         let before = record.hard_state.term;
         record.hard_state = hard_state;
         let term = hard_state.term;
-        self.found
+        self.results
             .check(Property::TermMonotonicity, term >= before, || {
-                Detail::TermWrong {
+                ViolationDetail::TermWrong {
                     server,
                     term,
                     before,
@@ -279,32 +294,32 @@ impl Checks {
     }
 
     /// Records that a snapshot replaced the log on a server's disk.
-    pub(crate) fn install_durable(&mut self, server: ServerId, snapshot: &Snapshot) {
-        if let Some(log) = self.log_up_to(server, snapshot, true) {
+    pub(crate) fn on_snapshot_persisted(&mut self, server: ServerId, snapshot: &Snapshot) {
+        if let Some(log) = self.snapshot_prefix(server, snapshot, true) {
             let record = self.record_mut(server);
             record.durable = log;
-            let deciding = Deciding::of(snapshot.last.index, &snapshot.configuration);
-            record.durable_configurations.reset(deciding);
+            let quorum_config = QuorumConfig::new(snapshot.last.index, &snapshot.configuration);
+            record.durable_configurations.reset(quorum_config);
         }
     }
 
     /// Records persisted log entries and advances the ghost log. `term` is the server's term at the
     /// time it issued the write.
-    pub(crate) fn log_durable(
+    pub(crate) fn on_log_persisted(
         &mut self,
         server: ServerId,
         term: Term,
         first: Index,
         entries: &[Entry<Command>],
     ) {
-        let record = &mut self.servers[place(server)];
+        let record = &mut self.servers[server_slot(server)];
         record.durable.truncate_from(first);
         record.durable_configurations.truncate_from(first);
         for entry in entries {
-            hashed_log::append(&mut record.durable, &self.ghosts, entry);
+            hashed_log::append(&mut record.durable, &self.ghost_entries, entry);
             if let Payload::Configuration(configuration) = &entry.payload {
-                let deciding = Deciding::of(entry.index, configuration);
-                record.durable_configurations.push(deciding);
+                let quorum_config = QuorumConfig::new(entry.index, configuration);
+                record.durable_configurations.push(quorum_config);
             }
         }
         // Only entries from the server's own term at that time count toward commitment (§5.4.2).
@@ -312,11 +327,15 @@ impl Checks {
         let own = entries.iter().rev().take_while(|entry| entry.term == term);
         for entry in own {
             let index = entry.index;
-            let record = self.servers[place(server)].durable.get(index);
+            let record = self.servers[server_slot(server)].durable.get(index);
             let Some(record) = record else { continue };
-            let holders = self.ghosts.hold(index, record, server);
-            let deciding = self.servers[place(server)].durable_configurations.at(index);
-            if deciding.commits(holders) || self.leader_counts(index, record, holders) {
+            let holders = self.ghost_entries.add_holder(index, record, server);
+            let quorum_config = self.servers[server_slot(server)]
+                .durable_configurations
+                .at(index);
+            if quorum_config.is_commit_quorum(holders)
+                || self.commits_under_leader_configuration(index, record, holders)
+            {
                 self.commit(server, index, term);
             }
         }
@@ -324,24 +343,29 @@ impl Checks {
 
     /// Returns whether `holders` commit an entry of the leader's term under the leader's latest
     /// configuration, when that configuration comes after the entry.
-    fn leader_counts(&self, index: Index, record: hashed_log::Record, holders: u128) -> bool {
+    fn commits_under_leader_configuration(
+        &self,
+        index: Index,
+        record: hashed_log::HashedEntry,
+        holders: u128,
+    ) -> bool {
         let leader = self.elections.leader(record.term);
         let Some(leader) = leader.map(|leader| self.record(leader)) else {
             return false;
         };
-        let leads =
-            leader.seen.role == raftworks_core::Role::Leader && leader.seen.term == record.term;
+        let is_leader = leader.observed.role == raftworks_core::Role::Leader
+            && leader.observed.term == record.term;
         let latest = leader.configurations.latest();
-        leads
+        is_leader
             && latest.index > index
             && leader.memory.get(index) == Some(record)
-            && latest.commits(holders)
+            && latest.is_commit_quorum(holders)
     }
 
     /// Marks the log of `server` as committed up to `index`, now that a quorum has persisted that
     /// entry in its term.
     pub(super) fn commit(&mut self, server: ServerId, index: Index, term: Term) {
-        let record = &self.servers[place(server)];
+        let record = &self.servers[server_slot(server)];
         let (log, configurations) = if record.durable.len() >= index.0 {
             (&record.durable, &record.durable_configurations)
         } else {
@@ -350,22 +374,22 @@ impl Checks {
         let known = self.committed.last();
         let outcome = self.committed.extend(log, index, term);
         let conflict = outcome.conflict;
-        self.found
+        self.results
             .check(Property::CommitConsistent, conflict.is_none(), || {
-                Detail::CommittedTwice {
+                ViolationDetail::CommittedTwice {
                     index: conflict.unwrap_or_default(),
                     term,
                 }
             });
-        if !outcome.news {
+        if !outcome.changed {
             return;
         }
-        for deciding in configurations.between(known, index) {
-            self.committed.configuration(*deciding);
+        for quorum_config in configurations.between(known, index) {
+            self.committed.push_configuration(*quorum_config);
         }
         // The leader of an old term can commit late. Leaders already elected in later terms must
         // have the entry as well.
-        let later: Vec<Election> = self.elections.after(term).to_vec();
+        let later: Vec<WonElection> = self.elections.after(term).to_vec();
         for election in &later {
             self.check_completeness(election);
         }
@@ -373,22 +397,22 @@ impl Checks {
 }
 
 /// Elections.
-impl Checks {
+impl Checker {
     /// Records that `leader` won the election for `term`. Its recorded log must still be the one it
     /// won with.
-    pub(crate) fn elected(&mut self, leader: ServerId, term: Term) {
-        let record = &mut self.servers[place(leader)];
+    pub(crate) fn on_elected(&mut self, leader: ServerId, term: Term) {
+        let record = &mut self.servers[server_slot(leader)];
         let mine = HardState {
             term,
             voted_for: Some(leader),
         };
         if record.hard_state == mine {
-            record.ballot.add(term, leader);
-            self.vote(leader, term, leader);
+            record.received_votes.add(term, leader);
+            self.record_vote(leader, term, leader);
         }
-        self.check_quorum(leader, term);
+        self.check_election_quorum(leader, term);
         self.record_mut(leader).leadership.begin(term);
-        let election = Election {
+        let election = WonElection {
             term,
             leader,
             log: Arc::new(self.record(leader).memory.clone()),
@@ -396,9 +420,9 @@ impl Checks {
         self.check_completeness(&election);
         let oldest = self.oldest_term().min(self.committed.latest_term());
         let first = self.elections.add(election, oldest);
-        self.found
+        self.results
             .check(Property::ElectionSafety, first == leader, || {
-                Detail::TwoLeaders {
+                ViolationDetail::TwoLeaders {
                     term,
                     first,
                     second: leader,
@@ -408,18 +432,18 @@ impl Checks {
 
     /// Checks that a quorum voted for `leader` in `term`, counting only votes that were delivered
     /// to it.
-    fn check_quorum(&mut self, leader: ServerId, term: Term) {
+    fn check_election_quorum(&mut self, leader: ServerId, term: Term) {
         let record = self.record(leader);
-        let arrived = record.ballot.of(term);
+        let arrived = record.received_votes.in_term(term);
         let servers = (1..=self.servers.len() as u64).map(ServerId);
         let voted = servers.filter(|&voter| {
             let vote = self.record(voter).votes.get(term);
-            arrived & bit(voter) != 0 && vote == Some(leader)
+            arrived & server_bit(voter) != 0 && vote == Some(leader)
         });
-        let votes = voted.fold(0, |votes, voter| votes | bit(voter));
-        let elected = record.configurations.latest().elects(votes);
-        self.found.check(Property::LeadershipQuorum, elected, || {
-            Detail::LeadsWithoutQuorum {
+        let votes = voted.fold(0, |votes, voter| votes | server_bit(voter));
+        let elected = record.configurations.latest().is_election_quorum(votes);
+        self.results.check(Property::LeadershipQuorum, elected, || {
+            ViolationDetail::LeadsWithoutQuorum {
                 leader,
                 term,
                 votes,
@@ -427,12 +451,12 @@ impl Checks {
         });
     }
 
-    fn check_completeness(&mut self, election: &Election) {
-        let missing = self.committed.missing(&election.log, election.term);
-        self.found
+    fn check_completeness(&mut self, election: &WonElection) {
+        let missing = self.committed.first_missing(&election.log, election.term);
+        self.results
             .check(Property::LeaderCompleteness, missing.is_none(), || {
                 let (index, committed_in) = missing.unwrap_or_default();
-                Detail::LeaderLacks {
+                ViolationDetail::LeaderLacks {
                     leader: election.leader,
                     term: election.term,
                     index,

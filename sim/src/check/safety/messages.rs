@@ -3,19 +3,19 @@
 use raftworks_core::{Body, Entry, HardState, Index, Message, Position, ServerId, Term};
 
 use super::property::Property;
-use super::violation::Detail;
-use super::{Checks, place};
+use super::violation::ViolationDetail;
+use super::{Checker, server_slot};
 use crate::node::command::Command;
 
-impl Checks {
+impl Checker {
     /// Checks a message that a server has just sent.
     #[inline]
-    pub(crate) fn sent(&mut self, message: &Message<Command>) {
+    pub(crate) fn on_sent(&mut self, message: &Message<Command>) {
         let (from, to, term) = (message.from, message.to, message.term);
         let durable = self.record(from).hard_state.term;
-        self.found
+        self.results
             .check(Property::TermMonotonicity, term <= durable, || {
-                Detail::TermNotDurable {
+                ViolationDetail::TermNotDurable {
                     server: from,
                     term,
                     durable,
@@ -24,31 +24,31 @@ impl Checks {
         match &message.body {
             Body::AppendEntries {
                 previous, entries, ..
-            } => self.append_sent(from, term, *previous, entries),
+            } => self.check_append_sent(from, term, *previous, entries),
             Body::AppendEntriesAccepted { match_index, .. } => {
-                self.acknowledged(from, to, term, *match_index);
+                self.check_acknowledgement(from, to, term, *match_index);
             }
             Body::InstallSnapshotReply {
                 last,
                 installed: true,
                 ..
-            } => self.acknowledged(from, to, term, last.index),
-            Body::RequestVote { .. } => self.vote_sent(from, term, from),
-            Body::RequestVoteReply { granted: true } => self.vote_sent(from, term, to),
+            } => self.check_acknowledgement(from, to, term, last.index),
+            Body::RequestVote { .. } => self.check_vote_sent(from, term, from),
+            Body::RequestVoteReply { granted: true } => self.check_vote_sent(from, term, to),
             _ => {}
         }
     }
 
     /// Records the delivery of a message to a running server.
     #[inline]
-    pub(crate) fn delivered(&mut self, message: &Message<Command>) {
+    pub(crate) fn on_delivered(&mut self, message: &Message<Command>) {
         match &message.body {
             Body::RequestVote { last, .. } => {
-                let asked = (message.from, message.term, *last);
-                self.record_mut(message.to).asked = Some(asked);
+                let request = (message.from, message.term, *last);
+                self.record_mut(message.to).vote_request = Some(request);
             }
             Body::RequestVoteReply { granted: true } => {
-                let ballot = &mut self.record_mut(message.to).ballot;
+                let ballot = &mut self.record_mut(message.to).received_votes;
                 ballot.add(message.term, message.from);
             }
             _ => {}
@@ -56,28 +56,29 @@ impl Checks {
     }
 
     /// Checks a granted vote, or the self-vote implied by a `RequestVote` request.
-    fn vote_sent(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
+    fn check_vote_sent(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
         let vote = HardState {
             term,
             voted_for: Some(candidate),
         };
         let durable = self.record(voter).hard_state == vote;
-        self.found
-            .check(Property::VoteDurable, durable, || Detail::VoteNotDurable {
+        self.results.check(Property::VoteDurable, durable, || {
+            ViolationDetail::VoteNotDurable {
                 voter,
                 candidate,
                 term,
-            });
-        self.vote(voter, term, candidate);
+            }
+        });
+        self.record_vote(voter, term, candidate);
     }
 
     /// Records a vote that was sent or counted, and checks that it is the voter's only one in
     /// `term`.
-    pub(super) fn vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
-        let first = self.record_mut(voter).votes.first(term, candidate);
-        self.found
+    pub(super) fn record_vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
+        let first = self.record_mut(voter).votes.get_or_insert(term, candidate);
+        self.results
             .check(Property::OneVotePerTerm, first == candidate, || {
-                Detail::TwoVotes {
+                ViolationDetail::TwoVotes {
                     voter,
                     term,
                     first,
@@ -87,7 +88,13 @@ impl Checks {
     }
 
     /// Checks a follower's claim that it has persisted the leader's log up to `claimed`.
-    fn acknowledged(&mut self, server: ServerId, leader: ServerId, term: Term, claimed: Index) {
+    fn check_acknowledgement(
+        &mut self,
+        server: ServerId,
+        leader: ServerId,
+        term: Term,
+        claimed: Index,
+    ) {
         if claimed == Index::ZERO {
             return;
         }
@@ -96,53 +103,54 @@ impl Checks {
             return;
         };
         let record = self.record(server).durable.get(claimed);
-        let holds = record.is_some_and(|record| election.has(claimed, record));
+        let holds = record.is_some_and(|record| election.leader_had(claimed, record));
         let truthful = holds && election.leader == leader;
-        self.found
-            .check(Property::AckTruthful, truthful, || Detail::AckUntrue {
+        self.results.check(Property::AckTruthful, truthful, || {
+            ViolationDetail::FalseAck {
                 server,
                 leader,
                 term,
                 claimed,
-            });
-        let leadership = &mut self.servers[place(leader)].leadership;
+            }
+        });
+        let leadership = &mut self.servers[server_slot(leader)].leadership;
         if truthful && leadership.term == term {
-            leadership.acknowledge(place(server), claimed);
+            leadership.acknowledge(server_slot(server), claimed);
         }
     }
 
     /// Checks that an `AppendEntries` request comes from the term's leader and matches its log.
-    fn append_sent(
+    fn check_append_sent(
         &mut self,
         server: ServerId,
         term: Term,
         previous: Position,
         entries: &[Entry<Command>],
     ) {
-        let leads = self.elections.leader(term) == Some(server);
-        let log = &self.servers[place(server)].memory;
-        let before = match previous.index {
+        let is_leader = self.elections.leader(term) == Some(server);
+        let log = &self.servers[server_slot(server)].memory;
+        let previous_matches = match previous.index {
             Index::ZERO => previous.term == Term(0),
             index => log
                 .get(index)
                 .is_some_and(|known| known.term == previous.term),
         };
-        let absent = if before {
-            let mut absent = entries.iter().filter(|entry| !log.has(entry));
+        let absent = if previous_matches {
+            let mut absent = entries.iter().filter(|entry| !log.contains(entry));
             absent.next().map(|entry| entry.index)
         } else {
             Some(previous.index)
         };
-        self.found.check(
+        self.results.check(
             Property::AppendsFromLeaders,
-            leads && absent.is_none(),
+            is_leader && absent.is_none(),
             || match absent {
-                Some(index) if leads => Detail::AppendNotInLog {
+                Some(index) if is_leader => ViolationDetail::AppendNotInLog {
                     server,
                     term,
                     index,
                 },
-                _ => Detail::AppendFromStranger { server, term },
+                _ => ViolationDetail::AppendFromNonLeader { server, term },
             },
         );
     }

@@ -39,40 +39,40 @@ mod write_once_map;
 
 use raftworks_core::{Configuration, Index, ServerId, Term, Time};
 
-use crate::replay::chunked_vec::Chunked;
-use crate::world::abort::Finding;
+use crate::replay::chunked_vec::ChunkedVec;
+use crate::world::abort::AbortReason;
 use clients::Suspicions;
 pub use clients::{Linearizability, Suspicion};
-use elections::Elections;
-use ghost_log::Committed;
-use hashed_log::Ghosts;
+use elections::ElectionHistory;
+use ghost_log::GhostLog;
+use hashed_log::GhostEntries;
 pub use property::{PROPERTIES, Property, Severity};
-use quorum::Deciding;
-use responses::Answers;
-use results::Found;
+use quorum::QuorumConfig;
+use responses::ResponseChecker;
+use results::CheckResults;
 use server_record::ServerRecord;
-pub(crate) use server_record::{Followed, Seen};
-pub(crate) use sessions::Effected;
-use sessions::Sessions;
+pub(crate) use server_record::{ObservedProgress, ObservedState};
+pub(crate) use sessions::ApplySummary;
+use sessions::SessionChecker;
 use state_machines::AppliedEntry;
-pub use violation::{ConfigurationRule, Detail, SnapshotFault, Violation};
+pub use violation::{ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
 
 /// The checker's records of the cluster, and the violations found so far.
 #[derive(Clone, Debug)]
-pub(crate) struct Checks {
+pub(crate) struct Checker {
     servers: Vec<ServerRecord>,
-    ghosts: Ghosts,
-    committed: Committed,
-    elections: Elections,
+    ghost_entries: GhostEntries,
+    committed: GhostLog,
+    elections: ElectionHistory,
     /// Result of the first application of each log index.
-    applied: Chunked<AppliedEntry>,
-    sessions: Sessions,
-    answers: Answers,
+    applied: ChunkedVec<AppliedEntry>,
+    sessions: SessionChecker,
+    responses: ResponseChecker,
     suspicions: Suspicions,
-    found: Found,
+    results: CheckResults,
 }
 
-impl Checks {
+impl Checker {
     /// Creates a checker for a cluster whose initial configuration is `cluster`.
     ///
     /// `own` yields each server's initial configuration, which is empty for a server that is
@@ -80,55 +80,56 @@ impl Checks {
     pub(crate) fn new<'a>(
         cluster: &Configuration,
         own: impl ExactSizeIterator<Item = &'a Configuration>,
-    ) -> Checks {
+    ) -> Checker {
         let servers = own.len();
-        let own = own.map(|own| ServerRecord::new(servers, Deciding::of(Index::ZERO, own)));
-        Checks {
+        let own = own.map(|own| ServerRecord::new(servers, QuorumConfig::new(Index::ZERO, own)));
+        Checker {
             servers: own.collect(),
-            ghosts: Ghosts::default(),
-            committed: Committed::new(Deciding::of(Index::ZERO, cluster)),
-            elections: Elections::default(),
-            applied: Chunked::default(),
-            sessions: Sessions::default(),
-            answers: Answers::default(),
+            ghost_entries: GhostEntries::default(),
+            committed: GhostLog::new(QuorumConfig::new(Index::ZERO, cluster)),
+            elections: ElectionHistory::default(),
+            applied: ChunkedVec::default(),
+            sessions: SessionChecker::default(),
+            responses: ResponseChecker::default(),
             suspicions: Suspicions::default(),
-            found: Found::new(),
+            results: CheckResults::new(),
         }
     }
 
     /// Returns the violations found so far.
     pub(crate) fn violations(&self) -> &[Violation] {
-        self.found.violations()
+        self.results.violations()
     }
 
     /// Returns the warnings found so far: hazards that could lead to a violation.
     pub(crate) fn warnings(&self) -> &[Violation] {
-        self.found.warnings()
+        self.results.warnings()
     }
 
     /// Returns the number of times `property` was evaluated.
     pub(crate) fn evaluations(&self, property: Property) -> u64 {
-        self.found.evaluations(property)
+        self.results.evaluations(property)
     }
 
     /// Starts an event. Subsequent violations are attributed to it.
     pub(crate) fn begin_event(&mut self, number: u64, time: Time) {
-        self.found.begin_event(number, time);
+        self.results.begin_event(number, time);
     }
 
     /// Ends the current event, reporting a violation of I24 if it aborted the run.
-    pub(crate) fn end_event(&mut self, finding: Option<&Finding>) {
-        self.found.check(Property::RunsOn, finding.is_none(), || {
-            Detail::Stopped(*finding.expect("it is not none"))
-        });
+    pub(crate) fn end_event(&mut self, abort_reason: Option<&AbortReason>) {
+        self.results
+            .check(Property::RunsOn, abort_reason.is_none(), || {
+                ViolationDetail::Aborted(*abort_reason.expect("it is not none"))
+            });
     }
 
     fn record(&self, server: ServerId) -> &ServerRecord {
-        &self.servers[place(server)]
+        &self.servers[server_slot(server)]
     }
 
     fn record_mut(&mut self, server: ServerId) -> &mut ServerRecord {
-        &mut self.servers[place(server)]
+        &mut self.servers[server_slot(server)]
     }
 
     /// Returns the lowest persisted term, ignoring servers that are still in term 0.
@@ -139,7 +140,7 @@ impl Checks {
     }
 }
 
-fn place(server: ServerId) -> usize {
+fn server_slot(server: ServerId) -> usize {
     server.0 as usize - 1
 }
 

@@ -354,7 +354,7 @@ impl Property {
     }
 
     /// Returns the index of this property in [`PROPERTIES`].
-    pub(crate) fn place_in_list(self) -> usize {
+    pub(crate) fn ordinal(self) -> usize {
         self as usize
     }
 }

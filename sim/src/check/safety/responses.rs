@@ -13,45 +13,45 @@ use std::sync::Arc;
 
 use raftworks_core::{Index, ServerId};
 
-use super::Detail;
-use crate::check::history::{End, History, Moment, TookEffect};
-use crate::client::{Answer, ClientId, Invocation};
-use crate::node::command::{Change, Command, Outcome};
-use crate::replay::chunked_vec::Chunked;
+use super::ViolationDetail;
+use crate::check::history::{CommandEffect, History, Moment, OperationStatus};
+use crate::client::{ClientId, Invocation, ResponseBody};
+use crate::node::command::{Command, CommandKind, CommandResult};
+use crate::replay::chunked_vec::ChunkedVec;
 
 /// Client history, plus a reference key-value store to compare responses with.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Answers {
+pub(super) struct ResponseChecker {
     pub(super) history: History,
-    keys: BTreeMap<Arc<str>, Key>,
+    keys: BTreeMap<Arc<str>, KeyVersions>,
     /// Lowest sequence number that each client still awaits a response to, according to the
     /// commands applied so far.
-    unanswered: Vec<u64>,
+    first_pending: Vec<u64>,
     /// Highest log index of any command whose client has received a response.
     answered: Index,
     /// Commands that were applied before their clients sent them, which indicates a serious bug.
-    early: Vec<(ClientId, u64, TookEffect)>,
+    premature: Vec<(ClientId, u64, CommandEffect)>,
 }
 
 /// Maximum number of prematurely applied commands to retain.
-const MAX_EARLY: usize = 64;
+const MAX_PREMATURE: usize = 64;
 
 /// Version history of one key.
 #[derive(Clone, Debug, Default)]
-struct Key {
+struct KeyVersions {
     /// Index and resulting value of each entry that wrote the key, in log order.
-    versions: Chunked<(Index, Arc<str>)>,
+    versions: ChunkedVec<(Index, Arc<str>)>,
     /// Index of the latest version that any client has observed.
-    seen: Index,
+    last_observed: Index,
 }
 
-impl Key {
+impl KeyVersions {
     fn current(&self) -> Option<&Arc<str>> {
         self.versions.last().map(|(_, value)| value)
     }
 
     /// Returns the latest version at or before `index`.
-    fn version(&self, index: Index) -> Option<&(Index, Arc<str>)> {
+    fn version_at(&self, index: Index) -> Option<&(Index, Arc<str>)> {
         let (mut low, mut high) = (0, self.versions.len());
         // Binary search, starting at the last version because that is the usual result.
         let mut middle = high.saturating_sub(1);
@@ -71,13 +71,13 @@ impl Key {
     }
 
     fn version_index(&self, index: Index) -> Index {
-        self.version(index).map_or(Index::ZERO, |(at, _)| *at)
+        self.version_at(index).map_or(Index::ZERO, |(at, _)| *at)
     }
 }
 
 /// Guarantee that a response must satisfy.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) enum Promise {
+pub(super) enum Guarantee {
     /// No guarantee, as for a stale read.
     #[default]
     None,
@@ -90,44 +90,44 @@ pub(super) enum Promise {
 
 /// Errors found in one response.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Faults {
-    pub(super) promise: Promise,
+pub(super) struct ResponseErrors {
+    pub(super) guarantee: Guarantee,
     /// The command never took effect, or had a different result (I21).
-    pub(super) effect: Option<Detail>,
+    pub(super) effect: Option<ViolationDetail>,
     /// The command took effect before another that completed before it began (I22).
-    pub(super) order: Option<Detail>,
+    pub(super) order: Option<ViolationDetail>,
     /// The response contradicts the log order, which is a suspected violation of I23.
-    pub(super) state: Option<Detail>,
+    pub(super) state: Option<ViolationDetail>,
 }
 
 /// A response received by a client, with the real-time constraints on its operation.
-struct Arrival<'a> {
+struct ReceivedResponse<'a> {
     client: ClientId,
     sequence: u64,
     index: Index,
-    outcome: &'a Outcome,
-    must_see: Index,
+    outcome: &'a CommandResult,
+    min_version: Index,
     must_follow: Index,
 }
 
-impl Answers {
+impl ResponseChecker {
     /// Records the invocation of an operation and returns its number in the history.
     pub(super) fn begin(&mut self, client: ClientId, invocation: &Invocation, now: Moment) -> u64 {
-        let seen = self.keys.get(invocation.key()).map(|key| key.seen);
+        let seen = self.keys.get(invocation.key()).map(|key| key.last_observed);
         let must_see = seen.unwrap_or(Index::ZERO);
         let number = self
             .history
             .begin(client, invocation, now, must_see, self.answered);
         if let (Some(effect), Invocation::Command(command)) =
-            (self.early(client, invocation.sequence()), invocation)
+            (self.premature(client, invocation.sequence()), invocation)
         {
-            self.history.took_effect(command, effect);
+            self.history.record_effect(command, effect);
         }
         number
     }
 
-    fn early(&self, client: ClientId, sequence: u64) -> Option<TookEffect> {
-        let mut early = self.early.iter();
+    fn premature(&self, client: ClientId, sequence: u64) -> Option<CommandEffect> {
+        let mut early = self.premature.iter();
         let found = early.find(|(of, n, _)| (*of, *n) == (client, sequence))?;
         Some(found.2.clone())
     }
@@ -135,7 +135,7 @@ impl Answers {
     /// Applies a command to the reference store. Called the first time any server applies the
     /// entry.
     pub(super) fn apply(&mut self, index: Index, command: &Command, at: Moment) {
-        if self.is_repetition(command) {
+        if self.is_duplicate(command) {
             return;
         }
         let key = match self.keys.get_mut(command.key()) {
@@ -145,63 +145,65 @@ impl Answers {
                 .entry(Arc::clone(command.shared_key()))
                 .or_default(),
         };
-        let outcome = match command.change() {
-            Change::Set { value } => {
+        let outcome = match command.kind() {
+            CommandKind::Set { value } => {
                 key.versions.push((index, Arc::clone(value)));
-                Outcome::Done
+                CommandResult::Done
             }
-            Change::CompareAndSet { expected, value } if key.current() == expected.as_ref() => {
+            CommandKind::CompareAndSet { expected, value }
+                if key.current() == expected.as_ref() =>
+            {
                 key.versions.push((index, Arc::clone(value)));
-                Outcome::Done
+                CommandResult::Done
             }
-            Change::CompareAndSet { .. } => Outcome::Unequal {
+            CommandKind::CompareAndSet { .. } => CommandResult::Mismatch {
                 current: key.current().cloned(),
             },
-            Change::Get => Outcome::Value {
+            CommandKind::Get => CommandResult::Value {
                 value: key.current().cloned(),
             },
         };
-        let effect = TookEffect { index, outcome, at };
-        if self.history.took_effect(command, effect.clone()) {
+        let effect = CommandEffect { index, outcome, at };
+        if self.history.record_effect(command, effect.clone()) {
             return;
         }
         let (client, sequence) = (command.client(), command.sequence());
-        if sequence > 0 && self.early.len() < MAX_EARLY {
-            self.early.push((client, sequence, effect));
+        if sequence > 0 && self.premature.len() < MAX_PREMATURE {
+            self.premature.push((client, sequence, effect));
         }
     }
 
     /// Undoes the effects of all entries after `kept`. Responses that clients have already received
     /// stay in the history.
-    pub(super) fn give_up_after(&mut self, kept: Index) {
+    pub(super) fn discard_after(&mut self, kept: Index) {
         for key in self.keys.values_mut() {
-            let stay = key.versions.partition_point(|(at, _)| *at <= kept);
-            key.versions.truncate(stay);
+            let retained = key.versions.partition_point(|(at, _)| *at <= kept);
+            key.versions.truncate(retained);
         }
         self.answered = self.answered.min(kept);
-        self.early.retain(|(_, _, effect)| effect.index <= kept);
-        self.history.give_up_after(kept);
+        self.premature.retain(|(_, _, effect)| effect.index <= kept);
+        self.history.discard_after(kept);
     }
 
     /// Returns whether the command has already taken effect, or its client no longer awaits a
     /// response to it.
-    fn is_repetition(&mut self, command: &Command) -> bool {
+    fn is_duplicate(&mut self, command: &Command) -> bool {
         let (client, sequence) = (command.client(), command.sequence());
         if sequence == 0 {
             return false;
         }
-        let place = client.0 as usize;
-        if self.unanswered.len() <= place {
-            self.unanswered.resize(place + 1, 0);
+        let slot = client.0 as usize;
+        if self.first_pending.len() <= slot {
+            self.first_pending.resize(slot + 1, 0);
         }
-        let unanswered = &mut self.unanswered[place];
-        *unanswered = command.unanswered().max(*unanswered);
+        let unanswered = &mut self.first_pending[slot];
+        *unanswered = command.first_pending().max(*unanswered);
         if sequence < *unanswered {
             return true;
         }
-        match self.history.of_client(client, sequence) {
+        match self.history.get_by_sequence(client, sequence) {
             Some(record) => record.effect.is_some(),
-            None => self.early(client, sequence).is_some(),
+            None => self.premature(client, sequence).is_some(),
         }
     }
 
@@ -210,60 +212,66 @@ impl Answers {
         &mut self,
         number: u64,
         by: ServerId,
-        answer: &Answer,
+        answer: &ResponseBody,
         at: Moment,
-    ) -> Faults {
+    ) -> ResponseErrors {
         let (index, outcome) = match answer {
-            Answer::Done { index, outcome } => (*index, outcome.clone()),
-            Answer::Value { value, applied } => {
+            ResponseBody::Done { index, outcome } => (*index, outcome.clone()),
+            ResponseBody::Value { value, applied } => {
                 let value = value.clone();
-                (*applied, Outcome::Value { value })
+                (*applied, CommandResult::Value { value })
             }
-            _ => return Faults::default(),
+            _ => return ResponseErrors::default(),
         };
-        let end = End::Answered {
+        let end = OperationStatus::Completed {
             at,
             by,
             outcome: outcome.clone(),
             index,
         };
-        self.history.end(number, end);
+        self.history.set_status(number, end);
         let Some(record) = self.history.get(number) else {
-            return Faults::default();
+            return ResponseErrors::default();
         };
         if record.is_stale_read() {
-            return Faults::default();
+            return ResponseErrors::default();
         }
         let key = match self.keys.get_mut(record.invocation.key()) {
             Some(key) => key,
             None => self.keys.entry(record.invocation.key().into()).or_default(),
         };
-        let arrival = Arrival {
+        let arrival = ReceivedResponse {
             client: record.client,
             sequence: record.invocation.sequence(),
             index,
             outcome: &outcome,
-            must_see: record.must_see,
+            min_version: record.min_version,
             must_follow: record.must_follow,
         };
-        let (seen, faults) = match (&record.invocation, &record.effect) {
-            (Invocation::Read { .. }, _) => (index, arrival.of_read(key)),
+        let (seen, errors) = match (&record.invocation, &record.effect) {
+            (Invocation::Read { .. }, _) => (index, arrival.check_read(key)),
             (Invocation::Command(_), None) => (Index::ZERO, arrival.without_effect()),
             (Invocation::Command(_), Some(effect)) => {
                 self.answered = self.answered.max(effect.index);
-                (effect.index, arrival.of_command(key, effect))
+                (effect.index, arrival.check_command(key, effect))
             }
         };
-        key.seen = key.seen.max(key.version_index(seen));
-        faults
+        key.last_observed = key.last_observed.max(key.version_index(seen));
+        errors
     }
 
     /// Records a failure response. Returns a violation if the operation has in fact taken effect.
-    pub(super) fn failed(&mut self, number: u64, by: ServerId, at: Moment) -> Option<Detail> {
-        self.history.end(number, End::Failed { at, by });
+    pub(super) fn on_failure(
+        &mut self,
+        number: u64,
+        by: ServerId,
+        at: Moment,
+    ) -> Option<ViolationDetail> {
+        self.history
+            .set_status(number, OperationStatus::Failed { at, by });
         let record = self.history.get(number)?;
         let effect = record.effect.as_ref()?;
-        Some(Detail::WrongAnswer {
+        Some(ViolationDetail::WrongResponse {
             client: record.client,
             sequence: record.invocation.sequence(),
             index: effect.index,
@@ -271,22 +279,23 @@ impl Answers {
     }
 
     /// Records that the client abandoned the operation.
-    pub(super) fn given_up(&mut self, number: u64, at: Moment) {
-        self.history.end(number, End::GivenUp { at });
+    pub(super) fn on_abandon(&mut self, number: u64, at: Moment) {
+        self.history
+            .set_status(number, OperationStatus::Abandoned { at });
     }
 }
 
-impl Arrival<'_> {
-    fn stale(&self, applied: Index) -> Detail {
-        Detail::StaleRead {
+impl ReceivedResponse<'_> {
+    fn stale_read(&self, applied: Index) -> ViolationDetail {
+        ViolationDetail::StaleRead {
             client: self.client,
-            missed: self.must_see,
+            missed: self.min_version,
             applied,
         }
     }
 
-    fn wrong(&self, index: Index) -> Detail {
-        Detail::WrongAnswer {
+    fn wrong_response(&self, index: Index) -> ViolationDetail {
+        ViolationDetail::WrongResponse {
             client: self.client,
             sequence: self.sequence,
             index,
@@ -294,30 +303,30 @@ impl Arrival<'_> {
     }
 
     /// Checks that a read that bypassed the log returned the value at a sufficiently recent index.
-    fn of_read(&self, key: &Key) -> Faults {
-        let version = key.version(self.index);
+    fn check_read(&self, key: &KeyVersions) -> ResponseErrors {
+        let version = key.version_at(self.index);
         let value = version.map(|(_, value)| value);
-        let late = version.map_or(Index::ZERO, |(at, _)| *at) >= self.must_see;
-        let same = matches!(self.outcome, Outcome::Value { value: told } if told.as_ref() == value);
-        let state = match (late, same) {
+        let recent_enough = version.map_or(Index::ZERO, |(at, _)| *at) >= self.min_version;
+        let same = matches!(self.outcome, CommandResult::Value { value: returned } if returned.as_ref() == value);
+        let state = match (recent_enough, same) {
             (true, true) => None,
-            (true, false) => Some(self.wrong(self.index)),
-            (false, _) => Some(self.stale(self.index)),
+            (true, false) => Some(self.wrong_response(self.index)),
+            (false, _) => Some(self.stale_read(self.index)),
         };
-        Faults {
-            promise: Promise::Read,
+        ResponseErrors {
+            guarantee: Guarantee::Read,
             state,
-            ..Faults::default()
+            ..ResponseErrors::default()
         }
     }
 
-    fn without_effect(&self) -> Faults {
-        let detail = Detail::AnsweredWithoutEffect {
+    fn without_effect(&self) -> ResponseErrors {
+        let detail = ViolationDetail::AcknowledgedButNotApplied {
             client: self.client,
             sequence: self.sequence,
         };
-        Faults {
-            promise: Promise::Command,
+        ResponseErrors {
+            guarantee: Guarantee::Command,
             effect: Some(detail),
             state: Some(detail),
             order: None,
@@ -326,24 +335,24 @@ impl Arrival<'_> {
 
     /// Checks that the response carries the result of the command's first application, and that the
     /// command follows every operation that completed before it began.
-    fn of_command(&self, key: &Key, effect: &TookEffect) -> Faults {
+    fn check_command(&self, key: &KeyVersions, effect: &CommandEffect) -> ResponseErrors {
         let (index, same) = (effect.index, effect.outcome == *self.outcome);
         let version = key.version_index(index);
         let changed = version == index;
-        let late = version > self.must_see || (version == self.must_see && !changed);
+        let recent_enough = version > self.min_version || (version == self.min_version && !changed);
         let in_order = index > self.must_follow;
-        let out_of_order = Detail::WriteOutOfOrder {
+        let out_of_order = ViolationDetail::WriteOutOfOrder {
             client: self.client,
             sequence: self.sequence,
             index,
-            after: self.must_follow.max(self.must_see),
+            after: self.must_follow.max(self.min_version),
         };
-        let wrong = (!same).then(|| self.wrong(index));
-        Faults {
-            promise: Promise::Command,
+        let wrong = (!same).then(|| self.wrong_response(index));
+        ResponseErrors {
+            guarantee: Guarantee::Command,
             effect: wrong,
             order: (!in_order).then_some(out_of_order),
-            state: wrong.or_else(|| (!late).then_some(out_of_order)),
+            state: wrong.or_else(|| (!recent_enough).then_some(out_of_order)),
         }
     }
 }

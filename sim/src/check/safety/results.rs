@@ -3,14 +3,14 @@
 use raftworks_core::Time;
 
 use super::property::{PROPERTIES, Property, Severity};
-use super::violation::{Detail, Violation};
+use super::violation::{Violation, ViolationDetail};
 
 /// Maximum number of violations to retain per property.
 const MAX_VIOLATIONS_PER_PROPERTY: usize = 10;
 
 /// Violations, warnings and evaluation counts of a run.
 #[derive(Clone, Debug)]
-pub(super) struct Found {
+pub(super) struct CheckResults {
     violations: Vec<Violation>,
     warnings: Vec<Violation>,
     evaluated: [u64; PROPERTIES.len()],
@@ -18,9 +18,9 @@ pub(super) struct Found {
     time: Time,
 }
 
-impl Found {
-    pub(super) fn new() -> Found {
-        Found {
+impl CheckResults {
+    pub(super) fn new() -> CheckResults {
+        CheckResults {
             violations: Vec::new(),
             warnings: Vec::new(),
             evaluated: [0; PROPERTIES.len()],
@@ -51,7 +51,7 @@ impl Found {
     }
 
     pub(super) fn evaluations(&self, property: Property) -> u64 {
-        self.evaluated[property.place_in_list()]
+        self.evaluated[property.ordinal()]
     }
 
     /// Counts one evaluation of `property` and reports a violation unless it holds. Returns
@@ -61,9 +61,9 @@ impl Found {
         &mut self,
         property: Property,
         holds: bool,
-        detail: impl FnOnce() -> Detail,
+        detail: impl FnOnce() -> ViolationDetail,
     ) -> bool {
-        self.evaluated[property.place_in_list()] += 1;
+        self.evaluated[property.ordinal()] += 1;
         if !holds {
             self.report(property, detail());
         }
@@ -72,27 +72,27 @@ impl Found {
 
     /// Counts `times` successful evaluations of `property`.
     #[inline]
-    pub(super) fn passes(&mut self, property: Property, times: u64) {
-        self.evaluated[property.place_in_list()] += times;
+    pub(super) fn record_passes(&mut self, property: Property, times: u64) {
+        self.evaluated[property.ordinal()] += times;
     }
 
     /// Counts one failed evaluation of `property` and reports the violation.
-    pub(super) fn fails(&mut self, property: Property, detail: Detail) {
-        self.evaluated[property.place_in_list()] += 1;
+    pub(super) fn record_failure(&mut self, property: Property, detail: ViolationDetail) {
+        self.evaluated[property.ordinal()] += 1;
         self.report(property, detail);
     }
 
     #[cold]
-    fn report(&mut self, property: Property, detail: Detail) {
+    fn report(&mut self, property: Property, detail: ViolationDetail) {
         let list = match property.severity() {
             Severity::Warning => &mut self.warnings,
             Severity::Violation => &mut self.violations,
         };
         let same = list.iter().filter(|v| v.property == property);
-        let known = list
+        let already_reported = list
             .iter()
             .any(|v| v.property == property && v.detail == detail);
-        if !known && same.count() < MAX_VIOLATIONS_PER_PROPERTY {
+        if !already_reported && same.count() < MAX_VIOLATIONS_PER_PROPERTY {
             list.push(Violation {
                 property,
                 event: self.event,

@@ -2,13 +2,13 @@
 
 use raftworks_core::{HardState, Index, Position, Role, ServerId, Term};
 
-use super::hashed_log::Log;
-use super::quorum::{Configurations, Deciding, Servers, bit};
-use super::write_once_map::Firsts;
+use super::hashed_log::HashedLog;
+use super::quorum::{ConfigurationHistory, QuorumConfig, ServerSet, server_bit};
+use super::write_once_map::WriteOnceMap;
 
 /// Publicly visible state of a server after an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Seen {
+pub(crate) struct ObservedState {
     /// Current term.
     pub(crate) term: Term,
     /// Candidate that the server voted for in the current term.
@@ -25,9 +25,9 @@ pub(crate) struct Seen {
     pub(crate) configuration: Index,
 }
 
-impl Default for Seen {
-    fn default() -> Seen {
-        Seen {
+impl Default for ObservedState {
+    fn default() -> ObservedState {
+        ObservedState {
             term: Term(0),
             voted_for: None,
             role: Role::Follower,
@@ -41,7 +41,7 @@ impl Default for Seen {
 
 /// A leader's replication progress for one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Followed {
+pub(crate) struct ObservedProgress {
     /// Id of the follower.
     pub(crate) id: ServerId,
     /// Highest index that the leader considers replicated on the follower.
@@ -55,57 +55,57 @@ pub(crate) struct Followed {
 
 /// Votes delivered to a candidate in its latest term.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Ballot {
+pub(super) struct ReceivedVotes {
     term: Term,
-    votes: Servers,
+    votes: ServerSet,
 }
 
-impl Ballot {
+impl ReceivedVotes {
     /// Records a delivered vote, ignoring those from older terms.
     pub(super) fn add(&mut self, term: Term, voter: ServerId) {
         if term > self.term {
-            *self = Ballot { term, votes: 0 };
+            *self = ReceivedVotes { term, votes: 0 };
         }
         if term == self.term {
-            self.votes |= bit(voter);
+            self.votes |= server_bit(voter);
         }
     }
 
     /// Returns the votes received in `term`.
-    pub(super) fn of(&self, term: Term) -> Servers {
+    pub(super) fn in_term(&self, term: Term) -> ServerSet {
         if term == self.term { self.votes } else { 0 }
     }
 }
 
 /// Acknowledgements sent to a leader during its term, used to validate its match indexes.
 #[derive(Clone, Debug)]
-pub(super) struct Leadership {
+pub(super) struct LeaderRecord {
     pub(super) term: Term,
     /// State of each follower, indexed by server id minus one.
-    followers: Vec<Acknowledged>,
+    followers: Vec<FollowerRecord>,
     /// Number of the current pass over the followers. It starts at 1 so that a follower that was
     /// never seen does not count as seen in the previous pass.
-    looks: u64,
+    pass: u64,
 }
 
 /// Acknowledgement state of one follower.
 #[derive(Clone, Copy, Debug, Default)]
-struct Acknowledged {
+struct FollowerRecord {
     /// Highest index that the follower has truthfully acknowledged.
-    index: Index,
+    acknowledged: Index,
     /// Match index at the last observation.
     matched: Index,
     /// Pass in which that observation was made.
-    seen_in: u64,
+    last_pass: u64,
 }
 
 /// Result of checking a leader's progress for one follower (I16).
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Belief {
-    pub(super) followed: Followed,
+pub(super) struct ProgressCheck {
+    pub(super) progress: ObservedProgress,
     pub(super) acknowledged: Index,
     /// Match index at the previous observation.
-    pub(super) before: Index,
+    pub(super) previous_match_index: Index,
     /// Whether the follower has truthfully acknowledged at least the match index.
     pub(super) truthful: bool,
     /// Whether the match index did not decrease, or was allowed to.
@@ -114,52 +114,56 @@ pub(super) struct Belief {
     pub(super) in_range: bool,
 }
 
-impl Leadership {
-    fn new(servers: usize) -> Leadership {
-        Leadership {
+impl LeaderRecord {
+    fn new(servers: usize) -> LeaderRecord {
+        LeaderRecord {
             term: Term(0),
-            followers: vec![Acknowledged::default(); servers],
-            looks: 1,
+            followers: vec![FollowerRecord::default(); servers],
+            pass: 1,
         }
     }
 
     /// Resets the state for a new term of leadership.
     pub(super) fn begin(&mut self, term: Term) {
         self.term = term;
-        self.looks = 1;
-        self.followers.fill(Acknowledged::default());
+        self.pass = 1;
+        self.followers.fill(FollowerRecord::default());
     }
 
     /// Records that a follower truthfully acknowledged the log up to `index`.
     pub(super) fn acknowledge(&mut self, follower: usize, index: Index) {
-        let known = &mut self.followers[follower].index;
+        let known = &mut self.followers[follower].acknowledged;
         *known = index.max(*known);
     }
 
     /// Starts a new pass over the followers.
-    pub(super) fn begin_look(&mut self) {
-        self.looks += 1;
+    pub(super) fn begin_pass(&mut self) {
+        self.pass += 1;
     }
 
     /// Checks the leader's progress for one follower. Returns `None` if the id is not in the
     /// cluster.
     #[inline]
-    pub(super) fn look_at(&mut self, followed: Followed, last: Index) -> Option<Belief> {
-        let place = (followed.id.0 as usize).checked_sub(1)?;
-        let known = self.followers.get_mut(place)?;
+    pub(super) fn check_progress(
+        &mut self,
+        progress: ObservedProgress,
+        last: Index,
+    ) -> Option<ProgressCheck> {
+        let slot = (progress.id.0 as usize).checked_sub(1)?;
+        let known = self.followers.get_mut(slot)?;
         // The match index may restart if the follower lost its disk, or was removed and added
         // again.
-        let anew = followed.regressed || known.seen_in + 1 != self.looks;
-        let before = std::mem::replace(&mut known.matched, followed.match_index);
-        known.seen_in = self.looks;
-        Some(Belief {
-            followed,
-            acknowledged: known.index,
-            before,
-            truthful: followed.match_index <= known.index,
-            monotonic: anew || followed.match_index >= before,
-            in_range: followed.next_index > followed.match_index
-                && followed.next_index <= last.next(),
+        let restarted = progress.regressed || known.last_pass + 1 != self.pass;
+        let before = std::mem::replace(&mut known.matched, progress.match_index);
+        known.last_pass = self.pass;
+        Some(ProgressCheck {
+            progress,
+            acknowledged: known.acknowledged,
+            previous_match_index: before,
+            truthful: progress.match_index <= known.acknowledged,
+            monotonic: restarted || progress.match_index >= before,
+            in_range: progress.next_index > progress.match_index
+                && progress.next_index <= last.next(),
         })
     }
 }
@@ -168,54 +172,54 @@ impl Leadership {
 #[derive(Clone, Debug)]
 pub(super) struct ServerRecord {
     /// In-memory log.
-    pub(super) memory: Log,
-    pub(super) configurations: Configurations,
+    pub(super) memory: HashedLog,
+    pub(super) configurations: ConfigurationHistory,
     /// Log on disk.
-    pub(super) durable: Log,
-    pub(super) durable_configurations: Configurations,
+    pub(super) durable: HashedLog,
+    pub(super) durable_configurations: ConfigurationHistory,
     /// Term and vote on disk.
     pub(super) hard_state: HardState,
     /// Initial configuration, which applies again if the disk is erased.
-    pub(super) first: Deciding,
+    pub(super) initial_configuration: QuorumConfig,
     /// Candidate that the server voted for in each term.
-    pub(super) votes: Firsts<Term, ServerId>,
-    pub(super) ballot: Ballot,
+    pub(super) votes: WriteOnceMap<Term, ServerId>,
+    pub(super) received_votes: ReceivedVotes,
     /// Candidate, term and last log position of the vote request delivered in the current event.
-    pub(super) asked: Option<(ServerId, Term, Position)>,
-    pub(super) seen: Seen,
+    pub(super) vote_request: Option<(ServerId, Term, Position)>,
+    pub(super) observed: ObservedState,
     /// Index of the last entry that the state machine applied or was restored to.
     pub(super) applied: Index,
     /// Whether the state machine is incomplete because the server is or was a witness.
-    pub(super) forgetful: bool,
-    pub(super) leadership: Leadership,
+    pub(super) lacks_state: bool,
+    pub(super) leadership: LeaderRecord,
     /// Whether the configuration may have changed since it was last checked.
-    pub(super) configuration_due: bool,
+    pub(super) configuration_dirty: bool,
 }
 
 impl ServerRecord {
-    pub(super) fn new(servers: usize, first: Deciding) -> ServerRecord {
+    pub(super) fn new(servers: usize, first: QuorumConfig) -> ServerRecord {
         ServerRecord {
-            memory: Log::default(),
-            configurations: Configurations::new(first),
-            durable: Log::default(),
-            durable_configurations: Configurations::new(first),
+            memory: HashedLog::default(),
+            configurations: ConfigurationHistory::new(first),
+            durable: HashedLog::default(),
+            durable_configurations: ConfigurationHistory::new(first),
             hard_state: HardState::default(),
-            first,
-            votes: Firsts::default(),
-            ballot: Ballot::default(),
-            asked: None,
-            seen: Seen::default(),
+            initial_configuration: first,
+            votes: WriteOnceMap::default(),
+            received_votes: ReceivedVotes::default(),
+            vote_request: None,
+            observed: ObservedState::default(),
             applied: Index::ZERO,
-            forgetful: false,
-            leadership: Leadership::new(servers),
-            configuration_due: true,
+            lacks_state: false,
+            leadership: LeaderRecord::new(servers),
+            configuration_dirty: true,
         }
     }
 
     /// Erases the disk and resets the in-memory state.
     pub(super) fn wipe(&mut self) {
-        self.durable = Log::default();
-        self.durable_configurations = Configurations::new(self.first);
+        self.durable = HashedLog::default();
+        self.durable_configurations = ConfigurationHistory::new(self.initial_configuration);
         self.hard_state = HardState::default();
         self.start();
     }
@@ -224,10 +228,10 @@ impl ServerRecord {
     pub(super) fn start(&mut self) {
         self.memory = self.durable.clone();
         self.configurations = self.durable_configurations.clone();
-        self.ballot = Ballot::default();
-        self.asked = None;
+        self.received_votes = ReceivedVotes::default();
+        self.vote_request = None;
         self.applied = Index::ZERO;
-        self.forgetful = false;
-        self.configuration_due = true;
+        self.lacks_state = false;
+        self.configuration_dirty = true;
     }
 }

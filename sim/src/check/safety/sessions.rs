@@ -3,68 +3,68 @@
 
 use raftworks_core::Index;
 
-use super::write_once_map::Firsts;
+use super::write_once_map::WriteOnceMap;
 use crate::client::ClientId;
-use crate::node::command::{Command, Outcome};
-use crate::node::kv_store::{Applied, hash_of_outcome};
+use crate::node::command::{Command, CommandResult};
+use crate::node::kv_store::{ApplyResult, hash_of_outcome};
 
 /// Summary of how a state machine handled a command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Effected {
+pub(crate) struct ApplySummary {
     /// Whether the state machine treated the command as new, rather than as a duplicate.
-    pub(crate) changed: bool,
+    pub(crate) executed: bool,
     /// Whether the command was a duplicate whose cached response had already been discarded.
-    pub(crate) forgotten: bool,
+    pub(crate) expired: bool,
     /// Hash of the command's result.
-    pub(crate) outcome: u64,
+    pub(crate) result_hash: u64,
 }
 
-impl From<&Applied> for Effected {
-    fn from(applied: &Applied) -> Effected {
-        Effected {
-            changed: !applied.repeated,
-            forgotten: applied.outcome == Outcome::Forgotten,
-            outcome: hash_of_outcome(&applied.outcome),
+impl From<&ApplyResult> for ApplySummary {
+    fn from(applied: &ApplyResult) -> ApplySummary {
+        ApplySummary {
+            executed: !applied.duplicate,
+            expired: applied.outcome == CommandResult::Expired,
+            result_hash: hash_of_outcome(&applied.outcome),
         }
     }
 }
 
 /// Incorrect handling of a duplicate command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Repetition {
+pub(super) enum DuplicateError {
     /// The duplicate changed the state again.
-    Changed,
+    AppliedTwice,
     /// The duplicate got a different response than the original.
-    Answered,
+    DifferentResponse,
 }
 
 /// The checker's record of one client session.
 #[derive(Clone, Debug, Default)]
-struct Session {
+struct SessionRecord {
     /// Log index and result hash of each command that took effect, by sequence number.
-    effects: Firsts<u64, (Index, u64)>,
+    effects: WriteOnceMap<u64, (Index, u64)>,
     /// Lowest sequence number that the client still awaits a response to, according to the log so
     /// far.
-    unanswered: u64,
+    first_pending: u64,
 }
 
 /// Sessions of all clients, indexed by client id.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Sessions {
-    clients: Vec<Session>,
+pub(super) struct SessionChecker {
+    clients: Vec<SessionRecord>,
 }
 
-impl Sessions {
-    fn of(&mut self, client: ClientId) -> &mut Session {
-        let place = client.0 as usize;
-        if place >= self.clients.len() {
-            self.clients.resize_with(place + 1, Session::default);
+impl SessionChecker {
+    fn session_mut(&mut self, client: ClientId) -> &mut SessionRecord {
+        let slot = client.0 as usize;
+        if slot >= self.clients.len() {
+            self.clients.resize_with(slot + 1, SessionRecord::default);
         }
-        &mut self.clients[place]
+        &mut self.clients[slot]
     }
 
     /// Forgets the commands that took effect after index `kept`.
-    pub(super) fn give_up_after(&mut self, kept: Index) {
+    pub(super) fn discard_after(&mut self, kept: Index) {
         for session in &mut self.clients {
             session.effects.retain(|&(index, _)| index <= kept);
         }
@@ -72,35 +72,37 @@ impl Sessions {
 
     /// Records the first application of the entry at `index`, and checks that the state machine
     /// deduplicated its command correctly.
-    pub(super) fn applied(
+    pub(super) fn on_applied(
         &mut self,
         command: &Command,
         index: Index,
-        effect: Effected,
-    ) -> Result<(), Repetition> {
+        effect: ApplySummary,
+    ) -> Result<(), DuplicateError> {
         let sequence = command.sequence();
         if sequence == 0 {
             return Ok(());
         }
-        let session = self.of(command.client());
-        session.unanswered = session.unanswered.max(command.unanswered());
-        if effect.changed {
-            let (first, _) = session.effects.first(sequence, (index, effect.outcome));
+        let session = self.session_mut(command.client());
+        session.first_pending = session.first_pending.max(command.first_pending());
+        if effect.executed {
+            let (first, _) = session
+                .effects
+                .get_or_insert(sequence, (index, effect.result_hash));
             return if first == index {
                 Ok(())
             } else {
-                Err(Repetition::Changed)
+                Err(DuplicateError::AppliedTwice)
             };
         }
-        let answers_as_before = match session.effects.get(sequence) {
-            _ if effect.forgotten => sequence < session.unanswered,
-            Some((_, answer)) => answer == effect.outcome,
+        let same_response = match session.effects.get(sequence) {
+            _ if effect.expired => sequence < session.first_pending,
+            Some((_, answer)) => answer == effect.result_hash,
             None => false,
         };
-        if answers_as_before {
+        if same_response {
             Ok(())
         } else {
-            Err(Repetition::Answered)
+            Err(DuplicateError::DifferentResponse)
         }
     }
 }

@@ -4,60 +4,71 @@
 use raftworks_core::{Configuration, Role, ServerId};
 
 use super::property::Property;
-use super::quorum::Deciding;
-use super::results::Found;
-use super::server_record::{Belief, Followed, Seen};
-use super::violation::{ConfigurationRule, Detail};
-use super::{Checks, place};
+use super::quorum::QuorumConfig;
+use super::results::CheckResults;
+use super::server_record::{ObservedProgress, ObservedState, ProgressCheck};
+use super::violation::{ConfigurationRule, ViolationDetail};
+use super::{Checker, server_slot};
 
-impl Checks {
+impl Checker {
     /// Checks a server's state after an event against its previous state and the checker's records.
     pub(crate) fn observe(
         &mut self,
         server: ServerId,
-        seen: Seen,
+        observed: ObservedState,
         configuration: &Configuration,
-        followers: impl Iterator<Item = Followed>,
+        followers: impl Iterator<Item = ObservedProgress>,
     ) {
         let record = self.record_mut(server);
-        let before = std::mem::replace(&mut record.seen, seen);
-        let asked = record.asked.take();
-        let due = record.configuration_due || seen.configuration != before.configuration;
-        self.found
-            .check(Property::TermMonotonicity, seen.term >= before.term, || {
-                Detail::TermWrong {
-                    server,
-                    term: seen.term,
-                    before: before.term,
-                }
-            });
-        let voted = (seen.term, seen.voted_for) != (before.term, before.voted_for);
-        if voted && let Some((candidate, term, theirs)) = asked {
-            let granted = seen.term == term && seen.voted_for == Some(candidate);
+        let before = std::mem::replace(&mut record.observed, observed);
+        let vote_request = record.vote_request.take();
+        let configuration_dirty =
+            record.configuration_dirty || observed.configuration != before.configuration;
+        self.results.check(
+            Property::TermMonotonicity,
+            observed.term >= before.term,
+            || ViolationDetail::TermWrong {
+                server,
+                term: observed.term,
+                before: before.term,
+            },
+        );
+        let voted = (observed.term, observed.voted_for) != (before.term, before.voted_for);
+        if voted && let Some((candidate, term, theirs)) = vote_request {
+            let granted = observed.term == term && observed.voted_for == Some(candidate);
             if granted {
                 self.check_vote(server, candidate, theirs);
             }
         }
-        self.check_order(server, before, seen);
-        if seen.commit > before.commit {
-            self.check_commit(server, seen);
+        self.check_index_order(server, before, observed);
+        if observed.commit > before.commit {
+            self.check_commit(server, observed);
         }
-        if seen.role == Role::Leader {
-            let leadership = &mut self.servers[place(server)].leadership;
-            leadership.begin_look();
+        if observed.role == Role::Leader {
+            let leadership = &mut self.servers[server_slot(server)].leadership;
+            leadership.begin_pass();
             let mut passed = 0;
-            for followed in followers {
-                match leadership.look_at(followed, seen.last) {
-                    Some(belief) if belief.truthful && belief.monotonic && belief.in_range => {
+            for progress in followers {
+                match leadership.check_progress(progress, observed.last) {
+                    Some(progress_check)
+                        if progress_check.truthful
+                            && progress_check.monotonic
+                            && progress_check.in_range =>
+                    {
                         passed += 3;
                     }
-                    Some(belief) => judge_follower(&mut self.found, server, seen, belief),
+                    Some(progress_check) => report_progress_violations(
+                        &mut self.results,
+                        server,
+                        observed,
+                        progress_check,
+                    ),
                     None => {}
                 }
             }
-            self.found.passes(Property::MatchTruthful, passed);
+            self.results.record_passes(Property::MatchTruthful, passed);
         }
-        if due {
+        if configuration_dirty {
             self.check_configuration(server, configuration);
         }
     }
@@ -70,8 +81,8 @@ impl Checks {
     ) {
         let own = self.record(voter).memory.last();
         let up_to_date = (theirs.term, theirs.index) >= (own.term, own.index);
-        self.found.check(Property::UpToDateVote, up_to_date, || {
-            Detail::VoteForOutdated {
+        self.results.check(Property::UpToDateVote, up_to_date, || {
+            ViolationDetail::VoteForOutdated {
                 voter,
                 candidate,
                 theirs,
@@ -80,94 +91,106 @@ impl Checks {
         });
     }
 
-    fn check_order(&mut self, server: ServerId, before: Seen, seen: Seen) {
-        let Seen {
+    fn check_index_order(
+        &mut self,
+        server: ServerId,
+        before: ObservedState,
+        observed: ObservedState,
+    ) {
+        let ObservedState {
             applied,
             commit,
             last,
             ..
-        } = seen;
+        } = observed;
         let ordered = applied <= commit && commit <= last;
-        self.found.check(Property::IndexOrder, ordered, || {
-            Detail::IndicesOutOfOrder {
+        self.results.check(Property::IndexOrder, ordered, || {
+            ViolationDetail::IndicesOutOfOrder {
                 server,
                 applied,
                 commit,
                 last,
             }
         });
-        let grows = applied >= before.applied && commit >= before.commit;
-        self.found.check(Property::IndexOrder, grows, || {
+        let monotonic = applied >= before.applied && commit >= before.commit;
+        self.results.check(Property::IndexOrder, monotonic, || {
             let (from, to) = if commit < before.commit {
                 (before.commit, commit)
             } else {
                 (before.applied, applied)
             };
-            Detail::IndexWentBack { server, from, to }
+            ViolationDetail::IndexDecreased { server, from, to }
         });
     }
 
-    fn check_commit(&mut self, server: ServerId, seen: Seen) {
+    fn check_commit(&mut self, server: ServerId, observed: ObservedState) {
         let committed = self.committed.log();
-        let justified = committed.agrees_with(&self.record(server).memory, seen.commit);
+        let justified = committed.agrees_with(&self.record(server).memory, observed.commit);
         let known = self.committed.last();
-        self.found.check(Property::CommitJustified, justified, || {
-            Detail::CommitUnjustified {
-                server,
-                commit: seen.commit,
-                committed: known,
-            }
-        });
+        self.results
+            .check(Property::CommitJustified, justified, || {
+                ViolationDetail::CommitUnjustified {
+                    server,
+                    commit: observed.commit,
+                    committed: known,
+                }
+            });
     }
 
     /// Checks that the server uses the latest configuration in its log.
     pub(super) fn check_configuration(&mut self, server: ServerId, own: &Configuration) {
         let record = self.record_mut(server);
-        record.configuration_due = false;
+        record.configuration_dirty = false;
         let latest = *record.configurations.latest();
-        let counts = Deciding::of(latest.index, own).hash == latest.hash;
-        self.found.check(Property::ConfigurationRules, counts, || {
-            Detail::ConfigurationBreaksRule {
-                server,
-                index: latest.index,
-                rule: ConfigurationRule::CountsWhenAppended,
-            }
-        });
+        let uses_latest = QuorumConfig::new(latest.index, own).hash == latest.hash;
+        self.results
+            .check(Property::ConfigurationRules, uses_latest, || {
+                ViolationDetail::ConfigurationBreaksRule {
+                    server,
+                    index: latest.index,
+                    rule: ConfigurationRule::EffectiveOnAppend,
+                }
+            });
     }
 }
 
 /// Reports the I16 violations in a leader's progress for one follower.
 #[cold]
-fn judge_follower(found: &mut Found, leader: ServerId, seen: Seen, belief: Belief) {
-    let Followed {
+fn report_progress_violations(
+    found: &mut CheckResults,
+    leader: ServerId,
+    observed: ObservedState,
+    progress_check: ProgressCheck,
+) {
+    let ObservedProgress {
         id: follower,
         match_index,
         next_index,
         ..
-    } = belief.followed;
-    found.check(Property::MatchTruthful, belief.truthful, || {
-        Detail::MatchUntrue {
+    } = progress_check.progress;
+    found.check(Property::MatchTruthful, progress_check.truthful, || {
+        ViolationDetail::MatchUnacknowledged {
             leader,
             follower,
             match_index,
-            acknowledged: belief.acknowledged,
+            acknowledged: progress_check.acknowledged,
         }
     });
-    found.check(Property::MatchTruthful, belief.monotonic, || {
-        Detail::MatchWentBack {
+    found.check(Property::MatchTruthful, progress_check.monotonic, || {
+        ViolationDetail::MatchDecreased {
             leader,
             follower,
-            from: belief.before,
+            from: progress_check.previous_match_index,
             to: match_index,
         }
     });
-    found.check(Property::MatchTruthful, belief.in_range, || {
-        Detail::NextOutOfRange {
+    found.check(Property::MatchTruthful, progress_check.in_range, || {
+        ViolationDetail::NextOutOfRange {
             leader,
             follower,
             next_index,
             match_index,
-            last: seen.last,
+            last: observed.last,
         }
     });
 }

@@ -4,40 +4,40 @@
 use raftworks_core::{Entry, Index, Payload, ServerId, Snapshot};
 
 use super::property::Property;
-use super::quorum::Deciding;
-use super::sessions::{Effected, Repetition};
-use super::violation::{Detail, SnapshotFault};
-use super::{Checks, hashed_log, place};
+use super::quorum::QuorumConfig;
+use super::sessions::{ApplySummary, DuplicateError};
+use super::violation::{SnapshotFault, ViolationDetail};
+use super::{Checker, hashed_log, server_slot};
 use crate::node::command::Command;
-use crate::replay::event_hash::hash_of;
+use crate::replay::event_hash::payload_hash;
 
 /// Result of the first application of a log index. Every later application must match it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AppliedEntry {
-    entry: u64,
+    entry_hash: u64,
     /// Digest of the state machine after the entry.
     digest: u64,
     /// Effect of the entry on the state machine.
-    effect: Effected,
+    effect: ApplySummary,
 }
 
 /// State machines and snapshots.
-impl Checks {
+impl Checker {
     /// Records that a server applied an entry. `digest` is the hash of its state machine
     /// afterwards.
-    pub(crate) fn applied(
+    pub(crate) fn on_applied(
         &mut self,
         server: ServerId,
         entry: &Entry<Command>,
-        effect: Effected,
+        effect: ApplySummary,
         digest: u64,
     ) {
         let index = entry.index;
-        let record = &mut self.servers[place(server)];
+        let record = &mut self.servers[server_slot(server)];
         let before = std::mem::replace(&mut record.applied, index);
-        self.found
+        self.results
             .check(Property::IndexOrder, index == before.next(), || {
-                Detail::AppliedOutOfTurn {
+                ViolationDetail::AppliedOutOfOrder {
                     server,
                     index,
                     before,
@@ -46,74 +46,83 @@ impl Checks {
         if entry.payload == Payload::Omitted {
             // A witness has no state machine. If it gets one later, that one lacks the earlier
             // commands.
-            record.forgetful = true;
+            record.lacks_state = true;
             return;
         }
-        let forgetful = record.forgetful;
-        let now = AppliedEntry {
-            entry: hashed_log::entry_hash(entry.term, hash_of(&entry.payload)),
+        let lacks_state = record.lacks_state;
+        let current = AppliedEntry {
+            entry_hash: hashed_log::entry_hash(entry.term, payload_hash(&entry.payload)),
             digest,
             effect,
         };
         match self.applied.get(index.0 as usize - 1).copied() {
-            None if forgetful || self.applied.len() as u64 + 1 != index.0 => {}
-            None => self.applied_first(entry, now),
-            Some(first) => self.applied_again(server, entry, now, first, forgetful),
+            None if lacks_state || self.applied.len() as u64 + 1 != index.0 => {}
+            None => self.record_first_application(entry, current),
+            Some(first) => {
+                self.check_repeat_application(server, entry, current, first, lacks_state)
+            }
         }
     }
 
-    fn applied_first(&mut self, entry: &Entry<Command>, now: AppliedEntry) {
-        self.applied.push(now);
+    fn record_first_application(&mut self, entry: &Entry<Command>, current: AppliedEntry) {
+        self.applied.push(current);
         let Some(command) = entry.command() else {
             return;
         };
         let moment = self.moment();
-        self.answers.apply(entry.index, command, moment);
-        let once = self.sessions.applied(command, entry.index, now.effect);
-        self.check_once(command, entry.index, once);
+        self.responses.apply(entry.index, command, moment);
+        let once = self
+            .sessions
+            .on_applied(command, entry.index, current.effect);
+        self.check_exactly_once(command, entry.index, once);
     }
 
-    fn applied_again(
+    fn check_repeat_application(
         &mut self,
         server: ServerId,
         entry: &Entry<Command>,
-        now: AppliedEntry,
+        current: AppliedEntry,
         first: AppliedEntry,
-        forgetful: bool,
+        lacks_state: bool,
     ) {
         let index = entry.index;
-        let same = now.entry == first.entry;
-        self.found.check(Property::StateMachineSafety, same, || {
-            Detail::AppliedDifferently { server, index }
+        let same = current.entry_hash == first.entry_hash;
+        self.results.check(Property::StateMachineSafety, same, || {
+            ViolationDetail::AppliedDifferently { server, index }
         });
-        if !same || forgetful {
+        if !same || lacks_state {
             return;
         }
         if let Some(command) = entry.command() {
-            let once = match (now.effect == first.effect, now.effect.changed) {
+            let once = match (current.effect == first.effect, current.effect.executed) {
                 (true, _) => Ok(()),
-                (false, true) => Err(Repetition::Changed),
-                (false, false) => Err(Repetition::Answered),
+                (false, true) => Err(DuplicateError::AppliedTwice),
+                (false, false) => Err(DuplicateError::DifferentResponse),
             };
-            self.check_once(command, index, once);
+            self.check_exactly_once(command, index, once);
         }
-        self.found.check(
+        self.results.check(
             Property::StateMachineSafety,
-            now.digest == first.digest,
-            || Detail::StatesDiffer { server, index },
+            current.digest == first.digest,
+            || ViolationDetail::StatesDiffer { server, index },
         );
     }
 
-    fn check_once(&mut self, command: &Command, index: Index, once: Result<(), Repetition>) {
+    fn check_exactly_once(
+        &mut self,
+        command: &Command,
+        index: Index,
+        once: Result<(), DuplicateError>,
+    ) {
         let (client, sequence) = (command.client(), command.sequence());
-        self.found
+        self.results
             .check(Property::ExactlyOnce, once.is_ok(), || match once {
-                Err(Repetition::Answered) => Detail::AnsweredDifferently {
+                Err(DuplicateError::DifferentResponse) => ViolationDetail::ResponsesDiffer {
                     client,
                     sequence,
                     index,
                 },
-                _ => Detail::ChangedTwice {
+                _ => ViolationDetail::AppliedTwice {
                     client,
                     sequence,
                     index,
@@ -123,7 +132,7 @@ impl Checks {
 
     /// Checks a snapshot that a server has just taken. `digest` is the hash of its state machine,
     /// if it has one.
-    pub(crate) fn snapshot_taken(
+    pub(crate) fn on_snapshot_taken(
         &mut self,
         server: ServerId,
         snapshot: &Snapshot,
@@ -135,12 +144,12 @@ impl Checks {
 
     /// Checks a received snapshot and installs it in the in-memory log. Called when the last chunk
     /// arrives.
-    pub(crate) fn installed(&mut self, server: ServerId, snapshot: &Snapshot) {
+    pub(crate) fn on_snapshot_installed(&mut self, server: ServerId, snapshot: &Snapshot) {
         let record = self.record(server);
         let last = snapshot.last.index;
         let kept = record.memory.get(last);
         let kept = kept.is_some_and(|known| known.term == snapshot.last.term);
-        let fault = if record.seen.commit > last || record.seen.applied > last {
+        let fault = if record.observed.commit > last || record.observed.applied > last {
             Some(SnapshotFault::LowersIndices)
         } else if kept && !self.committed.log().agrees_with(&record.memory, last) {
             Some(SnapshotFault::Suffix)
@@ -148,15 +157,20 @@ impl Checks {
             self.snapshot_fault(server, snapshot, None)
         };
         self.check_snapshot(server, snapshot, fault);
-        self.replace_memory(server, snapshot);
+        self.replace_log_with_snapshot(server, snapshot);
     }
 
     /// Checks a state machine that was restored from a snapshot. `digest` is its hash, if the
     /// server has one.
-    pub(crate) fn restored(&mut self, server: ServerId, snapshot: &Snapshot, digest: Option<u64>) {
+    pub(crate) fn on_snapshot_restored(
+        &mut self,
+        server: ServerId,
+        snapshot: &Snapshot,
+        digest: Option<u64>,
+    ) {
         let record = self.record_mut(server);
         let before = std::mem::replace(&mut record.applied, snapshot.last.index);
-        record.forgetful = digest.is_none();
+        record.lacks_state = digest.is_none();
         let fault = if before > snapshot.last.index {
             Some(SnapshotFault::LowersIndices)
         } else {
@@ -171,12 +185,12 @@ impl Checks {
         snapshot: &Snapshot,
         fault: Option<SnapshotFault>,
     ) {
-        self.found
+        self.results
             .check(Property::SnapshotConsistency, fault.is_none(), || {
-                Detail::SnapshotWrong {
+                ViolationDetail::SnapshotWrong {
                     server,
                     last: snapshot.last,
-                    what: fault.unwrap_or(SnapshotFault::LastEntry),
+                    fault: fault.unwrap_or(SnapshotFault::LastEntry),
                 }
             });
     }
@@ -193,16 +207,16 @@ impl Checks {
         if committed.is_none_or(|known| known.term != last.term) {
             return Some(SnapshotFault::LastEntry);
         }
-        let deciding = self.committed.configuration_at(last.index);
-        if Deciding::of(last.index, &snapshot.configuration).hash != deciding.hash {
+        let quorum_config = self.committed.configuration_at(last.index);
+        if QuorumConfig::new(last.index, &snapshot.configuration).hash != quorum_config.hash {
             return Some(SnapshotFault::Configuration);
         }
-        let made = self.applied.get(last.index.0 as usize - 1);
-        let differs = match (digest, made) {
-            (Some(digest), Some(made)) => digest != made.digest,
+        let expected = self.applied.get(last.index.0 as usize - 1);
+        let differs = match (digest, expected) {
+            (Some(digest), Some(expected)) => digest != expected.digest,
             _ => false,
         };
-        let knows = !self.record(server).forgetful;
-        (differs && knows).then_some(SnapshotFault::State)
+        let has_state = !self.record(server).lacks_state;
+        (differs && has_state).then_some(SnapshotFault::State)
     }
 }

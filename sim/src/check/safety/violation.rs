@@ -6,7 +6,7 @@ use raftworks_core::{Index, Position, ServerId, Term, Time};
 
 use super::property::Property;
 use crate::client::ClientId;
-use crate::world::abort::Finding;
+use crate::world::abort::AbortReason;
 
 /// A failure of a property at a specific event.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -18,13 +18,13 @@ pub struct Violation {
     /// Virtual time of that event.
     pub time: Time,
     /// Evidence for the violation.
-    pub detail: Detail,
+    pub detail: ViolationDetail,
 }
 
 /// The evidence for a [`Violation`]: the kind of error, and the servers, terms and indexes
 /// involved.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Detail {
+pub enum ViolationDetail {
     /// Two servers were elected leader in the same term.
     TwoLeaders {
         /// Term with two leaders.
@@ -64,7 +64,7 @@ pub enum Detail {
         committed_in: Term,
     },
     /// A forced reconfiguration discarded committed entries that the surviving server did not have.
-    GivenUp {
+    LostByForcedReconfiguration {
         /// Server on which the configuration was forced.
         server: ServerId,
         /// Index of the first lost entry.
@@ -183,7 +183,7 @@ pub enum Detail {
         last: Index,
     },
     /// The `commitIndex` or `lastApplied` of a running server decreased.
-    IndexWentBack {
+    IndexDecreased {
         /// Server whose index decreased.
         server: ServerId,
         /// Previous value.
@@ -192,7 +192,7 @@ pub enum Detail {
         to: Index,
     },
     /// A server applied an entry that does not directly follow the previous one.
-    AppliedOutOfTurn {
+    AppliedOutOfOrder {
         /// Server that applied the entry.
         server: ServerId,
         /// Index of the entry.
@@ -201,7 +201,7 @@ pub enum Detail {
         before: Index,
     },
     /// A follower acknowledged entries that it has not persisted, or that differ from the leader's.
-    AckUntrue {
+    FalseAck {
         /// Follower that sent the acknowledgement.
         server: ServerId,
         /// Leader that it was sent to.
@@ -212,7 +212,7 @@ pub enum Detail {
         claimed: Index,
     },
     /// A leader's `matchIndex` exceeds the index that the follower acknowledged in this term.
-    MatchUntrue {
+    MatchUnacknowledged {
         /// Leader that tracks the follower.
         leader: ServerId,
         /// Follower being tracked.
@@ -223,7 +223,7 @@ pub enum Detail {
         acknowledged: Index,
     },
     /// A leader's `matchIndex` for a follower decreased.
-    MatchWentBack {
+    MatchDecreased {
         /// Leader that tracks the follower.
         leader: ServerId,
         /// Follower being tracked.
@@ -248,7 +248,7 @@ pub enum Detail {
         last: Index,
     },
     /// A server sent `AppendEntries` in a term in which it was not elected.
-    AppendFromStranger {
+    AppendFromNonLeader {
         /// Sender of the request.
         server: ServerId,
         /// Term of the request.
@@ -290,10 +290,10 @@ pub enum Detail {
         /// Last entry that the snapshot covers.
         last: Position,
         /// Kind of inconsistency.
-        what: SnapshotFault,
+        fault: SnapshotFault,
     },
     /// A command took effect more than once.
-    ChangedTwice {
+    AppliedTwice {
         /// Client that sent the command.
         client: ClientId,
         /// Sequence number of the command.
@@ -302,7 +302,7 @@ pub enum Detail {
         index: Index,
     },
     /// A command's result differs between two of its duplicates, or between two servers.
-    AnsweredDifferently {
+    ResponsesDiffer {
         /// Client that sent the command.
         client: ClientId,
         /// Sequence number of the command.
@@ -311,7 +311,7 @@ pub enum Detail {
         index: Index,
     },
     /// A client received a success response for a command that was never applied.
-    AnsweredWithoutEffect {
+    AcknowledgedButNotApplied {
         /// Client that sent the command.
         client: ClientId,
         /// Sequence number of the command.
@@ -329,9 +329,9 @@ pub enum Detail {
         after: Index,
     },
     /// The run was aborted.
-    Stopped(Finding),
+    Aborted(AbortReason),
     /// A response contradicts the committed log.
-    WrongAnswer {
+    WrongResponse {
         /// Client that received the response.
         client: ClientId,
         /// Sequence number of the operation.
@@ -340,7 +340,7 @@ pub enum Detail {
         index: Index,
     },
     /// The history of a key has no valid linearization.
-    NoOrder {
+    NotLinearizable {
         /// Client whose response revealed the violation.
         client: ClientId,
         /// Sequence number of the operation.
@@ -370,12 +370,12 @@ pub enum ConfigurationRule {
     /// A joint configuration must be committed before the leader leaves it.
     JointCommitted,
     /// A server uses the latest configuration in its log, whether or not it is committed.
-    CountsWhenAppended,
+    EffectiveOnAppend,
 }
 
 impl ConfigurationRule {
     /// Describes a violation of this rule.
-    pub(super) fn broken(self) -> &'static str {
+    pub(super) fn violation_message(self) -> &'static str {
         match self {
             ConfigurationRule::OneAtATime => "the configuration before it is not committed",
             ConfigurationRule::OwnTermFirst => {
@@ -385,7 +385,7 @@ impl ConfigurationRule {
             ConfigurationRule::JointCommitted => {
                 "it ends a joint configuration that is not committed"
             }
-            ConfigurationRule::CountsWhenAppended => {
+            ConfigurationRule::EffectiveOnAppend => {
                 "it is the latest in the log, but the server uses a different one"
             }
         }
@@ -409,7 +409,7 @@ pub enum SnapshotFault {
 
 impl SnapshotFault {
     /// Describes the inconsistency.
-    pub(super) fn words(self) -> &'static str {
+    pub(super) fn description(self) -> &'static str {
         match self {
             SnapshotFault::LastEntry => "no such entry is committed",
             SnapshotFault::Configuration => "its configuration is not the one at that entry",
@@ -426,57 +426,57 @@ impl fmt::Display for Violation {
     }
 }
 
-impl fmt::Display for Detail {
+impl fmt::Display for ViolationDetail {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Detail::TwoLeaders { .. }
-            | Detail::TwoVotes { .. }
-            | Detail::VoteNotDurable { .. }
-            | Detail::VoteForOutdated { .. }
-            | Detail::LeadsWithoutQuorum { .. }
-            | Detail::TermWrong { .. }
-            | Detail::TermNotDurable { .. } => elections(self, f),
-            Detail::LeaderRemoved { .. }
-            | Detail::LogsDiffer { .. }
-            | Detail::LeaderLacks { .. }
-            | Detail::GivenUp { .. }
-            | Detail::CommittedTwice { .. }
-            | Detail::CommitUnjustified { .. }
-            | Detail::CommittedRemoved { .. }
-            | Detail::IndicesOutOfOrder { .. }
-            | Detail::IndexWentBack { .. } => logs(self, f),
-            Detail::AckUntrue { .. }
-            | Detail::MatchUntrue { .. }
-            | Detail::MatchWentBack { .. }
-            | Detail::NextOutOfRange { .. }
-            | Detail::AppendFromStranger { .. }
-            | Detail::AppendNotInLog { .. } => replication(self, f),
-            Detail::ConfigurationBreaksRule { .. }
-            | Detail::DisjointQuorums { .. }
-            | Detail::SnapshotWrong { .. } => membership(self, f),
-            Detail::AppliedDifferently { .. }
-            | Detail::StatesDiffer { .. }
-            | Detail::AppliedOutOfTurn { .. }
-            | Detail::ChangedTwice { .. }
-            | Detail::AnsweredDifferently { .. }
-            | Detail::AnsweredWithoutEffect { .. }
-            | Detail::WriteOutOfOrder { .. }
-            | Detail::WrongAnswer { .. }
-            | Detail::NoOrder { .. }
-            | Detail::StaleRead { .. } => clients(self, f),
-            Detail::Stopped(finding) => finding.fmt(f),
+            ViolationDetail::TwoLeaders { .. }
+            | ViolationDetail::TwoVotes { .. }
+            | ViolationDetail::VoteNotDurable { .. }
+            | ViolationDetail::VoteForOutdated { .. }
+            | ViolationDetail::LeadsWithoutQuorum { .. }
+            | ViolationDetail::TermWrong { .. }
+            | ViolationDetail::TermNotDurable { .. } => fmt_election(self, f),
+            ViolationDetail::LeaderRemoved { .. }
+            | ViolationDetail::LogsDiffer { .. }
+            | ViolationDetail::LeaderLacks { .. }
+            | ViolationDetail::LostByForcedReconfiguration { .. }
+            | ViolationDetail::CommittedTwice { .. }
+            | ViolationDetail::CommitUnjustified { .. }
+            | ViolationDetail::CommittedRemoved { .. }
+            | ViolationDetail::IndicesOutOfOrder { .. }
+            | ViolationDetail::IndexDecreased { .. } => fmt_log(self, f),
+            ViolationDetail::FalseAck { .. }
+            | ViolationDetail::MatchUnacknowledged { .. }
+            | ViolationDetail::MatchDecreased { .. }
+            | ViolationDetail::NextOutOfRange { .. }
+            | ViolationDetail::AppendFromNonLeader { .. }
+            | ViolationDetail::AppendNotInLog { .. } => fmt_replication(self, f),
+            ViolationDetail::ConfigurationBreaksRule { .. }
+            | ViolationDetail::DisjointQuorums { .. }
+            | ViolationDetail::SnapshotWrong { .. } => fmt_membership(self, f),
+            ViolationDetail::AppliedDifferently { .. }
+            | ViolationDetail::StatesDiffer { .. }
+            | ViolationDetail::AppliedOutOfOrder { .. }
+            | ViolationDetail::AppliedTwice { .. }
+            | ViolationDetail::ResponsesDiffer { .. }
+            | ViolationDetail::AcknowledgedButNotApplied { .. }
+            | ViolationDetail::WriteOutOfOrder { .. }
+            | ViolationDetail::WrongResponse { .. }
+            | ViolationDetail::NotLinearizable { .. }
+            | ViolationDetail::StaleRead { .. } => fmt_client(self, f),
+            ViolationDetail::Aborted(reason) => reason.fmt(f),
         }
     }
 }
 
-fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn fmt_election(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     match detail {
-        Detail::TwoLeaders {
+        ViolationDetail::TwoLeaders {
             term,
             first,
             second,
         } => write!(f, "servers {first} and {second} both lead term {term}"),
-        Detail::TwoVotes {
+        ViolationDetail::TwoVotes {
             voter,
             term,
             first,
@@ -485,7 +485,7 @@ fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             f,
             "server {voter} voted for server {first} and for server {second} in term {term}"
         ),
-        Detail::VoteNotDurable {
+        ViolationDetail::VoteNotDurable {
             voter,
             candidate,
             term,
@@ -494,7 +494,7 @@ fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "server {voter} sent its vote for server {candidate} in term {term} before \
              persisting it"
         ),
-        Detail::VoteForOutdated {
+        ViolationDetail::VoteForOutdated {
             voter,
             candidate,
             theirs,
@@ -505,26 +505,26 @@ fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
              {candidate}, whose log ends with entry {} of term {}",
             own.index, own.term, theirs.index, theirs.term
         ),
-        Detail::LeadsWithoutQuorum {
+        ViolationDetail::LeadsWithoutQuorum {
             leader,
             term,
             votes,
         } => {
             write!(f, "server {leader} leads term {term} with ")?;
-            let mut voters = (0..128_u32).filter(|place| votes >> place & 1 == 1);
+            let mut voters = (0..128_u32).filter(|bit| votes >> bit & 1 == 1);
             match voters.next() {
                 None => return f.write_str("no votes"),
                 Some(first) => write!(f, "the votes of {}", first + 1)?,
             }
-            voters.try_for_each(|place| write!(f, ", {}", place + 1))?;
+            voters.try_for_each(|bit| write!(f, ", {}", bit + 1))?;
             f.write_str(" only")
         }
-        Detail::TermWrong {
+        ViolationDetail::TermWrong {
             server,
             term,
             before,
         } => write!(f, "server {server} moved to term {term} from term {before}"),
-        Detail::TermNotDurable {
+        ViolationDetail::TermNotDurable {
             server,
             term,
             durable,
@@ -536,9 +536,9 @@ fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
 }
 
-fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     match detail {
-        Detail::LeaderRemoved {
+        ViolationDetail::LeaderRemoved {
             leader,
             term,
             index,
@@ -546,7 +546,7 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             f,
             "server {leader}, leader of term {term}, removed its entry {index}"
         ),
-        Detail::LogsDiffer {
+        ViolationDetail::LogsDiffer {
             server,
             index,
             term,
@@ -555,7 +555,7 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "server {server} and another server both have entry {index} of term {term}, but \
              their earlier entries differ"
         ),
-        Detail::LeaderLacks {
+        ViolationDetail::LeaderLacks {
             leader,
             term,
             index,
@@ -565,12 +565,12 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "server {leader}, leader of term {term}, lacks entry {index}, which was \
              committed in term {committed_in}"
         ),
-        Detail::CommittedTwice { index, term } => write!(
+        ViolationDetail::CommittedTwice { index, term } => write!(
             f,
             "entry {index} was committed in term {term}, but a different entry was already \
              committed at that index"
         ),
-        Detail::CommitUnjustified {
+        ViolationDetail::CommitUnjustified {
             server,
             commit,
             committed,
@@ -579,7 +579,7 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "server {server} considers entry {commit} committed, but the committed log ends at \
              entry {committed} or differs from its log"
         ),
-        Detail::GivenUp {
+        ViolationDetail::LostByForcedReconfiguration {
             server,
             first,
             last,
@@ -589,7 +589,7 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
              server {server}, which does not have them",
             first.previous()
         ),
-        Detail::CommittedRemoved {
+        ViolationDetail::CommittedRemoved {
             server,
             index,
             commit,
@@ -599,7 +599,7 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "server {server} removed entry {index}; its commit index was {commit}, and entries \
              up to {committed} are committed"
         ),
-        Detail::IndicesOutOfOrder {
+        ViolationDetail::IndicesOutOfOrder {
             server,
             applied,
             commit,
@@ -609,7 +609,7 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "server {server} has applied up to {applied}, committed up to {commit}, and its \
              log ends at {last}"
         ),
-        Detail::IndexWentBack { server, from, to } => write!(
+        ViolationDetail::IndexDecreased { server, from, to } => write!(
             f,
             "commitIndex or lastApplied of server {server} went back from {from} to {to}"
         ),
@@ -617,9 +617,9 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
 }
 
-fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     match detail {
-        Detail::AckUntrue {
+        ViolationDetail::FalseAck {
             server,
             leader,
             term,
@@ -629,7 +629,7 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "server {server} told server {leader}, leader of term {term}, that it has all \
              entries up to {claimed}, but has not persisted them"
         ),
-        Detail::MatchUntrue {
+        ViolationDetail::MatchUnacknowledged {
             leader,
             follower,
             match_index,
@@ -639,7 +639,7 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "leader {leader} has matchIndex {match_index} for server {follower}, which has only \
              acknowledged entries up to {acknowledged} in this term"
         ),
-        Detail::MatchWentBack {
+        ViolationDetail::MatchDecreased {
             leader,
             follower,
             from,
@@ -649,7 +649,7 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "the matchIndex that leader {leader} keeps for server {follower} decreased from \
              {from} to {to}"
         ),
-        Detail::NextOutOfRange {
+        ViolationDetail::NextOutOfRange {
             leader,
             follower,
             next_index,
@@ -660,11 +660,11 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "leader {leader}, whose log ends at {last}, has nextIndex {next_index} and \
              matchIndex {match_index} for server {follower}"
         ),
-        Detail::AppendFromStranger { server, term } => write!(
+        ViolationDetail::AppendFromNonLeader { server, term } => write!(
             f,
             "server {server} sends AppendEntries of term {term}, which it does not lead"
         ),
-        Detail::AppendNotInLog {
+        ViolationDetail::AppendNotInLog {
             server,
             term,
             index,
@@ -677,18 +677,18 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
 }
 
-fn membership(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn fmt_membership(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     match detail {
-        Detail::ConfigurationBreaksRule {
+        ViolationDetail::ConfigurationBreaksRule {
             server,
             index,
             rule,
         } => write!(
             f,
             "the configuration in entry {index} of server {server}: {}",
-            rule.broken()
+            rule.violation_message()
         ),
-        Detail::DisjointQuorums {
+        ViolationDetail::DisjointQuorums {
             server,
             index,
             other,
@@ -698,28 +698,32 @@ fn membership(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "the configurations in entry {index} of server {server} and in entry {other_index} \
              of server {other} have quorums that share no server"
         ),
-        Detail::SnapshotWrong { server, last, what } => write!(
+        ViolationDetail::SnapshotWrong {
+            server,
+            last,
+            fault,
+        } => write!(
             f,
             "the snapshot of server {server} up to entry {} of term {}: {}",
             last.index,
             last.term,
-            what.words()
+            fault.description()
         ),
         _ => Ok(()),
     }
 }
 
-fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn fmt_client(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     match detail {
-        Detail::AppliedDifferently { server, index } => write!(
+        ViolationDetail::AppliedDifferently { server, index } => write!(
             f,
             "server {server} applied a different entry at index {index} than another server did"
         ),
-        Detail::StatesDiffer { server, index } => write!(
+        ViolationDetail::StatesDiffer { server, index } => write!(
             f,
             "the state machine of server {server} differs from another server's after entry {index}"
         ),
-        Detail::AppliedOutOfTurn {
+        ViolationDetail::AppliedOutOfOrder {
             server,
             index,
             before,
@@ -727,7 +731,7 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             f,
             "server {server} applied entry {index} after entry {before}"
         ),
-        Detail::ChangedTwice {
+        ViolationDetail::AppliedTwice {
             client,
             sequence,
             index,
@@ -736,7 +740,7 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "command {sequence} of client {} changed the state again in entry {index}",
             client.0
         ),
-        Detail::AnsweredDifferently {
+        ViolationDetail::ResponsesDiffer {
             client,
             sequence,
             index,
@@ -746,12 +750,12 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
              response than the first time",
             client.0
         ),
-        Detail::AnsweredWithoutEffect { client, sequence } => write!(
+        ViolationDetail::AcknowledgedButNotApplied { client, sequence } => write!(
             f,
             "client {} was told that its command {sequence} succeeded, but no entry applied it",
             client.0
         ),
-        Detail::WriteOutOfOrder {
+        ViolationDetail::WriteOutOfOrder {
             client,
             sequence,
             index,
@@ -762,7 +766,7 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
              {after} was acknowledged before the command was sent",
             client.0
         ),
-        Detail::WrongAnswer {
+        ViolationDetail::WrongResponse {
             client,
             sequence,
             index,
@@ -772,13 +776,13 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
              {index}",
             client.0
         ),
-        Detail::NoOrder { client, sequence } => write!(
+        ViolationDetail::NotLinearizable { client, sequence } => write!(
             f,
             "the key's history is not linearizable once client {} receives the response to \
              operation {sequence}",
             client.0
         ),
-        Detail::StaleRead {
+        ViolationDetail::StaleRead {
             client,
             missed,
             applied,

@@ -3,27 +3,27 @@
 
 use std::collections::BTreeMap;
 
-use crate::replay::chunked_vec::Chunked;
+use crate::replay::chunked_vec::ChunkedVec;
 
 /// A map that keeps the first value inserted for each key. It is optimized for ascending keys.
 #[derive(Clone, Debug)]
-pub(super) struct Firsts<K, T> {
+pub(super) struct WriteOnceMap<K, T> {
     /// Entries that were inserted in ascending key order, which is the common case.
-    ascending: Chunked<(K, T)>,
+    ascending: ChunkedVec<(K, T)>,
     /// Entries that were inserted after a higher key.
-    late: BTreeMap<K, T>,
+    out_of_order: BTreeMap<K, T>,
 }
 
-impl<K, T> Default for Firsts<K, T> {
+impl<K, T> Default for WriteOnceMap<K, T> {
     fn default() -> Self {
-        Firsts {
-            ascending: Chunked::default(),
-            late: BTreeMap::new(),
+        WriteOnceMap {
+            ascending: ChunkedVec::default(),
+            out_of_order: BTreeMap::new(),
         }
     }
 }
 
-impl<K: Copy + Ord, T: Copy> Firsts<K, T> {
+impl<K: Copy + Ord, T: Copy> WriteOnceMap<K, T> {
     pub(super) fn get(&self, key: K) -> Option<T> {
         match self.ascending.last() {
             Some(&(last, value)) if last == key => Some(value),
@@ -42,26 +42,26 @@ impl<K: Copy + Ord, T: Copy> Firsts<K, T> {
                 _ => high = middle,
             }
         }
-        self.late.get(&key).copied()
+        self.out_of_order.get(&key).copied()
     }
 
     /// Removes every entry whose value does not satisfy the predicate.
-    pub(super) fn retain(&mut self, stays: impl Fn(&T) -> bool) {
+    pub(super) fn retain(&mut self, keep: impl Fn(&T) -> bool) {
         let all = std::mem::take(&mut self.ascending);
-        for &(key, value) in all.iter().filter(|(_, value)| stays(value)) {
+        for &(key, value) in all.iter().filter(|(_, value)| keep(value)) {
             self.ascending.push((key, value));
         }
-        self.late.retain(|_, value| stays(value));
+        self.out_of_order.retain(|_, value| keep(value));
     }
 
     /// Inserts `value` unless `key` is already present, and returns the stored value.
-    pub(super) fn first(&mut self, key: K, value: T) -> T {
+    pub(super) fn get_or_insert(&mut self, key: K, value: T) -> T {
         if let Some(known) = self.get(key) {
             return known;
         }
         match self.ascending.last() {
             Some(&(last, _)) if last > key => {
-                self.late.insert(key, value);
+                self.out_of_order.insert(key, value);
             }
             _ => self.ascending.push((key, value)),
         }
@@ -74,10 +74,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_value_counts_in_whatever_order_numbers_come() {
-        let mut firsts = Firsts::default();
+    fn first_value_wins_regardless_of_key_order() {
+        let mut firsts = WriteOnceMap::default();
         for (key, value) in [(3, 'a'), (7, 'b'), (5, 'c'), (3, 'x'), (5, 'x'), (9, 'd')] {
-            firsts.first(key, value);
+            firsts.get_or_insert(key, value);
         }
         let found: Vec<_> = (1..=10).filter_map(|key| firsts.get(key)).collect();
         assert_eq!(found, ['a', 'c', 'b', 'd']);

@@ -5,44 +5,48 @@ use std::sync::Arc;
 
 use raftworks_core::Time;
 
-use super::passes::Next;
-use super::target::Found;
+use super::passes::PassResult;
+use super::target::Reproduction;
 use crate::net::link::LinkChange;
-use crate::net::message::Fate;
-use crate::scenario::{Order, Scenario, Step, When};
+use crate::net::message::DeliveryOutcome;
+use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::EventKind;
 
 /// Maximum number of explicit steps. Beyond this, the probabilities are the simpler description.
-const MAX_EXPLICIT: usize = 300;
+const MAX_EXPLICIT_STEPS: usize = 300;
 
 /// Proposes a scenario that reproduces the run's random losses and duplicates as steps, as closely
 /// as steps allow.
-pub(super) fn faults(best: &Scenario, found: &Found, number: usize) -> Next {
-    if number > 0 || !has_chance(best) {
-        return Next::Over;
+pub(super) fn make_faults_explicit(
+    best: &Scenario,
+    reproduction: &Reproduction,
+    cursor: usize,
+) -> PassResult {
+    if cursor > 0 || !has_random_faults(best) {
+        return PassResult::Exhausted;
     }
-    let Some(steps) = what_happened(best, found) else {
-        return Next::Over;
+    let Some(steps) = random_faults_as_steps(best, reproduction) else {
+        return PassResult::Exhausted;
     };
-    Next::change(best, |scenario| {
-        without_chance(scenario);
+    PassResult::change(best, |scenario| {
+        remove_random_faults(scenario);
         scenario.steps.extend(steps);
     })
 }
 
-fn is_chance(change: &LinkChange) -> bool {
+fn is_random(change: &LinkChange) -> bool {
     let some = |ppm: Option<u32>| ppm.is_some_and(|ppm| ppm > 0);
     some(change.loss_ppm) || some(change.duplicate_ppm)
 }
 
-fn has_chance(scenario: &Scenario) -> bool {
+fn has_random_faults(scenario: &Scenario) -> bool {
     let link = scenario.cluster.link;
     let changes = scenario
         .steps
         .iter()
-        .filter_map(|step| match step.order.action() {
+        .filter_map(|step| match step.directive.action() {
             Some(Action::SetLink { change, .. }) => Some(change),
             _ => None,
         });
@@ -51,47 +55,50 @@ fn has_chance(scenario: &Scenario) -> bool {
         .iter()
         .map(|link| &link.change)
         .chain(changes);
-    link.loss_ppm > 0 || link.duplicate_ppm > 0 || all.any(is_chance)
+    link.loss_ppm > 0 || link.duplicate_ppm > 0 || all.any(is_random)
 }
 
-fn without_chance(scenario: &mut Scenario) {
+fn remove_random_faults(scenario: &mut Scenario) {
     scenario.cluster.link.loss_ppm = 0;
     scenario.cluster.link.duplicate_ppm = 0;
     let keep = |change: &mut LinkChange| {
-        let had = is_chance(change);
+        let had = is_random(change);
         change.loss_ppm = None;
         change.duplicate_ppm = None;
         !had || *change != LinkChange::default()
     };
     scenario.links.retain_mut(|link| keep(&mut link.change));
-    scenario.steps.retain_mut(|step| match &mut step.order {
-        Order::Act(Action::SetLink { change, .. })
-        | Order::Invite(Action::SetLink { change, .. }) => keep(change),
+    scenario.steps.retain_mut(|step| match &mut step.directive {
+        Directive::Act(Action::SetLink { change, .. })
+        | Directive::Invite(Action::SetLink { change, .. }) => keep(change),
         _ => true,
     });
 }
 
 /// Returns one step per message that was randomly lost or duplicated, or `None` if there are too
 /// many.
-fn what_happened(best: &Scenario, found: &Found) -> Option<Vec<Step>> {
+fn random_faults_as_steps(
+    best: &Scenario,
+    reproduction: &Reproduction,
+) -> Option<Vec<ScenarioStep>> {
     let mut world = World::new(Arc::new(best.clone()), best.seed);
     let mut steps = Vec::new();
-    while world.events() <= found.event {
+    while world.events() <= reproduction.event {
         world.step()?;
         let event = world.last_event()?;
-        let chosen = matches!(event.kind, EventKind::Acted { .. });
+        let is_action = matches!(event.kind, EventKind::Acted { .. });
         for id in &event.sent {
-            let Some(flight) = world.flight(*id) else {
+            let Some(flight) = world.in_flight_message(*id) else {
                 continue;
             };
-            let action = match (flight.original(), flight.fate) {
-                (Some(original), _) if !chosen => Action::Duplicate(original),
-                (_, Fate::Lost) => Action::Drop(*id),
+            let action = match (flight.original(), flight.outcome) {
+                (Some(original), _) if !is_action => Action::Duplicate(original),
+                (_, DeliveryOutcome::Lost) => Action::Drop(*id),
                 _ => continue,
             };
             // A step can refer to a message as soon as it is in flight.
-            steps.push(at(world.now().after_us(1), action));
-            if steps.len() > MAX_EXPLICIT {
+            steps.push(step_at(world.now().after_us(1), action));
+            if steps.len() > MAX_EXPLICIT_STEPS {
                 return None;
             }
         }
@@ -99,12 +106,12 @@ fn what_happened(best: &Scenario, found: &Found) -> Option<Vec<Step>> {
     Some(steps)
 }
 
-fn at(time: Time, action: Action) -> Step {
-    Step {
+fn step_at(time: Time, action: Action) -> ScenarioStep {
+    ScenarioStep {
         line: 0,
         then: false,
-        when: When::At(time),
+        when: Schedule::At(time),
         delay_us: 0,
-        order: Order::Act(action),
+        directive: Directive::Act(action),
     }
 }

@@ -20,22 +20,22 @@ use std::sync::Arc;
 
 use crate::client::ReadMode;
 use crate::client::workload::ClientSettings;
-use crate::scenario::{Condition, Expectation, Scenario, Timing};
+use crate::scenario::{Condition, Expectation, Scenario, TimeConstraint};
 
-use self::passes::{Next, PASSES};
-pub use self::target::{Found, Target};
+use self::passes::{PASSES, PassResult};
+pub use self::target::{Reproduction, ShrinkTarget};
 
 /// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
-const MOST_TIMES_EVENTS: u64 = 2;
+const EVENT_BUDGET_FACTOR: u64 = 2;
 /// Added to the event budget, so that short runs have some slack.
-const MORE_EVENTS: u64 = 2_000;
+const EVENT_BUDGET_SLACK: u64 = 2_000;
 
 /// An incremental search for a smaller scenario with the same failure.
 #[derive(Clone, Debug)]
 pub struct Shrinker {
-    target: Target,
+    target: ShrinkTarget,
     best: Arc<Scenario>,
-    found: Found,
+    reproduction: Reproduction,
     /// Index of the current pass. `cursor` is the position within that pass.
     pass: usize,
     cursor: usize,
@@ -43,27 +43,27 @@ pub struct Shrinker {
     changed: bool,
     done: bool,
     runs: u64,
-    kept: u64,
+    accepted: u64,
 }
 
 impl Shrinker {
     /// Starts shrinking `scenario` with `seed`. Returns `None` if that run does not reproduce
     /// `target`.
-    pub fn new(scenario: &Scenario, seed: u64, target: Target) -> Option<Shrinker> {
+    pub fn new(scenario: &Scenario, seed: u64, target: ShrinkTarget) -> Option<Shrinker> {
         let mut first = scenario.clone();
         first.seed = seed;
         let best = Arc::new(Scenario::parse(&first.to_string()).ok()?);
-        let found = target.find_in(&best, u64::MAX)?;
+        let reproduction = target.reproduce(&best, u64::MAX)?;
         Some(Shrinker {
             target,
             best,
-            found,
+            reproduction,
             pass: 0,
             cursor: 0,
             changed: false,
             done: false,
             runs: 1,
-            kept: 0,
+            accepted: 0,
         })
     }
 
@@ -93,24 +93,24 @@ impl Shrinker {
     /// violation, the scenario gains an expectation for it.
     pub fn as_test(&self) -> Scenario {
         let mut scenario = Scenario::clone(&self.best);
-        if let Target::Violates(property) = self.target {
-            let also = self.target.others_in(&self.best);
+        if let ShrinkTarget::Violates(property) = self.target {
+            let also = self.target.other_violations(&self.best);
             scenario.expectations.push(Expectation {
                 line: 0,
                 condition: Condition::Violated { property, also },
-                timing: Timing::By(scenario.until),
+                timing: TimeConstraint::By(scenario.until),
             });
         }
         scenario
     }
 
     /// Returns where the failure occurs in the smallest scenario so far.
-    pub fn found(&self) -> &Found {
-        &self.found
+    pub fn reproduction(&self) -> &Reproduction {
+        &self.reproduction
     }
 
     /// Returns the failure that is being preserved.
-    pub fn target(&self) -> Target {
+    pub fn target(&self) -> ShrinkTarget {
         self.target
     }
 
@@ -120,8 +120,8 @@ impl Shrinker {
     }
 
     /// Returns the number of candidates accepted so far.
-    pub fn kept(&self) -> u64 {
-        self.kept
+    pub fn accepted(&self) -> u64 {
+        self.accepted
     }
 
     fn try_next(&mut self) {
@@ -129,14 +129,14 @@ impl Shrinker {
             self.end_round();
             return;
         };
-        match pass(&self.best, &self.found, self.cursor) {
-            Next::Over => {
+        match pass(&self.best, &self.reproduction, self.cursor) {
+            PassResult::Exhausted => {
                 self.pass += 1;
                 self.cursor = 0;
             }
-            Next::Nothing => self.cursor += 1,
-            Next::Try(candidate) => {
-                if !self.keep(&candidate) {
+            PassResult::Skip => self.cursor += 1,
+            PassResult::Candidate(candidate) => {
+                if !self.try_candidate(&candidate) {
                     self.cursor += 1;
                 }
                 // On success the cursor stays, because it now refers to a different candidate.
@@ -154,31 +154,37 @@ impl Shrinker {
 
     /// Accepts `candidate` if it still fails in the same way after being printed and parsed.
     /// Returns whether it was accepted.
-    fn keep(&mut self, candidate: &Scenario) -> bool {
+    fn try_candidate(&mut self, candidate: &Scenario) -> bool {
         let Ok(candidate) = Scenario::parse(&candidate.to_string()) else {
             return false;
         };
-        if self.found.missed.is_some() && reads_in_vain(&candidate) && !reads_in_vain(&self.best) {
+        if self.reproduction.missed.is_some()
+            && has_lease_reads_without_leases(&candidate)
+            && !has_lease_reads_without_leases(&self.best)
+        {
             return false;
         }
         self.runs += 1;
-        let most = self.found.event.saturating_mul(MOST_TIMES_EVENTS) + MORE_EVENTS;
+        let max_events =
+            self.reproduction.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
         let candidate = Arc::new(candidate);
-        let found = self.target.find_in(&candidate, most);
-        let Some(found) = found.filter(|found| found.missed == self.found.missed) else {
+        let reproduction = self.target.reproduce(&candidate, max_events);
+        let Some(reproduction) =
+            reproduction.filter(|reproduction| reproduction.missed == self.reproduction.missed)
+        else {
             return false;
         };
         self.best = candidate;
-        self.found = found;
+        self.reproduction = reproduction;
         self.changed = true;
-        self.kept += 1;
+        self.accepted += 1;
         true
     }
 }
 
 /// Returns whether a client uses lease reads although leases are disabled. Such reads never
 /// succeed, which would mask the original liveness failure.
-fn reads_in_vain(scenario: &Scenario) -> bool {
+fn has_lease_reads_without_leases(scenario: &Scenario) -> bool {
     let cluster = &scenario.cluster;
     let by_lease = |client: &ClientSettings| client.read_mode == ReadMode::Lease;
     cluster.options.lease_drift_ppm.is_none() && cluster.clients.iter().any(by_lease)

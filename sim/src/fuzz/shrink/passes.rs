@@ -3,48 +3,48 @@
 //! A pass maps the best scenario so far and a cursor, counted from 0, to a candidate. Each
 //! candidate is simpler by a measure that no later pass makes worse, so shrinking terminates.
 
-use super::target::Found;
+use super::target::Reproduction;
 use super::{explicit, servers, settings, steps, times};
 use crate::scenario::Scenario;
 
 /// The output of a pass for one cursor value.
-pub(super) enum Next {
+pub(super) enum PassResult {
     /// A simpler scenario, which must be run to see whether it still fails.
-    Try(Box<Scenario>),
+    Candidate(Box<Scenario>),
     /// No candidate at this cursor value, but there may be more.
-    Nothing,
+    Skip,
     /// No more candidates.
-    Over,
+    Exhausted,
 }
 
-impl Next {
+impl PassResult {
     /// Applies `change` to a copy of `best`. Returns `Skip` if that changes nothing.
-    pub(super) fn change(best: &Scenario, change: impl FnOnce(&mut Scenario)) -> Next {
+    pub(super) fn change(best: &Scenario, change: impl FnOnce(&mut Scenario)) -> PassResult {
         let mut candidate = best.clone();
         change(&mut candidate);
         if candidate == *best {
-            Next::Nothing
+            PassResult::Skip
         } else {
-            Next::Try(Box::new(candidate))
+            PassResult::Candidate(Box::new(candidate))
         }
     }
 }
 
-type Pass = fn(&Scenario, &Found, usize) -> Next;
+type Pass = fn(&Scenario, &Reproduction, usize) -> PassResult;
 
 /// All passes, in order. Those that shorten the run come first, because they speed up all later
 /// ones.
 pub(super) const PASSES: [Pass; 12] = [
-    times::cut,
-    steps::without_words,
-    steps::without_halves,
-    steps::without_one,
-    settings::without_client,
-    servers::without_one,
-    settings::plainer,
-    explicit::faults,
-    steps::without_pair,
-    times::rounder,
-    times::in_order,
+    times::truncate_at_failure,
+    steps::remove_text,
+    steps::remove_chunk,
+    steps::remove_step,
+    settings::remove_client,
+    servers::remove_server,
+    settings::reset_setting,
+    explicit::make_faults_explicit,
+    steps::remove_pair,
+    times::round_times,
+    times::sort_steps,
     settings::smaller_seed,
 ];

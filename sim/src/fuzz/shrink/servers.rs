@@ -3,26 +3,26 @@
 
 use raftworks_core::ServerId;
 
-use super::passes::Next;
-use super::target::Found;
+use super::passes::PassResult;
+use super::target::Reproduction;
 use crate::net::message::{Address, MessageId};
-use crate::scenario::{Order, Scenario, Step, When};
+use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use crate::world::action::{Action, MemberChange, Selector};
 use crate::world::settings::MemberSettings;
 
 /// Number of seeds tried per removal. Random values are keyed by server ID, so removing a server
 /// changes the timing of the run, and the failure may need another seed.
-const SEEDS: usize = 4;
+const SEEDS_PER_REMOVAL: usize = 4;
 
 /// Proposes removing each server, starting with the last, which needs no renumbering.
-pub(super) fn without_one(best: &Scenario, _: &Found, number: usize) -> Next {
+pub(super) fn remove_server(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
     let servers = best.cluster.servers;
-    let (server, seed) = (number / SEEDS, number % SEEDS);
+    let (server, seed) = (cursor / SEEDS_PER_REMOVAL, cursor % SEEDS_PER_REMOVAL);
     if server as u64 >= servers || servers < 2 {
-        return Next::Over;
+        return PassResult::Exhausted;
     }
-    let gone = ServerId(servers - server as u64);
-    Next::change(best, |scenario| {
+    let removed = ServerId(servers - server as u64);
+    PassResult::change(best, |scenario| {
         if seed > 0 {
             scenario.seed = seed as u64;
         }
@@ -30,110 +30,114 @@ pub(super) fn without_one(best: &Scenario, _: &Found, number: usize) -> Next {
         cluster.servers -= 1;
         cluster
             .logs
-            .retain_mut(|log| renumber(&mut log.server, gone));
+            .retain_mut(|log| renumber(&mut log.server, removed));
         cluster
             .options
             .priorities
-            .retain_mut(|(id, _)| renumber(id, gone));
-        let own = &mut cluster.options.own;
-        own.retain_mut(|(id, _)| renumber(id, gone));
+            .retain_mut(|(id, _)| renumber(id, removed));
+        let own = &mut cluster.options.overrides;
+        own.retain_mut(|(id, _)| renumber(id, removed));
         for client in &mut cluster.clients {
-            client.near.take_if(|id| !renumber(id, gone));
+            client.colocated_with.take_if(|id| !renumber(id, removed));
         }
         if let Some(members) = &mut cluster.members {
-            leave_out(members, gone);
+            renumber_members(members, removed);
         }
-        scenario
-            .links
-            .retain_mut(|link| selector(&mut link.from, gone) && selector(&mut link.to, gone));
-        scenario.steps.retain_mut(|step| self::step(step, gone));
+        scenario.links.retain_mut(|link| {
+            renumber_selector(&mut link.from, removed) && renumber_selector(&mut link.to, removed)
+        });
+        scenario.steps.retain_mut(|step| self::step(step, removed));
     })
 }
 
 /// Updates `id` for the removal of server `removed`. Returns `false` if `id` is that server.
-fn renumber(id: &mut ServerId, gone: ServerId) -> bool {
-    if *id > gone {
+fn renumber(id: &mut ServerId, removed: ServerId) -> bool {
+    if *id > removed {
         id.0 -= 1;
         return true;
     }
-    *id != gone
+    *id != removed
 }
 
-fn leave_out(members: &mut MemberSettings, gone: ServerId) {
+fn renumber_members(members: &mut MemberSettings, removed: ServerId) {
     for list in [
         &mut members.voters,
         &mut members.learners,
         &mut members.witnesses,
     ] {
-        list.retain_mut(|id| renumber(id, gone));
+        list.retain_mut(|id| renumber(id, removed));
     }
     // Quorum sizes that are now invalid are rejected when the candidate is parsed.
 }
 
-fn selector(who: &mut Selector, gone: ServerId) -> bool {
+fn renumber_selector(who: &mut Selector, removed: ServerId) -> bool {
     match who {
-        Selector::Server(id) => renumber(id, gone),
+        Selector::Server(id) => renumber(id, removed),
         Selector::Several(all) => {
-            all.retain_mut(|who| selector(who, gone));
+            all.retain_mut(|who| renumber_selector(who, removed));
             !all.is_empty()
         }
         _ => true,
     }
 }
 
-fn step(step: &mut Step, gone: ServerId) -> bool {
-    let here = match &mut step.when {
-        When::On(trigger) => trigger.at.as_mut().is_none_or(|who| selector(who, gone)),
-        When::At(_) | When::Every { .. } | When::Now => true,
+fn step(step: &mut ScenarioStep, removed: ServerId) -> bool {
+    let keeps_trigger = match &mut step.when {
+        Schedule::On(trigger) => trigger
+            .at
+            .as_mut()
+            .is_none_or(|who| renumber_selector(who, removed)),
+        Schedule::At(_) | Schedule::Every { .. } | Schedule::Now => true,
     };
-    here && match &mut step.order {
-        Order::Act(action) | Order::Invite(action) => self::action(action, gone),
-        Order::Name { who, .. } => selector(who, gone),
-        _ => true,
-    }
+    keeps_trigger
+        && match &mut step.directive {
+            Directive::Act(action) | Directive::Invite(action) => self::action(action, removed),
+            Directive::Name { who, .. } => renumber_selector(who, removed),
+            _ => true,
+        }
 }
 
 /// Renumbers the servers in `action` and returns whether to keep it.
 ///
 /// Faults and attacks are left unchanged. If one refers to a server that no longer exists, the
 /// candidate fails to parse.
-fn action(action: &mut Action, gone: ServerId) -> bool {
+fn action(action: &mut Action, removed: ServerId) -> bool {
     let selectors = action.selectors_mut();
     if !selectors
         .into_iter()
         .flatten()
-        .all(|who| selector(who, gone))
+        .all(|who| renumber_selector(who, removed))
     {
         return false;
     }
     match action {
         Action::Partition(groups) => {
             // A partition needs two groups, unless it started as a single isolated group.
-            let least = groups.len().min(2);
+            let min_groups = groups.len().min(2);
             for group in groups.iter_mut() {
-                group.retain_mut(|who| selector(who, gone));
+                group.retain_mut(|who| renumber_selector(who, removed));
             }
             groups.retain(|group| !group.is_empty());
-            groups.len() >= least
+            groups.len() >= min_groups
         }
         Action::ForceMembers { members, .. }
         | Action::Change {
             change: MemberChange::Replace { members, .. },
             ..
         } => {
-            leave_out(members, gone);
+            renumber_members(members, removed);
             !members.voters.is_empty()
         }
         Action::Drop(id) | Action::Duplicate(id) | Action::Hold(id) | Action::Release(id) => {
-            message(id, gone)
+            renumber_message(id, removed)
         }
         _ => true,
     }
 }
 
-fn message(id: &mut MessageId, gone: ServerId) -> bool {
+fn renumber_message(id: &mut MessageId, removed: ServerId) -> bool {
     [&mut id.from, &mut id.to].into_iter().all(|end| match end {
-        Address::Server(server) => renumber(server, gone),
+        Address::Server(server) => renumber(server, removed),
         Address::Client(_) => true,
     })
 }

@@ -1,103 +1,103 @@
 //! Shrinking passes that remove steps by delta debugging: in ever smaller chunks, then singly, then
 //! in pairs.
 
-use super::passes::Next;
-use super::target::Found;
-use crate::scenario::{Order, Scenario};
+use super::passes::PassResult;
+use super::target::Reproduction;
+use crate::scenario::{Directive, Scenario};
 
 /// Maximum number of steps for which pairs are tried, because the number of pairs is quadratic.
 const MAX_STEPS_FOR_PAIRS: usize = 40;
 /// Maximum number of steps removed at once.
-const LARGEST_PIECE: usize = 1024;
+const MAX_CHUNK_LEN: usize = 1024;
 
 /// Proposes removing the description, expectations and captions, which do not affect the cluster.
-pub(super) fn without_words(best: &Scenario, _: &Found, number: usize) -> Next {
-    match number {
-        0 => Next::change(best, |scenario| {
-            scenario.about.clear();
+pub(super) fn remove_text(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+    match cursor {
+        0 => PassResult::change(best, |scenario| {
+            scenario.description.clear();
             scenario.expectations.clear();
         }),
-        1 => Next::change(best, |scenario| {
+        1 => PassResult::change(best, |scenario| {
             // Keep a caption that is followed by a `then` step, which would otherwise wait for a
             // different step.
-            let says: Vec<bool> = scenario
+            let is_text: Vec<bool> = scenario
                 .steps
                 .iter()
-                .map(|step| decides_nothing(&step.order))
+                .map(|step| is_text_only(&step.directive))
                 .collect();
             let follows: Vec<bool> = scenario.steps.iter().map(|step| step.then).collect();
-            let mut place = 0;
+            let mut index = 0;
             scenario.steps.retain(|_| {
-                let next_follows = follows.get(place + 1).copied().unwrap_or(false);
-                let goes = says[place] && !next_follows;
-                place += 1;
-                !goes
+                let next_follows = follows.get(index + 1).copied().unwrap_or(false);
+                let remove = is_text[index] && !next_follows;
+                index += 1;
+                !remove
             });
         }),
-        _ => Next::Over,
+        _ => PassResult::Exhausted,
     }
 }
 
-fn decides_nothing(order: &Order) -> bool {
+fn is_text_only(order: &Directive) -> bool {
     matches!(
         order,
-        Order::Say { .. } | Order::Ask(_) | Order::Remember(_)
+        Directive::Say { .. } | Directive::Ask(_) | Directive::Remember(_)
     )
 }
 
 /// Proposes removing each aligned chunk of 1024, 512, …, 2 steps.
-pub(super) fn without_halves(best: &Scenario, _: &Found, number: usize) -> Next {
+pub(super) fn remove_chunk(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
     let count = best.steps.len();
-    let mut number = number;
-    let mut piece = LARGEST_PIECE;
-    while piece >= 2 {
+    let mut cursor = cursor;
+    let mut chunk_len = MAX_CHUNK_LEN;
+    while chunk_len >= 2 {
         // Skip chunk sizes of at least twice the step count, which would repeat a smaller size.
-        let pieces = if piece >= 2 * count.max(1) {
+        let chunks = if chunk_len >= 2 * count.max(1) {
             0
         } else {
-            count.div_ceil(piece)
+            count.div_ceil(chunk_len)
         };
-        if number < pieces {
-            let from = number * piece;
-            return leave_out(best, from, (from + piece).min(count));
+        if cursor < chunks {
+            let from = cursor * chunk_len;
+            return remove_range(best, from, (from + chunk_len).min(count));
         }
-        number -= pieces;
-        piece /= 2;
+        cursor -= chunks;
+        chunk_len /= 2;
     }
-    Next::Over
+    PassResult::Exhausted
 }
 
 /// Proposes removing each step.
-pub(super) fn without_one(best: &Scenario, _: &Found, number: usize) -> Next {
-    if number >= best.steps.len() {
-        return Next::Over;
+pub(super) fn remove_step(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+    if cursor >= best.steps.len() {
+        return PassResult::Exhausted;
     }
-    leave_out(best, number, number + 1)
+    remove_range(best, cursor, cursor + 1)
 }
 
 /// Proposes removing each pair of steps, if there are few enough.
-pub(super) fn without_pair(best: &Scenario, _: &Found, number: usize) -> Next {
+pub(super) fn remove_pair(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
     let count = best.steps.len();
     if count > MAX_STEPS_FOR_PAIRS {
-        return Next::Over;
+        return PassResult::Exhausted;
     }
-    let mut number = number;
+    let mut cursor = cursor;
     for first in 0..count {
         let partners = count - first - 1;
-        if number < partners {
-            let second = first + 1 + number;
-            return Next::change(best, |scenario| {
+        if cursor < partners {
+            let second = first + 1 + cursor;
+            return PassResult::change(best, |scenario| {
                 scenario.steps.remove(second);
                 scenario.steps.remove(first);
             });
         }
-        number -= partners;
+        cursor -= partners;
     }
-    Next::Over
+    PassResult::Exhausted
 }
 
-fn leave_out(best: &Scenario, from: usize, to: usize) -> Next {
-    Next::change(best, |scenario| {
+fn remove_range(best: &Scenario, from: usize, to: usize) -> PassResult {
+    PassResult::change(best, |scenario| {
         scenario.steps.drain(from..to);
     })
 }

@@ -3,16 +3,16 @@
 
 use raftworks_core::{Quorums, ServerId};
 
-use super::rng::{Dice, For};
+use super::rng::{SwarmPurpose, SwarmRng};
 use crate::client::ReadMode;
-use crate::fault::{ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
+use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, Shape, SurvivingWrites};
 use crate::world::action::{Action, MemberChange, Selector};
-use crate::world::settings::{ClusterSettings, MemberSettings, Setting, Span};
+use crate::world::settings::{ClusterSettings, DelayDistribution, MemberSettings, Setting};
 
 /// A type of fault or administrative action. The discriminants are RNG keys, so add new variants at
 /// the end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::fuzz) enum Kind {
+pub(in crate::fuzz) enum FaultKind {
     Crash,
     Pause,
     TimeOut,
@@ -23,7 +23,7 @@ pub(in crate::fuzz) enum Kind {
     Snapshot,
     Read,
     Switch,
-    Member,
+    MembershipChange,
     Clog,
     Flap,
     Shape,
@@ -33,82 +33,96 @@ pub(in crate::fuzz) enum Kind {
     Clock,
     Write,
     /// A group of servers loses power and restarts.
-    Power,
+    PowerOutage,
     /// All servers restart, one after another.
-    Wave,
+    RollingRestart,
     /// A disk fault on a group of servers.
-    Disks,
+    GroupDisk,
     /// A clock fault on a group of servers.
-    Clocks,
+    GroupClock,
     /// A group of servers slows down.
-    Slowness,
+    GroupSlow,
 }
 
-const KINDS: [Kind; 24] = [
-    Kind::Crash,
-    Kind::Pause,
-    Kind::TimeOut,
-    Kind::Cut,
-    Kind::Partition,
-    Kind::Isolate,
-    Kind::Transfer,
-    Kind::Snapshot,
-    Kind::Read,
-    Kind::Switch,
-    Kind::Member,
-    Kind::Clog,
-    Kind::Flap,
-    Kind::Shape,
-    Kind::CrashKeeping,
-    Kind::Slow,
-    Kind::Disk,
-    Kind::Clock,
-    Kind::Write,
-    Kind::Power,
-    Kind::Wave,
-    Kind::Disks,
-    Kind::Clocks,
-    Kind::Slowness,
+const FAULT_KINDS: [FaultKind; 24] = [
+    FaultKind::Crash,
+    FaultKind::Pause,
+    FaultKind::TimeOut,
+    FaultKind::Cut,
+    FaultKind::Partition,
+    FaultKind::Isolate,
+    FaultKind::Transfer,
+    FaultKind::Snapshot,
+    FaultKind::Read,
+    FaultKind::Switch,
+    FaultKind::MembershipChange,
+    FaultKind::Clog,
+    FaultKind::Flap,
+    FaultKind::Shape,
+    FaultKind::CrashKeeping,
+    FaultKind::Slow,
+    FaultKind::Disk,
+    FaultKind::Clock,
+    FaultKind::Write,
+    FaultKind::PowerOutage,
+    FaultKind::RollingRestart,
+    FaultKind::GroupDisk,
+    FaultKind::GroupClock,
+    FaultKind::GroupSlow,
 ];
 
 /// Generates the faults for `chaos_us` microseconds, with their repairs. Returns
 /// `(time_us, action)` pairs, not sorted by time.
-pub(in crate::fuzz) fn draw(
-    dice: Dice,
+pub(in crate::fuzz) fn generate(
+    rng: SwarmRng,
     chaos_us: u64,
-    possible: impl Fn(Kind) -> bool,
+    is_enabled: impl Fn(FaultKind) -> bool,
     cluster: &ClusterSettings,
 ) -> Vec<(u64, Action)> {
-    let weights = weights(dice, possible);
-    let period_us = dice.one(For::Period, 0, &[80_000, 150_000, 300_000, 1_000_000]);
-    let lasts_us = dice.one(For::Period, 1, &[50_000, 300_000, 1_000_000, 4_000_000]);
+    let weights = weights(rng, is_enabled);
+    let period_us = rng.choose(
+        SwarmPurpose::Period,
+        0,
+        &[80_000, 150_000, 300_000, 1_000_000],
+    );
+    let duration_us = rng.choose(
+        SwarmPurpose::Period,
+        1,
+        &[50_000, 300_000, 1_000_000, 4_000_000],
+    );
     let mut steps = Vec::new();
     let mut time_us = 0;
     for count in 0.. {
-        time_us += dice.between(For::Gap, count, period_us / 4, period_us * 7 / 4);
+        time_us += rng.between(SwarmPurpose::Gap, count, period_us / 4, period_us * 7 / 4);
         if time_us >= chaos_us {
             return steps;
         }
-        let Some(kind) = kind(dice, count, &weights) else {
+        let Some(kind) = kind(rng, count, &weights) else {
             return steps;
         };
-        let one = One {
-            dice,
+        let one = FaultGenerator {
+            rng,
             count,
             cluster,
         };
-        if let Some(several) = one.several(kind) {
-            let several = several
+        if let Some(compound) = one.compound(kind) {
+            let compound = compound
                 .into_iter()
                 .map(|(us, action)| (time_us + us, action));
-            steps.extend(several.filter(|(us, _)| *us < chaos_us));
+            steps.extend(compound.filter(|(us, _)| *us < chaos_us));
             continue;
         }
-        let (action, undo) = one.draw(kind);
+        let (action, undo) = one.generate(kind);
         steps.push((time_us, action));
         // A fault that outlasts this phase gets no repair of its own. The recovery phase may heal
         // it.
-        let until_us = time_us + dice.between(For::Lasts, count, lasts_us / 8, lasts_us * 2);
+        let until_us = time_us
+            + rng.between(
+                SwarmPurpose::Duration,
+                count,
+                duration_us / 8,
+                duration_us * 2,
+            );
         if let Some(undo) = undo
             && until_us < chaos_us
         {
@@ -119,29 +133,29 @@ pub(in crate::fuzz) fn draw(
 }
 
 /// Returns whether this seed enables leadership transfers.
-pub(super) fn transfers(dice: Dice) -> bool {
-    dice.percent(For::Exists, Kind::Transfer as u64, 50)
+pub(super) fn transfers_enabled(rng: SwarmRng) -> bool {
+    rng.percent(SwarmPurpose::Enabled, FaultKind::Transfer as u64, 50)
 }
 
 /// Returns a random weight for each fault type. About half of the types are disabled and have
 /// weight 0.
-fn weights(dice: Dice, possible: impl Fn(Kind) -> bool) -> [u64; KINDS.len()] {
-    let mut weights = [0; KINDS.len()];
-    for (weight, (kind, count)) in weights.iter_mut().zip(KINDS.into_iter().zip(0_u64..)) {
-        if possible(kind) && dice.percent(For::Exists, kind as u64, 50) {
-            *weight = dice.between(For::Weight, count, 1, 100);
+fn weights(rng: SwarmRng, is_enabled: impl Fn(FaultKind) -> bool) -> [u64; FAULT_KINDS.len()] {
+    let mut weights = [0; FAULT_KINDS.len()];
+    for (weight, (kind, count)) in weights.iter_mut().zip(FAULT_KINDS.into_iter().zip(0_u64..)) {
+        if is_enabled(kind) && rng.percent(SwarmPurpose::Enabled, kind as u64, 50) {
+            *weight = rng.between(SwarmPurpose::Weight, count, 1, 100);
         }
     }
     weights
 }
 
-fn kind(dice: Dice, count: u64, weights: &[u64; KINDS.len()]) -> Option<Kind> {
+fn kind(rng: SwarmRng, count: u64, weights: &[u64; FAULT_KINDS.len()]) -> Option<FaultKind> {
     let sum: u64 = weights.iter().sum();
     if sum == 0 {
         return None;
     }
-    let mut left = dice.between(For::Kind, count, 0, sum - 1);
-    let mut both = KINDS.into_iter().zip(weights);
+    let mut left = rng.between(SwarmPurpose::Kind, count, 0, sum - 1);
+    let mut both = FAULT_KINDS.into_iter().zip(weights);
     both.find_map(|(kind, &weight)| {
         let here = left < weight;
         left = left.saturating_sub(weight);
@@ -150,51 +164,57 @@ fn kind(dice: Dice, count: u64, weights: &[u64; KINDS.len()]) -> Option<Kind> {
 }
 
 /// Generator for a single fault of the schedule.
-struct One<'a> {
-    dice: Dice,
+struct FaultGenerator<'a> {
+    rng: SwarmRng,
     count: u64,
     cluster: &'a ClusterSettings,
 }
 
-impl One<'_> {
-    fn draw(&self, kind: Kind) -> (Action, Option<Action>) {
-        let who = self.somebody(For::Who);
+impl FaultGenerator<'_> {
+    fn generate(&self, kind: FaultKind) -> (Action, Option<Action>) {
+        let who = self.random_target(SwarmPurpose::Target);
         match kind {
-            Kind::Crash => (Action::Crash(who), Some(Action::Restart(Selector::Down))),
-            Kind::Pause => (Action::Pause(who), Some(Action::Resume(Selector::All))),
+            FaultKind::Crash => (Action::Crash(who), Some(Action::Restart(Selector::Down))),
+            FaultKind::Pause => (Action::Pause(who), Some(Action::Resume(Selector::All))),
             // With PreVote, a timeout alone rarely starts a new term.
-            Kind::TimeOut if self.dice.percent(For::Detail, self.count, 70) => {
+            FaultKind::TimeOut if self.rng.percent(SwarmPurpose::Detail, self.count, 70) => {
                 (Action::Campaign(who), None)
             }
-            Kind::TimeOut => (Action::TimeOut(who), None),
-            Kind::Cut => {
-                let (from, to) = (who, self.somebody(For::Whom));
+            FaultKind::TimeOut => (Action::TimeOut(who), None),
+            FaultKind::Cut => {
+                let (from, to) = (who, self.random_target(SwarmPurpose::SecondTarget));
                 let undo = Action::Restore {
                     from: from.clone(),
                     to: to.clone(),
                 };
                 (Action::Cut { from, to }, Some(undo))
             }
-            Kind::Partition => (self.partition(), Some(Action::Heal)),
-            Kind::Isolate => {
+            FaultKind::Partition => (self.partition(), Some(Action::Heal)),
+            FaultKind::Isolate => {
                 let groups = vec![vec![who], vec![Selector::Rest]];
                 (Action::Partition(groups), Some(Action::Heal))
             }
-            Kind::Transfer => (Action::Transfer { to: who, by: None }, None),
-            Kind::Snapshot => (Action::Snapshot(who), None),
-            Kind::Read => (self.read(who), None),
-            Kind::Switch => (self.switch(), None),
-            Kind::Write => (self.write(who), None),
-            Kind::Member => {
+            FaultKind::Transfer => (Action::Transfer { to: who, by: None }, None),
+            FaultKind::Snapshot => (Action::Snapshot(who), None),
+            FaultKind::Read => (self.read(who), None),
+            FaultKind::Switch => (self.switch(), None),
+            FaultKind::Write => (self.write(who), None),
+            FaultKind::MembershipChange => {
                 let change = self.member_change();
                 (Action::Change { change, by: None }, None)
             }
             other => {
                 let (fault, undo) = match other {
-                    Kind::Disks => self.rare(Kind::Disk, self.site()),
-                    Kind::Clocks => self.rare(Kind::Clock, self.site()),
-                    Kind::Slowness => self.rare(Kind::Slow, self.site()),
-                    other => self.rare(other, who),
+                    FaultKind::GroupDisk => {
+                        self.uncommon_fault(FaultKind::Disk, self.failure_domain())
+                    }
+                    FaultKind::GroupClock => {
+                        self.uncommon_fault(FaultKind::Clock, self.failure_domain())
+                    }
+                    FaultKind::GroupSlow => {
+                        self.uncommon_fault(FaultKind::Slow, self.failure_domain())
+                    }
+                    other => self.uncommon_fault(other, who),
                 };
                 (Action::Fault(fault), undo)
             }
@@ -203,12 +223,14 @@ impl One<'_> {
 
     /// Generates a fault that consists of several actions, with their offsets in microseconds.
     /// Returns `None` for a simple fault.
-    fn several(&self, kind: Kind) -> Option<Vec<(u64, Action)>> {
+    fn compound(&self, kind: FaultKind) -> Option<Vec<(u64, Action)>> {
         match kind {
-            Kind::Power => Some(self.power_cut()),
-            Kind::Wave => Some(self.wave()),
-            Kind::Member if self.dice.percent(For::Moment, self.count, 30) => {
-                Some(self.hasty_changes())
+            FaultKind::PowerOutage => Some(self.power_cut()),
+            FaultKind::RollingRestart => Some(self.rolling_restart()),
+            FaultKind::MembershipChange
+                if self.rng.percent(SwarmPurpose::Timing, self.count, 30) =>
+            {
+                Some(self.overlapping_changes())
             }
             _ => None,
         }
@@ -218,33 +240,37 @@ impl One<'_> {
     fn power_cut(&self) -> Vec<(u64, Action)> {
         let (link, disk) = (self.cluster.link.latency, self.cluster.disk);
         let election_us = 2 * link.max_us + disk.max_us;
-        let fails_us = self.number(For::Moment, 0, election_us);
-        let lasts_us = self.number(For::Lasts, 1_000, 50_000);
+        let fails_us = self.number(SwarmPurpose::Timing, 0, election_us);
+        let duration_us = self.number(SwarmPurpose::Duration, 1_000, 50_000);
         vec![
             (0, Action::Campaign(Selector::Follower)),
-            (fails_us, Action::Crash(self.site())),
-            (fails_us + lasts_us, Action::Restart(Selector::Down)),
+            (fails_us, Action::Crash(self.failure_domain())),
+            (fails_us + duration_us, Action::Restart(Selector::Down)),
         ]
     }
 
     /// Requests membership changes in quick succession, while the previous one is uncommitted or
     /// just after a leadership transfer.
-    fn hasty_changes(&self) -> Vec<(u64, Action)> {
-        let gap_us = self.number(For::Moment, 1, 2 * self.cluster.link.latency.max_us.max(1));
+    fn overlapping_changes(&self) -> Vec<(u64, Action)> {
+        let gap_us = self.number(
+            SwarmPurpose::Timing,
+            1,
+            2 * self.cluster.link.latency.max_us.max(1),
+        );
         let change = |nth: u64| {
             let count = self.count + (nth << 32);
-            let change = One { count, ..*self }.member_change();
+            let change = FaultGenerator { count, ..*self }.member_change();
             (nth * gap_us, Action::Change { change, by: None })
         };
         let to = Selector::Follower;
-        let handover = (gap_us, Action::Transfer { to, by: None });
-        let hands_over = transfers(self.dice).then_some(handover);
-        (0..4).map(change).chain(hands_over).collect()
+        let transfer = (gap_us, Action::Transfer { to, by: None });
+        let optional_transfer = transfers_enabled(self.rng).then_some(transfer);
+        (0..4).map(change).chain(optional_transfer).collect()
     }
 
-    fn wave(&self) -> Vec<(u64, Action)> {
-        let gap_us = self.number(For::Moment, 5_000, 500_000);
-        let down_us = self.number(For::Lasts, 1_000, 2 * gap_us);
+    fn rolling_restart(&self) -> Vec<(u64, Action)> {
+        let gap_us = self.number(SwarmPurpose::Timing, 5_000, 500_000);
+        let down_us = self.number(SwarmPurpose::Duration, 1_000, 2 * gap_us);
         let ids = (1..=self.cluster.servers).map(ServerId);
         let one = |id: ServerId| {
             let (who, at_us) = (Selector::Server(id), (id.0 - 1) * gap_us);
@@ -257,63 +283,76 @@ impl One<'_> {
     }
 
     /// Picks a group of servers that fail together: all of them, a majority or a minority.
-    fn site(&self) -> Selector {
+    fn failure_domain(&self) -> Selector {
         let sites = [Selector::All, Selector::Majority, Selector::Minority];
-        sites[self.number(For::Site, 0, 2) as usize].clone()
+        sites[self.number(SwarmPurpose::Site, 0, 2) as usize].clone()
     }
 
     /// Generates one of the less common faults and its repair. All of them are within Raft's fault
     /// model.
-    fn rare(&self, kind: Kind, who: Selector) -> (Fault, Option<Action>) {
-        let whom = self.somebody(For::Whom);
+    fn uncommon_fault(&self, kind: FaultKind, who: Selector) -> (Fault, Option<Action>) {
+        let peer = self.random_target(SwarmPurpose::SecondTarget);
         match kind {
-            Kind::Clog => {
-                let (from, to) = (who, whom);
+            FaultKind::Clog => {
+                let (from, to) = (who, peer);
                 let undo = Fault::Unclog {
                     from: from.clone(),
                     to: to.clone(),
                 };
                 (Fault::Clog { from, to }, Some(Action::Fault(undo)))
             }
-            Kind::Flap => {
-                let rhythm = Rhythm {
-                    period_us: self.number(For::Detail, 20_000, 1_000_000),
-                    up_ppm: self.number(For::Detail, 100_000, 900_000) as u32,
+            FaultKind::Flap => {
+                let rhythm = DutyCycle {
+                    period_us: self.number(SwarmPurpose::Detail, 20_000, 1_000_000),
+                    up_ppm: self.number(SwarmPurpose::Detail, 100_000, 900_000) as u32,
                 };
-                let (from, to) = (who, whom);
-                (Fault::Flap { from, to, rhythm }, Some(Action::Heal))
+                let (from, to) = (who, peer);
+                (
+                    Fault::Flap {
+                        from,
+                        to,
+                        duty_cycle: rhythm,
+                    },
+                    Some(Action::Heal),
+                )
             }
-            Kind::Shape => {
-                let shape = match self.number(For::Detail, 0, 2) {
+            FaultKind::Shape => {
+                let shape = match self.number(SwarmPurpose::Detail, 0, 2) {
                     0 => Shape::Bridge(who),
                     1 => Shape::Ring,
                     _ => Shape::Chain,
                 };
                 (Fault::Shape(shape), Some(Action::Heal))
             }
-            Kind::CrashKeeping => {
-                let keeps = Keeps {
-                    writes: self.number(For::Detail, 0, 3) as u32,
-                    torn: self.dice.percent(For::Detail, self.count, 50),
+            FaultKind::CrashKeeping => {
+                let keeps = SurvivingWrites {
+                    writes: self.number(SwarmPurpose::Detail, 0, 3) as u32,
+                    torn: self.rng.percent(SwarmPurpose::Detail, self.count, 50),
                 };
                 let writes = keeps.writes.max(u32::from(!keeps.torn));
-                let keeps = Keeps { writes, ..keeps };
+                let keeps = SurvivingWrites { writes, ..keeps };
                 let undo = Action::Restart(Selector::Down);
-                (Fault::Crash { who, keeps }, Some(undo))
+                (
+                    Fault::Crash {
+                        who,
+                        surviving: keeps,
+                    },
+                    Some(undo),
+                )
             }
-            Kind::Slow => {
-                let us = self.number(For::Detail, 500, 5_000);
+            FaultKind::Slow => {
+                let us = self.number(SwarmPurpose::Detail, 500, 5_000);
                 let undo = Fault::Slow {
                     who: Selector::All,
                     us: 0,
                 };
                 (Fault::Slow { who, us }, Some(Action::Fault(undo)))
             }
-            Kind::Disk => {
+            FaultKind::Disk => {
                 let fault = self.disk_fault();
                 let undo = Fault::Disk {
                     who: Selector::All,
-                    fault: DiskFault::Well,
+                    fault: DiskFault::Healthy,
                 };
                 (Fault::Disk { who, fault }, Some(Action::Fault(undo)))
             }
@@ -321,7 +360,7 @@ impl One<'_> {
                 let fault = self.clock_fault();
                 let undo = Fault::Clock {
                     who: Selector::All,
-                    fault: ClockFault::Right,
+                    fault: ClockFault::Reset,
                 };
                 (Fault::Clock { who, fault }, Some(Action::Fault(undo)))
             }
@@ -329,12 +368,12 @@ impl One<'_> {
     }
 
     fn disk_fault(&self) -> DiskFault {
-        match self.number(For::Detail, 0, 4) {
-            0 => DiskFault::Takes(Span::around(5_000, 80_000)),
+        match self.number(SwarmPurpose::Detail, 0, 4) {
+            0 => DiskFault::Latency(DelayDistribution::log_normal(5_000, 80_000)),
             1 => DiskFault::Stuck,
             2 => DiskFault::Full,
             3 => DiskFault::Failing,
-            _ => DiskFault::Rotten,
+            _ => DiskFault::Corrupt,
         }
     }
 
@@ -342,56 +381,56 @@ impl One<'_> {
     /// their safety depends.
     fn clock_fault(&self) -> ClockFault {
         if self.cluster.options.lease_drift_ppm.is_some() {
-            return ClockFault::Rate(self.number(For::Detail, 996, 1_004) as u32);
+            return ClockFault::Rate(self.number(SwarmPurpose::Detail, 996, 1_004) as u32);
         }
-        let us = self.number(For::Whom, 1_000, 2_000_000);
-        match self.number(For::Detail, 0, 4) {
+        let us = self.number(SwarmPurpose::SecondTarget, 1_000, 2_000_000);
+        match self.number(SwarmPurpose::Detail, 0, 4) {
             0 => ClockFault::Ahead(us),
             1 => ClockFault::Back(us),
             2 => ClockFault::Rate(0),
-            _ => ClockFault::Rate(self.number(For::Whom, 200, 4_000) as u32),
+            _ => ClockFault::Rate(self.number(SwarmPurpose::SecondTarget, 200, 4_000) as u32),
         }
     }
 
-    fn number(&self, what: For, low: u64, high: u64) -> u64 {
-        self.dice.between(what, self.count, low, high)
+    fn number(&self, purpose: SwarmPurpose, low: u64, high: u64) -> u64 {
+        self.rng.between(purpose, self.count, low, high)
     }
 
-    fn server(&self, what: For) -> ServerId {
-        ServerId(self.number(what, 1, self.cluster.servers))
+    fn server(&self, purpose: SwarmPurpose) -> ServerId {
+        ServerId(self.number(purpose, 1, self.cluster.servers))
     }
 
-    fn somebody(&self, what: For) -> Selector {
+    fn random_target(&self, purpose: SwarmPurpose) -> Selector {
         // Favor the leader, where faults have the most effect.
-        if self.dice.percent(what, self.count, 35) {
+        if self.rng.percent(purpose, self.count, 35) {
             return Selector::Leader;
         }
-        Selector::Server(self.server(what))
+        Selector::Server(self.server(purpose))
     }
 
     /// Splits the cluster into two random groups.
     fn partition(&self) -> Action {
-        let bits = self.number(For::Detail, 1, 1 << 12);
+        let bits = self.number(SwarmPurpose::Detail, 1, 1 << 12);
         let ids = (1..=self.cluster.servers).map(ServerId);
         let one = ids.filter(|id| bits & (1 << id.0) != 0);
         let one: Vec<Selector> = one.map(Selector::Server).collect();
         if one.is_empty() || one.len() as u64 == self.cluster.servers {
-            let alone = Selector::Server(self.server(For::Who));
+            let alone = Selector::Server(self.server(SwarmPurpose::Target));
             return Action::Partition(vec![vec![alone], vec![Selector::Rest]]);
         }
         Action::Partition(vec![one, vec![Selector::Rest]])
     }
 
     fn key(&self) -> String {
-        ["x", "y", "z"][self.number(For::Whom, 0, 2) as usize].to_owned()
+        ["x", "y", "z"][self.number(SwarmPurpose::SecondTarget, 0, 2) as usize].to_owned()
     }
 
     fn write(&self, who: Selector) -> Action {
-        let asked = self.dice.percent(For::Detail, self.count, 50);
+        let has_target = self.rng.percent(SwarmPurpose::Detail, self.count, 50);
         Action::Write {
             key: self.key(),
             value: self.count.to_string(),
-            to: asked.then_some(who),
+            to: has_target.then_some(who),
         }
     }
 
@@ -399,36 +438,36 @@ impl One<'_> {
         let modes = [ReadMode::Index, ReadMode::Index, ReadMode::Lease];
         Action::Read {
             key: self.key(),
-            mode: self.dice.one(For::Detail, self.count, &modes),
+            mode: self.rng.choose(SwarmPurpose::Detail, self.count, &modes),
             to: self
-                .dice
-                .percent(For::Detail, self.count, 50)
+                .rng
+                .percent(SwarmPurpose::Detail, self.count, 50)
                 .then_some(who),
         }
     }
 
     fn switch(&self) -> Action {
-        let on = self.dice.percent(For::Detail, self.count, 50);
-        Action::Switch(match self.number(For::Detail, 0, 3) {
+        let on = self.rng.percent(SwarmPurpose::Detail, self.count, 50);
+        Action::Switch(match self.number(SwarmPurpose::Detail, 0, 3) {
             0 => Setting::PreVote(on),
             1 => Setting::CheckQuorum(on),
-            2 => Setting::Batch(self.number(For::Whom, 1, 20)),
+            2 => Setting::Batch(self.number(SwarmPurpose::SecondTarget, 1, 20)),
             _ => Setting::CatchUp(on),
         })
     }
 
     fn member_change(&self) -> MemberChange {
-        let id = self.server(For::Who);
-        match self.number(For::Detail, 0, 11) {
+        let id = self.server(SwarmPurpose::Target);
+        match self.number(SwarmPurpose::Detail, 0, 11) {
             0..=2 => MemberChange::AddVoter(id.into()),
             3..=4 => MemberChange::AddLearner(id.into()),
             5..=6 => MemberChange::Remove(id.into()),
             7 => MemberChange::AddWitness(id.into()),
             8 => {
-                let size = |what| self.number(what, 1, self.cluster.servers) as usize;
+                let size = |purpose| self.number(purpose, 1, self.cluster.servers) as usize;
                 MemberChange::Quorums(Quorums {
-                    election: size(For::Who),
-                    commit: size(For::Whom),
+                    election: size(SwarmPurpose::Target),
+                    commit: size(SwarmPurpose::SecondTarget),
                 })
             }
             _ => self.replacement(),
@@ -437,11 +476,11 @@ impl One<'_> {
 
     /// Generates a change to a random set of voters, using joint consensus.
     fn replacement(&self) -> MemberChange {
-        let bits = self.number(For::Whom, 1, 1 << 12);
+        let bits = self.number(SwarmPurpose::SecondTarget, 1, 1 << 12);
         let ids = (1..=self.cluster.servers).map(ServerId);
         let mut voters: Vec<ServerId> = ids.filter(|id| bits & (1 << id.0) != 0).collect();
         if voters.is_empty() {
-            voters.push(self.server(For::Who));
+            voters.push(self.server(SwarmPurpose::Target));
         }
         MemberChange::Replace {
             members: MemberSettings {

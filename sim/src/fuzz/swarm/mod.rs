@@ -11,11 +11,11 @@
 //! run, use [`fork_search`](super::fork_search).
 //!
 //! ```
-//! use raftworks_sim::fuzz::swarm::{self, Profile};
+//! use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 //!
-//! let profile = Profile {
+//! let profile = SwarmProfile {
 //!     chaos_us: 1_000_000,
-//!     ..Profile::default()
+//!     ..SwarmProfile::default()
 //! };
 //! let result = swarm::run(7, &profile);
 //! assert!(result.violations.is_empty());
@@ -32,16 +32,16 @@ use std::sync::Arc;
 
 use raftworks_core::Time;
 
-use self::faults::Kind;
-use self::rng::Dice;
+use self::faults::FaultKind;
+use self::rng::SwarmRng;
 use crate::check::coverage::Coverage;
-use crate::check::liveness::{Liveness, Verdict};
+use crate::check::liveness::{LivenessChecker, LivenessVerdict};
 use crate::check::safety::{Property, Violation};
 use crate::replay::digest::Digest;
-use crate::scenario::{Order, Scenario, Step, When};
-use crate::security::equivocation::Proof;
+use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use crate::security::equivocation::EquivocationProof;
 use crate::world::World;
-use crate::world::abort::Finding;
+use crate::world::abort::AbortReason;
 use crate::world::action::Action;
 use crate::world::event::EventKind;
 
@@ -50,7 +50,7 @@ const MAX_EVENTS: u64 = 5_000_000;
 
 /// Bounds on the scenarios that the fuzzer generates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Profile {
+pub struct SwarmProfile {
     /// Duration of the fault injection phase, in simulated microseconds.
     pub chaos_us: u64,
     /// Minimum and maximum cluster size, inclusive.
@@ -59,10 +59,10 @@ pub struct Profile {
     pub membership: bool,
 }
 
-impl Default for Profile {
+impl Default for SwarmProfile {
     /// Returns a profile with ten seconds of faults, one to seven servers, and membership changes.
     fn default() -> Self {
-        Profile {
+        SwarmProfile {
             chaos_us: 10_000_000,
             servers: (1, 7),
             membership: true,
@@ -72,7 +72,7 @@ impl Default for Profile {
 
 /// The result of running one seed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Outcome {
+pub struct SwarmResult {
     /// The seed of the run.
     pub seed: u64,
     /// Number of events simulated.
@@ -85,53 +85,53 @@ pub struct Outcome {
     /// one was given.
     pub violations: Vec<Violation>,
     /// The reason that the run was aborted, if it was.
-    pub finding: Option<Finding>,
+    pub abort_reason: Option<AbortReason>,
     /// Proofs of equivocation, if messages are signed.
-    pub proofs: Vec<Proof>,
+    pub proofs: Vec<EquivocationProof>,
     /// Result of the liveness check, or `None` if the run ended before there was one.
-    pub liveness: Option<Verdict>,
+    pub liveness: Option<LivenessVerdict>,
     /// Coverage counters of the run.
     pub coverage: Coverage,
 }
 
-impl Outcome {
+impl SwarmResult {
     /// Returns whether the run passed: no violation, abort or equivocation, and a successful
     /// recovery.
-    pub fn is_good(&self) -> bool {
-        let recovered = self.liveness.as_ref().is_some_and(Verdict::holds);
-        let failed = !self.violations.is_empty() || self.finding.is_some();
+    pub fn passed(&self) -> bool {
+        let recovered = self.liveness.as_ref().is_some_and(LivenessVerdict::holds);
+        let failed = !self.violations.is_empty() || self.abort_reason.is_some();
         !failed && self.proofs.is_empty() && recovered
     }
 }
 
 /// Generates the scenario for `seed`.
-pub fn scenario(seed: u64, profile: &Profile) -> Scenario {
-    let dice = Dice::new(seed);
-    let mut cluster = cluster::draw(dice, profile);
-    let (chaos_us, links, mut steps) = if stale_leader::is_drawn(dice, &cluster) {
-        stale_leader::cluster(dice, profile, &mut cluster);
-        let steps = stale_leader::steps(dice, profile, &cluster);
-        (stale_leader::lasts_us(profile), Vec::new(), steps)
-    } else if power_outage::is_drawn(dice, &cluster) {
+pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
+    let rng = SwarmRng::new(seed);
+    let mut cluster = cluster::generate(rng, profile);
+    let (chaos_us, links, mut steps) = if stale_leader::is_selected(rng, &cluster) {
+        stale_leader::cluster(rng, profile, &mut cluster);
+        let steps = stale_leader::steps(rng, profile, &cluster);
+        (stale_leader::duration_us(profile), Vec::new(), steps)
+    } else if power_outage::is_selected(rng, &cluster) {
         let chaos_us = profile.chaos_us.min(power_outage::CHAOS_US);
-        let steps = power_outage::draw(dice, chaos_us, &mut cluster);
+        let steps = power_outage::generate(rng, chaos_us, &mut cluster);
         (chaos_us, Vec::new(), steps)
     } else {
-        cluster::make_uneven(dice, &mut cluster);
+        cluster::make_heterogeneous(rng, &mut cluster);
         // The workload clients already write. Writes by the user are generated only for fork
         // searches.
-        let possible = |kind| match kind {
-            Kind::Member => profile.membership,
-            kind => kind != Kind::Write,
+        let is_enabled = |kind| match kind {
+            FaultKind::MembershipChange => profile.membership,
+            kind => kind != FaultKind::Write,
         };
-        let steps = faults::draw(dice, profile.chaos_us, possible, &cluster);
-        (profile.chaos_us, cluster::links(dice), steps)
+        let steps = faults::generate(rng, profile.chaos_us, is_enabled, &cluster);
+        (profile.chaos_us, cluster::links(rng), steps)
     };
     steps.push((chaos_us, Action::Settle));
     steps.sort_by_key(|(time, _)| *time);
     Scenario {
         title: format!("Swarm {seed}"),
-        about: String::new(),
+        description: String::new(),
         seed,
         until: Time(2 * chaos_us),
         cluster,
@@ -142,34 +142,38 @@ pub fn scenario(seed: u64, profile: &Profile) -> Scenario {
     }
 }
 
-fn step((time_us, action): (u64, Action)) -> Step {
-    Step {
+fn step((time_us, action): (u64, Action)) -> ScenarioStep {
+    ScenarioStep {
         line: 0,
         then: false,
-        when: When::At(Time(time_us)),
+        when: Schedule::At(Time(time_us)),
         delay_us: 0,
-        order: Order::Act(action),
+        directive: Directive::Act(action),
     }
 }
 
 /// Generates and runs the scenario for `seed`.
-pub fn run(seed: u64, profile: &Profile) -> Outcome {
-    play(Arc::new(scenario(seed, profile)), seed)
+pub fn run(seed: u64, profile: &SwarmProfile) -> SwarmResult {
+    run_scenario(Arc::new(scenario(seed, profile)), seed)
 }
 
 /// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
 /// until its end time.
-pub fn play(scenario: Arc<Scenario>, seed: u64) -> Outcome {
-    play_for(scenario, seed, None)
+pub fn run_scenario(scenario: Arc<Scenario>, seed: u64) -> SwarmResult {
+    run_scenario_until(scenario, seed, None)
 }
 
 /// Runs `scenario` like [`run_scenario`], but if `target` is given, only a violation of that
 /// property stops the run.
-pub fn play_for(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Outcome {
+pub fn run_scenario_until(
+    scenario: Arc<Scenario>,
+    seed: u64,
+    target: Option<Property>,
+) -> SwarmResult {
     let until = scenario.until;
     let mut world = World::new(scenario, seed);
-    world.leave_packets_out();
-    let mut liveness: Option<Liveness> = None;
+    world.omit_packets();
+    let mut liveness: Option<LivenessChecker> = None;
     while world.events() < MAX_EVENTS {
         let Some(event) = world.step() else {
             break;
@@ -177,13 +181,13 @@ pub fn play_for(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) ->
         let acted = matches!(event.kind, EventKind::Acted { .. });
         let late = event.time > until;
         let mut failed = world.violations().iter();
-        if failed.any(|violation| wanted.is_none_or(|wanted| violation.property == wanted)) {
+        if failed.any(|violation| target.is_none_or(|target| violation.property == target)) {
             break;
         }
         let decided = match &mut liveness {
             Some(liveness) => liveness.observe(&world).is_some(),
-            None if acted && world.calm().is_some() => {
-                liveness = Liveness::new(&world);
+            None if acted && world.healed_quorum().is_some() => {
+                liveness = LivenessChecker::new(&world);
                 false
             }
             None => late,
@@ -192,13 +196,13 @@ pub fn play_for(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) ->
             break;
         }
     }
-    Outcome {
+    SwarmResult {
         seed,
         events: world.events(),
         time: world.now(),
         digest: world.digest(),
         violations: world.violations().to_vec(),
-        finding: world.finding().copied(),
+        abort_reason: world.abort_reason().copied(),
         proofs: world.proofs().to_vec(),
         liveness: liveness.and_then(|liveness| liveness.verdict().cloned()),
         coverage: world.coverage(),

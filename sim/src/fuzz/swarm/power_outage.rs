@@ -4,33 +4,38 @@
 //! The network is much faster than the disks. If a server sends a message before persisting the
 //! state behind it, its peers receive the message and the crash then erases that state.
 
-use super::rng::{Dice, For};
+use super::rng::{SwarmPurpose, SwarmRng};
 use crate::net::link::LinkSettings;
 use crate::world::action::{Action, Selector};
-use crate::world::settings::{ClusterSettings, Span};
+use crate::world::settings::{ClusterSettings, DelayDistribution};
 
 /// Maximum total duration of the outages.
 pub(super) const CHAOS_US: u64 = 4_000_000;
 /// Interval between outages.
 const PERIOD_US: u64 = 400_000;
 /// Maximum latency of a disk write.
-const WRITE_US: u64 = 40_000;
+const MAX_WRITE_US: u64 = 40_000;
 
 /// Returns whether this seed generates an outage scenario.
-pub(super) fn is_drawn(dice: Dice, cluster: &ClusterSettings) -> bool {
+pub(super) fn is_selected(rng: SwarmRng, cluster: &ClusterSettings) -> bool {
     // Leader stickiness would block the forced elections.
-    cluster.servers >= 3 && !cluster.options.stickiness && dice.percent(For::Outage, 0, 30)
+    cluster.servers >= 3 && !cluster.options.stickiness && rng.percent(SwarmPurpose::Outage, 0, 30)
 }
 
 /// Sets the cluster's network and disk latencies, and returns the actions with their times.
-pub(super) fn draw(dice: Dice, chaos_us: u64, cluster: &mut ClusterSettings) -> Vec<(u64, Action)> {
+pub(super) fn generate(
+    rng: SwarmRng,
+    chaos_us: u64,
+    cluster: &mut ClusterSettings,
+) -> Vec<(u64, Action)> {
     cluster.link = LinkSettings {
-        latency: Span::between(500, 2_000),
+        latency: DelayDistribution::between(500, 2_000),
         ..LinkSettings::default()
     };
-    cluster.disk = Span::between(0, WRITE_US);
+    cluster.disk = DelayDistribution::between(0, MAX_WRITE_US);
     let outage = |number: u64| {
-        let fails_us = number * PERIOD_US + dice.between(For::Outage, number, 1, WRITE_US);
+        let fails_us =
+            number * PERIOD_US + rng.between(SwarmPurpose::Outage, number, 1, MAX_WRITE_US);
         [
             (number * PERIOD_US, Action::Campaign(Selector::Follower)),
             (fails_us, Action::Crash(Selector::All)),

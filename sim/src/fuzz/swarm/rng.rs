@@ -1,13 +1,13 @@
 //! Keyed RNG for the fuzzer. Each decision has its own key, so adding a fault type does not change
 //! the values drawn for other purposes.
 
-use crate::rng::{Draw, MILLION, Purpose};
+use crate::rng::{KeyedRng, MILLION, Purpose};
 
 /// Domain separator for the fuzzer's random values. The discriminants determine what every seed
 /// generates, so never change or reuse one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
-pub(super) enum For {
+pub(super) enum SwarmPurpose {
     Servers = 1,
     Loss = 2,
     Duplication = 3,
@@ -22,49 +22,49 @@ pub(super) enum For {
     Backoff = 12,
     Priority = 13,
     Members = 14,
-    Wishes = 15,
-    Exists = 20,
+    Workload = 15,
+    Enabled = 20,
     Weight = 21,
     Period = 22,
     Gap = 23,
     Kind = 24,
-    Who = 25,
-    Whom = 26,
-    Lasts = 27,
+    Target = 25,
+    SecondTarget = 26,
+    Duration = 27,
     Detail = 28,
     Heartbeat = 29,
     Links = 30,
     Site = 31,
-    Moment = 32,
-    Danger = 33,
+    Timing = 32,
+    StaleLeader = 33,
     Outage = 34,
-    Uneven = 35,
+    Heterogeneous = 35,
 }
 
 /// The source of all random decisions for one fuzzer seed.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::fuzz) struct Dice(Draw);
+pub(in crate::fuzz) struct SwarmRng(KeyedRng);
 
-impl Dice {
-    pub(in crate::fuzz) fn new(seed: u64) -> Dice {
-        Dice(Draw(seed))
+impl SwarmRng {
+    pub(in crate::fuzz) fn new(seed: u64) -> SwarmRng {
+        SwarmRng(KeyedRng(seed))
     }
 
     /// Returns a uniformly distributed number in `low..=high`.
-    pub(super) fn between(self, what: For, count: u64, low: u64, high: u64) -> u64 {
+    pub(super) fn between(self, purpose: SwarmPurpose, count: u64, low: u64, high: u64) -> u64 {
         self.0
-            .between(Purpose::Swarm, [what as u64, count, 0, 0], low, high)
+            .between(Purpose::Swarm, [purpose as u64, count, 0, 0], low, high)
     }
 
     /// Returns a random element of `options`, which must not be empty.
-    pub(super) fn one<T: Copy>(self, what: For, count: u64, of: &[T]) -> T {
-        of[self.between(what, count, 0, of.len() as u64 - 1) as usize]
+    pub(super) fn choose<T: Copy>(self, purpose: SwarmPurpose, count: u64, options: &[T]) -> T {
+        options[self.between(purpose, count, 0, options.len() as u64 - 1) as usize]
     }
 
     /// Returns `true` with a probability of `percent`%.
-    pub(super) fn percent(self, what: For, count: u64, percent: u32) -> bool {
+    pub(super) fn percent(self, purpose: SwarmPurpose, count: u64, percent: u32) -> bool {
         let chance = percent * (MILLION / 100);
         self.0
-            .chance(Purpose::Swarm, [what as u64, count, 1, 0], chance)
+            .chance(Purpose::Swarm, [purpose as u64, count, 1, 0], chance)
     }
 }

@@ -5,11 +5,12 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::{Index, ServerId, Term};
 
 use super::Parsed;
-use super::attack::{attack, is_passing};
+use super::attack::{attack, is_message_filter};
 use super::fault::{crash, fault};
-use super::option::{members, quorums, switched};
+use super::option::{members, quorums, runtime_setting};
 use super::value::{
-    OrOff, Percent, Us, Value, Words, is_name, number, or_off, percentage, spread, time, value_text,
+    DisplayMicros, MaybeQuoted, OrOff, Percent, Quoted, delay_distribution, is_name, number,
+    percentage, positive_or_off, time, value_text,
 };
 use crate::client::{ClientId, ReadMode};
 use crate::net::link::LinkChange;
@@ -17,14 +18,14 @@ use crate::net::message::{Address, MessageId};
 use crate::replay::run::RunAction;
 use crate::scenario::expected_input::{Limit, Thing};
 use crate::scenario::keywords::{
-    FAULT_VERBS, KINDS, LINK_WORDS, NOTHING, READ_MODES, SELECTORS, VERBS, word_for,
+    FAULT_VERBS, LINK_WORDS, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS, keyword_for,
 };
-use crate::scenario::lexer::{Line, Token};
-use crate::scenario::validate::Mentioned;
-use crate::world::action::{Action, Hindrance, MemberChange, Selector, Skipped};
+use crate::scenario::lexer::{Token, TokenCursor};
+use crate::scenario::validate::ReferenceKind;
+use crate::world::action::{Action, FailedPrecondition, MemberChange, Selector, SkipReason};
 use crate::world::settings::MAX_SERVERS;
 
-pub(super) fn action(line: &mut Line<'_>) -> Parsed<Action> {
+pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let verb = line.peek_word().unwrap_or_default();
     if !VERBS.contains(&verb) {
         return Err(line.expected_one_of(Thing::Action, &VERBS));
@@ -54,38 +55,38 @@ pub(super) fn action(line: &mut Line<'_>) -> Parsed<Action> {
         "isolate" => Action::Partition(vec![vec![selector(line)?]]),
         "write" => write(line)?,
         "drop" => Action::Drop(message(line)?),
-        "duplicate" if is_request_of_the_reader(line) => {
+        "duplicate" if is_user_request(line) => {
             line.skip();
             Action::SendAgain {
-                to: asked(line, "to")?,
+                to: optional_target(line, "to")?,
             }
         }
         "duplicate" => Action::Duplicate(message(line)?),
-        "hold" | "release" if is_passing(line) => Action::Attack(attack(verb, line)?),
+        "hold" | "release" if is_message_filter(line) => Action::Attack(attack(verb, line)?),
         "hold" => Action::Hold(message(line)?),
         "release" => Action::Release(message(line)?),
         "read" => read(line)?,
         "cas" => compare_and_set(line)?,
         "abandon" => Action::Abandon,
         "transfer" => Action::Transfer {
-            to: one(line)?,
-            by: asked(line, "by")?,
+            to: single_selector(line)?,
+            by: optional_target(line, "by")?,
         },
         "add" | "remove" | "reconfigure" | "leave" | "quorums" => Action::Change {
             change: member_change(verb, line)?,
-            by: asked(line, "by")?,
+            by: optional_target(line, "by")?,
         },
         "snapshot" => Action::Snapshot(selector(line)?),
         "wipe" => Action::Wipe(selector(line)?),
         "readmit" => Action::Readmit(selector(line)?),
         "force" => {
-            line.need_word("members")?;
+            line.require_word("members")?;
             let members = members(line)?;
-            line.need_word("on")?;
-            let on = one(line)?;
+            line.require_word("on")?;
+            let on = single_selector(line)?;
             Action::ForceMembers { members, on }
         }
-        "switch" => Action::Switch(switched(line)?),
+        "switch" => Action::Switch(runtime_setting(line)?),
         "settle" => Action::Settle,
         "take-over" => Action::TakeOver,
         "tap" | "replay" | "redirect" | "alter" | "forge" | "steal-keys" | "renew-keys" => {
@@ -96,13 +97,13 @@ pub(super) fn action(line: &mut Line<'_>) -> Parsed<Action> {
     })
 }
 
-fn groups(line: &mut Line<'_>) -> Parsed<Vec<Vec<Selector>>> {
-    let mut groups = vec![vec![one(line)?]];
-    while !line.is_done() {
-        if line.take_sign("|") {
-            groups.push(vec![one(line)?]);
+fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
+    let mut groups = vec![vec![single_selector(line)?]];
+    while !line.is_at_end() {
+        if line.take_symbol("|") {
+            groups.push(vec![single_selector(line)?]);
         } else if let Some(group) = groups.last_mut() {
-            group.push(one(line)?);
+            group.push(single_selector(line)?);
         }
     }
     if groups.len() < 2 {
@@ -111,28 +112,28 @@ fn groups(line: &mut Line<'_>) -> Parsed<Vec<Vec<Selector>>> {
     Ok(groups)
 }
 
-fn write(line: &mut Line<'_>) -> Parsed<Action> {
+fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, Limit::Key)?;
-    line.need_sign("=")?;
+    line.require_symbol("=")?;
     let value = value_text(line, Limit::Value)?;
-    let to = asked(line, "to")?;
+    let to = optional_target(line, "to")?;
     Ok(Action::Write { key, value, to })
 }
 
-fn read(line: &mut Line<'_>) -> Parsed<Action> {
+fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, Limit::Key)?;
     let named = line.peek_word();
-    line.want(READ_MODES.map(|(word, _)| word));
+    line.suggest(READ_MODES.map(|(word, _)| word));
     let mode = READ_MODES.iter().find(|(word, _)| named == Some(word));
     let mode = mode.map_or(ReadMode::Index, |(_, mode)| *mode);
     if READ_MODES.iter().any(|(word, _)| named == Some(word)) {
         line.skip();
     }
-    let to = asked(line, "to")?;
+    let to = optional_target(line, "to")?;
     Ok(Action::Read { key, mode, to })
 }
 
-fn compare_and_set(line: &mut Line<'_>) -> Parsed<Action> {
+fn compare_and_set(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, Limit::Key)?;
     // Only the bare keyword means "no value". In quotes, it is an ordinary string.
     let expected = if line.take_word(NOTHING) {
@@ -141,7 +142,7 @@ fn compare_and_set(line: &mut Line<'_>) -> Parsed<Action> {
         Some(value_text(line, Limit::ExpectedValue)?)
     };
     let value = value_text(line, Limit::Value)?;
-    let to = asked(line, "to")?;
+    let to = optional_target(line, "to")?;
     Ok(Action::CompareAndSet {
         key,
         expected,
@@ -152,30 +153,30 @@ fn compare_and_set(line: &mut Line<'_>) -> Parsed<Action> {
 
 /// Returns whether `duplicate` is followed by `request` without a message number. That form resends
 /// the user's last request.
-fn is_request_of_the_reader(line: &Line<'_>) -> bool {
+fn is_user_request(line: &TokenCursor<'_>) -> bool {
     let next = line.peek_second();
     line.peek_word() == Some("request") && matches!(next, None | Some(Token::Word("to")))
 }
 
 /// Parses an optional clause consisting of `word` and a selector, such as `to 3`.
-fn asked(line: &mut Line<'_>, word: &'static str) -> Parsed<Option<Selector>> {
+fn optional_target(line: &mut TokenCursor<'_>, word: &'static str) -> Parsed<Option<Selector>> {
     if line.take_word(word) {
-        return Ok(Some(one(line)?));
+        return Ok(Some(single_selector(line)?));
     }
     Ok(None)
 }
 
-pub(super) fn member_change(verb: &str, line: &mut Line<'_>) -> Parsed<MemberChange> {
+pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<MemberChange> {
     Ok(match verb {
         "add" => {
             const KINDS: [(&str, u8); 3] = [("voter", 0), ("learner", 1), ("witness", 2)];
-            match line.need_one_of(Thing::MemberKind, &KINDS)? {
-                0 => MemberChange::AddVoter(one(line)?),
-                1 => MemberChange::AddLearner(one(line)?),
-                _ => MemberChange::AddWitness(one(line)?),
+            match line.require_one_of(Thing::MemberKind, &KINDS)? {
+                0 => MemberChange::AddVoter(single_selector(line)?),
+                1 => MemberChange::AddLearner(single_selector(line)?),
+                _ => MemberChange::AddWitness(single_selector(line)?),
             }
         }
-        "remove" => MemberChange::Remove(one(line)?),
+        "remove" => MemberChange::Remove(single_selector(line)?),
         "leave" => MemberChange::Leave,
         "quorums" => MemberChange::Quorums(quorums(line)?),
         _ => MemberChange::Replace {
@@ -185,18 +186,20 @@ pub(super) fn member_change(verb: &str, line: &mut Line<'_>) -> Parsed<MemberCha
     })
 }
 
-pub(super) fn message(line: &mut Line<'_>) -> Parsed<MessageId> {
-    let kind = line.need_one_of(Thing::MessageKind, &KINDS)?;
-    let fits = |n: &u32| *n > 0;
-    let number = line.need(Thing::WhichMessage, |word| word.parse().ok().filter(fits))?;
-    line.need_word("from")?;
+pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
+    let kind = line.require_one_of(Thing::MessageKind, &MESSAGE_KEYWORDS)?;
+    let is_valid = |n: &u32| *n > 0;
+    let number = line.require(Thing::WhichMessage, |word| {
+        word.parse().ok().filter(is_valid)
+    })?;
+    line.require_word("from")?;
     let from = address(line)?;
-    line.need_word("to")?;
+    line.require_word("to")?;
     let to = address(line)?;
     let between_servers = matches!((from, to), (Address::Server(_), Address::Server(_)));
     let term = if between_servers {
-        line.need_word("in")?;
-        line.need_word("term")?;
+        line.require_word("in")?;
+        line.require_word("term")?;
         self::number(line, Thing::TermNumber)?
     } else {
         0
@@ -210,48 +213,48 @@ pub(super) fn message(line: &mut Line<'_>) -> Parsed<MessageId> {
     })
 }
 
-fn address(line: &mut Line<'_>) -> Parsed<Address> {
+fn address(line: &mut TokenCursor<'_>) -> Parsed<Address> {
     if line.take_word("client") {
-        let client = line.need(Thing::ClientNumber, |word| word.parse().ok())?;
+        let client = line.require(Thing::ClientNumber, |word| word.parse().ok())?;
         return Ok(Address::Client(ClientId(client)));
     }
     Ok(Address::Server(server(line)?))
 }
 
 /// Parses `a -> b` or `a <-> b`. The flag is true for the bidirectional form.
-pub(super) fn ends(line: &mut Line<'_>) -> Parsed<(Selector, Selector, bool)> {
+pub(super) fn endpoints(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector, bool)> {
     let from = selector(line)?;
-    let both = line.take_sign("<->");
-    if !both && !line.take_sign("->") {
+    let both = line.take_symbol("<->");
+    if !both && !line.take_symbol("->") {
         return Err(line.expected(Thing::Direction));
     }
     Ok((from, selector(line)?, both))
 }
 
-pub(super) fn one_way(line: &mut Line<'_>) -> Parsed<(Selector, Selector)> {
+pub(super) fn one_way(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector)> {
     let from = selector(line)?;
-    line.need_sign("->")?;
+    line.require_symbol("->")?;
     Ok((from, selector(line)?))
 }
 
-pub(super) fn link_change(line: &mut Line<'_>) -> Parsed<LinkChange> {
+pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
     let mut change = LinkChange::default();
     loop {
-        match line.need_one_of(Thing::LinkChange, &LINK_WORDS)? {
-            0 => change.latency = Some(spread(line)?),
+        match line.require_one_of(Thing::LinkChange, &LINK_WORDS)? {
+            0 => change.latency = Some(delay_distribution(line)?),
             1 => change.loss_ppm = Some(percentage(line)?),
             2 => change.duplicate_ppm = Some(percentage(line)?),
             3 => change.corrupt_ppm = Some(percentage(line)?),
             4 => change.jitter_us = Some(time(line)?.0),
-            5 => change.stragglers = Some((percentage(line)?, spread(line)?)),
-            6 => change.bandwidth = Some(or_off(line, Thing::Bandwidth)?),
+            5 => change.stragglers = Some((percentage(line)?, delay_distribution(line)?)),
+            6 => change.bandwidth = Some(positive_or_off(line, Thing::Bandwidth)?),
             _ => {
-                let most = or_off(line, Thing::Capacity)?;
-                change.capacity = Some(u32::try_from(most).unwrap_or(u32::MAX));
+                let max = positive_or_off(line, Thing::Capacity)?;
+                change.capacity = Some(u32::try_from(max).unwrap_or(u32::MAX));
             }
         }
-        if line.is_done() {
-            line.want(LINK_WORDS.map(|(word, _)| word));
+        if line.is_at_end() {
+            line.suggest(LINK_WORDS.map(|(word, _)| word));
             return Ok(change);
         }
     }
@@ -259,14 +262,16 @@ pub(super) fn link_change(line: &mut Line<'_>) -> Parsed<LinkChange> {
 
 /// Parses one or more selectors as their union, as in `crash leader 3`. Only the first may be a
 /// name.
-pub(super) fn selector(line: &mut Line<'_>) -> Parsed<Selector> {
-    let goes_on = |word: &str| {
+pub(super) fn selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
+    let is_continuation = |word: &str| {
         let is_selector = SELECTORS.iter().any(|(name, _)| *name == word);
-        is_selector || is_server(word).is_some() || ["server", "with", "without"].contains(&word)
+        is_selector
+            || parse_server_id(word).is_some()
+            || ["server", "with", "without"].contains(&word)
     };
-    let mut all = vec![one(line)?];
-    while line.peek_word().is_some_and(goes_on) {
-        all.push(one(line)?);
+    let mut all = vec![single_selector(line)?];
+    while line.peek_word().is_some_and(is_continuation) {
+        all.push(single_selector(line)?);
     }
     Ok(match all.pop() {
         Some(only) if all.is_empty() => only,
@@ -278,7 +283,7 @@ pub(super) fn selector(line: &mut Line<'_>) -> Parsed<Selector> {
 }
 
 /// Parses a single selector.
-fn one(line: &mut Line<'_>) -> Parsed<Selector> {
+fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
     if line.take_word("server") {
         return Ok(Selector::Server(server(line)?));
     }
@@ -292,27 +297,27 @@ fn one(line: &mut Line<'_>) -> Parsed<Selector> {
             });
         }
     }
-    line.want(SELECTORS.iter().map(|&(word, _)| word));
+    line.suggest(SELECTORS.iter().map(|&(word, _)| word));
     let read = |word: &str| {
         let known = SELECTORS.iter().find(|(name, _)| *name == word);
         if let Some((_, selector)) = known {
             return Some(selector.clone());
         }
-        if let Some(id) = is_server(word) {
+        if let Some(id) = parse_server_id(word) {
             return Some(Selector::Server(id));
         }
         is_name(word).then(|| Selector::Named(word.to_owned()))
     };
-    let selector = line.need(Thing::Servers, read)?;
+    let selector = line.require(Thing::Servers, read)?;
     match selector {
-        Selector::Server(id) => line.mention(Mentioned::Server(id)),
-        Selector::Named(_) => line.mention(Mentioned::Name),
+        Selector::Server(id) => line.record_reference(ReferenceKind::Server(id)),
+        Selector::Named(_) => line.record_reference(ReferenceKind::Name),
         _ => {}
     }
     Ok(selector)
 }
 
-fn is_server(word: &str) -> Option<ServerId> {
+fn parse_server_id(word: &str) -> Option<ServerId> {
     let id = word
         .parse()
         .ok()
@@ -320,9 +325,9 @@ fn is_server(word: &str) -> Option<ServerId> {
     Some(ServerId(id))
 }
 
-pub(super) fn server(line: &mut Line<'_>) -> Parsed<ServerId> {
-    let id = line.need((Limit::Server, MAX_SERVERS), is_server)?;
-    line.mention(Mentioned::Server(id));
+pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
+    let id = line.require((Limit::Server, MAX_SERVERS), parse_server_id)?;
+    line.record_reference(ReferenceKind::Server(id));
     Ok(id)
 }
 
@@ -344,8 +349,8 @@ impl Display for Action {
                 } else {
                     "partition"
                 })?;
-                for (place, group) in groups.iter().enumerate() {
-                    if place > 0 {
+                for (index, group) in groups.iter().enumerate() {
+                    if index > 0 {
                         f.write_str(" |")?;
                     }
                     for who in group {
@@ -358,15 +363,15 @@ impl Display for Action {
             Action::Settle => f.write_str("settle"),
             Action::TakeOver => f.write_str("take-over"),
             Action::Write { key, value, to } => {
-                write!(f, "write {}={}", Value(key), Value(value))?;
+                write!(f, "write {}={}", MaybeQuoted(key), MaybeQuoted(value))?;
                 match to {
                     Some(to) => write!(f, " to {to}"),
                     None => Ok(()),
                 }
             }
             Action::Read { key, mode, to } => {
-                let mode = word_for(&READ_MODES, mode);
-                write!(f, "read {} {mode}", Value(key))?;
+                let mode = keyword_for(&READ_MODES, mode);
+                write!(f, "read {} {mode}", MaybeQuoted(key))?;
                 write_target(f, " to ", to.as_ref())
             }
             Action::CompareAndSet {
@@ -375,13 +380,13 @@ impl Display for Action {
                 value,
                 to,
             } => {
-                write!(f, "cas {} ", Value(key))?;
+                write!(f, "cas {} ", MaybeQuoted(key))?;
                 match expected.as_deref() {
                     None => f.write_str(NOTHING)?,
-                    Some(NOTHING) => Words(NOTHING).fmt(f)?,
-                    Some(expected) => Value(expected).fmt(f)?,
+                    Some(NOTHING) => Quoted(NOTHING).fmt(f)?,
+                    Some(expected) => MaybeQuoted(expected).fmt(f)?,
                 }
-                write!(f, " {}", Value(value))?;
+                write!(f, " {}", MaybeQuoted(value))?;
                 write_target(f, " to ", to.as_ref())
             }
             Action::SendAgain { to } => {
@@ -449,13 +454,13 @@ impl Display for MemberChange {
 /// Formats the ID as, for example, `append 3 from 2 to 5 in term 4`.
 impl Display for MessageId {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let kind = word_for(&KINDS, &self.kind);
+        let kind = keyword_for(&MESSAGE_KEYWORDS, &self.kind);
         write!(
             f,
             "{kind} {} from {} to {}",
             self.number,
-            End(self.from),
-            End(self.to)
+            DisplayAddress(self.from),
+            DisplayAddress(self.to)
         )?;
         match (self.from, self.to) {
             (Address::Server(_), Address::Server(_)) => write!(f, " in term {}", self.term),
@@ -464,9 +469,9 @@ impl Display for MessageId {
     }
 }
 
-struct End(Address);
+struct DisplayAddress(Address);
 
-impl Display for End {
+impl Display for DisplayAddress {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self.0 {
             Address::Server(id) => id.fmt(f),
@@ -484,7 +489,10 @@ impl Display for LinkChange {
         parts.extend(duplicate.map(|ppm| format!("duplicate {}", Percent(ppm))));
         let corrupt = self.corrupt_ppm;
         parts.extend(corrupt.map(|ppm| format!("corrupt {}", Percent(ppm))));
-        parts.extend(self.jitter_us.map(|us| format!("jitter {}", Us(us))));
+        parts.extend(
+            self.jitter_us
+                .map(|us| format!("jitter {}", DisplayMicros(us))),
+        );
         let stragglers = self.stragglers;
         parts.extend(stragglers.map(|(ppm, by)| format!("stragglers {} {by}", Percent(ppm))));
         parts.extend(
@@ -492,7 +500,7 @@ impl Display for LinkChange {
                 .map(|bytes| format!("bandwidth {}", OrOff(bytes))),
         );
         let capacity = self.capacity.map(u64::from);
-        parts.extend(capacity.map(|most| format!("capacity {}", OrOff(most))));
+        parts.extend(capacity.map(|max| format!("capacity {}", OrOff(max))));
         f.write_str(&parts.join(" "))
     }
 }
@@ -508,7 +516,7 @@ impl Display for Selector {
                 let words: Vec<String> = all.iter().map(ToString::to_string).collect();
                 f.write_str(&words.join(" "))
             }
-            word => f.write_str(word_for(&SELECTORS, word)),
+            word => f.write_str(keyword_for(&SELECTORS, word)),
         }
     }
 }
@@ -516,63 +524,71 @@ impl Display for Selector {
 /// Formats the event index, time and action, as in `812 at 1204511us crash 3`.
 impl Display for RunAction {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{} at {} {}", self.number, Us(self.time.0), self.action)
+        write!(
+            f,
+            "{} at {} {}",
+            self.number,
+            DisplayMicros(self.time.0),
+            self.action
+        )
     }
 }
 
-impl Display for Skipped {
+impl Display for SkipReason {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Skipped::Nobody(who) => {
+            SkipReason::NoMatch(who) => {
                 write!(f, "\u{201c}{who}\u{201d} matches no server at this time")
             }
-            Skipped::Several(who) => write!(
+            SkipReason::Ambiguous(who) => write!(
                 f,
                 "\u{201c}{who}\u{201d} means several servers now, and members change one by one"
             ),
-            Skipped::NoSuchServer(id) => write!(f, "there is no server {id}"),
-            Skipped::NoSuchMessage(id) => write!(f, "there is no message {id} on its way"),
-            Skipped::NothingToDo => f.write_str("the action would change nothing"),
-            Skipped::NotPossible(obstacle) => obstacle.fmt(f),
-            Skipped::Unreadable(id) => write!(
+            SkipReason::NoSuchServer(id) => write!(f, "there is no server {id}"),
+            SkipReason::NoSuchMessage(id) => write!(f, "there is no message {id} on its way"),
+            SkipReason::NothingToDo => f.write_str("the action would change nothing"),
+            SkipReason::NotPossible(obstacle) => obstacle.fmt(f),
+            SkipReason::CorruptDisk(id) => write!(
                 f,
                 "the disk of server {id} has a record that fails its checksum: it must not start \
                  from it"
             ),
-            Skipped::ClientBusy => f.write_str("too many requests are pending"),
-            Skipped::Refused(refusal) => refusal.fmt(f),
+            SkipReason::ClientBusy => f.write_str("too many requests are pending"),
+            SkipReason::Refused(refusal) => refusal.fmt(f),
         }
     }
 }
 
-impl Display for Hindrance {
+impl Display for FailedPrecondition {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Hindrance::Down(id) => write!(f, "server {id} is down"),
-            Hindrance::Paused(id) => write!(f, "server {id} is paused"),
-            Hindrance::Leads(id) => {
+            FailedPrecondition::Down(id) => write!(f, "server {id} is down"),
+            FailedPrecondition::Paused(id) => write!(f, "server {id} is paused"),
+            FailedPrecondition::IsLeader(id) => {
                 write!(f, "server {id} is the leader and has no election timer")
             }
-            Hindrance::Promised(id) => write!(
+            FailedPrecondition::LeaseActive(id) => write!(
                 f,
                 "server {id} starts no election while its leader’s lease may run"
             ),
-            Hindrance::NothingApplied(id) => write!(
+            FailedPrecondition::NothingApplied(id) => write!(
                 f,
                 "server {id} has applied nothing new, or knows no members yet"
             ),
-            Hindrance::NoLink(id) => write!(f, "server {id} has no link to itself"),
-            Hindrance::TooFewMayLead => write!(
+            FailedPrecondition::SelfLink(id) => write!(f, "server {id} has no link to itself"),
+            FailedPrecondition::NoViableQuorum => write!(
                 f,
                 "the servers that may lead do not form a quorum, so recovery is not guaranteed"
             ),
-            Hindrance::MayNotLead(id) => {
+            FailedPrecondition::MayNotLead(id) => {
                 write!(f, "server {id} may not lead, and starts no election")
             }
-            Hindrance::NoCopy(id) => write!(f, "there is no copy of the disk of server {id}"),
-            Hindrance::NothingAsked => f.write_str("your client has no pending request"),
-            Hindrance::NoSuchMessage => f.write_str("there is no matching message"),
-            Hindrance::NotSigned => f.write_str("no administrator has signed it"),
+            FailedPrecondition::NoBackup(id) => {
+                write!(f, "there is no copy of the disk of server {id}")
+            }
+            FailedPrecondition::NoRequest => f.write_str("your client has no pending request"),
+            FailedPrecondition::NoSuchMessage => f.write_str("there is no matching message"),
+            FailedPrecondition::NotSigned => f.write_str("no administrator has signed it"),
         }
     }
 }

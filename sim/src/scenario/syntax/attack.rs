@@ -6,47 +6,57 @@ use raftworks_core::Term;
 
 use super::Parsed;
 use super::action::{member_change, one_way, selector};
-use super::value::{Value, number, value_text};
+use super::value::{MaybeQuoted, number, value_text};
 use crate::net::message::MessageKind;
 use crate::scenario::expected_input::{Limit, Thing};
-use crate::scenario::keywords::{KINDS, kind_word};
-use crate::scenario::lexer::{Line, Token};
-use crate::security::attack::{Attack, FORGED_KINDS, Lie, Passing};
+use crate::scenario::keywords::{MESSAGE_KEYWORDS, kind_keyword};
+use crate::scenario::lexer::{Token, TokenCursor};
+use crate::security::attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
 use crate::security::protection::Protection;
 
 /// Keywords that start a membership change.
-const CHANGES: [&str; 5] = ["add", "remove", "reconfigure", "leave", "quorums"];
+const MEMBER_CHANGE_VERBS: [&str; 5] = ["add", "remove", "reconfigure", "leave", "quorums"];
 
 /// Parses the arguments of the attack named by `verb`.
-pub(super) fn attack(verb: &str, line: &mut Line<'_>) -> Parsed<Attack> {
+pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
     Ok(match verb {
         "tap" => {
             let (from, to) = one_way(line)?;
             Attack::Tap { from, to }
         }
-        "replay" => Attack::Replay(passing(line)?),
+        "replay" => Attack::Replay(message_filter(line)?),
         "redirect" => {
-            let message = passing(line)?;
-            line.need_word("to")?;
+            let message = message_filter(line)?;
+            line.require_word("to")?;
             let to = selector(line)?;
             Attack::Redirect { message, to }
         }
         "alter" => {
-            let (message, lie) = lie(line)?;
-            Attack::Alter { message, lie }
+            let (message, lie) = forgery(line)?;
+            Attack::Alter {
+                message,
+                forgery: lie,
+            }
         }
-        "forge" if line.peek_word().is_some_and(|word| CHANGES.contains(&word)) => {
+        "forge"
+            if line
+                .peek_word()
+                .is_some_and(|word| MEMBER_CHANGE_VERBS.contains(&word)) =>
+        {
             let verb = line.peek_word().unwrap_or_default();
             line.skip();
             Attack::ForgeChange(member_change(verb, line)?)
         }
         "forge" => {
-            line.want(CHANGES);
-            let (message, lie) = lie(line)?;
-            Attack::Forge { message, lie }
+            line.suggest(MEMBER_CHANGE_VERBS);
+            let (message, lie) = forgery(line)?;
+            Attack::Forge {
+                message,
+                forgery: lie,
+            }
         }
-        "hold" => Attack::Hold(passing(line)?),
-        "release" => Attack::Release(passing(line)?),
+        "hold" => Attack::Hold(message_filter(line)?),
+        "release" => Attack::Release(message_filter(line)?),
         "steal-keys" => Attack::StealKeys(selector(line)?),
         _ => Attack::RenewKeys,
     })
@@ -54,48 +64,48 @@ pub(super) fn attack(verb: &str, line: &mut Line<'_>) -> Parsed<Attack> {
 
 /// Returns whether the next tokens are a message filter (`append from …`) rather than a message ID
 /// (`append 3 from …`).
-pub(super) fn is_passing(line: &Line<'_>) -> bool {
+pub(super) fn is_message_filter(line: &TokenCursor<'_>) -> bool {
     line.peek_second() == Some(&Token::Word("from"))
 }
 
 /// Parses a filter for messages between servers, such as `append from 1 to 2`.
-fn passing(line: &mut Line<'_>) -> Parsed<Passing> {
+fn message_filter(line: &mut TokenCursor<'_>) -> Parsed<MessageFilter> {
     let between_servers = |kind| !matches!(kind, MessageKind::Request | MessageKind::Response);
-    let kinds: Vec<_> = KINDS
+    let kinds: Vec<_> = MESSAGE_KEYWORDS
         .into_iter()
         .filter(|&(_, kind)| between_servers(kind))
         .collect();
-    let kind = line.need_one_of(Thing::MessageKind, &kinds)?;
-    ends(kind, line)
+    let kind = line.require_one_of(Thing::MessageKind, &kinds)?;
+    filter_endpoints(kind, line)
 }
 
-fn ends(kind: MessageKind, line: &mut Line<'_>) -> Parsed<Passing> {
-    line.need_word("from")?;
+fn filter_endpoints(kind: MessageKind, line: &mut TokenCursor<'_>) -> Parsed<MessageFilter> {
+    line.require_word("from")?;
     let from = selector(line)?;
-    line.need_word("to")?;
+    line.require_word("to")?;
     let to = selector(line)?;
-    Ok(Passing { kind, from, to })
+    Ok(MessageFilter { kind, from, to })
 }
 
 /// Parses a filter for a forgeable kind of message, followed by the forged contents.
-fn lie(line: &mut Line<'_>) -> Parsed<(Passing, Lie)> {
-    let kinds = FORGED_KINDS.map(|kind| (kind_word(kind), kind));
-    let kind = line.need_one_of(Thing::ForgedKind, &kinds)?;
-    let message = ends(kind, line)?;
-    let mut lie = Lie::default();
+fn forgery(line: &mut TokenCursor<'_>) -> Parsed<(MessageFilter, Forgery)> {
+    let kinds = FORGEABLE_KINDS.map(|kind| (kind_keyword(kind), kind));
+    let kind = line.require_one_of(Thing::ForgedKind, &kinds)?;
+    let message = filter_endpoints(kind, line)?;
+    let mut forgery = Forgery::default();
     if line.take_word("in") {
-        line.need_word("term")?;
-        lie.term = Some(Term(number(line, Thing::TermNumber)?));
+        line.require_word("term")?;
+        forgery.term = Some(Term(number(line, Thing::TermNumber)?));
     }
     if kind == MessageKind::AppendEntries {
         if line.take_word("entry") {
             let key = value_text(line, Limit::Key)?;
-            line.need_sign("=")?;
-            lie.entry = Some((key, value_text(line, Limit::Value)?));
+            line.require_symbol("=")?;
+            forgery.entry = Some((key, value_text(line, Limit::Value)?));
         }
-        lie.committed = line.take_word("committed");
+        forgery.committed = line.take_word("committed");
     }
-    Ok((message, lie))
+    Ok((message, forgery))
 }
 
 impl Display for Attack {
@@ -104,8 +114,8 @@ impl Display for Attack {
             Attack::Tap { from, to } => write!(f, "tap {from} -> {to}"),
             Attack::Replay(message) => write!(f, "replay {message}"),
             Attack::Redirect { message, to } => write!(f, "redirect {message} to {to}"),
-            Attack::Alter { message, lie } => write!(f, "alter {message}{lie}"),
-            Attack::Forge { message, lie } => write!(f, "forge {message}{lie}"),
+            Attack::Alter { message, forgery } => write!(f, "alter {message}{forgery}"),
+            Attack::Forge { message, forgery } => write!(f, "forge {message}{forgery}"),
             Attack::ForgeChange(change) => write!(f, "forge {change}"),
             Attack::Hold(message) => write!(f, "hold {message}"),
             Attack::Release(message) => write!(f, "release {message}"),
@@ -115,20 +125,20 @@ impl Display for Attack {
     }
 }
 
-impl Display for Passing {
+impl Display for MessageFilter {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let kind = kind_word(self.kind);
+        let kind = kind_keyword(self.kind);
         write!(f, "{kind} from {} to {}", self.from, self.to)
     }
 }
 
-impl Display for Lie {
+impl Display for Forgery {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if let Some(term) = self.term {
             write!(f, " in term {term}")?;
         }
         if let Some((key, value)) = &self.entry {
-            write!(f, " entry {}={}", Value(key), Value(value))?;
+            write!(f, " entry {}={}", MaybeQuoted(key), MaybeQuoted(value))?;
         }
         f.write_str(if self.committed { " committed" } else { "" })
     }

@@ -7,40 +7,42 @@ use raftworks_core::{Index, Term, Time};
 use super::action::{selector, server};
 use super::option::servers;
 use super::step::trigger;
-use super::value::{Us, Value, number, time, value_text};
+use super::value::{DisplayMicros, MaybeQuoted, number, time, value_text};
 use super::{Parsed, checked, terms};
 use crate::check::safety::{PROPERTIES, Property};
 use crate::scenario::error::{ParseError, nearest};
 use crate::scenario::expected_input::{Limit, Thing};
-use crate::scenario::keywords::{CONDITIONS, COUNTS, word_for};
-use crate::scenario::lexer::{Line, Token};
-use crate::scenario::validate::Mentioned;
-use crate::scenario::{Condition, Expectation, Timing, Where};
+use crate::scenario::keywords::{CONDITIONS, COUNTS, keyword_for};
+use crate::scenario::lexer::{Token, TokenCursor};
+use crate::scenario::validate::ReferenceKind;
+use crate::scenario::{Condition, Expectation, ServerScope, TimeConstraint};
 use crate::world::action::Selector;
 
 /// Parses the rest of a line after the `expect` keyword.
-pub(super) fn expectation(line: &mut Line<'_>) -> Parsed<Expectation> {
-    line.want(["always", "never", "violates"]);
-    line.want(COUNTS.map(|(word, _)| word));
+pub(super) fn expectation(line: &mut TokenCursor<'_>) -> Parsed<Expectation> {
+    line.suggest(["always", "never", "violates"]);
+    line.suggest(COUNTS.map(|(word, _)| word));
     let (condition, timing) = match line.peek_word() {
         // A word followed by `=` is a key, even if it is spelled like a keyword.
-        _ if matches!(line.peek_second(), Some(Token::Sign("="))) => sometime(line)?,
+        _ if matches!(line.peek_second(), Some(Token::Symbol("="))) => {
+            condition_with_deadline(line)?
+        }
         Some("violates") => violated(line)?,
         Some("always") => {
             line.skip();
             let (condition, (from, to)) = (condition(line)?, window(line)?);
-            (condition, Timing::Always { from, to })
+            (condition, TimeConstraint::Always { from, to })
         }
         Some("never") => {
             line.skip();
             let (condition, (from, to)) = (condition(line)?, window(line)?);
-            (condition, Timing::Never { from, to })
+            (condition, TimeConstraint::Never { from, to })
         }
         Some(word) if COUNTS.iter().any(|(known, _)| *known == word) => {
-            let (happens, (from, to)) = (happens(line)?, window(line)?);
-            (happens, Timing::During { from, to })
+            let (happens, (from, to)) = (event_count(line)?, window(line)?);
+            (happens, TimeConstraint::During { from, to })
         }
-        _ => sometime(line)?,
+        _ => condition_with_deadline(line)?,
     };
     Ok(Expectation {
         line: line.number(),
@@ -49,12 +51,12 @@ pub(super) fn expectation(line: &mut Line<'_>) -> Parsed<Expectation> {
     })
 }
 
-fn sometime(line: &mut Line<'_>) -> Parsed<(Condition, Timing)> {
+fn condition_with_deadline(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
     let condition = condition(line)?;
     let timing = if line.take_word("by") {
-        Timing::By(deadline(line)?)
+        TimeConstraint::By(deadline(line)?)
     } else if line.take_word("at") {
-        Timing::At(deadline(line)?)
+        TimeConstraint::At(deadline(line)?)
     } else {
         return Err(line.expected(Thing::ByOrAt));
     };
@@ -62,11 +64,11 @@ fn sometime(line: &mut Line<'_>) -> Parsed<(Condition, Timing)> {
 }
 
 /// Parses an expected violation, such as `violates log-matching also state-machine-safety by 2s`.
-fn violated(line: &mut Line<'_>) -> Parsed<(Condition, Timing)> {
+fn violated(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
     line.skip();
     if line.take_word("any") {
-        line.need_word("by")?;
-        return Ok((Condition::ViolatedAny, Timing::By(deadline(line)?)));
+        line.require_word("by")?;
+        return Ok((Condition::ViolatedAny, TimeConstraint::By(deadline(line)?)));
     }
     let property = property(line)?;
     let mut also = Vec::new();
@@ -75,15 +77,15 @@ fn violated(line: &mut Line<'_>) -> Parsed<(Condition, Timing)> {
             also.push(self::property(line)?);
         }
     }
-    line.need_word("by")?;
-    let by = Timing::By(deadline(line)?);
+    line.require_word("by")?;
+    let by = TimeConstraint::By(deadline(line)?);
     Ok((Condition::Violated { property, also }, by))
 }
 
 /// Parses a property given by its key, its number or its quoted name.
-fn property(line: &mut Line<'_>) -> Parsed<Property> {
+fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
     let words = PROPERTIES.map(Property::key);
-    line.want(words);
+    line.suggest(words);
     let found = match line.peek() {
         Some(Token::Word(name)) => (*name).to_string(),
         Some(Token::Text(name)) => name.to_string(),
@@ -94,54 +96,51 @@ fn property(line: &mut Line<'_>) -> Parsed<Property> {
         return Ok(property);
     }
     Err(ParseError {
-        nearest: nearest(&found, &words),
+        suggestion: nearest(&found, &words),
         ..line.expected(Thing::Property)
     })
 }
 
 /// Parses an event count, such as `exactly 2 elections by 3`.
-fn happens(line: &mut Line<'_>) -> Parsed<Condition> {
-    let how_often = line.need_one_of(Thing::HowOften, &COUNTS)?;
-    let times = line.need(Thing::Times, |word| word.parse().ok())?;
+fn event_count(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
+    let bound = line.require_one_of(Thing::HowOften, &COUNTS)?;
+    let times = line.require(Thing::Times, |word| word.parse().ok())?;
     let what = trigger(line, true)?;
-    Ok(Condition::Happens {
-        how_often,
-        times,
-        what,
-    })
+    Ok(Condition::EventCount { bound, times, what })
 }
 
-fn deadline(line: &mut Line<'_>) -> Parsed<Time> {
+fn deadline(line: &mut TokenCursor<'_>) -> Parsed<Time> {
     let time = time(line)?;
-    line.mention(Mentioned::Deadline(time));
+    line.record_reference(ReferenceKind::Deadline(time));
     Ok(time)
 }
 
 /// Parses a time interval, such as `from 1s to 2s`.
-fn window(line: &mut Line<'_>) -> Parsed<(Time, Time)> {
-    line.need_word("from")?;
+fn window(line: &mut TokenCursor<'_>) -> Parsed<(Time, Time)> {
+    line.require_word("from")?;
     let from = time(line)?;
-    line.need_word("to")?;
+    line.require_word("to")?;
     let to = checked(line, Thing::LaterTime, |line| {
         Ok(Some(time(line)?).filter(|to| *to >= from))
     })?;
-    line.mention(Mentioned::Deadline(to));
+    line.record_reference(ReferenceKind::Deadline(to));
     Ok((from, to))
 }
 
-fn condition(line: &mut Line<'_>) -> Parsed<Condition> {
-    if line.peek_word() == Some("answer") && !matches!(line.peek_second(), Some(Token::Sign("="))) {
+fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
+    if line.peek_word() == Some("answer") && !matches!(line.peek_second(), Some(Token::Symbol("=")))
+    {
         line.skip();
         let key = value_text(line, Limit::Key)?;
-        line.need_sign("=")?;
+        line.require_symbol("=")?;
         let value = value_text(line, Limit::Value)?;
         return Ok(Condition::Answer { key, value });
     }
-    if matches!(line.peek_second(), Some(Token::Sign("="))) {
+    if matches!(line.peek_second(), Some(Token::Symbol("="))) {
         let key = value_text(line, Limit::Key)?;
-        line.need_sign("=")?;
+        line.require_symbol("=")?;
         let value = value_text(line, Limit::Value)?;
-        let at = place(line)?;
+        let at = server_scope(line)?;
         return Ok(Condition::Value { key, value, at });
     }
     let word = line.peek_word().unwrap_or_default();
@@ -156,11 +155,11 @@ fn condition(line: &mut Line<'_>) -> Parsed<Condition> {
         }),
         "commit" => Condition::Committed {
             index: Index(number(line, Thing::Index)?),
-            at: place(line)?,
+            at: server_scope(line)?,
         },
         "log" => {
             let server = server(line)?;
-            line.need_sign(":")?;
+            line.require_symbol(":")?;
             let terms = terms(line)?;
             Condition::Log { server, terms }
         }
@@ -173,35 +172,39 @@ fn condition(line: &mut Line<'_>) -> Parsed<Condition> {
 
 /// Parses an optional `on …` clause. A plain selector requires all matching servers, and no clause
 /// means any server.
-fn place(line: &mut Line<'_>) -> Parsed<Where> {
+fn server_scope(line: &mut TokenCursor<'_>) -> Parsed<ServerScope> {
     if !line.take_word("on") {
-        return Ok(Where::Any(Selector::All));
+        return Ok(ServerScope::Any(Selector::All));
     }
     if line.take_word("majority") {
-        return Ok(Where::Majority);
+        return Ok(ServerScope::Majority);
     }
     if line.take_word("any") {
-        return Ok(Where::Any(selector(line)?));
+        return Ok(ServerScope::Any(selector(line)?));
     }
     if line.take_word("exactly") {
-        let count = line.need(Thing::HowManyServers, |word| word.parse().ok())?;
-        line.need_word("of")?;
-        return Ok(Where::Exactly(count, selector(line)?));
+        let count = line.require(Thing::HowManyServers, |word| word.parse().ok())?;
+        line.require_word("of")?;
+        return Ok(ServerScope::Exactly(count, selector(line)?));
     }
-    Ok(Where::Every(selector(line)?))
+    Ok(ServerScope::Every(selector(line)?))
 }
 
 impl Display for Expectation {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let condition = &self.condition;
         let (word, from, to) = match self.timing {
-            Timing::By(time) => return write!(f, "expect {condition} by {}", Us(time.0)),
-            Timing::At(time) => return write!(f, "expect {condition} at {}", Us(time.0)),
-            Timing::Always { from, to } => ("always ", from, to),
-            Timing::Never { from, to } => ("never ", from, to),
-            Timing::During { from, to } => ("", from, to),
+            TimeConstraint::By(time) => {
+                return write!(f, "expect {condition} by {}", DisplayMicros(time.0));
+            }
+            TimeConstraint::At(time) => {
+                return write!(f, "expect {condition} at {}", DisplayMicros(time.0));
+            }
+            TimeConstraint::Always { from, to } => ("always ", from, to),
+            TimeConstraint::Never { from, to } => ("never ", from, to),
+            TimeConstraint::During { from, to } => ("", from, to),
         };
-        let (from, to) = (Us(from.0), Us(to.0));
+        let (from, to) = (DisplayMicros(from.0), DisplayMicros(to.0));
         write!(f, "expect {word}{condition} from {from} to {to}")
     }
 }
@@ -213,7 +216,7 @@ impl Display for Condition {
             Condition::Leader(who) => write!(f, "leader {who}"),
             Condition::Committed { index, at } => write!(f, "commit {index}{at}"),
             Condition::Value { key, value, at } => {
-                write!(f, "{}={}{at}", Value(key), Value(value))
+                write!(f, "{}={}{at}", MaybeQuoted(key), MaybeQuoted(value))
             }
             Condition::Log { server, terms } => {
                 write!(f, "log {server}:")?;
@@ -227,7 +230,7 @@ impl Display for Condition {
             }
             Condition::Joint => f.write_str("joint"),
             Condition::Answer { key, value } => {
-                write!(f, "answer {}={}", Value(key), Value(value))
+                write!(f, "answer {}={}", MaybeQuoted(key), MaybeQuoted(value))
             }
             Condition::Violated { property, also } => {
                 write!(f, "violates {}", property.key())?;
@@ -236,23 +239,21 @@ impl Display for Condition {
                 also.try_for_each(|word| write!(f, " {word}"))
             }
             Condition::ViolatedAny => f.write_str("violates any"),
-            Condition::Happens {
-                how_often,
-                times,
-                what,
-            } => write!(f, "{} {times} {what}", word_for(&COUNTS, how_often)),
+            Condition::EventCount { bound, times, what } => {
+                write!(f, "{} {times} {what}", keyword_for(&COUNTS, bound))
+            }
         }
     }
 }
 
-impl Display for Where {
+impl Display for ServerScope {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Where::Any(Selector::All) => Ok(()),
-            Where::Any(who) => write!(f, " on any {who}"),
-            Where::Every(who) => write!(f, " on {who}"),
-            Where::Exactly(count, who) => write!(f, " on exactly {count} of {who}"),
-            Where::Majority => f.write_str(" on majority"),
+            ServerScope::Any(Selector::All) => Ok(()),
+            ServerScope::Any(who) => write!(f, " on any {who}"),
+            ServerScope::Every(who) => write!(f, " on {who}"),
+            ServerScope::Exactly(count, who) => write!(f, " on exactly {count} of {who}"),
+            ServerScope::Majority => f.write_str(" on majority"),
         }
     }
 }

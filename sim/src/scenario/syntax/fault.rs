@@ -5,23 +5,23 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::Index;
 
 use super::action::{message, one_way, selector};
-use super::value::{Percent, Us, number, percentage, spread, time};
+use super::value::{DisplayMicros, Percent, delay_distribution, number, percentage, time};
 use super::{Parsed, checked};
-use crate::fault::{ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
+use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, Shape, SurvivingWrites};
 use crate::scenario::expected_input::Thing;
 use crate::scenario::keywords::{CLOCK_WORDS, DISK_WORDS};
-use crate::scenario::lexer::Line;
+use crate::scenario::lexer::TokenCursor;
 use crate::world::action::Action;
 
 /// Parses the arguments of `crash`.
-pub(super) fn crash(line: &mut Line<'_>) -> Parsed<Action> {
+pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let who = selector(line)?;
-    let mut keeps = Keeps {
+    let mut keeps = SurvivingWrites {
         writes: 0,
         torn: false,
     };
     if line.take_word("keeping") {
-        keeps.writes = line.need(Thing::Survivors, |word| match word {
+        keeps.writes = line.require(Thing::Survivors, |word| match word {
             "all" => Some(u32::MAX),
             word => word.parse().ok(),
         })?;
@@ -30,11 +30,14 @@ pub(super) fn crash(line: &mut Line<'_>) -> Parsed<Action> {
     if keeps.writes == 0 && !keeps.torn {
         return Ok(Action::Crash(who));
     }
-    Ok(Action::Fault(Fault::Crash { who, keeps }))
+    Ok(Action::Fault(Fault::Crash {
+        who,
+        surviving: keeps,
+    }))
 }
 
 /// Parses the arguments of the fault named by `verb`, other than `crash`.
-pub(super) fn fault(verb: &str, line: &mut Line<'_>) -> Parsed<Fault> {
+pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
     Ok(match verb {
         "clog" => {
             let (from, to) = one_way(line)?;
@@ -50,8 +53,8 @@ pub(super) fn fault(verb: &str, line: &mut Line<'_>) -> Parsed<Fault> {
         "chain" => Fault::Shape(Shape::Chain),
         "delay" => {
             let id = message(line)?;
-            line.need_word("by")?;
-            Fault::Delay(id, some_time(line)?)
+            line.require_word("by")?;
+            Fault::Delay(id, positive_time_us(line)?)
         }
         "deliver" => Fault::Deliver(message(line)?),
         "slow" => {
@@ -59,7 +62,7 @@ pub(super) fn fault(verb: &str, line: &mut Line<'_>) -> Parsed<Fault> {
             let us = if line.take_word("off") {
                 0
             } else {
-                some_time(line)?
+                positive_time_us(line)?
             };
             Fault::Slow { who, us }
         }
@@ -76,52 +79,54 @@ pub(super) fn fault(verb: &str, line: &mut Line<'_>) -> Parsed<Fault> {
     })
 }
 
-pub(super) fn some_time(line: &mut Line<'_>) -> Parsed<u64> {
+pub(super) fn positive_time_us(line: &mut TokenCursor<'_>) -> Parsed<u64> {
     checked(line, Thing::PositiveTime, |line| {
         Ok(Some(time(line)?.0).filter(|us| *us > 0))
     })
 }
 
-fn flap(line: &mut Line<'_>) -> Parsed<Fault> {
+fn flap(line: &mut TokenCursor<'_>) -> Parsed<Fault> {
     let (from, to) = one_way(line)?;
-    line.need_word("every")?;
-    let period_us = some_time(line)?;
-    line.need_word("up")?;
+    line.require_word("every")?;
+    let period_us = positive_time_us(line)?;
+    line.require_word("up")?;
     let up_ppm = percentage(line)?;
     Ok(Fault::Flap {
         from,
         to,
-        rhythm: Rhythm { period_us, up_ppm },
+        duty_cycle: DutyCycle { period_us, up_ppm },
     })
 }
 
-fn disk(line: &mut Line<'_>) -> Parsed<DiskFault> {
-    Ok(match line.need_one_of(Thing::DiskFault, &DISK_WORDS)? {
-        0 => DiskFault::Takes(spread(line)?),
+fn disk(line: &mut TokenCursor<'_>) -> Parsed<DiskFault> {
+    Ok(match line.require_one_of(Thing::DiskFault, &DISK_WORDS)? {
+        0 => DiskFault::Latency(delay_distribution(line)?),
         1 => DiskFault::Stuck,
         2 => DiskFault::Full,
         3 => DiskFault::Failing,
         4 => DiskFault::Lying,
-        5 => DiskFault::Rotten,
-        6 => DiskFault::Loses(Index(number(line, Thing::FirstLost)?.max(1))),
-        _ => DiskFault::Well,
+        5 => DiskFault::Corrupt,
+        6 => DiskFault::Truncate(Index(number(line, Thing::FirstLost)?.max(1))),
+        _ => DiskFault::Healthy,
     })
 }
 
-fn clock(line: &mut Line<'_>) -> Parsed<ClockFault> {
-    Ok(match line.need_one_of(Thing::ClockFault, &CLOCK_WORDS)? {
-        0 => ClockFault::Rate(rate(line)?),
-        1 => ClockFault::Ahead(some_time(line)?),
-        2 => ClockFault::Back(some_time(line)?),
-        _ => ClockFault::Right,
-    })
+fn clock(line: &mut TokenCursor<'_>) -> Parsed<ClockFault> {
+    Ok(
+        match line.require_one_of(Thing::ClockFault, &CLOCK_WORDS)? {
+            0 => ClockFault::Rate(rate(line)?),
+            1 => ClockFault::Ahead(positive_time_us(line)?),
+            2 => ClockFault::Back(positive_time_us(line)?),
+            _ => ClockFault::Reset,
+        },
+    )
 }
 
 /// Parses a clock rate of up to 1000% with at most one decimal place, and returns it in parts per
 /// thousand.
-fn rate(line: &mut Line<'_>) -> Parsed<u32> {
-    const MOST_PERMILLE: u32 = 10_000;
-    line.need(Thing::Rate, |word| {
+fn rate(line: &mut TokenCursor<'_>) -> Parsed<u32> {
+    const MAX_PERMILLE: u32 = 10_000;
+    line.require(Thing::Rate, |word| {
         let (whole, tenth) = match word.strip_suffix('%')?.split_once('.') {
             Some((whole, tenth)) if tenth.len() == 1 => (whole, tenth),
             Some(_) => return None,
@@ -132,7 +137,7 @@ fn rate(line: &mut Line<'_>) -> Parsed<u32> {
             return None;
         }
         let rate = whole.parse::<u32>().ok()? * 10 + tenth.parse::<u32>().ok()?;
-        Some(rate).filter(|rate| *rate <= MOST_PERMILLE)
+        Some(rate).filter(|rate| *rate <= MAX_PERMILLE)
     })
 }
 
@@ -141,18 +146,25 @@ impl Display for Fault {
         match self {
             Fault::Clog { from, to } => write!(f, "clog {from} -> {to}"),
             Fault::Unclog { from, to } => write!(f, "unclog {from} -> {to}"),
-            Fault::Flap { from, to, rhythm } => {
-                let (period, up) = (Us(rhythm.period_us), Percent(rhythm.up_ppm));
+            Fault::Flap {
+                from,
+                to,
+                duty_cycle: rhythm,
+            } => {
+                let (period, up) = (DisplayMicros(rhythm.period_us), Percent(rhythm.up_ppm));
                 write!(f, "flap {from} -> {to} every {period} up {up}")
             }
             Fault::Shape(Shape::Bridge(who)) => write!(f, "bridge {who}"),
             Fault::Shape(Shape::Ring) => f.write_str("ring"),
             Fault::Shape(Shape::Chain) => f.write_str("chain"),
-            Fault::Delay(id, us) => write!(f, "delay {id} by {}", Us(*us)),
+            Fault::Delay(id, us) => write!(f, "delay {id} by {}", DisplayMicros(*us)),
             Fault::Deliver(id) => write!(f, "deliver {id}"),
-            Fault::Crash { who, keeps } => write!(f, "crash {who}{keeps}"),
+            Fault::Crash {
+                who,
+                surviving: keeps,
+            } => write!(f, "crash {who}{keeps}"),
             Fault::Slow { who, us: 0 } => write!(f, "slow {who} off"),
-            Fault::Slow { who, us } => write!(f, "slow {who} {}", Us(*us)),
+            Fault::Slow { who, us } => write!(f, "slow {who} {}", DisplayMicros(*us)),
             Fault::Backup(who) => write!(f, "backup {who}"),
             Fault::RollBack(who) => write!(f, "rollback {who}"),
             Fault::Disk { who, fault } => write!(f, "disk {who} {fault}"),
@@ -161,7 +173,7 @@ impl Display for Fault {
     }
 }
 
-impl Display for Keeps {
+impl Display for SurvivingWrites {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self.writes {
             0 => {}
@@ -175,14 +187,14 @@ impl Display for Keeps {
 impl Display for DiskFault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            DiskFault::Takes(span) => write!(f, "takes {span}"),
+            DiskFault::Latency(span) => write!(f, "takes {span}"),
             DiskFault::Stuck => f.write_str("stuck"),
             DiskFault::Full => f.write_str("full"),
             DiskFault::Failing => f.write_str("failing"),
             DiskFault::Lying => f.write_str("lying"),
-            DiskFault::Rotten => f.write_str("rotten"),
-            DiskFault::Loses(index) => write!(f, "loses {index}"),
-            DiskFault::Well => f.write_str("well"),
+            DiskFault::Corrupt => f.write_str("rotten"),
+            DiskFault::Truncate(index) => write!(f, "loses {index}"),
+            DiskFault::Healthy => f.write_str("well"),
         }
     }
 }
@@ -192,9 +204,9 @@ impl Display for ClockFault {
         match self {
             // Converting parts per thousand to parts per million is exact.
             ClockFault::Rate(permille) => write!(f, "rate {}", Percent(permille * 1_000)),
-            ClockFault::Ahead(us) => write!(f, "ahead {}", Us(*us)),
-            ClockFault::Back(us) => write!(f, "back {}", Us(*us)),
-            ClockFault::Right => f.write_str("right"),
+            ClockFault::Ahead(us) => write!(f, "ahead {}", DisplayMicros(*us)),
+            ClockFault::Back(us) => write!(f, "back {}", DisplayMicros(*us)),
+            ClockFault::Reset => f.write_str("right"),
         }
     }
 }

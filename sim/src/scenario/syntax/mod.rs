@@ -25,23 +25,23 @@ use raftworks_core::{ServerId, Term};
 
 use super::error::ParseError;
 use super::expected_input::{Expected, Limit, Thing};
-use super::keywords::{SINGLE, STATEMENTS};
-use super::lexer::Line;
-use super::validate::{Mention, Mentioned, check};
+use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
+use super::lexer::TokenCursor;
+use super::validate::{Reference, ReferenceKind, validate};
 use super::{InitialLink, Scenario};
 use crate::replay::run::RunAction;
 use crate::world::action::Action;
 use crate::world::settings::{ClusterSettings, InitialLog, MAX_SERVERS, Setting};
-use action::{action, ends, link_change, server};
+use action::{action, endpoints, link_change, server};
 use client::client;
 use expect::expectation;
-use option::{heartbeat, members, option, own, rule};
+use option::{heartbeat, members, option, rule, server_override};
 use step::step;
-use translation::{told_by, translation};
-use value::{number, percentage, span, spread, time, words};
+use translation::{translatable_texts, translation};
+use value::{delay_distribution, number, percentage, quoted_text, span, time};
 
-pub(super) use self::value::Words;
-pub use self::value::{OrOff, Percent, Us, parse_time};
+pub(super) use self::value::Quoted;
+pub use self::value::{DisplayMicros, OrOff, Percent, parse_time};
 
 /// Maximum size of the input text, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64 * 1024;
@@ -62,7 +62,7 @@ impl Scenario {
     ///
     /// Returns the first error found. Use [`Scenario::check`] to get all of them.
     pub fn parse(text: &str) -> Parsed<Scenario> {
-        let (scenario, errors) = read(text, 1);
+        let (scenario, errors) = parse(text, 1);
         match errors.into_iter().next() {
             Some(error) => Err(error),
             None => Ok(scenario),
@@ -72,52 +72,53 @@ impl Scenario {
     /// Returns up to 100 errors in `text`, ordered by position, with at most one syntax error per
     /// line. The result is empty if the scenario is valid.
     pub fn check(text: &str) -> Vec<ParseError> {
-        read(text, MAX_ERRORS).1
+        parse(text, MAX_ERRORS).1
     }
 }
 
 /// Parses as much of `text` as possible, stopping after `max_errors` errors.
-fn read(text: &str, most_errors: usize) -> (Scenario, Vec<ParseError>) {
+fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     let mut scenario = Scenario::default();
-    if let Err(error) = bounded(text) {
+    if let Err(error) = check_size(text) {
         return (scenario, vec![error]);
     }
     let mut given: Vec<&str> = Vec::new();
-    let mut mentions = Vec::new();
+    let mut references = Vec::new();
     let mut errors = Vec::new();
-    let mut unread = Vec::new();
+    let mut unparsed = Vec::new();
     // Translatable strings of the preceding statement, or `None` if it failed to parse.
-    let mut told = Some(Vec::new());
+    let mut source_texts = Some(Vec::new());
     for (text, number) in lines(text).zip(1_u32..) {
-        let line = Line::new(number, text).and_then(|mut line| {
-            if !line.is_done() {
-                once(&line, &mut given)?;
+        let line = TokenCursor::new(number, text).and_then(|mut line| {
+            if !line.is_at_end() {
+                check_unique(&line, &mut given)?;
                 match line.first_word() {
-                    Some("in") => translation(&mut scenario, &mut line, told.as_deref())?,
+                    Some("in") => translation(&mut scenario, &mut line, source_texts.as_deref())?,
                     word => {
                         statement(&mut scenario, &mut line)?;
-                        told = Some(told_by(word.unwrap_or_default(), &scenario));
+                        source_texts =
+                            Some(translatable_texts(word.unwrap_or_default(), &scenario));
                     }
                 }
-                line.need_end()?;
+                line.require_end()?;
             }
             Ok(line)
         });
         match line {
-            Ok(line) => mentions.extend(line.into_mentions()),
+            Ok(line) => references.extend(line.into_references()),
             Err(error) => {
                 errors.push(error);
-                told = None;
-                unread.extend(text.split_whitespace().next());
-                mentions.extend(name_in(number, text));
+                source_texts = None;
+                unparsed.extend(text.split_whitespace().next());
+                references.extend(recover_name(number, text));
             }
         }
-        if errors.len() >= most_errors {
+        if errors.len() >= max_errors {
             return (scenario, errors);
         }
     }
-    errors.extend(check(&scenario, &mentions, &unread));
-    errors.truncate(most_errors);
+    errors.extend(validate(&scenario, &references, &unparsed));
+    errors.truncate(max_errors);
     errors.sort_by_key(|error| (error.line, error.column));
     (scenario, errors)
 }
@@ -129,30 +130,30 @@ pub(super) fn lines(text: &str) -> std::str::Lines<'_> {
 
 /// Recovers the name defined by a line that failed to parse, so that its uses do not cause further
 /// errors.
-fn name_in(line: u32, text: &str) -> Option<Mention> {
+fn recover_name(line: u32, text: &str) -> Option<Reference> {
     let mut words = text.split_whitespace().skip_while(|word| *word != "as");
-    words.nth(1).map(|name| Mention {
+    words.nth(1).map(|name| Reference {
         line,
         column: 1,
         found: name.to_owned(),
-        what: Mentioned::NewName,
+        kind: ReferenceKind::NewName,
     })
 }
 
 /// Parses a single line in isolation. Returns a scenario with only that statement, and the line's
 /// tokens.
-pub(super) fn line_of(text: &str) -> Parsed<(Scenario, Line<'_>)> {
+pub(super) fn parse_line(text: &str) -> Parsed<(Scenario, TokenCursor<'_>)> {
     let mut scenario = Scenario::default();
-    let mut line = Line::new(1, text)?;
-    if !line.is_done() {
+    let mut line = TokenCursor::new(1, text)?;
+    if !line.is_at_end() {
         statement(&mut scenario, &mut line)?;
     }
     Ok((scenario, line))
 }
 
 /// Returns the keywords that may follow the partial line `text`.
-pub(super) fn wanted_after(text: &str) -> Vec<Cow<'static, str>> {
-    let Ok(mut line) = Line::new(1, text) else {
+pub(super) fn completions_after(text: &str) -> Vec<Cow<'static, str>> {
+    let Ok(mut line) = TokenCursor::new(1, text) else {
         return Vec::new();
     };
     if line.comment().is_some() {
@@ -160,7 +161,7 @@ pub(super) fn wanted_after(text: &str) -> Vec<Cow<'static, str>> {
     }
     // Errors are irrelevant here. Parsing only serves to collect the completions.
     let _ = statement(&mut Scenario::default(), &mut line);
-    line.into_wanted()
+    line.into_completions()
 }
 
 /// Parses a single action, such as `crash leader`.
@@ -169,10 +170,10 @@ pub(super) fn wanted_after(text: &str) -> Vec<Cow<'static, str>> {
 ///
 /// Returns an error if `text` is too long or is not exactly one action.
 pub fn parse_action(text: &str) -> Parsed<Action> {
-    bounded(text)?;
-    let mut line = Line::new(1, text)?;
+    check_size(text)?;
+    let mut line = TokenCursor::new(1, text)?;
     let action = action(&mut line)?;
-    line.need_end()?;
+    line.require_end()?;
     Ok(action)
 }
 
@@ -182,13 +183,13 @@ pub fn parse_action(text: &str) -> Parsed<Action> {
 ///
 /// Returns an error if `text` is too long or is not in that form.
 pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
-    bounded(text)?;
-    let mut line = Line::new(1, text)?;
-    let number = line.need(Thing::EventNumber, |word| word.parse().ok())?;
-    line.need_word("at")?;
+    check_size(text)?;
+    let mut line = TokenCursor::new(1, text)?;
+    let number = line.require(Thing::EventNumber, |word| word.parse().ok())?;
+    line.require_word("at")?;
     let time = time(&mut line)?;
     let action = action(&mut line)?;
-    line.need_end()?;
+    line.require_end()?;
     Ok(RunAction {
         number,
         time,
@@ -196,7 +197,7 @@ pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
     })
 }
 
-fn bounded(text: &str) -> Parsed<()> {
+fn check_size(text: &str) -> Parsed<()> {
     if text.len() <= MAX_TEXT_BYTES {
         return Ok(());
     }
@@ -205,14 +206,17 @@ fn bounded(text: &str) -> Parsed<()> {
         column: 1,
         found: Some(text.len().to_string()),
         expected: Expected::Within(Limit::TextBytes, MAX_TEXT_BYTES as u64),
-        nearest: None,
+        suggestion: None,
     })
 }
 
 /// Rejects a repeated setting, which would otherwise silently override the first.
-fn once(line: &Line<'_>, given: &mut Vec<&'static str>) -> Parsed<()> {
+fn check_unique(line: &TokenCursor<'_>, given: &mut Vec<&'static str>) -> Parsed<()> {
     let first = line.first_word();
-    let Some(word) = SINGLE.into_iter().find(|word| Some(*word) == first) else {
+    let Some(word) = UNIQUE_STATEMENTS
+        .into_iter()
+        .find(|word| Some(*word) == first)
+    else {
         return Ok(());
     };
     if given.contains(&word) {
@@ -222,19 +226,19 @@ fn once(line: &Line<'_>, given: &mut Vec<&'static str>) -> Parsed<()> {
     Ok(())
 }
 
-fn statement(scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<()> {
+fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let word = line.peek_word().unwrap_or_default();
     if !STATEMENTS.contains(&word) {
         return Err(line.expected_one_of(Thing::Statement, &STATEMENTS));
     }
     match word {
         "at" | "when" | "then" => {
-            room_for(Limit::Steps, scenario.steps.len(), MAX_STEPS, line)?;
+            check_limit(Limit::Steps, scenario.steps.len(), MAX_STEPS, line)?;
             scenario.steps.push(step(line)?);
         }
         "expect" => {
             let count = scenario.expectations.len();
-            room_for(Limit::Expectations, count, MAX_EXPECTATIONS, line)?;
+            check_limit(Limit::Expectations, count, MAX_EXPECTATIONS, line)?;
             line.skip();
             scenario.expectations.push(expectation(line)?);
         }
@@ -247,43 +251,43 @@ fn statement(scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<()> {
     Ok(())
 }
 
-fn room_for(what: Limit, count: usize, most: usize, line: &Line<'_>) -> Parsed<()> {
-    if count < most {
+fn check_limit(what: Limit, count: usize, max: usize, line: &TokenCursor<'_>) -> Parsed<()> {
+    if count < max {
         return Ok(());
     }
-    Err(line.expected((what, most as u64)))
+    Err(line.expected((what, max as u64)))
 }
 
-fn setting(word: &str, scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<()> {
+fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let cluster = &mut scenario.cluster;
     match word {
-        "title" => scenario.title = words(line)?,
-        "about" => scenario.about = words(line)?,
-        "seed" => scenario.seed = line.need(Thing::Number, |word| word.parse().ok())?,
+        "title" => scenario.title = quoted_text(line)?,
+        "about" => scenario.description = quoted_text(line)?,
+        "seed" => scenario.seed = line.require(Thing::Number, |word| word.parse().ok())?,
         "until" => scenario.until = time(line)?,
         "servers" => {
             let expected = (Limit::Servers, MAX_SERVERS);
-            let fits = |n: &u64| (1..=MAX_SERVERS).contains(n);
-            cluster.servers = line.need(expected, |word| word.parse().ok().filter(fits))?;
+            let is_valid = |n: &u64| (1..=MAX_SERVERS).contains(n);
+            cluster.servers = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
         }
         "election-timeout" => {
             cluster.election_timeout = span(line)?;
-            line.mention(Mentioned::ElectionTimeout(None));
+            line.record_reference(ReferenceKind::ElectionTimeout(None));
         }
         "heartbeat" => {
             cluster.heartbeat_us = heartbeat(line)?;
-            line.mention(Mentioned::Heartbeat(None));
+            line.record_reference(ReferenceKind::Heartbeat(None));
         }
-        "latency" => cluster.link.latency = spread(line)?,
+        "latency" => cluster.link.latency = delay_distribution(line)?,
         "loss" => cluster.link.loss_ppm = percentage(line)?,
         "duplicate" => cluster.link.duplicate_ppm = percentage(line)?,
-        "disk" => cluster.disk = spread(line)?,
+        "disk" => cluster.disk = delay_distribution(line)?,
         "application" => {
             let names = crate::net::APPLICATIONS.map(|name| (name, name));
-            cluster.application = Some(line.need_one_of(Thing::Application, &names)?);
+            cluster.application = Some(line.require_one_of(Thing::Application, &names)?);
         }
         "client" => {
-            room_for(Limit::Clients, cluster.clients.len(), MAX_CLIENTS, line)?;
+            check_limit(Limit::Clients, cluster.clients.len(), MAX_CLIENTS, line)?;
             cluster.clients.push(client(line)?);
         }
         "log" => initial_log(cluster, line)?,
@@ -293,12 +297,12 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<(
             cluster.set(setting);
         }
         "server" => {
-            let setting = own(line)?;
+            let setting = server_override(line)?;
             cluster.set(setting);
         }
         "rule" => {
             let rule = rule(line)?;
-            line.need_word("off")?;
+            line.require_word("off")?;
             cluster.options.rules.switch(rule, false);
         }
         _ => initial_link(&mut scenario.links, line)?,
@@ -309,20 +313,20 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<(
 /// Runs `parse`. If it rejects the value by returning `None`, reports `expected` at the value's
 /// start.
 fn checked<'a, T>(
-    line: &mut Line<'a>,
+    line: &mut TokenCursor<'a>,
     expected: impl Into<Expected>,
-    read: impl FnOnce(&mut Line<'a>) -> Parsed<Option<T>>,
+    parse: impl FnOnce(&mut TokenCursor<'a>) -> Parsed<Option<T>>,
 ) -> Parsed<T> {
     let at = line.clone();
-    read(line)?.ok_or_else(|| at.expected(expected))
+    parse(line)?.ok_or_else(|| at.expected(expected))
 }
 
-fn initial_log(cluster: &mut ClusterSettings, line: &mut Line<'_>) -> Parsed<()> {
+fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let given: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
     let server = checked(line, Thing::FreshLog, |line| {
         Ok(Some(server(line)?).filter(|id| !given.contains(id)))
     })?;
-    line.need_sign(":")?;
+    line.require_symbol(":")?;
     let terms = terms(line)?;
     let term = if line.take_word("term") {
         Some(Term(number(line, Thing::TermNumber)?))
@@ -337,8 +341,8 @@ fn initial_log(cluster: &mut ClusterSettings, line: &mut Line<'_>) -> Parsed<()>
     Ok(())
 }
 
-fn initial_link(links: &mut Vec<InitialLink>, line: &mut Line<'_>) -> Parsed<()> {
-    let (from, to, both) = ends(line)?;
+fn initial_link(links: &mut Vec<InitialLink>, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    let (from, to, both) = endpoints(line)?;
     let change = link_change(line)?;
     if both {
         links.push(InitialLink {
@@ -352,17 +356,17 @@ fn initial_link(links: &mut Vec<InitialLink>, line: &mut Line<'_>) -> Parsed<()>
 }
 
 /// Parses the terms of a log: a non-decreasing sequence of positive integers.
-fn terms(line: &mut Line<'_>) -> Parsed<Vec<Term>> {
+fn terms(line: &mut TokenCursor<'_>) -> Parsed<Vec<Term>> {
     let mut terms: Vec<Term> = Vec::new();
     while let Some(word) = line.peek_word()
         && !matches!(word, "term" | "by" | "at" | "from")
     {
-        room_for(Limit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
-        let least = terms.last().map_or(1, |term| term.0);
-        let term = line.need((Limit::Term, least), |word| {
+        check_limit(Limit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
+        let min_term = terms.last().map_or(1, |term| term.0);
+        let term = line.require((Limit::Term, min_term), |word| {
             word.parse()
                 .ok()
-                .filter(|&n: &u64| (least..1 << 32).contains(&n))
+                .filter(|&n: &u64| (min_term..1 << 32).contains(&n))
         })?;
         terms.push(Term(term));
     }
@@ -371,19 +375,19 @@ fn terms(line: &mut Line<'_>) -> Parsed<Vec<Term>> {
 
 impl Display for Scenario {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        writeln!(f, "title {}", Words(&self.title))?;
+        writeln!(f, "title {}", Quoted(&self.title))?;
         self.write_translations(f, &[&self.title])?;
-        writeln!(f, "about {}", Words(&self.about))?;
-        self.write_translations(f, &[&self.about])?;
+        writeln!(f, "about {}", Quoted(&self.description))?;
+        self.write_translations(f, &[&self.description])?;
         writeln!(f, "seed {}", self.seed)?;
-        writeln!(f, "until {}", Us(self.until.0))?;
+        writeln!(f, "until {}", DisplayMicros(self.until.0))?;
         cluster(f, &self.cluster)?;
         for link in &self.links {
             writeln!(f, "link {} -> {} {}", link.from, link.to, link.change)?;
         }
         for step in &self.steps {
             writeln!(f, "{step}")?;
-            self.write_translations(f, &step.order.texts())?;
+            self.write_translations(f, &step.directive.texts())?;
         }
         for expectation in &self.expectations {
             writeln!(f, "{expectation}")?;
@@ -395,7 +399,7 @@ impl Display for Scenario {
 fn cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
     writeln!(f, "servers {}", cluster.servers)?;
     writeln!(f, "election-timeout {}", cluster.election_timeout)?;
-    writeln!(f, "heartbeat {}", Us(cluster.heartbeat_us))?;
+    writeln!(f, "heartbeat {}", DisplayMicros(cluster.heartbeat_us))?;
     writeln!(f, "latency {}", cluster.link.latency)?;
     writeln!(f, "loss {}", Percent(cluster.link.loss_ppm))?;
     writeln!(f, "duplicate {}", Percent(cluster.link.duplicate_ppm))?;
@@ -405,7 +409,7 @@ fn cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
     }
     for setting in cluster.changed_options() {
         match setting {
-            Setting::Rule(..) | Setting::Own(..) => writeln!(f, "{setting}")?,
+            Setting::Rule(..) | Setting::Override(..) => writeln!(f, "{setting}")?,
             _ => writeln!(f, "option {setting}")?,
         }
     }

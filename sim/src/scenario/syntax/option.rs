@@ -5,18 +5,20 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
 
 use super::action::server;
-use super::value::{Percent, Us, number, percentage, span, time};
+use super::value::{DisplayMicros, Percent, number, percentage, span, time};
 use super::{Parsed, checked};
 use crate::scenario::expected_input::{Expected, Limit, Thing};
-use crate::scenario::keywords::{LIMITS, OPTIONS, OWN, word_for};
-use crate::scenario::lexer::Line;
-use crate::scenario::validate::Mentioned;
+use crate::scenario::keywords::{LIMITS, OPTIONS, OVERRIDES, keyword_for};
+use crate::scenario::lexer::TokenCursor;
+use crate::scenario::validate::ReferenceKind;
 use crate::security::protection::PROTECTIONS;
 use crate::world::rule::Rule;
-use crate::world::settings::{MAX_SERVERS, MemberSettings, Own, Setting, Span};
+use crate::world::settings::{
+    DelayDistribution, MAX_SERVERS, MemberSettings, ServerOverride, Setting,
+};
 
 /// Parses a configuration, such as `1 2 3 learners 4 witnesses 3 quorums 2 2`.
-pub(super) fn members(line: &mut Line<'_>) -> Parsed<MemberSettings> {
+pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
     let at = line.clone();
     let mut members = MemberSettings {
         voters: servers(line)?,
@@ -38,7 +40,7 @@ pub(super) fn members(line: &mut Line<'_>) -> Parsed<MemberSettings> {
 }
 
 /// Parses one or more server IDs.
-pub(super) fn servers(line: &mut Line<'_>) -> Parsed<Vec<ServerId>> {
+pub(super) fn servers(line: &mut TokenCursor<'_>) -> Parsed<Vec<ServerId>> {
     let mut servers = vec![server(line)?];
     while line
         .peek_word()
@@ -50,11 +52,11 @@ pub(super) fn servers(line: &mut Line<'_>) -> Parsed<Vec<ServerId>> {
 }
 
 /// Parses the election and commit quorum sizes.
-pub(super) fn quorums(line: &mut Line<'_>) -> Parsed<Quorums> {
+pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
     let mut size = |what: Thing| {
-        line.need(what, |word| {
-            let fits = |n: &usize| (1..=MAX_SERVERS as usize).contains(n);
-            word.parse().ok().filter(fits)
+        line.require(what, |word| {
+            let is_valid = |n: &usize| (1..=MAX_SERVERS as usize).contains(n);
+            word.parse().ok().filter(is_valid)
         })
     };
     Ok(Quorums {
@@ -64,42 +66,42 @@ pub(super) fn quorums(line: &mut Line<'_>) -> Parsed<Quorums> {
 }
 
 /// Parses a per-server override, such as `3 campaign off`.
-pub(super) fn own(line: &mut Line<'_>) -> Parsed<Setting> {
+pub(super) fn server_override(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let server = server(line)?;
     let name = line.peek_word().unwrap_or_default();
-    if !OWN.contains(&name) {
-        return Err(line.expected_one_of(Thing::Own, &OWN));
+    if !OVERRIDES.contains(&name) {
+        return Err(line.expected_one_of(Thing::Own, &OVERRIDES));
     }
     line.skip();
-    let own = match name {
+    let server_override = match name {
         "election-timeout" => {
             let span = span(line)?;
-            line.mention(Mentioned::ElectionTimeout(Some(server)));
-            Own::ElectionTimeout(span)
+            line.record_reference(ReferenceKind::ElectionTimeout(Some(server)));
+            ServerOverride::ElectionTimeout(span)
         }
         "heartbeat" => {
             let us = heartbeat(line)?;
-            line.mention(Mentioned::Heartbeat(Some(server)));
-            Own::Heartbeat(us)
+            line.record_reference(ReferenceKind::Heartbeat(Some(server)));
+            ServerOverride::Heartbeat(us)
         }
-        "pre-vote" => Own::PreVote(switch(line)?),
-        "check-quorum" => Own::CheckQuorum(switch(line)?),
-        "stickiness" => Own::Stickiness(switch(line)?),
-        "apply" => Own::Apply(time(line)?.0),
-        "load" => Own::Load(time(line)?.0),
+        "pre-vote" => ServerOverride::PreVote(on_or_off(line)?),
+        "check-quorum" => ServerOverride::CheckQuorum(on_or_off(line)?),
+        "stickiness" => ServerOverride::Stickiness(on_or_off(line)?),
+        "apply" => ServerOverride::Apply(time(line)?.0),
+        "load" => ServerOverride::Load(time(line)?.0),
         "rule" => {
             let rules: Vec<(&str, CoreRule)> =
                 CoreRule::ALL.iter().map(|&r| (r.name(), r)).collect();
-            let rule = line.need_one_of(Thing::Rule, &rules)?;
-            Own::Rule(rule, switch(line)?)
+            let rule = line.require_one_of(Thing::Rule, &rules)?;
+            ServerOverride::Rule(rule, on_or_off(line)?)
         }
-        _ => Own::Campaign(switch(line)?),
+        _ => ServerOverride::Campaign(on_or_off(line)?),
     };
-    Ok(Setting::Own(server, own))
+    Ok(Setting::Override(server, server_override))
 }
 
 /// Parses a positive heartbeat interval and returns it in microseconds.
-pub(super) fn heartbeat(line: &mut Line<'_>) -> Parsed<u64> {
+pub(super) fn heartbeat(line: &mut TokenCursor<'_>) -> Parsed<u64> {
     checked(line, Thing::HeartbeatTime, |line| {
         Ok(Some(time(line)?.0).filter(|&us| us > 0))
     })
@@ -107,7 +109,7 @@ pub(super) fn heartbeat(line: &mut Line<'_>) -> Parsed<u64> {
 
 /// Parses the argument of `switch`: an option, timer, rule or per-server override to change at run
 /// time.
-pub(super) fn switched(line: &mut Line<'_>) -> Parsed<Setting> {
+pub(super) fn runtime_setting(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     if line.take_word("election-timeout") {
         return Ok(Setting::ElectionTimeout(span(line)?));
     }
@@ -115,34 +117,34 @@ pub(super) fn switched(line: &mut Line<'_>) -> Parsed<Setting> {
         return Ok(Setting::Heartbeat(time(line)?.0));
     }
     if line.take_word("server") {
-        return own(line);
+        return server_override(line);
     }
     if line.take_word("rule") {
         let rule = rule(line)?;
-        return Ok(Setting::Rule(rule, switch(line)?));
+        return Ok(Setting::Rule(rule, on_or_off(line)?));
     }
     option(line)
 }
 
 /// Parses the name of a rule.
-pub(super) fn rule(line: &mut Line<'_>) -> Parsed<Rule> {
+pub(super) fn rule(line: &mut TokenCursor<'_>) -> Parsed<Rule> {
     let rules: Vec<(&str, Rule)> = Rule::all().iter().map(|&r| (r.name(), r)).collect();
-    line.need_one_of(Thing::Rule, &rules)
+    line.require_one_of(Thing::Rule, &rules)
 }
 
 /// Parses an option and its value.
-pub(super) fn option(line: &mut Line<'_>) -> Parsed<Setting> {
+pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let name = line.peek_word().unwrap_or_default();
     if !OPTIONS.contains(&name) {
         return Err(line.expected_one_of(Thing::Option, &OPTIONS));
     }
     line.skip();
     Ok(match name {
-        "pre-vote" => Setting::PreVote(switch(line)?),
-        "check-quorum" => Setting::CheckQuorum(switch(line)?),
-        "check-disk" => Setting::CheckDisk(switch(line)?),
-        "stickiness" => Setting::Stickiness(switch(line)?),
-        "catch-up" => Setting::CatchUp(switch(line)?),
+        "pre-vote" => Setting::PreVote(on_or_off(line)?),
+        "check-quorum" => Setting::CheckQuorum(on_or_off(line)?),
+        "check-disk" => Setting::CheckDisk(on_or_off(line)?),
+        "stickiness" => Setting::Stickiness(on_or_off(line)?),
+        "catch-up" => Setting::CatchUp(on_or_off(line)?),
         "lease" => lease(line)?,
         "backoff" => Setting::Backoff(backoff(line)?),
         "batch" => Setting::Batch(count(line, Limit::Batch, 10_000)?),
@@ -163,44 +165,44 @@ pub(super) fn option(line: &mut Line<'_>) -> Parsed<Setting> {
         "apply" => Setting::Apply(time(line)?.0),
         "load" => Setting::Load(time(line)?.0),
         "limit" => {
-            let limit = line.need_one_of(Thing::Limited, &LIMITS)?;
-            let fits = |n: &u64| (1..1 << 32).contains(n);
-            let most = line.need(Thing::Most, |word| word.parse().ok().filter(fits))?;
-            Setting::Limit(limit, most)
+            let limit = line.require_one_of(Thing::Limited, &LIMITS)?;
+            let is_valid = |n: &u64| (1..1 << 32).contains(n);
+            let max = line.require(Thing::Most, |word| word.parse().ok().filter(is_valid))?;
+            Setting::Limit(limit, max)
         }
         "protection" => {
             let words = PROTECTIONS.map(|it| (it.name(), it));
-            Setting::Protection(line.need_one_of(Thing::Protection, &words)?)
+            Setting::Protection(line.require_one_of(Thing::Protection, &words)?)
         }
         _ => Setting::Priority(server(line)?, number(line, Thing::Priority)?),
     })
 }
 
-fn switch(line: &mut Line<'_>) -> Parsed<bool> {
-    line.need_one_of(Thing::OnOrOff, &[("on", true), ("off", false)])
+fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
+    line.require_one_of(Thing::OnOrOff, &[("on", true), ("off", false)])
 }
 
-fn count(line: &mut Line<'_>, what: Limit, most: u64) -> Parsed<u64> {
-    let fits = |n: &u64| (1..=most).contains(n);
-    line.need((what, most), |word| word.parse().ok().filter(fits))
+fn count(line: &mut TokenCursor<'_>, what: Limit, max: u64) -> Parsed<u64> {
+    let is_valid = |n: &u64| (1..=max).contains(n);
+    line.require((what, max), |word| word.parse().ok().filter(is_valid))
 }
 
-fn lease(line: &mut Line<'_>) -> Parsed<Setting> {
+fn lease(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let words = [("drift", true), ("off", false)];
-    if line.need_one_of(Thing::Lease, &words)? {
+    if line.require_one_of(Thing::Lease, &words)? {
         return Ok(Setting::Lease(Some(percentage(line)?)));
     }
     Ok(Setting::Lease(None))
 }
 
-fn backoff(line: &mut Line<'_>) -> Parsed<Backoff> {
+fn backoff(line: &mut TokenCursor<'_>) -> Parsed<Backoff> {
     const WORDS: [(&str, u8); 4] = [
         ("redraw", 0),
         ("exponential", 1),
         ("candidates", 2),
         ("both", 3),
     ];
-    let kind = line.need_one_of(Thing::Backoff, &WORDS)?;
+    let kind = line.require_one_of(Thing::Backoff, &WORDS)?;
     if kind < 2 {
         return Ok([Backoff::Redraw, Backoff::Exponential][usize::from(kind)]);
     }
@@ -248,10 +250,18 @@ impl Display for Setting {
             Setting::Backoff(Backoff::Redraw) => f.write_str("backoff redraw"),
             Setting::Backoff(Backoff::Exponential) => f.write_str("backoff exponential"),
             Setting::Backoff(Backoff::CandidateRange { min_us, max_us }) => {
-                write!(f, "backoff candidates {}", Span::between(min_us, max_us))
+                write!(
+                    f,
+                    "backoff candidates {}",
+                    DelayDistribution::between(min_us, max_us)
+                )
             }
             Setting::Backoff(Backoff::Both { min_us, max_us }) => {
-                write!(f, "backoff both {}", Span::between(min_us, max_us))
+                write!(
+                    f,
+                    "backoff both {}",
+                    DelayDistribution::between(min_us, max_us)
+                )
             }
             Setting::Batch(entries) => write!(f, "batch {entries}"),
             Setting::Window(messages) => write!(f, "window {messages}"),
@@ -260,34 +270,38 @@ impl Display for Setting {
             Setting::Trailing(entries) => write!(f, "trailing {entries}"),
             Setting::Chunk(bytes) => write!(f, "chunk {bytes}"),
             Setting::Priority(server, priority) => write!(f, "priority {server} {priority}"),
-            Setting::ReadTimeout(us) => write!(f, "read-timeout {}", Us(us)),
-            Setting::Limit(limit, most) => {
-                write!(f, "limit {} {most}", word_for(&LIMITS, &limit))
+            Setting::ReadTimeout(us) => write!(f, "read-timeout {}", DisplayMicros(us)),
+            Setting::Limit(limit, max) => {
+                write!(f, "limit {} {max}", keyword_for(&LIMITS, &limit))
             }
-            Setting::Apply(us) => write!(f, "apply {}", Us(us)),
-            Setting::Load(us) => write!(f, "load {}", Us(us)),
-            Setting::Own(server, own) => write!(f, "server {server} {own}"),
+            Setting::Apply(us) => write!(f, "apply {}", DisplayMicros(us)),
+            Setting::Load(us) => write!(f, "load {}", DisplayMicros(us)),
+            Setting::Override(server, server_override) => {
+                write!(f, "server {server} {server_override}")
+            }
             Setting::Rule(rule, on) => write!(f, "rule {} {}", rule.name(), on_off_keyword(on)),
             Setting::ElectionTimeout(span) => write!(f, "election-timeout {span}"),
-            Setting::Heartbeat(us) => write!(f, "heartbeat {}", Us(us)),
+            Setting::Heartbeat(us) => write!(f, "heartbeat {}", DisplayMicros(us)),
             Setting::Protection(protection) => write!(f, "protection {protection}"),
         }
     }
 }
 
 /// Formats the override without its server, such as `campaign off`.
-impl Display for Own {
+impl Display for ServerOverride {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match *self {
-            Own::ElectionTimeout(span) => Setting::ElectionTimeout(span).fmt(f),
-            Own::Heartbeat(us) => Setting::Heartbeat(us).fmt(f),
-            Own::PreVote(on) => Setting::PreVote(on).fmt(f),
-            Own::CheckQuorum(on) => Setting::CheckQuorum(on).fmt(f),
-            Own::Stickiness(on) => Setting::Stickiness(on).fmt(f),
-            Own::Apply(us) => Setting::Apply(us).fmt(f),
-            Own::Load(us) => Setting::Load(us).fmt(f),
-            Own::Rule(rule, on) => write!(f, "rule {} {}", rule.name(), on_off_keyword(on)),
-            Own::Campaign(on) => write!(f, "campaign {}", on_off_keyword(on)),
+            ServerOverride::ElectionTimeout(span) => Setting::ElectionTimeout(span).fmt(f),
+            ServerOverride::Heartbeat(us) => Setting::Heartbeat(us).fmt(f),
+            ServerOverride::PreVote(on) => Setting::PreVote(on).fmt(f),
+            ServerOverride::CheckQuorum(on) => Setting::CheckQuorum(on).fmt(f),
+            ServerOverride::Stickiness(on) => Setting::Stickiness(on).fmt(f),
+            ServerOverride::Apply(us) => Setting::Apply(us).fmt(f),
+            ServerOverride::Load(us) => Setting::Load(us).fmt(f),
+            ServerOverride::Rule(rule, on) => {
+                write!(f, "rule {} {}", rule.name(), on_off_keyword(on))
+            }
+            ServerOverride::Campaign(on) => write!(f, "campaign {}", on_off_keyword(on)),
         }
     }
 }

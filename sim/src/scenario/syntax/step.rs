@@ -7,72 +7,74 @@ use raftworks_core::Index;
 
 use super::Parsed;
 use super::action::{action, selector};
-use super::fault::some_time;
-use super::value::{Us, Words, is_name, number, time, words};
+use super::fault::positive_time_us;
+use super::value::{DisplayMicros, Quoted, is_name, number, quoted_text, time};
 use crate::client::ClientId;
 use crate::scenario::expected_input::Thing;
-use crate::scenario::keywords::{HAPPENINGS, ORDERS, REPLIES, TOPICS, VERBS, word_for};
-use crate::scenario::lexer::Line;
-use crate::scenario::validate::Mentioned;
-use crate::scenario::{Happening, Order, Question, Step, Topic, Trigger, When};
+use crate::scenario::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS, VERBS, keyword_for};
+use crate::scenario::lexer::TokenCursor;
+use crate::scenario::validate::ReferenceKind;
+use crate::scenario::{
+    CaptionTopic, Directive, QuizQuestion, ScenarioStep, Schedule, Trigger, TriggerKind,
+};
 
 const MIN_CHOICES: usize = 2;
 const MAX_CHOICES: usize = 5;
 
-pub(super) fn step(line: &mut Line<'_>) -> Parsed<Step> {
+pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
     let then = line.take_word("then");
     let when = if line.take_word("at") {
         let from = time(line)?;
         if line.take_word("every") {
-            let every_us = some_time(line)?;
-            line.mention(Mentioned::Every(every_us));
-            When::Every { from, every_us }
+            let every_us = positive_time_us(line)?;
+            line.record_reference(ReferenceKind::Every(every_us));
+            Schedule::Every { from, every_us }
         } else {
-            When::At(from)
+            Schedule::At(from)
         }
     } else if line.take_word("when") {
-        When::On(trigger(line, false)?)
+        Schedule::On(trigger(line, false)?)
     } else {
-        When::Now
+        Schedule::Now
     };
     let delay_us = if line.take_word("after") {
         time(line)?.0
     } else {
         0
     };
-    Ok(Step {
+    Ok(ScenarioStep {
         line: line.number(),
         then,
         when,
         delay_us,
-        order: order(line)?,
+        directive: directive(line)?,
     })
 }
 
 /// Parses a trigger. If `counted` is true, the event name may be plural, as in `2 elections`.
-pub(super) fn trigger(line: &mut Line<'_>, counted: bool) -> Parsed<Trigger> {
+pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigger> {
     let plural = line.peek_word().unwrap_or_default();
-    let is_meant = |word: &str| match word.strip_suffix('y') {
+    let is_plural_of = |word: &str| match word.strip_suffix('y') {
         Some(stem) => plural.strip_suffix("ies") == Some(stem),
         None => plural.strip_suffix('s') == Some(word),
     };
-    let mut known = HAPPENINGS.iter().filter(|_| counted);
-    let mut what = match known.find(|(word, _)| is_meant(word)) {
-        Some((_, what)) => {
+    let mut known = TRIGGERS.iter().filter(|_| counted);
+    let mut kind = match known.find(|(word, _)| is_plural_of(word)) {
+        Some((_, kind)) => {
             line.skip();
-            *what
+            *kind
         }
-        None => line.need_one_of(Thing::Happening, &HAPPENINGS)?,
+        None => line.require_one_of(Thing::Happening, &TRIGGERS)?,
     };
-    if let Happening::Commit(index) | Happening::Apply(index) = &mut what
+    if let TriggerKind::Commit(index) | TriggerKind::Apply(index) = &mut kind
         && line
             .peek_word()
             .is_some_and(|word| word.parse::<u64>().is_ok())
     {
         *index = Index(number(line, Thing::Index)?);
     }
-    if let Happening::Reply(reply) = &mut what {
-        line.want(REPLIES.map(|(word, _)| word));
+    if let TriggerKind::Reply(reply) = &mut kind {
+        line.suggest(REPLIES.map(|(word, _)| word));
         let named = REPLIES
             .iter()
             .find(|(word, _)| line.peek_word() == Some(word));
@@ -86,76 +88,76 @@ pub(super) fn trigger(line: &mut Line<'_>, counted: bool) -> Parsed<Trigger> {
     } else {
         None
     };
-    let client = if what.concerns_clients() && line.take_word("for") {
-        line.need_word("client")?;
+    let client = if kind.concerns_clients() && line.take_word("for") {
+        line.require_word("client")?;
         Some(client(line)?)
     } else {
         None
     };
-    Ok(Trigger { what, at, client })
+    Ok(Trigger { kind, at, client })
 }
 
 /// Parses a client ID. Client 0 is the user.
-fn client(line: &mut Line<'_>) -> Parsed<ClientId> {
-    let number = line.need(Thing::ClientNumber, |word| word.parse().ok())?;
-    line.mention(Mentioned::Client(ClientId(number)));
+fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientId> {
+    let number = line.require(Thing::ClientNumber, |word| word.parse().ok())?;
+    line.record_reference(ReferenceKind::Client(ClientId(number)));
     Ok(ClientId(number))
 }
 
-fn order(line: &mut Line<'_>) -> Parsed<Order> {
+fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
     match line.peek_word() {
         Some("say") => {
             line.skip();
-            let text = Arc::from(words(line)?);
+            let text = Arc::from(quoted_text(line)?);
             let about = about(line)?;
             let bet = if line.take_word("bet") {
                 Some(selector(line)?)
             } else {
                 None
             };
-            Ok(Order::Say { text, about, bet })
+            Ok(Directive::Say { text, about, bet })
         }
         Some("ask") => {
             line.skip();
-            Ok(Order::Ask(Arc::new(question(line)?)))
+            Ok(Directive::Ask(Arc::new(question(line)?)))
         }
         Some("remember") => {
             line.skip();
-            Ok(Order::Remember(Arc::from(words(line)?)))
+            Ok(Directive::Remember(Arc::from(quoted_text(line)?)))
         }
         Some("invite") => {
             line.skip();
-            Ok(Order::Invite(action(line)?))
+            Ok(Directive::Invite(action(line)?))
         }
         Some("name") => {
             line.skip();
             let who = selector(line)?;
-            line.need_word("as")?;
-            let name = line.need(Thing::NewName, |word| {
+            line.require_word("as")?;
+            let name = line.require(Thing::NewName, |word| {
                 is_name(word).then(|| word.to_owned())
             })?;
-            line.mention(Mentioned::NewName);
-            Ok(Order::Name { who, name })
+            line.record_reference(ReferenceKind::NewName);
+            Ok(Directive::Name { who, name })
         }
-        Some(verb) if VERBS.contains(&verb) => Ok(Order::Act(action(line)?)),
+        Some(verb) if VERBS.contains(&verb) => Ok(Directive::Act(action(line)?)),
         _ => {
-            let known = [&ORDERS[..], &VERBS[..]].concat();
+            let known = [&DIRECTIVES[..], &VERBS[..]].concat();
             Err(line.expected_one_of(Thing::Order, &known))
         }
     }
 }
 
 /// Parses an optional `about <topic>` clause.
-fn about(line: &mut Line<'_>) -> Parsed<Option<Topic>> {
+fn about(line: &mut TokenCursor<'_>) -> Parsed<Option<CaptionTopic>> {
     if !line.take_word("about") {
         return Ok(None);
     }
-    line.need_one_of(Thing::Topic, &TOPICS).map(Some)
+    line.require_one_of(Thing::Topic, &TOPICS).map(Some)
 }
 
 /// Parses a question, its choices and the explanation of the correct one.
-fn question(line: &mut Line<'_>) -> Parsed<Question> {
-    let text = Arc::from(words(line)?);
+fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
+    let text = Arc::from(quoted_text(line)?);
     let about = about(line)?;
     let mut choices = Vec::new();
     let mut right = None;
@@ -165,43 +167,45 @@ fn question(line: &mut Line<'_>) -> Parsed<Question> {
             break;
         }
         let is_right = match right {
-            None => line.need_one_of(Thing::RightOrWrong, &[("right", true), ("wrong", false)])?,
-            Some(_) if enough => {
-                line.want(["because"]);
-                line.need_one_of(Thing::Because, &[("wrong", false)])?
+            None => {
+                line.require_one_of(Thing::RightOrWrong, &[("right", true), ("wrong", false)])?
             }
-            Some(_) => line.need_one_of(Thing::WrongChoice, &[("wrong", false)])?,
+            Some(_) if enough => {
+                line.suggest(["because"]);
+                line.require_one_of(Thing::Because, &[("wrong", false)])?
+            }
+            Some(_) => line.require_one_of(Thing::WrongChoice, &[("wrong", false)])?,
         };
         if is_right {
             right = Some(choices.len());
         }
-        choices.push(words(line)?);
+        choices.push(quoted_text(line)?);
     }
     let right = right.ok_or_else(|| line.expected(Thing::RightChoice))?;
-    line.need_word("because")?;
-    Ok(Question {
+    line.require_word("because")?;
+    Ok(QuizQuestion {
         text,
-        about,
+        topic: about,
         choices,
-        right,
-        because: words(line)?,
+        correct_index: right,
+        explanation: quoted_text(line)?,
     })
 }
 
 impl Display for Trigger {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (plain, index) = match self.what {
-            Happening::Commit(index) => (Happening::Commit(Index(0)), index),
-            Happening::Apply(index) => (Happening::Apply(Index(0)), index),
-            Happening::Reply(_) => (Happening::Reply(None), Index(0)),
+        let (plain, index) = match self.kind {
+            TriggerKind::Commit(index) => (TriggerKind::Commit(Index(0)), index),
+            TriggerKind::Apply(index) => (TriggerKind::Apply(Index(0)), index),
+            TriggerKind::Reply(_) => (TriggerKind::Reply(None), Index(0)),
             other => (other, Index(0)),
         };
-        f.write_str(word_for(&HAPPENINGS, &plain))?;
+        f.write_str(keyword_for(&TRIGGERS, &plain))?;
         if index > Index(0) {
             write!(f, " {index}")?;
         }
-        if let Happening::Reply(Some(reply)) = self.what {
-            write!(f, " {}", word_for(&REPLIES, &reply))?;
+        if let TriggerKind::Reply(Some(reply)) = self.kind {
+            write!(f, " {}", keyword_for(&REPLIES, &reply))?;
         }
         if let Some(at) = &self.at {
             write!(f, " by {at}")?;
@@ -213,56 +217,61 @@ impl Display for Trigger {
     }
 }
 
-impl Display for Step {
+impl Display for ScenarioStep {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         // A step must start with `at`, `when` or `then`, so an immediate step always needs `then`.
-        if self.then || self.when == When::Now {
+        if self.then || self.when == Schedule::Now {
             f.write_str("then ")?;
         }
         match &self.when {
-            When::At(time) => write!(f, "at {} ", Us(time.0))?,
-            When::Every { from, every_us } => {
-                write!(f, "at {} every {} ", Us(from.0), Us(*every_us))?;
+            Schedule::At(time) => write!(f, "at {} ", DisplayMicros(time.0))?,
+            Schedule::Every { from, every_us } => {
+                write!(
+                    f,
+                    "at {} every {} ",
+                    DisplayMicros(from.0),
+                    DisplayMicros(*every_us)
+                )?;
             }
-            When::On(trigger) => write!(f, "when {trigger} ")?,
-            When::Now => {}
+            Schedule::On(trigger) => write!(f, "when {trigger} ")?,
+            Schedule::Now => {}
         }
         if self.delay_us > 0 {
-            write!(f, "after {} ", Us(self.delay_us))?;
+            write!(f, "after {} ", DisplayMicros(self.delay_us))?;
         }
-        match &self.order {
-            Order::Act(action) => action.fmt(f),
-            Order::Invite(action) => write!(f, "invite {action}"),
-            Order::Say { text, about, bet } => {
-                write!(f, "say {}", Words(text))?;
-                about_topic(f, *about)?;
+        match &self.directive {
+            Directive::Act(action) => action.fmt(f),
+            Directive::Invite(action) => write!(f, "invite {action}"),
+            Directive::Say { text, about, bet } => {
+                write!(f, "say {}", Quoted(text))?;
+                write_topic(f, *about)?;
                 bet.iter().try_for_each(|who| write!(f, " bet {who}"))
             }
-            Order::Ask(question) => question.fmt(f),
-            Order::Remember(text) => write!(f, "remember {}", Words(text)),
-            Order::Name { who, name } => write!(f, "name {who} as {name}"),
+            Directive::Ask(question) => question.fmt(f),
+            Directive::Remember(text) => write!(f, "remember {}", Quoted(text)),
+            Directive::Name { who, name } => write!(f, "name {who} as {name}"),
         }
     }
 }
 
-fn about_topic(f: &mut Formatter<'_>, topic: Option<Topic>) -> fmt::Result {
-    let word = topic.map(|topic| word_for(&TOPICS, &topic));
+fn write_topic(f: &mut Formatter<'_>, topic: Option<CaptionTopic>) -> fmt::Result {
+    let word = topic.map(|topic| keyword_for(&TOPICS, &topic));
     word.iter().try_for_each(|word| write!(f, " about {word}"))
 }
 
 /// Formats the question as `ask "…" wrong "…" right "…" because "…"`.
-impl Display for Question {
+impl Display for QuizQuestion {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "ask {}", Words(&self.text))?;
-        about_topic(f, self.about)?;
-        for (place, choice) in self.choices.iter().enumerate() {
-            let word = if place == self.right {
+        write!(f, "ask {}", Quoted(&self.text))?;
+        write_topic(f, self.topic)?;
+        for (index, choice) in self.choices.iter().enumerate() {
+            let word = if index == self.correct_index {
                 "right"
             } else {
                 "wrong"
             };
-            write!(f, " {word} {}", Words(choice))?;
+            write!(f, " {word} {}", Quoted(choice))?;
         }
-        write!(f, " because {}", Words(&self.because))
+        write!(f, " because {}", Quoted(&self.explanation))
     }
 }

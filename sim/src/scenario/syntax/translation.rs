@@ -1,22 +1,22 @@
 //! Parser for translation lines, such as `in de "…"`, which apply to the preceding statement.
 
 use super::Parsed;
-use super::value::words;
+use super::value::quoted_text;
 use crate::scenario::expected_input::Thing;
-use crate::scenario::lexer::Line;
+use crate::scenario::lexer::TokenCursor;
 use crate::scenario::{Scenario, Translation};
 
 const MAX_CODE_CHARS: usize = 8;
 
 /// Returns the translatable strings of the most recently parsed statement, which started with
 /// `word`.
-pub(super) fn told_by(word: &str, scenario: &Scenario) -> Vec<String> {
+pub(super) fn translatable_texts(word: &str, scenario: &Scenario) -> Vec<String> {
     let texts = match word {
         "title" => vec![scenario.title.as_str()],
-        "about" => vec![scenario.about.as_str()],
+        "about" => vec![scenario.description.as_str()],
         "at" | "when" | "then" => {
             let step = scenario.steps.last();
-            step.map_or(Vec::new(), |step| step.order.texts())
+            step.map_or(Vec::new(), |step| step.directive.texts())
         }
         _ => Vec::new(),
     };
@@ -27,36 +27,36 @@ pub(super) fn told_by(word: &str, scenario: &Scenario) -> Vec<String> {
 /// one or more strings.
 pub(super) fn translation(
     scenario: &mut Scenario,
-    line: &mut Line<'_>,
-    told: Option<&[String]>,
+    line: &mut TokenCursor<'_>,
+    source_texts: Option<&[String]>,
 ) -> Parsed<()> {
-    if told.is_some_and(<[String]>::is_empty) {
+    if source_texts.is_some_and(<[String]>::is_empty) {
         return Err(line.expected(Thing::TextAbove));
     }
-    line.need_word("in")?;
-    let fits = |word: &str| {
+    line.require_word("in")?;
+    let is_valid = |word: &str| {
         let letters = word.chars().all(|c| c.is_ascii_lowercase());
         letters && (2..=MAX_CODE_CHARS).contains(&word.len())
     };
-    let language = line.need(Thing::LanguageCode, |word| {
-        fits(word).then(|| word.to_owned())
+    let language = line.require(Thing::LanguageCode, |word| {
+        is_valid(word).then(|| word.to_owned())
     })?;
-    let Some(told) = told else {
-        words(line)?;
-        while !line.is_done() {
-            words(line)?;
+    let Some(source_texts) = source_texts else {
+        quoted_text(line)?;
+        while !line.is_at_end() {
+            quoted_text(line)?;
         }
         return Ok(());
     };
-    for of in told {
+    for source in source_texts {
         let at = line.clone();
-        let text = words(line)?;
-        match scenario.translation(&language, of) {
+        let text = quoted_text(line)?;
+        match scenario.translation(&language, source) {
             Some(known) if known == text => {}
             Some(_) => return Err(at.expected(Thing::OneTranslation)),
             None => scenario.translations.push(Translation {
                 language: language.clone(),
-                of: of.clone(),
+                source: source.clone(),
                 text,
             }),
         }

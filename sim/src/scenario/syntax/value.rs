@@ -9,18 +9,18 @@ use super::{Parsed, checked};
 use crate::node::command;
 use crate::scenario::expected_input::{Limit, Thing};
 use crate::scenario::keywords::{RESERVED, SELECTORS};
-use crate::scenario::lexer::{Line, Token};
-use crate::world::settings::{Distribution, Span};
+use crate::scenario::lexer::{Token, TokenCursor};
+use crate::world::settings::{DelayDistribution, DistributionShape};
 
-const MAX_WORDS_CHARS: u64 = 500;
+const MAX_TEXT_CHARS: u64 = 500;
 const MAX_NAME_CHARS: usize = 32;
 const MAX_TIME_US: u64 = 3_600_000_000;
 const MILLION: u64 = 1_000_000;
 /// Parts per million in one percent.
 const PERCENT_PPM: u64 = MILLION / 100;
 
-pub(super) fn number(line: &mut Line<'_>, expected: Thing) -> Parsed<u64> {
-    line.need(expected, |word| {
+pub(super) fn number(line: &mut TokenCursor<'_>, expected: Thing) -> Parsed<u64> {
+    line.require(expected, |word| {
         word.parse().ok().filter(|&n: &u64| n < 1 << 40)
     })
 }
@@ -28,61 +28,61 @@ pub(super) fn number(line: &mut Line<'_>, expected: Thing) -> Parsed<u64> {
 /// Returns whether `word` is a valid name for a group of servers: a lowercase letter followed by
 /// lowercase letters, digits or hyphens, and not a keyword.
 pub(super) fn is_name(word: &str) -> bool {
-    let fits = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     word.len() <= MAX_NAME_CHARS
         && word.starts_with(|c: char| c.is_ascii_lowercase())
-        && word.chars().all(fits)
+        && word.chars().all(is_allowed)
         && SELECTORS.iter().all(|(name, _)| *name != word)
         && !RESERVED.contains(&word)
 }
 
 /// Parses quoted user-facing text, such as a caption.
-pub(super) fn words(line: &mut Line<'_>) -> Parsed<String> {
-    let expected = (Limit::Words, MAX_WORDS_CHARS);
+pub(super) fn quoted_text(line: &mut TokenCursor<'_>) -> Parsed<String> {
+    let expected = (Limit::Words, MAX_TEXT_CHARS);
     checked(line, expected, |line| {
-        let text = line.need_text(expected)?;
-        Ok(Some(text).filter(|text| text.chars().count() as u64 <= MAX_WORDS_CHARS))
+        let text = line.require_text(expected)?;
+        Ok(Some(text).filter(|text| text.chars().count() as u64 <= MAX_TEXT_CHARS))
     })
 }
 
 /// Parses a key or value, given as a word or a quoted string.
-pub(super) fn value_text(line: &mut Line<'_>, what: Limit) -> Parsed<String> {
-    let most = command::MAX_TEXT_BYTES;
+pub(super) fn value_text(line: &mut TokenCursor<'_>, what: Limit) -> Parsed<String> {
+    let max_bytes = command::MAX_TEXT_BYTES;
     let text = match line.peek() {
         Some(Token::Word(text)) => Some((*text).to_owned()),
         Some(Token::Text(text)) => Some(text.clone().into_owned()),
         _ => None,
     };
-    match text.filter(|text| text.len() <= most) {
+    match text.filter(|text| text.len() <= max_bytes) {
         Some(text) => {
             line.skip();
             Ok(text)
         }
-        None => Err(line.expected((what, most as u64))),
+        None => Err(line.expected((what, max_bytes as u64))),
     }
 }
 
-pub(super) fn time(line: &mut Line<'_>) -> Parsed<Time> {
-    let us = line.need(Thing::Time, time_us)?;
+pub(super) fn time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
+    let us = line.require(Thing::Time, time_us)?;
     Ok(Time(us))
 }
 
-pub(super) fn span(line: &mut Line<'_>) -> Parsed<Span> {
-    line.need(Thing::Span, |word| {
+pub(super) fn span(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
+    line.require(Thing::Span, |word| {
         let Some((low, high)) = word.split_once("..") else {
-            return time_us(word).map(Span::exactly);
+            return time_us(word).map(DelayDistribution::exactly);
         };
         let (min_us, max_us) = (time_us(low)?, time_us(high)?);
-        (min_us <= max_us).then_some(Span::between(min_us, max_us))
+        (min_us <= max_us).then_some(DelayDistribution::between(min_us, max_us))
     })
 }
 
 /// Parses a delay that is fixed (`10ms`), uniform (`8ms..12ms`) or log-normal (`8ms~12ms`).
-pub(super) fn spread(line: &mut Line<'_>) -> Parsed<Span> {
+pub(super) fn delay_distribution(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
     let log_normal = line.peek_word().and_then(|word| {
         let (low, high) = word.split_once('~')?;
         let (min_us, max_us) = (time_us(low)?, time_us(high)?);
-        (min_us <= max_us).then_some(Span::around(min_us, max_us))
+        (min_us <= max_us).then_some(DelayDistribution::log_normal(min_us, max_us))
     });
     match log_normal {
         Some(span) => {
@@ -94,16 +94,16 @@ pub(super) fn spread(line: &mut Line<'_>) -> Parsed<Span> {
 }
 
 /// Parses a positive integer, or `off` as 0.
-pub(super) fn or_off(line: &mut Line<'_>, expected: Thing) -> Parsed<u64> {
-    line.need(expected, |word| match word {
+pub(super) fn positive_or_off(line: &mut TokenCursor<'_>, expected: Thing) -> Parsed<u64> {
+    line.require(expected, |word| match word {
         "off" => Some(0),
         word => word.parse().ok().filter(|n: &u64| (1..1 << 32).contains(n)),
     })
 }
 
 /// Parses a percentage and returns it in parts per million.
-pub(super) fn percentage(line: &mut Line<'_>) -> Parsed<u32> {
-    line.need(Thing::Percentage, |word| {
+pub(super) fn percentage(line: &mut TokenCursor<'_>) -> Parsed<u32> {
+    line.require(Thing::Percentage, |word| {
         let ppm = scaled(word.strip_suffix('%')?, PERCENT_PPM)?;
         u32::try_from(ppm).ok().filter(|_| ppm <= MILLION)
     })
@@ -151,9 +151,9 @@ fn scaled(number: &str, unit: u64) -> Option<u64> {
 
 /// Displays a duration in microseconds in the largest unit that is exact: `2s`, `150ms` or `7us`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Us(pub u64);
+pub struct DisplayMicros(pub u64);
 
-impl Display for Us {
+impl Display for DisplayMicros {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self.0 {
             us if us % 1_000_000 == 0 => write!(f, "{}s", us / 1_000_000),
@@ -191,34 +191,34 @@ impl Display for Percent {
     }
 }
 
-impl Display for Span {
+impl Display for DelayDistribution {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (from, to) = (Us(self.min_us), Us(self.max_us));
+        let (from, to) = (DisplayMicros(self.min_us), DisplayMicros(self.max_us));
         match self.shape {
-            Distribution::LogNormal => write!(f, "{from}~{to}"),
-            Distribution::Uniform if self.min_us == self.max_us => from.fmt(f),
-            Distribution::Uniform => write!(f, "{from}..{to}"),
+            DistributionShape::LogNormal => write!(f, "{from}~{to}"),
+            DistributionShape::Uniform if self.min_us == self.max_us => from.fmt(f),
+            DistributionShape::Uniform => write!(f, "{from}..{to}"),
         }
     }
 }
 
 /// Displays a key or value, quoting it if necessary.
-pub(super) struct Value<'a>(pub(super) &'a str);
+pub(super) struct MaybeQuoted<'a>(pub(super) &'a str);
 
-impl Display for Value<'_> {
+impl Display for MaybeQuoted<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '/' | '+');
         if !self.0.is_empty() && self.0.chars().all(plain) {
             return f.write_str(self.0);
         }
-        Words(self.0).fmt(f)
+        Quoted(self.0).fmt(f)
     }
 }
 
 /// Displays a string in quotes, escaping quotes, backslashes and line breaks.
-pub(in crate::scenario) struct Words<'a>(pub(in crate::scenario) &'a str);
+pub(in crate::scenario) struct Quoted<'a>(pub(in crate::scenario) &'a str);
 
-impl Display for Words<'_> {
+impl Display for Quoted<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_char('"')?;
         for c in self.0.chars() {

@@ -5,9 +5,9 @@
 //! made, and an invariant for which the trace has too little data is reported as not checked.
 //!
 //! ```
-//! use raftworks_sim::trace::{Claim, Observation, ObservedRole, Review, Verdict};
+//! use raftworks_sim::trace::{Invariant, Observation, ObservedRole, TraceChecker, InvariantStatus};
 //!
-//! let mut checker = Review::new();
+//! let mut checker = TraceChecker::new();
 //! for (line, server) in [(1, "a"), (2, "b")] {
 //!     let observation = Observation {
 //!         server: server.into(),
@@ -18,8 +18,8 @@
 //!     checker.observe(line, &observation);
 //! }
 //! let result = &checker.finish()[0];
-//! assert_eq!(result.claim, Claim::ElectionSafety);
-//! assert!(matches!(result.verdict, Verdict::Violated { .. }));
+//! assert_eq!(result.claim, Invariant::ElectionSafety);
+//! assert!(matches!(result.verdict, InvariantStatus::Violated { .. }));
 //! ```
 
 mod pending;
@@ -28,38 +28,40 @@ mod quorum;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use self::quorum::Question;
-use super::evidence::Evidence;
-use super::invariant::{Breach, CLAIMS, Claim, Judgement, Untold, Verdict};
-use super::observation::{LogPart, Name, Observation, ObservedRole, Voters};
-use super::observed_server::Known;
+use self::quorum::QuorumCheck;
+use super::evidence::ViolationEvidence;
+use super::invariant::{
+    INVARIANTS, Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation,
+};
+use super::observation::{LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName};
+use super::observed_server::ObservedServer;
 
 /// Budget for comparing committed entries with new leaders' logs, the only check whose cost is
 /// quadratic.
-const MAX_COMPARED: u64 = 50_000_000;
+const MAX_COMPARISONS: u64 = 50_000_000;
 /// Maximum number of violations reported per invariant.
-const MAX_BREACHES: usize = 10;
+const MAX_VIOLATIONS: usize = 10;
 
 /// An incremental invariant checker for a stream of observations.
 #[derive(Clone, Debug, Default)]
-pub struct Review {
-    servers: BTreeMap<Name, Known>,
+pub struct TraceChecker {
+    servers: BTreeMap<ServerName, ObservedServer>,
     /// The first observed leader of each term.
-    leaders: BTreeMap<u64, Name>,
-    votes: BTreeMap<(Name, u64), Name>,
+    leaders: BTreeMap<u64, ServerName>,
+    votes: BTreeMap<(ServerName, u64), ServerName>,
     /// Maps an entry's `(index, term)` to the term of the preceding entry.
-    before: BTreeMap<(u64, u64), u64>,
-    committed: BTreeMap<u64, Commit>,
-    applied: BTreeMap<u64, (Arc<str>, Name)>,
-    looks: BTreeMap<Claim, u64>,
-    breaches: BTreeMap<Claim, Vec<Breach>>,
-    untold: BTreeMap<Claim, Untold>,
+    previous_terms: BTreeMap<(u64, u64), u64>,
+    committed: BTreeMap<u64, ReportedCommit>,
+    applied: BTreeMap<u64, (Arc<str>, ServerName)>,
+    checks: BTreeMap<Invariant, u64>,
+    violations: BTreeMap<Invariant, Vec<TraceViolation>>,
+    inconclusive: BTreeMap<Invariant, Inconclusive>,
     /// Quorum checks that later observations may still satisfy.
-    open: Vec<Question>,
+    pending: Vec<QuorumCheck>,
     /// The most recently reported voters, from any server.
-    members: Option<Arc<[Voters]>>,
+    members: Option<Arc<[ObservedVoters]>>,
     /// Whether the trace reports votes at all.
-    tells_votes: bool,
+    reports_votes: bool,
     now_us: Option<u64>,
     compared: u64,
     line: u64,
@@ -67,50 +69,54 @@ pub struct Review {
 
 /// An entry that some server reported as committed.
 #[derive(Clone, Debug)]
-struct Commit {
+struct ReportedCommit {
     term: u64,
     /// The first server to report it.
-    by: Name,
+    by: ServerName,
     /// The lowest term in which it was reported.
     in_term: u64,
 }
 
-impl Review {
+impl TraceChecker {
     /// Creates a checker with no observations.
-    pub fn new() -> Review {
-        Review::default()
+    pub fn new() -> TraceChecker {
+        TraceChecker::default()
     }
 
     /// Checks one observation. Observations must be passed in chronological order. `line` is used
     /// only to report results.
-    pub fn observe(&mut self, line: u64, seen: &Observation) {
-        self.go_on_to(seen);
+    pub fn observe(&mut self, line: u64, observation: &Observation) {
+        self.advance_to(observation);
         self.line = line;
-        let mut known = self.servers.remove(&seen.server).unwrap_or_default();
+        let mut known = self.servers.remove(&observation.server).unwrap_or_default();
         let members = known.members.clone();
-        known.begin(seen);
-        let (led, committed) = (known.leads, known.commit_index);
-        self.look_at_term(&mut known, seen);
-        self.look_at_vote(&known, seen);
-        self.look_at_role(&mut known, seen);
-        self.look_at_log(&mut known, led, seen);
-        self.look_at_leader(&known, led, seen);
-        self.look_at_commit(&mut known, seen);
-        self.look_at_applied(&mut known, seen);
-        let elected = known.leads.filter(|_| known.leads != led);
-        let commits = known.commits_since(committed).filter(|_| !seen.started);
-        let question = |term: u64, entry: Option<(u64, Option<u64>)>| Question {
+        known.invalidate(observation);
+        let (previous_leader_term, committed) = (known.leader_term, known.commit_index);
+        self.check_term(&mut known, observation);
+        self.check_vote(&known, observation);
+        self.check_role(&mut known, observation);
+        self.check_log(&mut known, previous_leader_term, observation);
+        self.check_leader_completeness(&known, previous_leader_term, observation);
+        self.check_commit(&mut known, observation);
+        self.check_applied(&mut known, observation);
+        let elected = known
+            .leader_term
+            .filter(|_| known.leader_term != previous_leader_term);
+        let commits = known
+            .commits_since(committed)
+            .filter(|_| !observation.started);
+        let quorum_check = |term: u64, entry: Option<(u64, Option<u64>)>| QuorumCheck {
             line,
-            server: Arc::clone(&seen.server),
+            server: Arc::clone(&observation.server),
             term,
             entry,
-            members: self.members_of(&known, members.clone()),
+            members: self.applicable_configurations(&known, members.clone()),
         };
-        let elected = elected.map(|term| question(term, None));
-        let commits = commits.zip(known.leads);
+        let elected = elected.map(|term| quorum_check(term, None));
+        let commits = commits.zip(known.leader_term);
         let commits =
-            commits.map(|(index, term)| question(term, Some((index, known.term_at(index)))));
-        self.servers.insert(Arc::clone(&seen.server), known);
+            commits.map(|(index, term)| quorum_check(term, Some((index, known.term_at(index)))));
+        self.servers.insert(Arc::clone(&observation.server), known);
         elected
             .into_iter()
             .chain(commits)
@@ -118,31 +124,31 @@ impl Review {
     }
 
     /// Returns the result for each invariant, in the order of [`INVARIANTS`].
-    pub fn finish(mut self) -> Vec<Judgement> {
-        self.settle();
-        let judge = |claim: Claim| {
-            let breaches = self.breaches.remove(&claim);
-            let looks = self.looks.get(&claim).copied().unwrap_or(0);
-            let verdict = match breaches {
-                Some(breaches) => Verdict::Violated { breaches },
-                None if looks > 0 => Verdict::Held { looks },
-                None => Verdict::NotJudged,
+    pub fn finish(mut self) -> Vec<InvariantResult> {
+        self.resolve_pending();
+        let result_of = |invariant: Invariant| {
+            let violations = self.violations.remove(&invariant);
+            let checks = self.checks.get(&invariant).copied().unwrap_or(0);
+            let verdict = match violations {
+                Some(violations) => InvariantStatus::Violated { violations },
+                None if checks > 0 => InvariantStatus::Held { checks },
+                None => InvariantStatus::NotChecked,
             };
-            Judgement {
-                claim,
+            InvariantResult {
+                invariant,
                 verdict,
-                untold: self.untold.remove(&claim),
+                inconclusive: self.inconclusive.remove(&invariant),
             }
         };
-        CLAIMS.map(judge).into()
+        INVARIANTS.map(result_of).into()
     }
 
-    fn look_at_term(&mut self, known: &mut Known, seen: &Observation) {
-        let Some(term) = seen.term else { return };
+    fn check_term(&mut self, known: &mut ObservedServer, observation: &Observation) {
+        let Some(term) = observation.term else { return };
         if let Some(before) = known.term {
-            self.look(Claim::TermsGrow, before <= term, || {
-                let server = Arc::clone(&seen.server);
-                Evidence::OlderTerm {
+            self.record_check(Invariant::TermMonotonic, before <= term, || {
+                let server = Arc::clone(&observation.server);
+                ViolationEvidence::TermDecreased {
                     server,
                     before,
                     term,
@@ -150,21 +156,21 @@ impl Review {
             });
         }
         if known.term != Some(term) {
-            known.leads = None;
+            known.leader_term = None;
         }
         known.term = Some(term);
     }
 
-    fn look_at_vote(&mut self, known: &Known, seen: &Observation) {
-        let (Some(Some(candidate)), Some(term)) = (&seen.voted_for, known.term) else {
+    fn check_vote(&mut self, known: &ObservedServer, observation: &Observation) {
+        let (Some(Some(candidate)), Some(term)) = (&observation.voted_for, known.term) else {
             return;
         };
-        let key = (Arc::clone(&seen.server), term);
+        let key = (Arc::clone(&observation.server), term);
         let own = || Arc::clone(candidate);
         let first = Arc::clone(self.votes.entry(key).or_insert_with(own));
-        self.look(Claim::OneVote, first == *candidate, || {
-            let (server, second) = (Arc::clone(&seen.server), Arc::clone(candidate));
-            Evidence::TwoVotes {
+        self.record_check(Invariant::OneVote, first == *candidate, || {
+            let (server, second) = (Arc::clone(&observation.server), Arc::clone(candidate));
+            ViolationEvidence::TwoVotes {
                 server,
                 term,
                 first: Arc::clone(&first),
@@ -173,47 +179,61 @@ impl Review {
         });
     }
 
-    fn look_at_role(&mut self, known: &mut Known, seen: &Observation) {
-        known.role = seen.role.or(known.role);
+    fn check_role(&mut self, known: &mut ObservedServer, observation: &Observation) {
+        known.role = observation.role.or(known.role);
         if known.role != Some(ObservedRole::Leader) {
-            known.leads = None;
+            known.leader_term = None;
             return;
         }
         let Some(term) = known.term else { return };
-        if known.leads == Some(term) {
+        if known.leader_term == Some(term) {
             return;
         }
-        known.leads = Some(term);
-        let own = || Arc::clone(&seen.server);
+        known.leader_term = Some(term);
+        let own = || Arc::clone(&observation.server);
         let first = Arc::clone(self.leaders.entry(term).or_insert_with(own));
-        self.look(Claim::ElectionSafety, first == seen.server, || {
-            let (first, second) = (Arc::clone(&first), Arc::clone(&seen.server));
-            Evidence::TwoLeaders {
-                term,
-                first,
-                second,
-            }
-        });
+        self.record_check(
+            Invariant::ElectionSafety,
+            first == observation.server,
+            || {
+                let (first, second) = (Arc::clone(&first), Arc::clone(&observation.server));
+                ViolationEvidence::TwoLeaders {
+                    term,
+                    first,
+                    second,
+                }
+            },
+        );
     }
 
-    fn look_at_log(&mut self, known: &mut Known, led: Option<u64>, seen: &Observation) {
-        if let Some(snapshot) = seen.snapshot {
+    fn check_log(
+        &mut self,
+        known: &mut ObservedServer,
+        previous_leader_term: Option<u64>,
+        observation: &Observation,
+    ) {
+        if let Some(snapshot) = observation.snapshot {
             known.restore(snapshot);
         }
         let mut removed = None;
-        if let Some(part) = &seen.log {
-            removed = known.replace(part);
-            self.match_logs(known, part, seen);
+        if let Some(suffix) = &observation.log {
+            removed = known.replace_suffix(suffix);
+            self.check_log_matching(known, suffix, observation);
         }
-        if let Some(last) = seen.last_index {
-            removed = removed.or(known.end_at(last));
+        if let Some(last) = observation.last_index {
+            removed = removed.or(known.set_last_index(last));
         }
-        known.remember_end();
-        let still = known.leads.filter(|_| known.leads == led);
-        if let (Some(term), true) = (still, seen.log.is_some() || seen.last_index.is_some()) {
-            self.look(Claim::LeaderAppendOnly, removed.is_none(), || {
-                let (server, index) = (Arc::clone(&seen.server), removed.unwrap_or(0));
-                Evidence::LeaderRemoved {
+        known.update_max_last_index();
+        let still = known
+            .leader_term
+            .filter(|_| known.leader_term == previous_leader_term);
+        if let (Some(term), true) = (
+            still,
+            observation.log.is_some() || observation.last_index.is_some(),
+        ) {
+            self.record_check(Invariant::LeaderAppendOnly, removed.is_none(), || {
+                let (server, index) = (Arc::clone(&observation.server), removed.unwrap_or(0));
+                ViolationEvidence::LeaderRemovedEntry {
                     server,
                     term,
                     index,
@@ -224,15 +244,20 @@ impl Review {
 
     /// Checks Log Matching: entries with the same index and term must have predecessors with the
     /// same term.
-    fn match_logs(&mut self, known: &Known, part: &LogPart, seen: &Observation) {
-        let from = part.from.max(1);
+    fn check_log_matching(
+        &mut self,
+        known: &ObservedServer,
+        suffix: &LogSuffix,
+        observation: &Observation,
+    ) {
+        let from = suffix.from.max(1);
         let mut previous = known.term_at(from - 1);
-        for (&term, index) in part.terms.iter().zip(from..) {
+        for (&term, index) in suffix.terms.iter().zip(from..) {
             if let Some(previous) = previous {
-                let expected = *self.before.entry((index, term)).or_insert(previous);
-                self.look(Claim::LogMatching, expected == previous, || {
-                    Evidence::LogsDiffer {
-                        server: Arc::clone(&seen.server),
+                let expected = *self.previous_terms.entry((index, term)).or_insert(previous);
+                self.record_check(Invariant::LogMatching, expected == previous, || {
+                    ViolationEvidence::LogsDiffer {
+                        server: Arc::clone(&observation.server),
                         index,
                         term,
                         before: previous,
@@ -245,16 +270,26 @@ impl Review {
     }
 
     /// Checks Leader Completeness: a new leader must have every entry committed in earlier terms.
-    fn look_at_leader(&mut self, known: &Known, led: Option<u64>, seen: &Observation) {
-        let Some(term) = known.leads.filter(|_| known.leads != led) else {
+    fn check_leader_completeness(
+        &mut self,
+        known: &ObservedServer,
+        previous_leader_term: Option<u64>,
+        observation: &Observation,
+    ) {
+        let Some(term) = known
+            .leader_term
+            .filter(|_| known.leader_term != previous_leader_term)
+        else {
             return;
         };
-        let Some(last) = known.last() else { return };
+        let Some(last) = known.last_index() else {
+            return;
+        };
         let mut missing = None;
-        let mut looked = false;
+        let mut checked = false;
         for (&index, commit) in self.committed.range(known.base() + 1..) {
             self.compared += 1;
-            if self.compared > MAX_COMPARED {
+            if self.compared > MAX_COMPARISONS {
                 return;
             }
             // If the term is unknown, an entry is provably missing only beyond the end of the log.
@@ -264,18 +299,18 @@ impl Review {
                 None => continue,
             };
             if commit.in_term < term {
-                looked = true;
+                checked = true;
                 if !has {
                     missing = Some((index, commit.in_term));
                     break;
                 }
             }
         }
-        if looked {
-            self.look(Claim::LeaderCompleteness, missing.is_none(), || {
+        if checked {
+            self.record_check(Invariant::LeaderCompleteness, missing.is_none(), || {
                 let (index, in_term) = missing.unwrap_or_default();
-                Evidence::LeaderLacks {
-                    server: Arc::clone(&seen.server),
+                ViolationEvidence::LeaderMissingEntry {
+                    server: Arc::clone(&observation.server),
                     term,
                     index,
                     in_term,
@@ -284,22 +319,22 @@ impl Review {
         }
     }
 
-    fn look_at_commit(&mut self, known: &mut Known, seen: &Observation) {
+    fn check_commit(&mut self, known: &mut ObservedServer, observation: &Observation) {
         let before = known.commit_index;
-        let server = &seen.server;
-        if let Some(commit) = seen.commit_index {
+        let server = &observation.server;
+        if let Some(commit) = observation.commit_index {
             if let Some(before) = before {
-                self.look(Claim::CommitGrows, before <= commit, || {
-                    Evidence::CommitFell {
+                self.record_check(Invariant::CommitIndexMonotonic, before <= commit, || {
+                    ViolationEvidence::CommitDecreased {
                         server: Arc::clone(server),
                         before,
                         commit,
                     }
                 });
             }
-            if let Some(last) = known.last() {
-                self.look(Claim::IndicesInOrder, commit <= last, || {
-                    Evidence::CommittedNotThere {
+            if let Some(last) = known.last_index() {
+                self.record_check(Invariant::IndicesInOrder, commit <= last, || {
+                    ViolationEvidence::CommitBeyondLog {
                         server: Arc::clone(server),
                         commit,
                         last,
@@ -313,33 +348,36 @@ impl Review {
         };
         let in_term = known.term.unwrap_or(u64::MAX);
         let first = before.unwrap_or(0).max(known.base()) + 1;
-        let last = commit.min(known.last().unwrap_or(0));
+        let last = commit.min(known.last_index().unwrap_or(0));
         for index in first..=last {
             // The known terms are contiguous, so all later ones are unknown too.
             let Some(term) = known.term_at(index) else {
                 break;
             };
-            self.claim_committed(index, term, in_term, seen);
+            self.record_commit(index, term, in_term, observation);
         }
-        for &(index, term) in seen.has.iter().filter(|(index, _)| *index <= commit) {
-            self.claim_committed(index, term, in_term, seen);
+        for &(index, term) in observation.has.iter().filter(|(index, _)| *index <= commit) {
+            self.record_commit(index, term, in_term, observation);
         }
     }
 
-    fn claim_committed(&mut self, index: u64, term: u64, in_term: u64, seen: &Observation) {
-        let commit = self.committed.entry(index).or_insert_with(|| Commit {
-            term,
-            by: Arc::clone(&seen.server),
-            in_term,
-        });
+    fn record_commit(&mut self, index: u64, term: u64, in_term: u64, observation: &Observation) {
+        let commit = self
+            .committed
+            .entry(index)
+            .or_insert_with(|| ReportedCommit {
+                term,
+                by: Arc::clone(&observation.server),
+                in_term,
+            });
         commit.in_term = commit.in_term.min(in_term);
         let (other, by) = (commit.term, Arc::clone(&commit.by));
-        if by == seen.server && other == term {
+        if by == observation.server && other == term {
             return;
         }
-        self.look(Claim::CommitsAgree, other == term, || {
-            Evidence::CommitsDiffer {
-                server: Arc::clone(&seen.server),
+        self.record_check(Invariant::CommitsAgree, other == term, || {
+            ViolationEvidence::CommitsDiffer {
+                server: Arc::clone(&observation.server),
                 index,
                 term,
                 other: by,
@@ -348,30 +386,32 @@ impl Review {
         });
     }
 
-    fn look_at_applied(&mut self, known: &mut Known, seen: &Observation) {
-        let server = &seen.server;
-        for applied in &seen.applied {
+    fn check_applied(&mut self, known: &mut ObservedServer, observation: &Observation) {
+        let server = &observation.server;
+        for applied in &observation.applied {
             let index = applied.index;
             let own = || (Arc::clone(&applied.value), Arc::clone(server));
             let (value, by) = self.applied.entry(index).or_insert_with(own).clone();
             if by == *server && value == applied.value {
                 continue;
             }
-            self.look(Claim::StateMachineSafety, value == applied.value, || {
-                Evidence::AppliedDiffer {
+            self.record_check(
+                Invariant::StateMachineSafety,
+                value == applied.value,
+                || ViolationEvidence::AppliedDiffer {
                     server: Arc::clone(server),
                     index,
                     other: by,
-                }
-            });
+                },
+            );
         }
-        let Some(last) = seen.last_applied else {
+        let Some(last) = observation.last_applied else {
             return;
         };
-        let is_known = seen.commit_index.is_some() || !known.is_sampled();
+        let is_known = observation.commit_index.is_some() || !known.is_sampled();
         if let Some(commit) = known.commit_index.filter(|_| is_known) {
-            self.look(Claim::IndicesInOrder, last <= commit, || {
-                Evidence::AppliedNotCommitted {
+            self.record_check(Invariant::IndicesInOrder, last <= commit, || {
+                ViolationEvidence::AppliedNotCommitted {
                     server: Arc::clone(server),
                     applied: last,
                     commit,
@@ -379,8 +419,8 @@ impl Review {
             });
         }
         if let Some(before) = known.last_applied {
-            self.look(Claim::IndicesInOrder, before <= last, || {
-                Evidence::AppliedFell {
+            self.record_check(Invariant::IndicesInOrder, before <= last, || {
+                ViolationEvidence::AppliedDecreased {
                     server: Arc::clone(server),
                     before,
                     applied: last,
@@ -390,14 +430,19 @@ impl Review {
         known.last_applied = Some(last);
     }
 
-    fn look(&mut self, claim: Claim, holds: bool, detail: impl FnOnce() -> Evidence) {
-        *self.looks.entry(claim).or_default() += 1;
+    fn record_check(
+        &mut self,
+        invariant: Invariant,
+        holds: bool,
+        detail: impl FnOnce() -> ViolationEvidence,
+    ) {
+        *self.checks.entry(invariant).or_default() += 1;
         if holds {
             return;
         }
-        let breaches = self.breaches.entry(claim).or_default();
-        if breaches.len() < MAX_BREACHES {
-            breaches.push(Breach {
+        let violations = self.violations.entry(invariant).or_default();
+        if violations.len() < MAX_VIOLATIONS {
+            violations.push(TraceViolation {
                 line: self.line,
                 detail: detail(),
             });

@@ -7,72 +7,76 @@
 use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
-use super::Review;
-use super::quorum::{Answer, Part, Question};
-use crate::trace::evidence::Missing;
-use crate::trace::invariant::{Claim, Untold};
-use crate::trace::observation::{Name, Observation, Voters};
-use crate::trace::observed_server::Known;
+use super::TraceChecker;
+use super::quorum::{QuorumCheck, QuorumResult, VoterStatus};
+use crate::trace::evidence::MissingData;
+use crate::trace::invariant::{Inconclusive, Invariant};
+use crate::trace::observation::{Observation, ObservedVoters, ServerName};
+use crate::trace::observed_server::ObservedServer;
 
-impl Review {
+impl TraceChecker {
     /// Sets the voters to assume until the trace reports a configuration.
     #[must_use]
-    pub fn with_voters(mut self, names: Vec<Name>) -> Review {
-        self.members = (!names.is_empty()).then(|| [Voters::majority(names)].into());
+    pub fn with_voters(mut self, names: Vec<ServerName>) -> TraceChecker {
+        self.members = (!names.is_empty()).then(|| [ObservedVoters::majority(names)].into());
         self
     }
 
     /// Advances to the time of `observation`. Earlier times are then complete, so their pending
     /// checks are resolved.
-    pub(super) fn go_on_to(&mut self, seen: &Observation) {
-        if seen.time_us > self.now_us {
-            self.settle();
-            self.now_us = seen.time_us;
+    pub(super) fn advance_to(&mut self, observation: &Observation) {
+        if observation.time_us > self.now_us {
+            self.resolve_pending();
+            self.now_us = observation.time_us;
         }
-        self.tells_votes |= seen.voted_for.is_some();
-        self.members = seen.members.clone().or(self.members.take());
+        self.reports_votes |= observation.voted_for.is_some();
+        self.members = observation.members.clone().or(self.members.take());
     }
 
     /// Returns the configurations that may apply to the server's action: its current one and, if
     /// that just changed, the previous one.
-    pub(super) fn members_of(
+    pub(super) fn applicable_configurations(
         &self,
-        known: &Known,
-        before: Option<Arc<[Voters]>>,
-    ) -> Vec<Arc<[Voters]>> {
+        known: &ObservedServer,
+        before: Option<Arc<[ObservedVoters]>>,
+    ) -> Vec<Arc<[ObservedVoters]>> {
         let own = known.members.clone().or_else(|| self.members.clone());
         let changed = before.filter(|before| own.as_ref() != Some(before));
         own.into_iter().chain(changed).collect()
     }
 
-    pub(super) fn require_majority(&mut self, question: Question) {
-        match question.answer(|voter| self.part_of(voter, &question)) {
-            Answer::Yes => *self.looks.entry(question.claim()).or_default() += 1,
-            _ => self.open.push(question),
+    pub(super) fn require_majority(&mut self, check: QuorumCheck) {
+        match check.evaluate(|voter| self.voter_status(voter, &check)) {
+            QuorumResult::Confirmed => *self.checks.entry(check.invariant()).or_default() += 1,
+            _ => self.pending.push(check),
         }
     }
 
     /// Resolves all pending checks. Call this once no further observation can affect them.
-    pub(super) fn settle(&mut self) {
-        for question in std::mem::take(&mut self.open) {
-            let claim = question.claim();
-            let answer = question.answer(|voter| self.part_of(voter, &question));
-            self.line = question.line;
-            match answer {
-                Answer::Yes if self.now_us.is_none() => self.leave_untold(claim, Missing::Order),
-                Answer::Yes => *self.looks.entry(claim).or_default() += 1,
-                Answer::No(evidence) => self.look(claim, false, || evidence),
-                Answer::Unknown(missing) => self.leave_untold(claim, missing),
+    pub(super) fn resolve_pending(&mut self) {
+        for check in std::mem::take(&mut self.pending) {
+            let invariant = check.invariant();
+            let result = check.evaluate(|voter| self.voter_status(voter, &check));
+            self.line = check.line;
+            match result {
+                QuorumResult::Confirmed if self.now_us.is_none() => {
+                    self.record_inconclusive(invariant, MissingData::Order)
+                }
+                QuorumResult::Confirmed => *self.checks.entry(invariant).or_default() += 1,
+                QuorumResult::Impossible(evidence) => {
+                    self.record_check(invariant, false, || evidence)
+                }
+                QuorumResult::Unknown(missing) => self.record_inconclusive(invariant, missing),
             }
         }
     }
 
-    fn leave_untold(&mut self, claim: Claim, missing: Missing) {
-        match self.untold.entry(claim) {
-            Entry::Occupied(mut untold) => untold.get_mut().times += 1,
-            Entry::Vacant(place) => {
-                place.insert(Untold {
-                    times: 1,
+    fn record_inconclusive(&mut self, invariant: Invariant, missing: MissingData) {
+        match self.inconclusive.entry(invariant) {
+            Entry::Occupied(mut inconclusive) => inconclusive.get_mut().count += 1,
+            Entry::Vacant(slot) => {
+                slot.insert(Inconclusive {
+                    count: 1,
                     line: self.line,
                     missing,
                 });
@@ -80,51 +84,60 @@ impl Review {
         }
     }
 
-    fn part_of(&self, voter: &Name, question: &Question) -> Part {
-        if *voter == question.server {
-            return Part::Done;
+    fn voter_status(&self, voter: &ServerName, check: &QuorumCheck) -> VoterStatus {
+        if *voter == check.server {
+            return VoterStatus::Contributed;
         }
-        match question.entry {
-            None => self.vote_of(voter, question),
-            Some((index, term)) => self.entry_of(voter, (index, term), question.term),
+        match check.entry {
+            None => self.vote_status(voter, check),
+            Some((index, term)) => self.entry_status(voter, (index, term), check.term),
         }
     }
 
-    fn vote_of(&self, voter: &Name, question: &Question) -> Part {
-        let term = question.term;
+    fn vote_status(&self, voter: &ServerName, check: &QuorumCheck) -> VoterStatus {
+        let term = check.term;
         if let Some(candidate) = self.votes.get(&(Arc::clone(voter), term)) {
-            let is_for_it = *candidate == question.server;
-            return if is_for_it { Part::Done } else { Part::NotDone };
+            let is_for_it = *candidate == check.server;
+            return if is_for_it {
+                VoterStatus::Contributed
+            } else {
+                VoterStatus::NotContributed
+            };
         }
         let known = self.servers.get(voter);
-        let are_told = known.is_some_and(|known| known.watched.tells_votes_of(term));
-        if are_told && self.tells_votes {
-            Part::NotDone
+        let votes_covered = known.is_some_and(|known| known.completeness.covers_votes_in(term));
+        if votes_covered && self.reports_votes {
+            VoterStatus::NotContributed
         } else {
-            Part::Unknown
+            VoterStatus::Unknown
         }
     }
 
     /// Returns whether `voter` stored the entry. A voter that may have had it and lost it since
     /// counts as unknown.
-    fn entry_of(&self, voter: &Name, (index, term): (u64, Option<u64>), led: u64) -> Part {
+    fn entry_status(
+        &self,
+        voter: &ServerName,
+        (index, term): (u64, Option<u64>),
+        leader_term: u64,
+    ) -> VoterStatus {
         let Some(known) = self.servers.get(voter) else {
-            return Part::Unknown;
+            return VoterStatus::Unknown;
         };
-        let Some(last) = known.last() else {
-            return Part::Unknown;
+        let Some(last) = known.last_index() else {
+            return VoterStatus::Unknown;
         };
         let is_other = match known.term_at(index).zip(term) {
             Some((own, term)) => own != term,
             // A voter that is still in an earlier term has accepted nothing from this leader.
-            None => known.term.is_some_and(|own| own < led),
+            None => known.term.is_some_and(|own| own < leader_term),
         };
         match index <= last {
-            true if !is_other => Part::Done,
-            _ if !known.watched.is_whole() => Part::Unknown,
-            true => Part::NotDone,
-            false if index > known.watched.most => Part::NotDone,
-            false => Part::Unknown,
+            true if !is_other => VoterStatus::Contributed,
+            _ if !known.completeness.is_complete() => VoterStatus::Unknown,
+            true => VoterStatus::NotContributed,
+            false if index > known.completeness.max_last_index => VoterStatus::NotContributed,
+            false => VoterStatus::Unknown,
         }
     }
 }

@@ -5,113 +5,117 @@
 
 use std::sync::Arc;
 
-use crate::trace::evidence::{Evidence, Missing};
-use crate::trace::invariant::Claim;
-use crate::trace::observation::{Name, Voters};
+use crate::trace::evidence::{MissingData, ViolationEvidence};
+use crate::trace::invariant::Invariant;
+use crate::trace::observation::{ObservedVoters, ServerName};
 
 /// An election or commit that requires a quorum.
 #[derive(Clone, Debug)]
-pub(super) struct Question {
+pub(super) struct QuorumCheck {
     /// Line number in the trace.
     pub line: u64,
     /// The leader.
-    pub server: Name,
+    pub server: ServerName,
     /// The leader's term.
     pub term: u64,
     /// Index and, if known, term of the committed entry. `None` for an election.
     pub entry: Option<(u64, Option<u64>)>,
     /// The configurations that may apply. There are two if the configuration changed in the same
     /// observation, and a quorum in either is enough.
-    pub members: Vec<Arc<[Voters]>>,
+    pub members: Vec<Arc<[ObservedVoters]>>,
 }
 
 /// A voter's contribution to a quorum, as far as the trace shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Part {
+pub(super) enum VoterStatus {
     /// It voted for the leader or stored the entry.
-    Done,
+    Contributed,
     /// It provably did not.
-    NotDone,
+    NotContributed,
     /// The trace does not show either.
     Unknown,
 }
 
 /// The result of a [`QuorumCheck`].
 #[derive(Clone, Debug)]
-pub(super) enum Answer {
+pub(super) enum QuorumResult {
     /// A quorum is confirmed.
-    Yes,
+    Confirmed,
     /// A quorum is impossible.
-    No(Evidence),
+    Impossible(ViolationEvidence),
     /// The result depends on information that is not in the trace.
-    Unknown(Missing),
+    Unknown(MissingData),
 }
 
-impl Question {
+impl QuorumCheck {
     /// Returns the invariant that this check belongs to.
-    pub(super) fn claim(&self) -> Claim {
+    pub(super) fn invariant(&self) -> Invariant {
         match self.entry {
-            None => Claim::ElectedByMajority,
-            Some(_) => Claim::CommittedByMajority,
+            None => Invariant::ElectedByMajority,
+            Some(_) => Invariant::CommittedByMajority,
         }
     }
 
     /// Evaluates the check, given each voter's status.
-    pub(super) fn answer(&self, part: impl Fn(&Name) -> Part) -> Answer {
-        let mut answer = None;
+    pub(super) fn evaluate(&self, status: impl Fn(&ServerName) -> VoterStatus) -> QuorumResult {
+        let mut result = None;
         for members in &self.members {
-            match self.answer_of(members, &part) {
-                Answer::Yes => return Answer::Yes,
-                Answer::No(_) if answer.is_some() => {}
-                other => answer = Some(other),
+            match self.evaluate_configuration(members, &status) {
+                QuorumResult::Confirmed => return QuorumResult::Confirmed,
+                QuorumResult::Impossible(_) if result.is_some() => {}
+                other => result = Some(other),
             }
         }
-        answer.unwrap_or(Answer::Unknown(Missing::Members))
+        result.unwrap_or(QuorumResult::Unknown(MissingData::Members))
     }
 
     /// Evaluates the check for one configuration. Joint consensus needs a quorum in both voter
     /// sets.
-    fn answer_of(&self, members: &[Voters], part: &impl Fn(&Name) -> Part) -> Answer {
+    fn evaluate_configuration(
+        &self,
+        members: &[ObservedVoters],
+        status: &impl Fn(&ServerName) -> VoterStatus,
+    ) -> QuorumResult {
         // Some implementations always report two voter sets and leave one empty.
         let groups = || members.iter().filter(|voters| !voters.names.is_empty());
         if groups().next().is_none() {
-            return Answer::Unknown(Missing::Members);
+            return QuorumResult::Unknown(MissingData::Members);
         }
         let mut unknown = Vec::new();
-        let mut is_open = false;
+        let mut is_undecided = false;
         for voters in groups() {
             let needed = self.entry.map_or(voters.election, |_| voters.commit);
-            let of = |wanted: Part| {
-                let names = voters.names.iter().filter(|name| part(name) == wanted);
-                names.cloned().collect::<Vec<Name>>()
+            let of = |wanted: VoterStatus| {
+                let names = voters.names.iter().filter(|name| status(name) == wanted);
+                names.cloned().collect::<Vec<ServerName>>()
             };
-            let without = of(Part::NotDone);
+            let without = of(VoterStatus::NotContributed);
             if voters.names.len() - without.len() < needed {
-                return Answer::No(self.evidence(without, voters.names.len()));
+                return QuorumResult::Impossible(self.evidence(without, voters.names.len()));
             }
-            if of(Part::Done).len() < needed {
-                is_open = true;
-                unknown.extend(of(Part::Unknown));
+            if of(VoterStatus::Contributed).len() < needed {
+                is_undecided = true;
+                unknown.extend(of(VoterStatus::Unknown));
             }
         }
-        if !is_open {
-            return Answer::Yes;
+        if !is_undecided {
+            return QuorumResult::Confirmed;
         }
         unknown.sort_unstable();
         unknown.dedup();
-        Answer::Unknown(self.missing(unknown))
+        QuorumResult::Unknown(self.missing(unknown))
     }
 
-    fn evidence(&self, without: Vec<Name>, voters: usize) -> Evidence {
+    fn evidence(&self, without: Vec<ServerName>, voters: usize) -> ViolationEvidence {
         let server = Arc::clone(&self.server);
         match self.entry {
-            None => Evidence::NotElected {
+            None => ViolationEvidence::NotElected {
                 server,
                 term: self.term,
                 without,
                 voters,
             },
-            Some((index, _)) => Evidence::NotOnMajority {
+            Some((index, _)) => ViolationEvidence::NotOnMajority {
                 server,
                 index,
                 without,
@@ -120,14 +124,14 @@ impl Question {
         }
     }
 
-    fn missing(&self, of: Vec<Name>) -> Missing {
+    fn missing(&self, of: Vec<ServerName>) -> MissingData {
         match self.entry {
-            None => Missing::Votes {
+            None => MissingData::Votes {
                 server: Arc::clone(&self.server),
                 term: self.term,
                 of,
             },
-            Some((index, _)) => Missing::Entry { index, of },
+            Some((index, _)) => MissingData::Entry { index, of },
         }
     }
 }

@@ -13,12 +13,12 @@ pub struct TraceError {
     /// Line number, starting at 1, or 0 if the trace has no lines.
     pub line: u64,
     /// The kind of error.
-    pub problem: Problem,
+    pub kind: TraceErrorKind,
 }
 
 /// The reason that a trace could not be parsed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Problem {
+pub enum TraceErrorKind {
     /// The trace has no non-blank lines.
     Empty,
     /// The line is longer than 1 MiB.
@@ -28,93 +28,98 @@ pub enum Problem {
     /// Objects or arrays are nested too deeply.
     TooDeep,
     /// The line is not valid JSON.
-    NotJson {
+    InvalidJson {
         /// Column of the syntax error.
         column: usize,
         /// The JSON parser's error message, in English.
-        said: String,
+        message: String,
     },
     /// The line is valid JSON but not an object.
-    NoObject,
+    NotAnObject,
     /// The named field is required but missing.
-    Lacks(&'static str),
+    MissingField(&'static str),
     /// A field has an invalid type or value.
-    Odd {
+    InvalidField {
         /// Name of the field.
         name: &'static str,
         /// The beginning of the invalid value.
         found: String,
     },
     /// The role is not recognized.
-    NoRole(String),
+    UnknownRole(String),
     /// A line after the header is neither an event nor the footer.
     NeitherEventNorEnd,
     /// A line follows the footer.
     AfterEnd,
     /// The header names a format other than Raftworks.
-    OtherProgram,
+    UnknownFormat,
     /// The header has an unsupported format version.
-    OtherVersion(String),
+    UnsupportedVersion(String),
     /// The scenario in the header is invalid.
     Scenario(ParseError),
     /// The header has too many actions.
     TooManyActions,
     /// An action in the header is not a string.
-    ActionsNoText,
+    ActionNotString,
     /// An action in the header is invalid.
     Action(ParseError),
     /// The seed is not a string of digits.
-    SeedNoDigits,
+    InvalidSeed,
 }
 
-impl Problem {
+impl TraceErrorKind {
     /// Attaches a line number to the error.
     pub(super) fn at(self, line: u64) -> TraceError {
-        TraceError {
-            line,
-            problem: self,
-        }
+        TraceError { line, kind: self }
     }
 }
 
-impl fmt::Display for Problem {
+impl fmt::Display for TraceErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Problem::Empty => f.write_str("the trace is empty"),
-            Problem::LineTooLong => f.write_str("the line is longer than 1 MiB"),
-            Problem::TooManyLines => write!(f, "the trace has more than {MAX_LINES} lines"),
-            Problem::TooDeep => f.write_str("the JSON is nested too deeply"),
-            Problem::NotJson { said, .. } => write!(f, "invalid JSON: {said}"),
-            Problem::NoObject => f.write_str("expected a JSON object"),
-            Problem::Lacks(name) => write!(f, "missing field \u{201c}{name}\u{201d}"),
-            Problem::Odd { name, found } => {
+            TraceErrorKind::Empty => f.write_str("the trace is empty"),
+            TraceErrorKind::LineTooLong => f.write_str("the line is longer than 1 MiB"),
+            TraceErrorKind::TooManyLines => write!(f, "the trace has more than {MAX_LINES} lines"),
+            TraceErrorKind::TooDeep => f.write_str("the JSON is nested too deeply"),
+            TraceErrorKind::InvalidJson { message, .. } => write!(f, "invalid JSON: {message}"),
+            TraceErrorKind::NotAnObject => f.write_str("expected a JSON object"),
+            TraceErrorKind::MissingField(name) => write!(f, "missing field \u{201c}{name}\u{201d}"),
+            TraceErrorKind::InvalidField { name, found } => {
                 let expected = expected(name);
                 write!(
                     f,
                     "expected {expected} for \u{201c}{name}\u{201d}, found {found}"
                 )
             }
-            Problem::NoRole(role) => write!(
+            TraceErrorKind::UnknownRole(role) => write!(
                 f,
                 "\u{201c}{role}\u{201d} is not a role: expected StateFollower, StatePreCandidate, \
                  StateCandidate or StateLeader"
             ),
-            Problem::NeitherEventNorEnd => {
+            TraceErrorKind::NeitherEventNorEnd => {
                 f.write_str("expected an \u{201c}event\u{201d} or the \u{201c}end\u{201d}")
             }
-            Problem::AfterEnd => f.write_str("unexpected line after the end of the trace"),
-            Problem::OtherProgram => f.write_str("the header names a format other than raftworks"),
-            Problem::OtherVersion(version) => write!(
+            TraceErrorKind::AfterEnd => f.write_str("unexpected line after the end of the trace"),
+            TraceErrorKind::UnknownFormat => {
+                f.write_str("the header names a format other than raftworks")
+            }
+            TraceErrorKind::UnsupportedVersion(version) => write!(
                 f,
                 "unsupported trace version {version} (expected {VERSION})"
             ),
-            Problem::Scenario(error) => write!(f, "invalid scenario in the trace header: {error}"),
-            Problem::TooManyActions => write!(f, "the trace has more than {MAX_ACTIONS} actions"),
-            Problem::ActionsNoText => {
+            TraceErrorKind::Scenario(error) => {
+                write!(f, "invalid scenario in the trace header: {error}")
+            }
+            TraceErrorKind::TooManyActions => {
+                write!(f, "the trace has more than {MAX_ACTIONS} actions")
+            }
+            TraceErrorKind::ActionNotString => {
                 f.write_str("expected an array of strings for \u{201c}actions\u{201d}")
             }
-            Problem::Action(error) => write!(f, "invalid action in the trace header: {error}"),
-            Problem::SeedNoDigits => {
+            TraceErrorKind::Action(error) => {
+                write!(f, "invalid action in the trace header: {error}")
+            }
+            TraceErrorKind::InvalidSeed => {
                 f.write_str("expected a string of digits for \u{201c}seed\u{201d}")
             }
         }
@@ -123,7 +128,7 @@ impl fmt::Display for Problem {
 
 impl fmt::Display for TraceError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}: {}", self.line, self.problem)
+        write!(f, "line {}: {}", self.line, self.kind)
     }
 }
 

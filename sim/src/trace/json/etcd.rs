@@ -6,9 +6,9 @@ use std::sync::Arc;
 use raftworks_core::Time;
 use serde_json::{Value, json};
 
-use super::error::Problem;
+use super::error::TraceErrorKind;
 use super::observation::{members, members_to_json, name, number};
-use crate::trace::{EtcdEvent, Name, Observation, ObservedRole, Voters};
+use crate::trace::{EtcdEvent, Observation, ObservedRole, ObservedVoters, ServerName};
 
 /// Returns the JSON line for `event`.
 ///
@@ -32,29 +32,33 @@ pub(super) fn event_of(line: &Value) -> Option<&Value> {
 }
 
 /// Converts `line` to an observation. Returns `None` for log lines that are not events.
-pub(super) fn observation(line: &Value) -> Result<Option<Observation>, Problem> {
+pub(super) fn observation(line: &Value) -> Result<Option<Observation>, TraceErrorKind> {
     let Some(event) = event_of(line) else {
         return Ok(None);
     };
-    let kind = event["name"].as_str().ok_or(Problem::Lacks("name"))?;
+    let kind = event["name"]
+        .as_str()
+        .ok_or(TraceErrorKind::MissingField("name"))?;
     let state = &event["state"];
-    let server = name(&event["nid"]).ok_or(Problem::Lacks("nid"))?;
-    let term = number(&state["term"]).ok_or(Problem::Lacks("state.term"))?;
-    let role = event["role"].as_str().ok_or(Problem::Lacks("role"))?;
+    let server = name(&event["nid"]).ok_or(TraceErrorKind::MissingField("nid"))?;
+    let term = number(&state["term"]).ok_or(TraceErrorKind::MissingField("state.term"))?;
+    let role = event["role"]
+        .as_str()
+        .ok_or(TraceErrorKind::MissingField("role"))?;
     Ok(Some(Observation {
         has: entries_of(kind, event, &server),
         server,
         time_us: line
             .get("time_us")
             .and_then(number)
-            .or_else(|| logged_at(line)),
+            .or_else(|| timestamp_us(line)),
         members: line
             .get("members")
             .map_or_else(|| members_in(event), members),
         started: kind == "InitState",
         role: Some(role_of(role)?),
         term: Some(term),
-        voted_for: state.get("vote").and_then(name).map(somebody),
+        voted_for: state.get("vote").and_then(name).map(nonzero_vote),
         commit_index: state.get("commit").and_then(number),
         last_index: event.get("log").and_then(number),
         ..Observation::default()
@@ -62,7 +66,7 @@ pub(super) fn observation(line: &Value) -> Result<Option<Observation>, Problem> 
 }
 
 /// Summarizes the event and its message, as in `ReceiveRequestVoteRequest MsgVote 1 → 2`.
-pub(super) fn words(line: &Value) -> Option<String> {
+pub(super) fn describe(line: &Value) -> Option<String> {
     let event = event_of(line)?;
     let short = |value: &Value| {
         let text = value
@@ -75,15 +79,15 @@ pub(super) fn words(line: &Value) -> Option<String> {
     Some(message.map_or_else(
         || kind.clone(),
         |message| {
-            let (what, from, to) = (&message["type"], &message["from"], &message["to"]);
-            let (what, from, to) = (short(what), short(from), short(to));
-            format!("{kind} {what} {from} \u{2192} {to}")
+            let (message_type, from, to) = (&message["type"], &message["from"], &message["to"]);
+            let (message_type, from, to) = (short(message_type), short(from), short(to));
+            format!("{kind} {message_type} {from} \u{2192} {to}")
         },
     ))
 }
 
 /// Returns the logger's `ts` timestamp, converted from seconds to microseconds.
-fn logged_at(line: &Value) -> Option<u64> {
+fn timestamp_us(line: &Value) -> Option<u64> {
     let seconds = line.get("ts")?.as_f64()?;
     let us = seconds * 1e6;
     // Above about 2^53, an `f64` cannot represent every integer.
@@ -91,32 +95,32 @@ fn logged_at(line: &Value) -> Option<u64> {
 }
 
 /// Returns the voters and the outgoing voters, or `None` if the server has no configuration yet.
-fn members_in(event: &Value) -> Option<Arc<[Voters]>> {
+fn members_in(event: &Value) -> Option<Arc<[ObservedVoters]>> {
     let groups = event.get("conf")?.as_array()?.iter().take(2);
     let names = groups.map(|group| group.as_array()?.iter().map(name).collect());
-    let names = names.collect::<Option<Vec<Vec<Name>>>>()?;
+    let names = names.collect::<Option<Vec<Vec<ServerName>>>>()?;
     let groups = names.into_iter().filter(|names| !names.is_empty());
-    let members: Arc<[Voters]> = groups.map(Voters::majority).collect();
+    let members: Arc<[ObservedVoters]> = groups.map(ObservedVoters::majority).collect();
     (!members.is_empty()).then_some(members)
 }
 
 /// Maps etcd's server ID 0, which means no vote, to `None`.
-fn somebody(vote: Name) -> Option<Name> {
+fn nonzero_vote(vote: ServerName) -> Option<ServerName> {
     Some(vote).filter(|vote| **vote != *"0")
 }
 
-fn role_of(role: &str) -> Result<ObservedRole, Problem> {
+fn role_of(role: &str) -> Result<ObservedRole, TraceErrorKind> {
     match role.strip_prefix("State").unwrap_or(role) {
         "Follower" | "PreCandidate" => Ok(ObservedRole::Follower),
         "Candidate" => Ok(ObservedRole::Candidate),
         "Leader" => Ok(ObservedRole::Leader),
-        _ => Err(Problem::NoRole(role.chars().take(40).collect())),
+        _ => Err(TraceErrorKind::UnknownRole(role.chars().take(40).collect())),
     }
 }
 
 /// Returns the `(index, term)` of the entry that a sent message proves to be in the sender's log:
 /// the entry preceding a `MsgApp`, or the last entry for a `MsgVote`.
-fn entries_of(kind: &str, event: &Value, server: &Name) -> Vec<(u64, u64)> {
+fn entries_of(kind: &str, event: &Value, server: &ServerName) -> Vec<(u64, u64)> {
     let message = &event["msg"];
     let sends = match kind {
         "SendAppendEntriesRequest" => message["type"] == "MsgApp",

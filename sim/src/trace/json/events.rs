@@ -1,6 +1,6 @@
 //! Serializes a simulator event as one JSON line. The field names are documented in `docs/json.md`.
 
-use crate::check::coverage::decision_words;
+use crate::check::coverage::decision_labels;
 use crate::{Address, Author, Effect, Event, EventKind, LossReason, MessageId};
 use serde_json::{Map, Value, json};
 
@@ -9,13 +9,13 @@ pub fn json_line(event: &Event, caption: Option<&str>) -> Value {
     let mut line = Map::new();
     line.insert("event".to_owned(), json!(event.number));
     line.insert("time_us".to_owned(), json!(event.time.0));
-    let (kind, fields) = what(event);
+    let (kind, fields) = kind_and_fields(event);
     line.insert("kind".to_owned(), json!(kind));
     if let Value::Object(fields) = fields {
         line.extend(fields);
     }
     let notes = event.notes.iter().map(|(server, note)| {
-        let (name, _) = decision_words(note);
+        let (name, _) = decision_labels(note);
         json!({ "server": server.0, "note": name, "text": note.to_string() })
     });
     line.insert("notes".to_owned(), notes.collect());
@@ -50,7 +50,11 @@ fn effect(effect: &Effect) -> Value {
             "effect": "redirected", "client": client.0, "server": by.0,
             "leader": leader.map(|leader| leader.0)
         }),
-        Effect::Refused { client, by, why } => json!({
+        Effect::Refused {
+            client,
+            by,
+            reason: why,
+        } => json!({
             "effect": "refused", "client": client.0, "server": by.0, "why": why.to_string()
         }),
         Effect::Completed {
@@ -68,14 +72,14 @@ fn effect(effect: &Effect) -> Value {
         Effect::Abandoned { client, sequence } => json!({
             "effect": "abandoned", "client": client.0, "sequence": sequence
         }),
-        Effect::SentAgain {
+        Effect::Resent {
             client,
             sequence,
             to,
         } => json!({
             "effect": "sent-again", "client": client.0, "sequence": sequence, "server": to.0
         }),
-        Effect::Asked {
+        Effect::Invoked {
             client,
             sequence,
             to,
@@ -85,7 +89,7 @@ fn effect(effect: &Effect) -> Value {
     }
 }
 
-fn what(event: &Event) -> (&'static str, Value) {
+fn kind_and_fields(event: &Event) -> (&'static str, Value) {
     match &event.kind {
         EventKind::Delivered { message, .. } => ("delivered", message_fields(*message)),
         EventKind::Lost {
@@ -114,7 +118,7 @@ fn what(event: &Event) -> (&'static str, Value) {
         } => {
             let author = match author {
                 Author::Scenario => "scenario",
-                Author::Reader => "reader",
+                Author::User => "reader",
             };
             let skipped = skipped.as_ref().map(ToString::to_string);
             let action = action.to_string();
@@ -143,8 +147,8 @@ fn reason_name(reason: LossReason) -> &'static str {
         LossReason::LinkFull => "link-full",
         LossReason::Corrupt => "corrupt",
         LossReason::Forged => "forged",
-        LossReason::Repeated => "repeated",
+        LossReason::Replayed => "repeated",
         LossReason::TooOld => "too-old",
-        LossReason::TooMany => "too-many",
+        LossReason::RateLimited => "too-many",
     }
 }

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::error::Problem;
+use super::error::TraceErrorKind;
 
 /// Maximum number of events in a trace.
 pub const MAX_EVENTS: u64 = 2_000_000;
@@ -20,15 +20,15 @@ pub(super) const MAX_LINES: u64 = MAX_EVENTS + 2;
 /// # Errors
 ///
 /// Returns an error if the line is not valid JSON or a limit is exceeded.
-pub fn decode(bytes: &[u8], number: u64) -> Result<Option<Value>, Problem> {
+pub fn decode(bytes: &[u8], number: u64) -> Result<Option<Value>, TraceErrorKind> {
     if bytes.len() > MAX_LINE_BYTES {
-        return Err(Problem::LineTooLong);
+        return Err(TraceErrorKind::LineTooLong);
     }
     if number > MAX_LINES {
-        return Err(Problem::TooManyLines);
+        return Err(TraceErrorKind::TooManyLines);
     }
     if depth(bytes) > MAX_DEPTH {
-        return Err(Problem::TooDeep);
+        return Err(TraceErrorKind::TooDeep);
     }
     if bytes.iter().all(u8::is_ascii_whitespace) {
         return Ok(None);
@@ -36,15 +36,15 @@ pub fn decode(bytes: &[u8], number: u64) -> Result<Option<Value>, Problem> {
     let value = serde_json::from_slice(bytes);
     value
         .map(Some)
-        .map_err(|error: serde_json::Error| Problem::NotJson {
+        .map_err(|error: serde_json::Error| TraceErrorKind::InvalidJson {
             column: error.column(),
-            said: error.to_string(),
+            message: error.to_string(),
         })
 }
 
 /// Returns the maximum bracket nesting depth of `bytes`, which need not be valid JSON.
 fn depth(bytes: &[u8]) -> usize {
-    let (mut now, mut most): (usize, usize) = (0, 0);
+    let (mut current, mut max_depth): (usize, usize) = (0, 0);
     let (mut quoted, mut escaped) = (false, false);
     for byte in bytes {
         match byte {
@@ -52,12 +52,12 @@ fn depth(bytes: &[u8]) -> usize {
             b'\\' if quoted => escaped = true,
             b'"' => quoted = !quoted,
             b'[' | b'{' if !quoted => {
-                now += 1;
-                most = most.max(now);
+                current += 1;
+                max_depth = max_depth.max(current);
             }
-            b']' | b'}' if !quoted => now = now.saturating_sub(1),
+            b']' | b'}' if !quoted => current = current.saturating_sub(1),
             _ => {}
         }
     }
-    most
+    max_depth
 }

@@ -16,11 +16,11 @@ mod replay;
 mod unknown_fields;
 mod writer;
 
-pub use error::{Problem, TraceError};
+pub use error::{TraceError, TraceErrorKind};
 pub use etcd::etcd_line;
 pub use events::json_line;
-pub use import::{Import, Imported, Kind, Told};
+pub use import::{ImportResult, ImportedObservation, TraceFormat, TraceImporter};
 pub use lines::{MAX_EVENTS, MAX_LINE_BYTES, decode};
-pub use replay::{Difference, Differs, MAX_ACTIONS, Replay};
-pub use unknown_fields::UnknownName;
-pub use writer::{Telling, VERSION, said_so_far};
+pub use replay::{MAX_ACTIONS, MismatchKind, ReplayMismatch, ReplayResult};
+pub use unknown_fields::UnknownField;
+pub use writer::{TraceWriter, VERSION, caption_count};

@@ -5,11 +5,13 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
 
-use super::error::Problem;
-use crate::trace::{Applied, LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
+use super::error::TraceErrorKind;
+use crate::trace::{
+    AppliedCommand, LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName, SnapshotEnd,
+};
 
 /// All field names of an observation.
-pub(super) const NAMES: [&str; 16] = [
+pub(super) const FIELD_NAMES: [&str; 16] = [
     "server",
     "time_us",
     "started",
@@ -33,48 +35,63 @@ pub(super) fn all_to_json(all: &[Observation]) -> Value {
     all.iter().map(to_json).collect()
 }
 
-fn to_json(seen: &Observation) -> Value {
+fn to_json(observation: &Observation) -> Value {
     let mut out = Map::new();
     let mut put = |name: &str, value: Option<Value>| {
         if let Some(value) = value {
             out.insert(name.to_owned(), value);
         }
     };
-    put("server", Some(name_to_json(&seen.server)));
-    put("started", seen.started.then_some(json!(true)));
-    put("wiped", seen.wiped.then_some(json!(true)));
-    put("sampled", seen.sampled.then_some(json!(true)));
-    put("members", seen.members.as_deref().map(members_to_json));
-    put("role", seen.role.map(|role| json!(role.name())));
-    put("term", seen.term.map(|term| json!(term)));
-    let vote = seen.voted_for.as_ref();
-    let name = |vote: &Option<Name>| vote.as_ref().map_or(Value::Null, name_to_json);
+    put("server", Some(name_to_json(&observation.server)));
+    put("started", observation.started.then_some(json!(true)));
+    put("wiped", observation.wiped.then_some(json!(true)));
+    put("sampled", observation.sampled.then_some(json!(true)));
+    put(
+        "members",
+        observation.members.as_deref().map(members_to_json),
+    );
+    put("role", observation.role.map(|role| json!(role.name())));
+    put("term", observation.term.map(|term| json!(term)));
+    let vote = observation.voted_for.as_ref();
+    let name = |vote: &Option<ServerName>| vote.as_ref().map_or(Value::Null, name_to_json);
     put("voted_for", vote.map(name));
     let snapshot = |end: SnapshotEnd| json!({ "index": end.index, "term": end.term });
-    put("snapshot", seen.snapshot.map(snapshot));
-    let log = seen.log.as_ref();
+    put("snapshot", observation.snapshot.map(snapshot));
+    let log = observation.log.as_ref();
     put(
         "log",
         log.map(|log| json!({ "from": log.from, "terms": log.terms })),
     );
-    put("last_index", seen.last_index.map(|index| json!(index)));
-    put("has", (!seen.has.is_empty()).then(|| json!(seen.has)));
-    put("commit_index", seen.commit_index.map(|index| json!(index)));
-    put("last_applied", seen.last_applied.map(|index| json!(index)));
-    let applied = seen.applied.iter();
+    put(
+        "last_index",
+        observation.last_index.map(|index| json!(index)),
+    );
+    put(
+        "has",
+        (!observation.has.is_empty()).then(|| json!(observation.has)),
+    );
+    put(
+        "commit_index",
+        observation.commit_index.map(|index| json!(index)),
+    );
+    put(
+        "last_applied",
+        observation.last_applied.map(|index| json!(index)),
+    );
+    let applied = observation.applied.iter();
     let applied = applied.map(|entry| json!({ "index": entry.index, "value": &*entry.value }));
     put(
         "applied",
-        (!seen.applied.is_empty()).then(|| applied.collect()),
+        (!observation.applied.is_empty()).then(|| applied.collect()),
     );
     Value::Object(out)
 }
 
 /// Serializes voter sets. Quorum sizes are included only if they are not simple majorities.
-pub(super) fn members_to_json(members: &[Voters]) -> Value {
+pub(super) fn members_to_json(members: &[ObservedVoters]) -> Value {
     let groups = members.iter().map(|group| {
         let mut out = json!({ "voters": group.names.iter().map(name_to_json).collect::<Value>() });
-        if *group != Voters::majority(group.names.clone()) {
+        if *group != ObservedVoters::majority(group.names.clone()) {
             out["election"] = json!(group.election);
             out["commit"] = json!(group.commit);
         }
@@ -84,7 +101,7 @@ pub(super) fn members_to_json(members: &[Voters]) -> Value {
 }
 
 /// Serializes a server name, as a JSON number if it is numeric.
-fn name_to_json(name: &Name) -> Value {
+fn name_to_json(name: &ServerName) -> Value {
     match name.parse::<u64>() {
         Ok(number) if number.to_string() == **name => json!(number),
         _ => json!(&**name),
@@ -92,16 +109,16 @@ fn name_to_json(name: &Name) -> Value {
 }
 
 /// Parses an observation, ignoring unknown fields.
-pub(super) fn from_json(value: &Value) -> Result<Observation, Problem> {
+pub(super) fn from_json(value: &Value) -> Result<Observation, TraceErrorKind> {
     let Value::Object(fields) = value else {
-        return Err(Problem::NoObject);
+        return Err(TraceErrorKind::NotAnObject);
     };
     let fields = Fields(fields);
     let server = fields.field("server", name)?;
     let has = fields.field("has", |value| list(value, pair))?;
     let applied = fields.field("applied", |value| list(value, applied))?;
     Ok(Observation {
-        server: server.ok_or(Problem::Lacks("server"))?,
+        server: server.ok_or(TraceErrorKind::MissingField("server"))?,
         time_us: fields.field("time_us", number)?,
         started: fields.field("started", Value::as_bool)?.unwrap_or(false),
         wiped: fields.field("wiped", Value::as_bool)?.unwrap_or(false),
@@ -130,13 +147,13 @@ impl Fields<'_> {
     fn field<T>(
         &self,
         name: &'static str,
-        read: impl FnOnce(&Value) -> Option<T>,
-    ) -> Result<Option<T>, Problem> {
+        parse: impl FnOnce(&Value) -> Option<T>,
+    ) -> Result<Option<T>, TraceErrorKind> {
         let Some(value) = self.0.get(name) else {
             return Ok(None);
         };
-        let read = read(value).map(Some);
-        read.ok_or_else(|| Problem::Odd {
+        let parse = parse(value).map(Some);
+        parse.ok_or_else(|| TraceErrorKind::InvalidField {
             name,
             found: format!("{value:.80}"),
         })
@@ -150,7 +167,7 @@ pub(super) fn number(value: &Value) -> Option<u64> {
 }
 
 /// Parses a server name: an unsigned integer or a string of 1 to 64 bytes.
-pub(super) fn name(value: &Value) -> Option<Name> {
+pub(super) fn name(value: &Value) -> Option<ServerName> {
     match value {
         Value::Number(number) => Some(Arc::from(number.as_u64()?.to_string())),
         Value::String(text) if !text.is_empty() && text.len() <= 64 => Some(Arc::from(&**text)),
@@ -159,21 +176,21 @@ pub(super) fn name(value: &Value) -> Option<Name> {
 }
 
 /// Parses one voter set, or two during joint consensus.
-pub(super) fn members(value: &Value) -> Option<Arc<[Voters]>> {
+pub(super) fn members(value: &Value) -> Option<Arc<[ObservedVoters]>> {
     let groups = list(value, |group| {
         let mut names = list(group.get("voters")?, name)?;
         names.sort_unstable();
         names.dedup();
         let count = names.len();
-        let majority = Voters::majority(names);
-        let size = |name: &str, usual: usize| match group.get(name) {
-            None => Some(usual),
+        let majority = ObservedVoters::majority(names);
+        let size = |name: &str, default: usize| match group.get(name) {
+            None => Some(default),
             Some(size) => {
                 let size = usize::try_from(size.as_u64()?).ok()?;
                 (1..=count).contains(&size).then_some(size)
             }
         };
-        Some(Voters {
+        Some(ObservedVoters {
             election: size("election", majority.election)?,
             commit: size("commit", majority.commit)?,
             names: majority.names,
@@ -198,8 +215,8 @@ fn snapshot(value: &Value) -> Option<SnapshotEnd> {
     })
 }
 
-fn log(value: &Value) -> Option<LogPart> {
-    Some(LogPart {
+fn log(value: &Value) -> Option<LogSuffix> {
+    Some(LogSuffix {
         from: number(value.get("from")?)?,
         terms: list(value.get("terms")?, number)?,
     })
@@ -212,13 +229,13 @@ fn pair(value: &Value) -> Option<(u64, u64)> {
     }
 }
 
-fn applied(value: &Value) -> Option<Applied> {
-    Some(Applied {
+fn applied(value: &Value) -> Option<AppliedCommand> {
+    Some(AppliedCommand {
         index: number(value.get("index")?)?,
         value: Arc::from(value.get("value")?.as_str()?),
     })
 }
 
-fn list<T>(value: &Value, read: impl Fn(&Value) -> Option<T>) -> Option<Vec<T>> {
-    value.as_array()?.iter().map(read).collect()
+fn list<T>(value: &Value, parse: impl Fn(&Value) -> Option<T>) -> Option<Vec<T>> {
+    value.as_array()?.iter().map(parse).collect()
 }

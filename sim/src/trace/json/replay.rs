@@ -7,22 +7,22 @@ use std::sync::Arc;
 use raftworks_core::Time;
 use serde_json::Value;
 
-use super::error::Problem;
-use super::writer::{Telling, VERSION};
+use super::error::TraceErrorKind;
+use super::writer::{TraceWriter, VERSION};
 use crate::replay::run::{Run, RunAction};
 use crate::scenario::{Scenario, parse_run_action};
-use crate::trace::engine;
+use crate::trace::engine_digest;
 
 /// Maximum number of user actions in a header.
 pub const MAX_ACTIONS: usize = 1_000;
 /// A field that was added without a version change. Older traces omit it, which is not a mismatch.
-const ADDED: &str = "members";
+const OPTIONAL_FIELD: &str = "members";
 /// Maximum number of characters of a value to show in a mismatch.
 const MAX_SHOWN_CHARS: usize = 80;
 
 /// The result of replaying a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Replay {
+pub struct ReplayResult {
     /// Title of the scenario.
     pub title: String,
     /// Seed of the run.
@@ -32,29 +32,29 @@ pub struct Replay {
     /// Whether the trace was written by a simulator with the same engine digest as this one.
     pub same_engine: bool,
     /// The first line that did not match, if any.
-    pub difference: Option<Difference>,
+    pub mismatch: Option<ReplayMismatch>,
     /// Numbers of the blank lines, in ascending order.
     pub blank_lines: Vec<u64>,
 }
 
 /// The first mismatch between a trace and its replay.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Difference {
+pub struct ReplayMismatch {
     /// Line number, starting at 1.
     pub line: u64,
     /// The kind of mismatch.
-    pub what: Differs,
+    pub kind: MismatchKind,
 }
 
 /// The way in which a trace line differs from the replay.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Differs {
+pub enum MismatchKind {
     /// The trace ends without a footer.
-    BreaksOff,
+    Truncated,
     /// The replay has ended, but the trace has another event.
-    RunIsOver,
+    ReplayEnded,
     /// The trace has reached its footer, but the replay has another event.
-    EventFollows,
+    TraceEnded,
     /// A field has a different value.
     Value {
         /// Path of the field, such as `to.server`.
@@ -66,13 +66,17 @@ pub enum Differs {
     },
 }
 
-impl fmt::Display for Differs {
+impl fmt::Display for MismatchKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Differs::BreaksOff => f.write_str("the trace is truncated"),
-            Differs::RunIsOver => f.write_str("the replay ends here, but the trace continues"),
-            Differs::EventFollows => f.write_str("the trace ends here, but the replay continues"),
-            Differs::Value {
+            MismatchKind::Truncated => f.write_str("the trace is truncated"),
+            MismatchKind::ReplayEnded => {
+                f.write_str("the replay ends here, but the trace continues")
+            }
+            MismatchKind::TraceEnded => {
+                f.write_str("the trace ends here, but the replay continues")
+            }
+            MismatchKind::Value {
                 path,
                 found,
                 expected,
@@ -88,10 +92,10 @@ impl fmt::Display for Differs {
     }
 }
 
-impl Replay {
+impl ReplayResult {
     /// Returns whether every line matched.
-    pub fn is_same(&self) -> bool {
-        self.difference.is_none()
+    pub fn is_match(&self) -> bool {
+        self.mismatch.is_none()
     }
 
     /// Returns the number of events up to and including the one on `line`. Every non-blank line
@@ -102,21 +106,21 @@ impl Replay {
     }
 }
 
-impl fmt::Display for Replay {
+impl fmt::Display for ReplayResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Replay {
+        let ReplayResult {
             title,
             seed,
             events,
             ..
         } = self;
         writeln!(f, "{title}, seed {seed}")?;
-        match &self.difference {
+        match &self.mismatch {
             None => writeln!(f, "replay: all {events} events match"),
-            Some(Difference { line, what }) => {
+            Some(ReplayMismatch { line, kind }) => {
                 writeln!(
                     f,
-                    "replay: line {line} differs after {events} matching events: {what}"
+                    "replay: line {line} differs after {events} matching events: {kind}"
                 )?;
                 if self.same_engine {
                     return Ok(());
@@ -143,29 +147,33 @@ struct Header {
 
 /// A replay in progress.
 #[derive(Debug)]
-pub(super) struct Replaying {
-    telling: Telling,
+pub(super) struct Replayer {
+    writer: TraceWriter,
     text: String,
-    replay: Replay,
+    replay: ReplayResult,
     ended: bool,
 }
 
-impl Replaying {
+impl Replayer {
     /// Starts a replay from the header line.
-    pub(super) fn new(first: &Value, outlined: bool) -> Result<Replaying, Problem> {
+    pub(super) fn new(first: &Value, with_index: bool) -> Result<Replayer, TraceErrorKind> {
         let header = header(first)?;
         let title = header.scenario.title.clone();
         let run = Run::replay(header.scenario, header.seed, header.actions);
-        let run = if outlined { run.with_outline() } else { run };
-        Ok(Replaying {
-            telling: Telling::new(run, header.until),
+        let run = if with_index {
+            run.with_event_index()
+        } else {
+            run
+        };
+        Ok(Replayer {
+            writer: TraceWriter::new(run, header.until),
             text: header.text,
-            replay: Replay {
+            replay: ReplayResult {
                 title,
                 seed: header.seed,
                 events: 0,
                 same_engine: header.same_engine,
-                difference: None,
+                mismatch: None,
                 blank_lines: Vec::new(),
             },
             ended: false,
@@ -173,84 +181,90 @@ impl Replaying {
     }
 
     /// Compares the next trace line with the replay.
-    pub(super) fn line(&mut self, number: u64, line: &Value) -> Result<(), Problem> {
+    pub(super) fn line(&mut self, number: u64, line: &Value) -> Result<(), TraceErrorKind> {
         if self.ended {
-            return Err(Problem::AfterEnd);
+            return Err(TraceErrorKind::AfterEnd);
         }
         self.ended = line.get("end").is_some();
         if !self.ended && line.get("event").is_none() {
-            return Err(Problem::NeitherEventNorEnd);
+            return Err(TraceErrorKind::NeitherEventNorEnd);
         }
-        if self.replay.difference.is_some() {
+        if self.replay.mismatch.is_some() {
             return Ok(());
         }
-        let what = if self.ended {
-            let expected = self.telling.end();
-            expected.map_or(Some(Differs::EventFollows), |it| difference(line, &it))
+        let kind = if self.ended {
+            let expected = self.writer.footer();
+            expected.map_or(Some(MismatchKind::TraceEnded), |it| mismatch(line, &it))
         } else {
-            let expected = self.telling.event();
-            expected.map_or(Some(Differs::RunIsOver), |it| difference(line, &it))
+            let expected = self.writer.next_line();
+            expected.map_or(Some(MismatchKind::ReplayEnded), |it| mismatch(line, &it))
         };
-        self.replay.events += u64::from(!self.ended && what.is_none());
-        self.replay.difference = what.map(|what| Difference { line: number, what });
+        self.replay.events += u64::from(!self.ended && kind.is_none());
+        self.replay.mismatch = kind.map(|kind| ReplayMismatch { line: number, kind });
         Ok(())
     }
 
     /// Ends the replay after `lines` lines in total. Returns the result, the run and its scenario
     /// text.
-    pub(super) fn finish(mut self, lines: u64, blank_lines: Vec<u64>) -> (Replay, (Run, String)) {
+    pub(super) fn finish(
+        mut self,
+        lines: u64,
+        blank_lines: Vec<u64>,
+    ) -> (ReplayResult, (Run, String)) {
         self.replay.blank_lines = blank_lines;
-        if !self.ended && self.replay.difference.is_none() {
-            self.replay.difference = Some(Difference {
+        if !self.ended && self.replay.mismatch.is_none() {
+            self.replay.mismatch = Some(ReplayMismatch {
                 line: lines + 1,
-                what: Differs::BreaksOff,
+                kind: MismatchKind::Truncated,
             });
         }
-        (self.replay, (self.telling.into_run(), self.text))
+        (self.replay, (self.writer.into_run(), self.text))
     }
 }
 
-fn header(line: &Value) -> Result<Header, Problem> {
+fn header(line: &Value) -> Result<Header, TraceErrorKind> {
     if line["trace"] != "raftworks" {
-        return Err(Problem::OtherProgram);
+        return Err(TraceErrorKind::UnknownFormat);
     }
     let version = line["version"].as_u64();
     if version != Some(VERSION) {
         let version = line["version"].to_string();
-        return Err(Problem::OtherVersion(version.chars().take(40).collect()));
+        return Err(TraceErrorKind::UnsupportedVersion(
+            version.chars().take(40).collect(),
+        ));
     }
     let text = line["scenario"].as_str();
-    let text = text.ok_or(Problem::Lacks("scenario"))?;
-    let scenario = Scenario::parse(text).map_err(Problem::Scenario)?;
+    let text = text.ok_or(TraceErrorKind::MissingField("scenario"))?;
+    let scenario = Scenario::parse(text).map_err(TraceErrorKind::Scenario)?;
     let seed = line["seed"].as_str().and_then(|seed| seed.parse().ok());
     let actions = line["actions"].as_array().map_or(&[][..], Vec::as_slice);
     if actions.len() > MAX_ACTIONS {
-        return Err(Problem::TooManyActions);
+        return Err(TraceErrorKind::TooManyActions);
     }
     let actions = actions.iter().map(|action| {
-        let action = action.as_str().ok_or(Problem::ActionsNoText)?;
-        parse_run_action(action).map_err(Problem::Action)
+        let action = action.as_str().ok_or(TraceErrorKind::ActionNotString)?;
+        parse_run_action(action).map_err(TraceErrorKind::Action)
     });
     Ok(Header {
         text: text.to_owned(),
         scenario: Arc::new(scenario),
-        seed: seed.ok_or(Problem::SeedNoDigits)?,
+        seed: seed.ok_or(TraceErrorKind::InvalidSeed)?,
         until: line["until_us"]
             .as_u64()
             .map(Time)
-            .ok_or(Problem::Lacks("until_us"))?,
-        actions: actions.collect::<Result<_, Problem>>()?,
-        same_engine: line["engine"] == engine().to_string(),
+            .ok_or(TraceErrorKind::MissingField("until_us"))?,
+        actions: actions.collect::<Result<_, TraceErrorKind>>()?,
+        same_engine: line["engine"] == engine_digest().to_string(),
     })
 }
 
 /// Returns the first mismatch between a trace line and its replayed counterpart.
-fn difference(found: &Value, expected: &Value) -> Option<Differs> {
+fn mismatch(found: &Value, expected: &Value) -> Option<MismatchKind> {
     let (path, found, expected) = first_difference(String::new(), found, expected)?;
-    Some(Differs::Value {
+    Some(MismatchKind::Value {
         path,
-        found: shown(found),
-        expected: shown(expected),
+        found: abbreviate(found),
+        expected: abbreviate(expected),
     })
 }
 
@@ -272,11 +286,12 @@ fn first_difference<'a>(
         (Value::Object(a), Value::Object(b)) => {
             // Compare `digest` last. It covers the whole event, so any other field gives a more
             // specific message.
-            let is_told =
-                |name: &&String| *name != "digest" && (*name != ADDED || a.contains_key(ADDED));
+            let is_compared = |name: &&String| {
+                *name != "digest" && (*name != OPTIONAL_FIELD || a.contains_key(OPTIONAL_FIELD))
+            };
             // The wording of a note may change without any change in behavior.
             let is_wording = |name: &str| name == "text" && path.starts_with("notes[");
-            let names = b.keys().chain(a.keys()).filter(is_told);
+            let names = b.keys().chain(a.keys()).filter(is_compared);
             let names = names.filter(|name| !is_wording(name));
             let mut all = names.map(String::as_str).chain(["digest"]);
             all.find_map(|name| {
@@ -287,14 +302,14 @@ fn first_difference<'a>(
         }
         (Value::Array(a), Value::Array(b)) if a.len() == b.len() => {
             let mut pairs = a.iter().zip(b).enumerate();
-            pairs.find_map(|(place, (a, b))| first_difference(format!("{path}[{place}]"), a, b))
+            pairs.find_map(|(index, (a, b))| first_difference(format!("{path}[{index}]"), a, b))
         }
         _ => Some((path, found, expected)),
     }
 }
 
 /// Formats `value` for a message, truncating it if necessary. Returns `None` for `null`.
-fn shown(value: &Value) -> Option<String> {
+fn abbreviate(value: &Value) -> Option<String> {
     let text = match value {
         Value::Null => return None,
         other => other.to_string(),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::observation::NAMES;
+use super::observation::FIELD_NAMES;
 use crate::scenario::nearest;
 
 /// Maximum number of unknown names to report.
@@ -12,7 +12,7 @@ const MAX_NAMES: usize = 20;
 
 /// Field names common in other implementations, normalized to lowercase without underscores, and
 /// their equivalents in this format.
-const ELSEWHERE: [(&str, &str); 24] = [
+const ALIASES: [(&str, &str); 24] = [
     ("node", "server"),
     ("nodeid", "server"),
     ("id", "server"),
@@ -41,27 +41,27 @@ const ELSEWHERE: [(&str, &str); 24] = [
 
 /// An unrecognized field in an observation. Its value is ignored.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct UnknownName {
+pub struct UnknownField {
     /// The field name as written.
     pub name: String,
     /// Line number of its first occurrence.
     pub line: u64,
     /// The field that was probably intended, if any.
-    pub nearest: Option<&'static str>,
+    pub suggestion: Option<&'static str>,
 }
 
 /// The unknown field names seen so far, each with the line of its first occurrence.
 #[derive(Debug, Default)]
-pub(super) struct Unknown(BTreeMap<String, u64>);
+pub(super) struct UnknownFields(BTreeMap<String, u64>);
 
-impl Unknown {
+impl UnknownFields {
     /// Records the unknown fields of the observation `value`.
-    pub(super) fn look_at(&mut self, line: u64, value: &Value) {
+    pub(super) fn record(&mut self, line: u64, value: &Value) {
         let names = value
             .as_object()
             .into_iter()
             .flat_map(|fields| fields.keys());
-        for name in names.filter(|name| !NAMES.contains(&name.as_str())) {
+        for name in names.filter(|name| !FIELD_NAMES.contains(&name.as_str())) {
             if self.0.len() < MAX_NAMES && !self.0.contains_key(name) {
                 self.0.insert(name.clone(), line);
             }
@@ -69,29 +69,29 @@ impl Unknown {
     }
 
     /// Returns each unknown field once, ordered by first occurrence.
-    pub(super) fn finish(self) -> Vec<UnknownName> {
-        let mut all: Vec<UnknownName> = self.0.into_iter().map(UnknownName::new).collect();
+    pub(super) fn finish(self) -> Vec<UnknownField> {
+        let mut all: Vec<UnknownField> = self.0.into_iter().map(UnknownField::new).collect();
         all.sort_by_key(|name| name.line);
         all
     }
 }
 
-impl UnknownName {
-    fn new((name, line): (String, u64)) -> UnknownName {
-        let plain = plain(&name);
-        let known = NAMES.iter().map(|known| (*known, *known));
-        let known = known.chain(ELSEWHERE.iter().map(|(other, known)| (*other, *known)));
+impl UnknownField {
+    fn new((name, line): (String, u64)) -> UnknownField {
+        let normalized = normalize(&name);
+        let known = FIELD_NAMES.iter().map(|known| (*known, *known));
+        let known = known.chain(ALIASES.iter().map(|(other, known)| (*other, *known)));
         let known: Vec<(String, &'static str)> = known
-            .map(|(word, known)| (self::plain(word), known))
+            .map(|(word, known)| (self::normalize(word), known))
             .collect();
-        let same = known.iter().find(|(word, _)| *word == plain);
+        let same = known.iter().find(|(word, _)| *word == normalized);
         let near = || {
             let words: Vec<&str> = known.iter().map(|(word, _)| word.as_str()).collect();
-            let word = nearest(&plain, &words)?;
+            let word = nearest(&normalized, &words)?;
             known.iter().find(|(known, _)| *known == word)
         };
-        UnknownName {
-            nearest: same.or_else(near).map(|(_, known)| *known),
+        UnknownField {
+            suggestion: same.or_else(near).map(|(_, known)| *known),
             name,
             line,
         }
@@ -99,7 +99,7 @@ impl UnknownName {
 }
 
 /// Lowercases `word` and removes separators, so that naming conventions do not affect comparisons.
-fn plain(word: &str) -> String {
+fn normalize(word: &str) -> String {
     let letters = word.chars().filter(|letter| letter.is_alphanumeric());
     letters.take(64).flat_map(char::to_lowercase).collect()
 }

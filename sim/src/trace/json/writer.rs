@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::{events, observation};
 use crate::analysis::report::ViolationReport;
 use crate::replay::run::Run;
-use crate::trace::{Observation, Watch, engine};
+use crate::trace::{ClusterObserver, Observation, engine_digest};
 use crate::world::World;
 
 /// Version of the Raftworks trace format.
@@ -15,25 +15,25 @@ pub const VERSION: u64 = 1;
 
 /// Steps through a run from its start and produces its trace line by line.
 #[derive(Debug)]
-pub struct Telling {
+pub struct TraceWriter {
     run: Run,
-    watch: Watch,
-    first: Vec<Observation>,
-    said: u32,
+    observer: ClusterObserver,
+    initial: Vec<Observation>,
+    captions_shown: u32,
     until: Time,
 }
 
-impl Telling {
+impl TraceWriter {
     /// Creates a writer that traces `run` up to time `until`. The playhead of `run` must be at the
     /// start.
-    pub fn new(run: Run, until: Time) -> Telling {
+    pub fn new(run: Run, until: Time) -> TraceWriter {
         debug_assert_eq!(run.moment(), 0, "it is told from the beginning");
-        let (watch, first) = Watch::new(run.world());
-        Telling {
-            said: said_so_far(run.world()),
+        let (observer, initial) = ClusterObserver::new(run.world());
+        TraceWriter {
+            captions_shown: caption_count(run.world()),
             run,
-            watch,
-            first,
+            observer,
+            initial,
             until,
         }
     }
@@ -45,32 +45,32 @@ impl Telling {
         json!({
             "trace": "raftworks",
             "version": VERSION,
-            "engine": engine().to_string(),
+            "engine": engine_digest().to_string(),
             "program": env!("CARGO_PKG_VERSION"),
             "scenario": text,
             // The seed is a string because some JSON parsers lose precision on 64-bit integers.
             "seed": self.run.seed().to_string(),
             "until_us": self.until.0,
             "actions": actions.collect::<Vec<_>>(),
-            "observed": observation::all_to_json(&self.first),
+            "observed": observation::all_to_json(&self.initial),
         })
     }
 
     /// Simulates the next event and returns its line, or `None` if the run is over.
-    pub fn event(&mut self) -> Option<Value> {
+    pub fn next_line(&mut self) -> Option<Value> {
         self.run.next_event_by(self.until)?;
         let world = self.run.world();
         let event = world.last_event()?;
-        let before = std::mem::replace(&mut self.said, said_so_far(world));
-        let caption = world.caption().filter(|_| before != self.said);
+        let before = std::mem::replace(&mut self.captions_shown, caption_count(world));
+        let caption = world.caption().filter(|_| before != self.captions_shown);
         let mut line = events::json_line(event, caption.map(|caption| &*caption.text));
-        line["observed"] = observation::all_to_json(&self.watch.observe(world));
+        line["observed"] = observation::all_to_json(&self.observer.observe(world));
         line["digest"] = json!(world.digest().to_string());
         Some(line)
     }
 
     /// Returns the footer line with the result of the run, or `None` if events remain.
-    pub fn end(&self) -> Option<Value> {
+    pub fn footer(&self) -> Option<Value> {
         self.is_over().then(|| footer(self.run.world()))
     }
 
@@ -96,12 +96,12 @@ fn footer(world: &World) -> Value {
             "events": world.events(),
             "digest": world.digest().to_string(),
             "violations": violations.collect::<Vec<_>>(),
-            "finding": world.finding().map(ToString::to_string),
+            "finding": world.abort_reason().map(ToString::to_string),
         }
     })
 }
 
 /// Returns the number of captions shown so far.
-pub fn said_so_far(world: &World) -> u32 {
+pub fn caption_count(world: &World) -> u32 {
     world.caption().map_or(0, |caption| caption.number)
 }

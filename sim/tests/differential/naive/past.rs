@@ -6,14 +6,14 @@ use std::rc::Rc;
 
 use raftworks_sim::{Effect, Event, Property};
 
-use super::{Election, Naive};
-use crate::differential::plain::begins;
-use crate::differential::view::{Item, View};
+use super::{Election, NaiveChecker};
+use crate::differential::plain::has_prefix;
+use crate::differential::view::{PlainEntry, ServerView};
 
-impl Naive {
+impl NaiveChecker {
     /// Checks I13 (State Machine Safety), and that entries and snapshots are applied in order (I14
     /// and I20).
-    pub(super) fn machines(&mut self, event: &Event, before: &[View]) {
+    pub(super) fn check_state_machines(&mut self, event: &Event, before: &[ServerView]) {
         for effect in &event.effects {
             match *effect {
                 Effect::Restored { server, last } => {
@@ -27,7 +27,7 @@ impl Naive {
                 } => {
                     let applied = self.last_applied.insert(server, last.0).unwrap_or(0);
                     self.check(Property::IndexOrder, first.0 == applied + 1);
-                    let view = &self.now[server.0 as usize - 1];
+                    let view = &self.servers[server.0 as usize - 1];
                     let entries = view.log.get(first.0 as usize - 1..last.0 as usize);
                     let mut same = true;
                     for (index, item) in (first.0..).zip(entries.unwrap_or_default()) {
@@ -40,9 +40,9 @@ impl Naive {
             }
         }
         let mut same = true;
-        for (old, new) in before.iter().zip(&self.now) {
+        for (old, new) in before.iter().zip(&self.servers) {
             let moved = new.applied != old.applied && new.applied > 0;
-            if new.up && moved && !new.forgetful {
+            if new.up && moved && !new.lacks_commands {
                 let known = self.states.entry(new.applied);
                 same &= *known.or_insert_with(|| new.values.clone()) == new.values;
             }
@@ -51,19 +51,26 @@ impl Naive {
     }
 
     /// Checks I1, I10 and I11 over all pairs of elections and committed entries.
-    pub(super) fn history(&mut self) {
+    pub(super) fn check_history(&mut self) {
         let pairs = |e: &Election| (e.term, e.leader);
         let elections: BTreeSet<_> = self.elections.iter().map(pairs).collect();
         let terms: BTreeSet<u64> = elections.iter().map(|(term, _)| *term).collect();
         self.check(Property::ElectionSafety, terms.len() == elections.len());
-        let logs: Vec<&Rc<Vec<Item>>> = self.direct.iter().map(|key| &self.known[key]).collect();
+        let logs: Vec<&Rc<Vec<PlainEntry>>> = self
+            .directly_committed
+            .iter()
+            .map(|key| &self.prefixes[key])
+            .collect();
         let comparable = logs.iter().all(|a| {
-            let other = |b: &&Rc<Vec<Item>>| begins(a, b) || begins(b, a);
+            let other = |b: &&Rc<Vec<PlainEntry>>| has_prefix(a, b) || has_prefix(b, a);
             logs.iter().all(other)
         });
         let complete = self.elections.iter().all(|election| {
-            let earlier = self.direct.iter().filter(|(_, term)| *term < election.term);
-            { earlier }.all(|key| begins(&election.log, &self.known[key]))
+            let earlier = self
+                .directly_committed
+                .iter()
+                .filter(|(_, term)| *term < election.term);
+            { earlier }.all(|key| has_prefix(&election.log, &self.prefixes[key]))
         });
         self.check(Property::CommitConsistent, comparable);
         self.check(Property::LeaderCompleteness, complete);

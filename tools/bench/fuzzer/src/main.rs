@@ -1,6 +1,6 @@
 //! Fuzzes consecutive seeds until one fails or the time limit is reached.
 //!
-//! Usage: `fuzzer FIRST-SEED SECONDS`. On a failure, prints the seed, the CPU time in seconds and
+//! Usage: `fuzzer FIRST-SEED PLAYBACK_SECS`. On a failure, prints the seed, the CPU time in seconds and
 //! the name of the failure. Mutation testing builds this program against a mutated core, because it
 //! compiles faster than the full CLI.
 

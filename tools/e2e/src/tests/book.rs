@@ -2,22 +2,22 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Test, once, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::server::Server;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
-    once(test(
+pub(super) const TESTS: &[BrowserTest] = &[
+    chromium_only(test(
         "every_player_in_the_book_loads",
         "book/index.html",
-        figures,
+        embedded_players,
     )),
-    once(test(
+    chromium_only(test(
         "the_book_search_finds_helpful_pages",
         "book/index.html",
         search,
     )),
-    once(test(
+    chromium_only(test(
         "the_playground_links_to_the_book",
         "index.html",
         links,
@@ -37,9 +37,9 @@ const SEARCHES: [(&str, &[&str]); 6] = [
     ("PreVote", &["glossary.html#prevote"]),
 ];
 
-fn search(browser: &Browser<'_>, server: &Server) -> Step {
+fn search(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     for (term, helpful) in SEARCHES {
-        browser.go(&server.url(&format!(
+        browser.navigate(&server.url(&format!(
             "book/index.html?search={}",
             term.replace(' ', "%20")
         )))?;
@@ -51,10 +51,10 @@ fn search(browser: &Browser<'_>, server: &Server) -> Step {
             is_helpful,
         )?;
     }
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
-fn links(browser: &Browser<'_>, server: &Server) -> Step {
+fn links(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.run("window.open = (url) => { window.opened = new URL(url, location).href; }")?;
     browser.press(&["/"])?;
     browser.wait(
@@ -64,12 +64,12 @@ fn links(browser: &Browser<'_>, server: &Server) -> Step {
     browser.type_text("book")?;
     browser.press(&["Enter"])?;
     let book = server.url("book/index.html").into();
-    equal(
+    check_eq(
         "the URL that the search opens",
         &browser.wait("a new tab", "return window.opened")?,
         &book,
     )?;
-    equal(
+    check_eq(
         "the header's link",
         browser.run("return document.querySelector('.header .docs').href")?,
         book,
@@ -96,9 +96,9 @@ fn links(browser: &Browser<'_>, server: &Server) -> Step {
     check("the playground links to several pages", count > 5)
 }
 
-fn figures(browser: &Browser<'_>, server: &Server) -> Step {
+fn embedded_players(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let mut pages = Vec::new();
-    find(&server.folder().join("book"), &mut pages);
+    find_pages_with_players(&server.folder().join("book"), &mut pages);
     check(
         "the book exists (`cargo xtask site` builds it)",
         pages.len() > 10,
@@ -106,27 +106,27 @@ fn figures(browser: &Browser<'_>, server: &Server) -> Step {
     for page in pages {
         let path = page.strip_prefix(server.folder()).unwrap_or(&page);
         let path = path.to_string_lossy().replace('\\', "/");
-        browser.go(&server.url(&path))?;
-        let lives = browser.run("return customElements.whenDefined('raft-playground').then(() => Promise.all([...document.querySelectorAll('raft-playground')].map(it => it.state()))).then(all => all.every(it => it.servers.length > 1), error => error.message)")?;
+        browser.navigate(&server.url(&path))?;
+        let is_running = browser.run("return customElements.whenDefined('raft-playground').then(() => Promise.all([...document.querySelectorAll('raft-playground')].map(it => it.state()))).then(all => all.every(it => it.servers.length > 1), error => error.message)")?;
         check(
-            &format!("every player in {path} loads (result: {lives})"),
-            lives == true,
+            &format!("every player in {path} loads (result: {is_running})"),
+            is_running == true,
         )?;
     }
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
 /// Collects the pages that embed a player, except the print page.
-fn find(folder: &Path, pages: &mut Vec<PathBuf>) {
+fn find_pages_with_players(folder: &Path, pages: &mut Vec<PathBuf>) {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     for path in entries.map(|entry| entry.path()) {
-        let lives =
+        let has_player =
             || std::fs::read_to_string(&path).is_ok_and(|it| it.contains("<raft-playground"));
         if path.is_dir() {
-            find(&path, pages);
+            find_pages_with_players(&path, pages);
         } else if path.extension().is_some_and(|it| it == "html")
             && !path.ends_with("print.html")
-            && lives()
+            && has_player()
         {
             pages.push(path);
         }

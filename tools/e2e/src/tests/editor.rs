@@ -3,17 +3,20 @@
 
 use serde_json::json;
 
-use super::{Test, once, test};
-use crate::browser::{Browser, Step, equal};
-use crate::driver::Kind;
-use crate::server::Server;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult, check_eq};
+use crate::driver::BrowserKind;
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test("the_editor_shows_errors_while_typing", "index.html", errors),
-    Test {
+    BrowserTest {
         // In WebKit, undo is handled by the desktop toolkit.
-        not_in: &[(Kind::Webkit, "the driver does not forward Ctrl+Z to GTK")],
-        ..test("the_editor_completes_keywords", "index.html", offers)
+        skip_in: &[(
+            BrowserKind::Webkit,
+            "the driver does not forward Ctrl+Z to GTK",
+        )],
+        ..test("the_editor_completes_keywords", "index.html", completion)
     },
     test(
         "a_scenario_can_be_formatted_and_run_by_keyboard",
@@ -30,22 +33,22 @@ pub(super) const TESTS: &[Test] = &[
         "index.html",
         files,
     ),
-    once(test(
+    chromium_only(test(
         "a_run_can_be_exported_as_a_scenario_and_a_test",
         "index.html",
-        run_saved,
+        export_run,
     )),
-    once(test(
+    chromium_only(test(
         "a_scenario_can_be_run_with_many_seeds",
         "index.html",
-        tried,
+        multi_seed_check,
     )),
 ];
 
 pub(super) const FIELD: &str = "document.querySelector('[data-part=scenario-text]')";
 
 /// Opens the editor and replaces its text as if by pasting, leaving the cursor at the end.
-pub(super) fn edit(browser: &Browser<'_>, text: &str) -> Step {
+pub(super) fn edit(browser: &Browser<'_>, text: &str) -> TestResult {
     browser.press(&["e"])?;
     // Pasted text goes to the focused element. Wait until the dialog has taken focus, then focus
     // the field, which does not get it automatically on touchscreens.
@@ -65,21 +68,21 @@ pub(super) fn edit(browser: &Browser<'_>, text: &str) -> Step {
         .map(drop)
 }
 
-fn errors(browser: &Browser<'_>, _: &Server) -> Step {
+fn errors(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     edit(browser, "servers 3\nat 1s crsh leader\nexpect leder by 99s")?;
     let listed = "const e = [...document.querySelectorAll('[data-part=editor-errors] button')].map(b => b.innerText);";
     browser.wait("two errors", &format!("{listed} return e.length === 2 && e[0].includes('line 2, column 7') && e[0].includes('did you mean “crash”') && e[1].includes('“leader”')"))?;
     let marked = browser.run("return [...document.querySelectorAll('.editor-marks .wrong')].map(m => m.innerText).join()")?;
-    equal("the words marked as errors", marked, "crsh,leder".into())?;
+    check_eq("the words marked as errors", marked, "crsh,leder".into())?;
     // The layer with the error marks must align exactly with the text field.
-    let over = browser.run(&format!("const f = {FIELD}.getBoundingClientRect(), m = document.querySelector('.editor-marks').getBoundingClientRect(); return Math.abs(f.left - m.left) < 1 && Math.abs(f.top - m.top) < 1 && Math.abs(f.width - m.width) < 1 && {FIELD}.scrollWidth <= {FIELD}.clientWidth + 1"))?;
-    equal(
+    let is_aligned = browser.run(&format!("const f = {FIELD}.getBoundingClientRect(), m = document.querySelector('.editor-marks').getBoundingClientRect(); return Math.abs(f.left - m.left) < 1 && Math.abs(f.top - m.top) < 1 && Math.abs(f.width - m.width) < 1 && {FIELD}.scrollWidth <= {FIELD}.clientWidth + 1"))?;
+    check_eq(
         "the error overlay is aligned with the field",
-        over,
+        is_aligned,
         true.into(),
     )?;
     browser.wait("the errors to be announced in a live region", "const s = document.querySelector('[data-part=editor-said]'); return s.getAttribute('role') === 'status' && s.innerText.startsWith('2 errors. The first: line 2, column 7')")?;
-    equal(
+    check_eq(
         "the format button is disabled",
         browser.run("return document.querySelector('[data-action=format-text]').disabled")?,
         true.into(),
@@ -95,8 +98,8 @@ fn errors(browser: &Browser<'_>, _: &Server) -> Step {
     let digest = browser.run("return raftworks.digest()")?;
     browser.press(&["Ctrl+Enter"])?;
     browser.wait("the error message", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('line 3, column 8')")?;
-    equal("digest", browser.run("return raftworks.digest()")?, digest)?;
-    equal(
+    check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
+    check_eq(
         "the selected text",
         browser.run(&format!(
             "return {FIELD}.value.slice({FIELD}.selectionStart, {FIELD}.selectionEnd)"
@@ -105,22 +108,22 @@ fn errors(browser: &Browser<'_>, _: &Server) -> Step {
     )
 }
 
-fn offers(browser: &Browser<'_>, _: &Server) -> Step {
+fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     edit(
         browser,
         "servers 3\nwhen leader name leader as first\nthen ",
     )?;
-    let offered = "const o = [...document.querySelectorAll('[data-part=offers] button')].map(b => b.innerText);";
+    let completions = "const o = [...document.querySelectorAll('[data-part=offers] button')].map(b => b.innerText);";
     browser.wait(
         "completions",
         &format!(
-            "{offered} return o.includes('after') && o.includes('say') && o.includes('crash')"
+            "{completions} return o.includes('after') && o.includes('say') && o.includes('crash')"
         ),
     )?;
     browser.type_text("cra")?;
     browser.wait(
         "a single completion",
-        &format!("{offered} return o.join() === 'crash'"),
+        &format!("{completions} return o.join() === 'crash'"),
     )?;
     browser.press(&["Ctrl+Space"])?;
     browser.wait(
@@ -130,7 +133,7 @@ fn offers(browser: &Browser<'_>, _: &Server) -> Step {
     browser.type_text("fi")?;
     browser.wait(
         "the server name as a completion",
-        &format!("{offered} return o.join() === 'first'"),
+        &format!("{completions} return o.join() === 'first'"),
     )?;
     browser.click("[data-part=offers] button")?;
     browser.wait("the clicked completion to be inserted", &format!("return {FIELD}.value.endsWith('then crash first ') && document.activeElement === {FIELD}"))?;
@@ -143,7 +146,7 @@ fn offers(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn keyboard(browser: &Browser<'_>, _: &Server) -> Step {
+fn keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
     browser.press(&["e"])?;
     browser.wait(
@@ -174,7 +177,7 @@ fn keyboard(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn draft(browser: &Browser<'_>, _: &Server) -> Step {
+fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     edit(browser, "servers 3\nat 1s cra")?;
     browser.press(&["Escape"])?;
     browser.wait(
@@ -208,7 +211,7 @@ fn draft(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn files(browser: &Browser<'_>, _: &Server) -> Step {
+fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     edit(browser, "servers 7\n")?;
     // Intercept the download before the browser shows a save dialog.
     browser.run("window.saved = null; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; window.savedHref = this.href; }")?;
@@ -228,14 +231,14 @@ fn files(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     choose("'#'.repeat(70000)")?;
     browser.wait("the error message", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('70000 bytes')")?;
-    equal(
+    check_eq(
         "the text after a rejected file",
         browser.run(&format!("return {FIELD}.value"))?,
         "servers 4\n".into(),
     )
 }
 
-fn tried(browser: &Browser<'_>, _: &Server) -> Step {
+fn multi_seed_check(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     edit(
         browser,
         "servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n",
@@ -243,7 +246,7 @@ fn tried(browser: &Browser<'_>, _: &Server) -> Step {
     let digest = browser.run("return raftworks.digest()")?;
     browser.click("[data-action=try-text]")?;
     browser.wait("the results for all seeds", "const t = document.querySelector('[data-part=tried]'); const l = [...t.children].map(c => c.innerText); return t.getAttribute('aria-live') === 'polite' && l.length === 3 && l[0].includes('line 3') && l[0].endsWith('so with all 21 seeds') && l[1].includes('line 4: expect term 9 by 1s: not with seed 1 (21 of 21 seeds)') && l[2].includes('no property')")?;
-    equal("digest", browser.run("return raftworks.digest()")?, digest)?;
+    check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
     // Editing the text clears the previous results.
     browser.run(&format!("{FIELD}.focus()"))?;
     browser.type_text("#")?;
@@ -255,7 +258,7 @@ fn tried(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn run_saved(browser: &Browser<'_>, _: &Server) -> Step {
+fn export_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(900000); raftworks.act('crash 2'); raftworks.seekTime(1300000); raftworks.act('partition 1 | rest'); raftworks.seekTime(2000000)")?;
     let digest = browser.run("return raftworks.digest()")?;
     browser.press(&["e"])?;
@@ -272,5 +275,5 @@ fn run_saved(browser: &Browser<'_>, _: &Server) -> Step {
         "return !document.querySelector('dialog').open && raftworks.state().scenario === ''",
     )?;
     browser.run("raftworks.pause(); raftworks.seekTime(2000000)")?;
-    equal("digest", browser.run("return raftworks.digest()")?, digest)
+    check_eq("digest", browser.run("return raftworks.digest()")?, digest)
 }

@@ -2,16 +2,16 @@
 
 use serde_json::{Value, json};
 
-use super::{Test, once, test};
-use crate::browser::{Browser, Step};
-use crate::server::Server;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult};
+use crate::server::TestServer;
 
 /// A page that serves the package from its own origin, without CORS and with a strict policy.
 pub(super) const HOST: &str = "raft-playground/host.html";
 /// The test that needs the app which `cargo xtask test` builds from `embed/tests/react`.
 pub(super) const REACT: &str = "element_works_in_a_server_rendered_react_app";
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test("element_state_is_current_when_a_call_resolves", HOST, state),
     test("element_events_behave_like_those_of_a_video", HOST, events),
     test("element_plays_only_the_range_it_is_given", HOST, range),
@@ -28,21 +28,21 @@ pub(super) const TESTS: &[Test] = &[
         long_replay,
     ),
     test("element_retries_failed_downloads", HOST, back_online),
-    once(test(
+    chromium_only(test(
         "javascript_api_is_documented",
         "index.html",
         documented,
     )),
-    once(test(REACT, "react/index.html", react)),
+    chromium_only(test(REACT, "react/index.html", react)),
 ];
 
 /// Runs a script as an async function, with the helpers of `scripts/element.js` in scope.
-pub(super) fn script(browser: &Browser<'_>, body: &str) -> Step<Value> {
+pub(super) fn script(browser: &Browser<'_>, body: &str) -> TestResult<Value> {
     let helpers = include_str!("../scripts/element.js");
     browser.run(&format!("{helpers}\nreturn (async () => {{ {body} }})()"))
 }
 
-fn state(browser: &Browser<'_>, _: &Server) -> Step {
+fn state(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground text='servers 3' start=0.3s></raft-playground>");
         await player.seek(1);
@@ -66,7 +66,7 @@ fn state(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn events(browser: &Browser<'_>, _: &Server) -> Step {
+fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground text='servers 3' end=1s speed=2></raft-playground>");
         await player.state();
@@ -102,7 +102,7 @@ fn events(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn range(browser: &Browser<'_>, _: &Server) -> Step {
+fn range(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount(`<raft-playground start="It begins" end="It ends" text='servers 3
             at 500ms say "It begins."
@@ -127,10 +127,10 @@ fn range(browser: &Browser<'_>, _: &Server) -> Step {
         player.start = "No such caption";
         contains("the error", await rejection(player.state()), "the first words of a caption");"#;
     script(browser, body)?;
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
-fn changes(browser: &Browser<'_>, _: &Server) -> Step {
+fn changes(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground><script type=text/raft>servers 3</script></raft-playground>");
         const servers = async () => (await player.state()).servers.length;
@@ -161,7 +161,7 @@ fn changes(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn hostile_size(browser: &Browser<'_>, _: &Server) -> Step {
+fn hostile_size(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground scenario=welcome></raft-playground>");
         player.width = 'var(--x) "';
@@ -174,7 +174,7 @@ fn hostile_size(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn long_replay(browser: &Browser<'_>, _: &Server) -> Step {
+fn long_replay(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground link='#v=2&text=servers+9&at=2000000' start=3000s><p>Poster</p></raft-playground>");
         const cancel = await until(() => frameOf(player) && inside(player, "[data-does=cancel-replay]"));
@@ -185,7 +185,7 @@ fn long_replay(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn back_online(browser: &Browser<'_>, _: &Server) -> Step {
+fn back_online(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const realFetch = fetch;
         window.fetch = () => Promise.reject(new TypeError("offline"));
@@ -204,10 +204,10 @@ fn back_online(browser: &Browser<'_>, _: &Server) -> Step {
         window.fetch = realFetch;
         await until(() => other.events.includes("ready"));"#;
     script(browser, body)?;
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
-fn theme(browser: &Browser<'_>, _: &Server) -> Step {
+fn theme(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground scenario=leader-crash start=1.2s></raft-playground>");
         const shows = (theme, isTransparent) => until(() =>
@@ -227,7 +227,7 @@ fn theme(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn harmless(browser: &Browser<'_>, _: &Server) -> Step {
+fn harmless(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const warnings = [];
         console.warn = (message) => warnings.push(message);
@@ -238,7 +238,7 @@ fn harmless(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn poster(browser: &Browser<'_>, _: &Server) -> Step {
+fn poster(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount(`<raft-playground loading=click text='title "My lesson"\nservers 3'></raft-playground>`);
         const button = player.shadowRoot.querySelector("button");
@@ -255,7 +255,7 @@ fn poster(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn invitations(browser: &Browser<'_>, _: &Server) -> Step {
+fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const text = `servers 3
             at 1s say "Try."
@@ -281,7 +281,7 @@ fn invitations(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn height(browser: &Browser<'_>, _: &Server) -> Step {
+fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground scenario=figure-7 views='picture logs sequence'></raft-playground>");
         document.body.style.maxWidth = "none";
@@ -308,7 +308,7 @@ fn height(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, body).map(drop)
 }
 
-fn documented(browser: &Browser<'_>, _: &Server) -> Step {
+fn documented(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const { RaftPlaygroundElement } = await import("/raft-playground/raft-playground.js");
         const missing = (names, page) => names.filter((name) => !new RegExp(`\`${name}[\`(]`).test(page));
@@ -327,7 +327,7 @@ fn documented(browser: &Browser<'_>, _: &Server) -> Step {
     script(browser, &format!("const pages = {pages}; {body}")).map(drop)
 }
 
-fn react(browser: &Browser<'_>, _: &Server) -> Step {
+fn react(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const click = (label) => [...document.querySelectorAll("button")].find((it) => it.textContent === label).click();
         const [first, second] = await until(() => players().length === 2 && players());

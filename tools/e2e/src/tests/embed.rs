@@ -1,46 +1,46 @@
 //! The embedded player does not disturb its host page.
 
 use super::element::HOST;
-use super::{Test, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::server::Server;
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test(
         "an_embed_plays_only_while_it_is_visible",
         "host.html",
-        manners,
+        pauses_off_screen,
     ),
-    test("an_embed_plays_an_inline_scenario", HOST, element),
+    test("an_embed_plays_an_inline_scenario", HOST, custom_scenario),
     test(
         "a_question_does_not_steal_focus_from_the_host_page",
         HOST,
-        question,
+        keeps_host_focus,
     ),
     test(
         "an_embed_reports_an_unknown_scenario",
         "embed.html?scenario=nothing",
-        wrong,
+        invalid_url,
     ),
 ];
 
-fn manners(browser: &Browser<'_>, _: &Server) -> Step {
+fn pauses_off_screen(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the host page", "return document.readyState === 'complete'")?;
     browser.run("document.querySelector('iframe').scrollIntoView({block: 'center'})")?;
-    browser.frame(Some("iframe"))?;
+    browser.switch_to_frame(Some("iframe"))?;
     browser.wait_ready()?;
     browser.wait(
         "playback to advance while visible",
         "return raftworks.state().time_us > 5000",
     )?;
-    equal(
+    check_eq(
         "scenario",
         &browser.state()?["scenario"],
         &"clean-election".into(),
     )?;
     let stored = browser
         .run("return [localStorage.length, sessionStorage.length, document.cookie.length]")?;
-    equal(
+    check_eq(
         "local storage, session storage and cookie sizes",
         stored,
         serde_json::json!([0, 0, 0]),
@@ -48,39 +48,39 @@ fn manners(browser: &Browser<'_>, _: &Server) -> Step {
     let out = browser.run(
         "const a = document.querySelector('[data-part=open-page]'); return [a.target, a.href]",
     )?;
-    equal("the link's target", &out[0], &"_blank".into())?;
+    check_eq("the link's target", &out[0], &"_blank".into())?;
     check(
         "the link opens the same scenario in the playground",
         out[1].as_str().is_some_and(|link| {
             link.contains("/index.html#v=2&") && link.contains("&scenario=clean-election&")
         }),
     )?;
-    browser.frame(None)?;
+    browser.switch_to_frame(None)?;
     browser.run("window.scrollTo(0, 0)")?;
-    browser.frame(Some("iframe"))?;
+    browser.switch_to_frame(Some("iframe"))?;
     // Once the intersection observers have fired, an off-screen player requests no frames.
     browser.wait("rendering to stop while offscreen", "const n = raftworks.frames().length; return new Promise(done => setTimeout(() => done(raftworks.frames().length === n), 100))")?;
     let time = browser.run("return raftworks.state().time_us")?;
-    equal(
+    check_eq(
         "the time while offscreen",
         browser.run("return raftworks.state().time_us")?,
         time,
     )?;
-    browser.frame(None)?;
+    browser.switch_to_frame(None)?;
     let scrolled = browser.run("return document.documentElement.scrollTop")?;
-    equal("the host page's scroll position", scrolled, 0.into())
+    check_eq("the host page's scroll position", scrolled, 0.into())
 }
 
 /// The element plays a custom scenario from `start` to `end`, responds to API calls and dispatches
 /// events.
-fn element(browser: &Browser<'_>, _: &Server) -> Step {
+fn custom_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("window.told = []; const it = document.querySelector('#own'); for (const name of ['ready', 'play', 'ended', 'leaderchange', 'error']) it.addEventListener(name, event => told.push(name + (event.detail?.leader ?? event.detail?.message ?? ''))); it.scrollIntoView({block: 'center'})")?;
     browser.wait(
         "the player to be ready",
         "return told.includes('ready') && document.querySelector('#own img').offsetHeight === 0",
     )?;
     let start = browser.run("return document.querySelector('#own').state().then(state => [state.time_us, state.servers.length, state.playing])")?;
-    equal(
+    check_eq(
         "the initial state",
         start,
         serde_json::json!([1_000_000, 3, false]),
@@ -93,15 +93,15 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     let end = browser
         .run("const it = document.querySelector('#own'); return [it.currentTime, it.duration]")?;
-    equal(
+    check_eq(
         "the final time and the duration",
         end,
         serde_json::json!([1.4, 1.4]),
     )?;
-    let told = browser.run("return told.join()")?.to_string();
+    let events = browser.run("return told.join()")?.to_string();
     check(
-        &told,
-        told.contains("play") && told.contains("leaderchange") && !told.contains("error"),
+        &events,
+        events.contains("play") && events.contains("leaderchange") && !events.contains("error"),
     )?;
     // Playing again restarts from the beginning and discards any actions.
     browser.run("return document.querySelector('#own').play()")?;
@@ -113,7 +113,7 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("document.body.prepend(document.querySelector('#own')); window.scrollTo(0, document.body.scrollHeight)")?;
     let servers = browser
         .run("return document.querySelector('#own').state().then(state => state.servers.length)")?;
-    equal(
+    check_eq(
         "the server count after moving the element",
         servers,
         3.into(),
@@ -121,19 +121,19 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// A question in the player must not steal keyboard focus from the host page.
-fn question(browser: &Browser<'_>, _: &Server) -> Step {
+fn keeps_host_focus(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let script = "const [field, player, text] = ['input', 'raft-playground', 'script'].map(it => document.createElement(it)); text.type = 'text/raft'; text.textContent = 'servers 3\\nwhen leader ask \"Who leads?\" right \"One\" wrong \"All\" because \"One vote each.\"'; player.append(text); document.body.replaceChildren(field, player); field.focus(); player.playbackRate = 1; return player.play()";
     browser.run(script)?;
     browser.wait(
         "the question",
         "return document.querySelector('raft-playground').state().then(it => it.caption?.includes('Who leads?'))",
     )?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     let active = browser.run("return document.activeElement.tagName")?;
-    equal("the focused element", active, "INPUT".into())
+    check_eq("the focused element", active, "INPUT".into())
 }
 
-fn wrong(browser: &Browser<'_>, _: &Server) -> Step {
+fn invalid_url(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let caption = browser.text("[role=alert]")?;
     check(
         "the error names the unknown scenario and lists valid ones",

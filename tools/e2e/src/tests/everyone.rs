@@ -3,17 +3,21 @@
 
 use serde_json::{Value, json};
 
-use super::ways::find;
-use super::{Test, once, test};
-use crate::browser::{Browser, Look, Step, check, equal};
-use crate::driver::Kind;
-use crate::server::Server;
-use crate::views::{VIEWS, View};
+use super::ways::run_command;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::driver::BrowserKind;
+use crate::server::TestServer;
+use crate::views::{PageView, VIEWS};
 
-const fn every(name: &'static str, look: Look, run: fn(&Browser<'_>, &Server) -> Step) -> Test {
-    once(Test {
-        look,
-        every_view: true,
+const fn all_views_test(
+    name: &'static str,
+    device: DeviceProfile,
+    run: fn(&Browser<'_>, &TestServer) -> TestResult,
+) -> BrowserTest {
+    chromium_only(BrowserTest {
+        device,
+        visits_every_view: true,
         ..test(name, "index.html", run)
     })
 }
@@ -38,37 +42,43 @@ const MAIN_VIEWS: [&str; 15] = [
     "embed",
 ];
 
-const fn main_views(name: &'static str, look: Look) -> Test {
-    Test {
-        look,
-        not_in: &[(Kind::Chromium, "covered by the tests of every view")],
+const fn main_views_test(name: &'static str, device: DeviceProfile) -> BrowserTest {
+    BrowserTest {
+        device,
+        skip_in: &[(BrowserKind::Chromium, "covered by the tests of every view")],
         ..test(name, "index.html", in_main_views)
     }
 }
 
-pub(super) const TESTS: &[Test] = &[
-    every(
+pub(super) const TESTS: &[BrowserTest] = &[
+    all_views_test(
         "every_view_is_accessible_on_a_laptop",
-        Look::DESKTOP,
+        DeviceProfile::DESKTOP,
         in_english,
     ),
-    every(
+    all_views_test(
         "every_view_is_accessible_on_a_phone",
-        Look::PHONE,
+        DeviceProfile::PHONE,
         in_english,
     ),
-    every(
+    all_views_test(
         "every_view_is_accessible_on_a_tablet_in_german",
-        Look::TABLET,
+        DeviceProfile::TABLET,
         in_german,
     ),
-    main_views("main_views_are_accessible_on_a_laptop", Look::DESKTOP),
-    main_views("main_views_are_accessible_on_a_tablet", Look::TABLET),
-    main_views(
+    main_views_test(
+        "main_views_are_accessible_on_a_laptop",
+        DeviceProfile::DESKTOP,
+    ),
+    main_views_test(
+        "main_views_are_accessible_on_a_tablet",
+        DeviceProfile::TABLET,
+    ),
+    main_views_test(
         "main_views_are_accessible_on_a_phone",
-        Look {
+        DeviceProfile {
             touch: false,
-            ..Look::PHONE
+            ..DeviceProfile::PHONE
         },
     ),
     test(
@@ -79,38 +89,42 @@ pub(super) const TESTS: &[Test] = &[
     test(
         "every_control_is_reachable_with_the_tab_key",
         "index.html#v=2&scenario=leader-crash&at=224",
-        tab,
+        tab_order,
     ),
     test(
         "servers_and_messages_have_accessible_names",
         "index.html#v=2&scenario=leader-crash&at=224",
-        names,
+        accessible_names,
     ),
     test(
         "switching_the_language_preserves_the_run",
         "index.html#v=2&scenario=leader-crash&at=224",
         language,
     ),
-    once(Test {
-        look: Look {
+    chromium_only(BrowserTest {
+        device: DeviceProfile {
             dark: true,
-            ..Look::DESKTOP
+            ..DeviceProfile::DESKTOP
         },
         ..test(
             "printing_produces_one_page_in_light_colors",
             "index.html#v=2&scenario=leader-crash&at=224",
-            paper,
+            printing,
         )
     }),
 ];
 
 /// Fails with a list of all findings, if there are any.
-fn none(found: &[String]) -> Step {
-    if found.is_empty() {
+fn check_no_findings(findings: &[String]) -> TestResult {
+    if findings.is_empty() {
         return Ok(());
     }
-    let found = format!("{} findings:\n    {}", found.len(), found.join("\n    "));
-    Err(found.into())
+    let findings = format!(
+        "{} findings:\n    {}",
+        findings.len(),
+        findings.join("\n    ")
+    );
+    Err(findings.into())
 }
 
 fn texts(value: &Value) -> Vec<String> {
@@ -120,74 +134,81 @@ fn texts(value: &Value) -> Vec<String> {
         .collect()
 }
 
-fn in_english(browser: &Browser<'_>, server: &Server) -> Step {
-    judge(browser, server, VIEWS.iter(), None)
+fn in_english(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    audit_views(browser, server, VIEWS.iter(), None)
 }
 
 /// German strings are longer, and no English may remain.
-fn in_german(browser: &Browser<'_>, server: &Server) -> Step {
-    judge(browser, server, VIEWS.iter(), Some("de"))
+fn in_german(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    audit_views(browser, server, VIEWS.iter(), Some("de"))
 }
 
-fn in_main_views(browser: &Browser<'_>, server: &Server) -> Step {
+fn in_main_views(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let views = VIEWS.iter().filter(|view| MAIN_VIEWS.contains(&view.name));
-    equal("views", views.clone().count(), MAIN_VIEWS.len())?;
-    judge(browser, server, views, None)
+    check_eq("views", views.clone().count(), MAIN_VIEWS.len())?;
+    audit_views(browser, server, views, None)
 }
 
 /// Audits each view in the light and dark themes, and fails with all findings.
-fn judge<'a>(
+fn audit_views<'a>(
     browser: &Browser<'_>,
-    server: &Server,
-    views: impl Iterator<Item = &'a View>,
+    server: &TestServer,
+    views: impl Iterator<Item = &'a PageView>,
     language: Option<&str>,
-) -> Step {
+) -> TestResult {
     // Names and roles are the same in every browser, so only Chromium checks them. Colors are
     // checked everywhere.
-    let light = (browser.kind() != Kind::Chromium).then_some("light");
-    let mut found = Vec::new();
+    let light = (browser.kind() != BrowserKind::Chromium).then_some("light");
+    let mut findings = Vec::new();
     for view in views {
         view.show(browser, server, language)?;
-        let look = |script: &str, arguments: &Value| {
-            let said = browser.run_with(script, arguments);
-            said.map_err(|error| error.while_at(view.name))
+        let run_audit = |script: &str, arguments: &Value| {
+            let results = browser.run_with(script, arguments);
+            results.map_err(|error| error.context(view.name))
         };
         let axe = include_str!("../scripts/axe.js");
-        let mut said = vec![
-            look(include_str!("../scripts/judge.js"), &json!([]))?,
-            look(axe, &json!([light]))?,
-            look(axe, &json!(["dark"]))?,
+        let mut results = vec![
+            run_audit(include_str!("../scripts/judge.js"), &json!([]))?,
+            run_audit(axe, &json!([light]))?,
+            run_audit(axe, &json!(["dark"]))?,
         ];
         if language.is_some() {
-            said.push(look(include_str!("../scripts/english.js"), &json!([]))?);
+            results.push(run_audit(
+                include_str!("../scripts/english.js"),
+                &json!([]),
+            )?);
         }
-        let said = said.iter().flat_map(texts);
-        found.extend(said.map(|text| format!("{}: {text}", view.name)));
+        let results = results.iter().flat_map(texts);
+        findings.extend(results.map(|text| format!("{}: {text}", view.name)));
         // Discard console errors, because the crash screen's view causes a deliberate panic.
-        browser.errors()?;
+        browser.take_console_errors()?;
     }
-    none(&found)
+    check_no_findings(&findings)
 }
 
-fn contrast(browser: &Browser<'_>, _: &Server) -> Step {
-    let mut found = Vec::new();
+fn contrast(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let mut findings = Vec::new();
     for theme in ["light", "dark"] {
         browser.run(&format!(
             "document.documentElement.dataset.theme = '{theme}'"
         ))?;
-        let faint = browser.run(include_str!("../scripts/contrast.js"))?;
-        found.extend(texts(&faint).iter().map(|text| format!("{theme}: {text}")));
+        let low_contrast = browser.run(include_str!("../scripts/contrast.js"))?;
+        findings.extend(
+            texts(&low_contrast)
+                .iter()
+                .map(|text| format!("{theme}: {text}")),
+        );
     }
-    none(&found)
+    check_no_findings(&findings)
 }
 
 /// Presses Tab until focus leaves the page, and checks that every control was reached.
-fn tab(browser: &Browser<'_>, _: &Server) -> Step {
+fn tab_order(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let script = include_str!("../scripts/focus.js");
     let all = texts(&browser.run(script)?["all"]);
     check("more than 20 controls are found", all.len() > 20)?;
     let mut reached = Vec::new();
-    let mut found = Vec::new();
+    let mut findings = Vec::new();
     // Some browsers also stop at scrollable containers.
     for _ in 0..2 * all.len() {
         browser.press(&["Tab"])?;
@@ -197,14 +218,14 @@ fn tab(browser: &Browser<'_>, _: &Server) -> Step {
         };
         // An unfocused window shows no focus ring, and no window has focus on WebKit's virtual
         // display.
-        if now["seen"] != true && browser.kind() != Kind::Webkit {
-            found.push(format!("{at}: no visible focus indicator"));
+        if now["seen"] != true && browser.kind() != BrowserKind::Webkit {
+            findings.push(format!("{at}: no visible focus indicator"));
         }
         if now["named"] != true {
-            found.push(format!("{at}: no accessible name"));
+            findings.push(format!("{at}: no accessible name"));
         }
         if let Some(by) = now["covered"].as_str() {
-            found.push(format!("{at}: covered by {by}"));
+            findings.push(format!("{at}: covered by {by}"));
         }
         if reached.iter().any(|known| known == at) && reached.len() >= all.len() {
             break;
@@ -212,11 +233,11 @@ fn tab(browser: &Browser<'_>, _: &Server) -> Step {
         reached.push(at.to_owned());
     }
     let missed = all.iter().filter(|control| !reached.contains(control));
-    found.extend(missed.map(|control| format!("{control}: not reachable with Tab")));
-    none(&found)
+    findings.extend(missed.map(|control| format!("{control}: not reachable with Tab")));
+    check_no_findings(&findings)
 }
 
-fn names(browser: &Browser<'_>, _: &Server) -> Step {
+fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let name = |selector: &str| {
         browser.wait(
             selector,
@@ -234,49 +255,53 @@ fn names(browser: &Browser<'_>, _: &Server) -> Step {
         &format!("the label {message} describes the message"),
         begins(&message, "AppendEntries"),
     )?;
-    let told = browser.run(
+    let aria_live = browser.run(
         "return document.querySelector('.say').closest('[aria-live]')?.getAttribute('aria-live')",
     )?;
-    equal("the caption's aria-live attribute", told, json!("polite"))
+    check_eq(
+        "the caption's aria-live attribute",
+        aria_live,
+        json!("polite"),
+    )
 }
 
-fn language(browser: &Browser<'_>, _: &Server) -> Step {
+fn language(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.press(&["2"])?;
-    let untouched = "const s = raftworks.state(); return [s.event, s.speed, s.playing, raftworks.digest(), document.querySelector('.server.chosen')?.dataset.key]";
+    let run_state = "const s = raftworks.state(); return [s.event, s.speed, s.playing, raftworks.digest(), document.querySelector('.server.chosen')?.dataset.key]";
     browser.wait(
         "server 2 to be selected",
         "return !!document.querySelector('[data-key=server-2].chosen')",
     )?;
-    let before = browser.run(untouched)?;
+    let before = browser.run(run_state)?;
     for (word, code) in [("deutsch", "de"), ("english", "en")] {
-        find(browser, word)?;
+        run_command(browser, word)?;
         browser.wait(
             "the language to change",
             &format!("return document.documentElement.lang === '{code}'"),
         )?;
-        browser.settle()?;
-        equal(
+        browser.wait_for_render()?;
+        check_eq(
             "the player's state",
-            browser.run(untouched)?,
+            browser.run(run_state)?,
             before.clone(),
         )?;
         let links = format!("return raftworks.link().includes('?lang={code}#')");
-        equal(
+        check_eq(
             "links include the language",
             browser.run(&links)?,
             json!(true),
         )?;
         if code == "de" {
             let english = browser.run(include_str!("../scripts/english.js"))?;
-            none(&texts(&english))?;
+            check_no_findings(&texts(&english))?;
         }
     }
     Ok(())
 }
 
 /// The printed page uses light colors, fits on one sheet and keeps the cluster and caption.
-fn paper(browser: &Browser<'_>, _: &Server) -> Step {
-    let pdf = browser.print()?;
+fn printing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let pdf = browser.print_to_pdf()?;
     check(
         "the output is a PDF",
         pdf.starts_with(b"%PDF") && pdf.len() > 10_000,
@@ -284,12 +309,12 @@ fn paper(browser: &Browser<'_>, _: &Server) -> Step {
     let pages = pdf
         .windows(12)
         .filter(|part| part.starts_with(b"/Type /Page") && !part.ends_with(b"s"));
-    equal("pages", pages.count(), 1)?;
+    check_eq("pages", pages.count(), 1)?;
     browser.print_media(true)?;
     let seen = "const seen = s => [...document.querySelectorAll(s)].filter(e => e.checkVisibility() && e.getClientRects().length).length; return [seen('.cluster .server'), seen('.say'), getComputedStyle(document.body).backgroundColor]";
     let seen = browser.run(seen)?;
     browser.print_media(false)?;
-    equal(
+    check_eq(
         "visible servers, captions and the background color",
         seen,
         json!([5, 1, "rgb(255, 255, 255)"]),

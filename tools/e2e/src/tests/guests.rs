@@ -3,39 +3,47 @@
 use serde_json::json;
 
 use super::element::HOST;
-use super::{Test, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::driver::Kind;
-use crate::server::Server;
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::driver::BrowserKind;
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test(
         "an_embed_shows_only_the_configured_views_and_controls",
         HOST,
         views,
     ),
-    test("starting_one_player_pauses_the_others", HOST, turns),
-    test("offscreen_players_load_nothing_and_stay_idle", HOST, six),
+    test(
+        "starting_one_player_pauses_the_others",
+        HOST,
+        exclusive_playback,
+    ),
+    test(
+        "offscreen_players_load_nothing_and_stay_idle",
+        HOST,
+        lazy_loading,
+    ),
     test(
         "a_player_works_in_a_cross_origin_isolated_page",
         "isolated/host.html",
-        strict,
+        cross_origin_isolated,
     ),
-    Test {
-        not_in: &[(
-            Kind::Webkit,
+    BrowserTest {
+        skip_in: &[(
+            BrowserKind::Webkit,
             "in a sandboxed iframe, the CSP source 'self' does not match the page's own scripts",
         )],
         ..test(
             "a_player_works_in_a_sandboxed_iframe",
             "isolated/host.html",
-            boxed,
+            sandboxed,
         )
     },
 ];
 
 /// Replaces the page's body with the given HTML.
-fn page(browser: &Browser<'_>, elements: &str) -> Step {
+fn set_body(browser: &Browser<'_>, elements: &str) -> TestResult {
     let script = format!(
         "window.all = () => [...document.querySelectorAll('raft-playground')]; document.body.innerHTML = {}",
         json!(elements)
@@ -43,17 +51,17 @@ fn page(browser: &Browser<'_>, elements: &str) -> Step {
     browser.run(&script).map(drop)
 }
 
-fn views(browser: &Browser<'_>, _: &Server) -> Step {
-    page(
+fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    set_body(
         browser,
         "<raft-playground scenario=leader-crash start=1s views='picture logs' controls=basic height=480></raft-playground>",
     )?;
     let servers = browser.run("return all()[0].state().then(it => it.servers.length)")?;
-    equal("servers", servers, 5.into())?;
-    browser.player_frame("raft-playground")?;
+    check_eq("servers", servers, 5.into())?;
+    browser.switch_to_player_frame("raft-playground")?;
     browser.wait("the styled log view", "const it = document.querySelector('.logs td.committed > span'); return !!it && getComputedStyle(it).display === 'grid'")?;
     let seen = "return ['.cluster .server', '.logs tbody tr'].map(it => document.querySelectorAll(it).length)";
-    equal(
+    check_eq(
         "servers in the cluster view and the log view",
         browser.run(seen)?,
         json!([5, 5]),
@@ -63,24 +71,25 @@ fn views(browser: &Browser<'_>, _: &Server) -> Step {
         "a selected server",
         "return !!document.querySelector('.server.chosen')",
     )?;
-    let verbs = browser.run("return document.querySelectorAll('[data-part=verbs]').length")?;
-    equal("action menus with basic controls", verbs, 0.into())?;
-    browser.frame(None)?;
+    let action_menus =
+        browser.run("return document.querySelectorAll('[data-part=verbs]').length")?;
+    check_eq("action menus with basic controls", action_menus, 0.into())?;
+    browser.switch_to_frame(None)?;
     browser.run(
         "all()[0].setAttribute('controls', 'none'); all()[0].setAttribute('views', 'sequence')",
     )?;
     browser.run("return all()[0].state()")?;
-    browser.player_frame("raft-playground")?;
+    browser.switch_to_player_frame("raft-playground")?;
     browser.wait(
         "the sequence diagram",
         "return !!document.querySelector('.diagram canvas')",
     )?;
     let transport = browser.run("return document.querySelectorAll('.transport, .time').length")?;
-    equal("playback controls with controls=none", transport, 0.into())
+    check_eq("playback controls with controls=none", transport, 0.into())
 }
 
-fn turns(browser: &Browser<'_>, _: &Server) -> Step {
-    page(
+fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    set_body(
         browser,
         &"<raft-playground scenario=clean-election height=200></raft-playground>".repeat(2),
     )?;
@@ -100,15 +109,15 @@ fn turns(browser: &Browser<'_>, _: &Server) -> Step {
     Ok(())
 }
 
-fn six(browser: &Browser<'_>, _: &Server) -> Step {
+fn lazy_loading(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let one = "<raft-playground scenario=clean-election autoplay><img src=icon.svg alt=''></raft-playground>";
-    page(
+    set_body(
         browser,
         &format!("<div class=host-gap></div>{}", one.repeat(6)),
     )?;
     browser.run("document.querySelector('.host-gap').style.minHeight = '9000px'; window.movedAway = performance.now(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
     let idle = "let calls = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = it => { calls += 1; return ask(it); }; return new Promise(done => setTimeout(() => done([calls, performance.getEntriesByType('resource').filter(it => it.startTime > movedAway && /wasm|embed/.test(it.name)).length]), 500))";
-    equal(
+    check_eq(
         "animation frame requests and player downloads",
         browser.run(idle)?,
         json!([0, 0]),
@@ -118,27 +127,27 @@ fn six(browser: &Browser<'_>, _: &Server) -> Step {
     check("the script is small", size < 60_000)
 }
 
-const LIVES: &str = "const it = document.querySelector('#own'); return !!it && customElements.whenDefined('raft-playground').then(() => it.state()).then(it => it.servers.length === 3)";
+const PLAYER_IS_RUNNING: &str = "const it = document.querySelector('#own'); return !!it && customElements.whenDefined('raft-playground').then(() => it.state()).then(it => it.servers.length === 3)";
 
 /// Loads the host page again in an iframe and waits for its player. `sandbox` is a script that may
 /// configure the iframe.
-fn in_a_frame(browser: &Browser<'_>, sandbox: &str) -> Step {
+fn load_in_iframe(browser: &Browser<'_>, sandbox: &str) -> TestResult {
     browser.run(&format!("const it = document.createElement('iframe'); it.id = 'frame'; {sandbox} it.src = 'host.html'; document.body.prepend(it); return new Promise(done => {{ it.onload = done; }})"))?;
-    browser.frame(Some("#frame"))?;
-    browser.wait("a player in a frame", LIVES)?;
-    browser.frame(None)
+    browser.switch_to_frame(Some("#frame"))?;
+    browser.wait("a player in a frame", PLAYER_IS_RUNNING)?;
+    browser.switch_to_frame(None)
 }
 
-fn boxed(browser: &Browser<'_>, _: &Server) -> Step {
-    in_a_frame(browser, "it.sandbox = 'allow-scripts';")
+fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    load_in_iframe(browser, "it.sandbox = 'allow-scripts';")
 }
 
 /// The player works on a cross-origin isolated page and in an iframe of it. Loading a second copy
 /// of the script has no effect.
-fn strict(browser: &Browser<'_>, _: &Server) -> Step {
+fn cross_origin_isolated(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("const it = document.createElement('script'); it.type = 'module'; it.src = 'raft-playground.js?other'; document.head.append(it); return new Promise(done => { it.onload = done; })")?;
-    browser.wait("a player", LIVES)?;
-    in_a_frame(browser, "")?;
+    browser.wait("a player", PLAYER_IS_RUNNING)?;
+    load_in_iframe(browser, "")?;
     let gone = "const it = document.querySelector('#own'); it.remove(); return it.state().then(() => '', error => error.message)";
     let gone = browser.run(gone)?;
     check(

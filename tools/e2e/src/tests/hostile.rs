@@ -9,34 +9,34 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 
-use super::{Test, once, test};
-use crate::browser::{Browser, Step, equal};
-use crate::server::Server;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult, check_eq};
+use crate::server::TestServer;
 
 const PLAYGROUND: &str = "unprotected/index.html#room=explore";
 
-pub(super) const TESTS: &[Test] = &[
-    once(test(
+pub(super) const TESTS: &[BrowserTest] = &[
+    chromium_only(test(
         "hostile_links_cannot_inject_markup",
         PLAYGROUND,
         links,
     )),
-    once(test(
+    chromium_only(test(
         "hostile_settings_cannot_inject_markup",
         PLAYGROUND,
         settings,
     )),
-    once(test(
+    chromium_only(test(
         "hostile_traces_cannot_inject_markup",
         PLAYGROUND,
         traces,
     )),
-    once(test(
+    chromium_only(test(
         "hostile_scenarios_cannot_inject_markup_into_mdbook",
         "host.html",
         book,
     )),
-    once(test(
+    chromium_only(test(
         "hostile_scenarios_cannot_inject_markup_into_svg",
         "host.html",
         svg,
@@ -61,15 +61,15 @@ const HELPERS: &str = "
 
 /// Runs `script` as the body of an async function that can use [`HELPERS`], and fails if it
 /// returns anything or leaves injected markup in the page.
-fn assert_clean(browser: &Browser<'_>, what: &str, script: &str, arguments: &Value) -> Step {
+fn assert_clean(browser: &Browser<'_>, what: &str, script: &str, arguments: &Value) -> TestResult {
     let script = format!(
         "{HELPERS} return (async () => {{ {script} }})().then(found => found ?? injected(document), String)"
     );
-    equal(what, browser.run_with(&script, arguments)?, Value::Null)
+    check_eq(what, browser.run_with(&script, arguments)?, Value::Null)
 }
 
 /// Returns each hostile string with a scenario that contains it wherever text is allowed.
-fn cases() -> Step<Vec<(String, String)>> {
+fn cases() -> TestResult<Vec<(String, String)>> {
     let strings: Vec<String> =
         serde_json::from_str(include_str!("../../../../view/tests/hostile.json"))
             .map_err(|error| error.to_string())?;
@@ -93,7 +93,7 @@ fn cases() -> Step<Vec<(String, String)>> {
 
 /// Opens each scenario from a link and visits the views, dialogs and downloads that show its
 /// text. Then puts the string into the other fields of a link.
-fn links(browser: &Browser<'_>, _: &Server) -> Step {
+fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     const SCRIPT: &str = "
         const [text, scenario, seed] = arguments;
         const open = (fields) => { location.hash = new URLSearchParams({ v: 2, ...fields }); };
@@ -139,7 +139,7 @@ fn links(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// Opens the benchmark lab from a link whose settings become the label of a chart.
-fn settings(browser: &Browser<'_>, _: &Server) -> Step {
+fn settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     const SCRIPT: &str = "
         const [scenario, index] = arguments;
         // Semicolons separate settings, and commas separate values.
@@ -160,7 +160,7 @@ fn settings(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// Opens a trace whose server names and values are hostile, and a file that is not a trace.
-fn traces(browser: &Browser<'_>, _: &Server) -> Step {
+fn traces(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     const SCRIPT: &str = "
         const [text] = arguments;
         const choose = async (contents) => {
@@ -183,7 +183,7 @@ fn traces(browser: &Browser<'_>, _: &Server) -> Step {
         $('[data-part=observed]').dispatchEvent(new KeyboardEvent('keydown', { key: 'End', bubbles: true }));
         await frame();
         return found;";
-    super::ways::find(browser, "import export etcd")?;
+    super::ways::run_command(browser, "import export etcd")?;
     for (text, _) in cases()? {
         assert_clean(browser, &format!("{text:?}"), SCRIPT, &json!([text]))?;
     }
@@ -191,7 +191,7 @@ fn traces(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// Builds a real mdBook with a player for each scenario, inside a list in a block quote.
-fn book(browser: &Browser<'_>, server: &Server) -> Step {
+fn book(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     const SCRIPT: &str = "
         const [scenarios] = arguments;
         const players = [...document.querySelectorAll('blockquote li > raft-playground')];
@@ -203,7 +203,7 @@ fn book(browser: &Browser<'_>, server: &Server) -> Step {
             if (player.previousElementSibling.querySelector('code').textContent !== scenario) return `listing ${index}`;
             await player.querySelector('img').decode();
         }";
-    let (site, cases) = (Site::new("book")?, cases()?);
+    let (site, cases) = (TempSite::new("book")?, cases()?);
     let mut chapter = String::from("# Hostile\n\n");
     for (index, (_, scenario)) in cases.iter().enumerate() {
         site.write(&format!("src/{index}.raft"), scenario)?;
@@ -220,24 +220,24 @@ fn book(browser: &Browser<'_>, server: &Server) -> Step {
     site.write("book.toml", &config)?;
     run(Command::new("mdbook").arg("build").arg(&site.0))?;
 
-    let book = Server::start(&site.0.join("book"))?;
+    let book = TestServer::start(&site.0.join("book"))?;
     let scenarios: Vec<&String> = cases.iter().map(|(_, scenario)| scenario).collect();
     for page in ["print.html", "chapter.html"] {
-        browser.go(&book.url(&format!("unprotected/{page}")))?;
+        browser.navigate(&book.url(&format!("unprotected/{page}")))?;
         assert_clean(browser, page, SCRIPT, &json!([scenarios]))?;
     }
     let play = "await customElements.whenDefined('raft-playground');
         const { caption } = await document.querySelectorAll('raft-playground')[1].state();
         if (caption !== arguments[0]) return `the caption is ${caption}`;";
     assert_clean(browser, "the player", play, &json!([cases[1].0]))?;
-    browser.go(&book.url("unprotected/chapter.html?search=hostile"))?;
+    browser.navigate(&book.url("unprotected/chapter.html?search=hostile"))?;
     let search = "await until(() => $('#mdbook-searchresults li'))";
     assert_clean(browser, "search results", search, &json!([]))?;
-    browser.go("about:blank")
+    browser.navigate("about:blank")
 }
 
 /// Opens rendered SVGs as documents, where scripts would run, rather than as images.
-fn svg(browser: &Browser<'_>, _: &Server) -> Step {
+fn svg(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     const SCRIPT: &str = "
         for (const name of arguments[0]) {
             const iframe = Object.assign(document.createElement('iframe'), { src: name });
@@ -247,7 +247,7 @@ fn svg(browser: &Browser<'_>, _: &Server) -> Step {
             if (found || !svg.querySelector('svg text')) return `${name}: ${found}`;
             iframe.remove();
         }";
-    let (site, mut names) = (Site::new("svg")?, Vec::new());
+    let (site, mut names) = (TempSite::new("svg")?, Vec::new());
     site.write(
         "index.html",
         "<!doctype html><link rel=\"icon\" href=\"data:,\"><body>",
@@ -271,36 +271,36 @@ fn svg(browser: &Browser<'_>, _: &Server) -> Step {
             names.push(name);
         }
     }
-    let server = Server::start(&site.0)?;
-    browser.go(&server.url("unprotected/index.html"))?;
+    let server = TestServer::start(&site.0)?;
+    browser.navigate(&server.url("unprotected/index.html"))?;
     assert_clean(browser, "SVG documents", SCRIPT, &json!([names]))
 }
 
 /// A temporary directory that is removed on drop.
-struct Site(PathBuf);
+struct TempSite(PathBuf);
 
-impl Site {
-    fn new(name: &str) -> Step<Site> {
+impl TempSite {
+    fn new(name: &str) -> TestResult<TempSite> {
         let name = format!("raftworks-hostile-{name}-{}", std::process::id());
-        let site = Site(std::env::temp_dir().join(name));
+        let site = TempSite(std::env::temp_dir().join(name));
         std::fs::create_dir_all(site.0.join("src")).map_err(|error| error.to_string())?;
         Ok(site)
     }
 
-    fn write(&self, name: &str, contents: &str) -> Step {
+    fn write(&self, name: &str, contents: &str) -> TestResult {
         std::fs::write(self.0.join(name), contents)
             .map_err(|error| format!("{name}: {error}").into())
     }
 }
 
-impl Drop for Site {
+impl Drop for TempSite {
     fn drop(&mut self) {
         let _ = std::fs::remove_dir_all(&self.0);
     }
 }
 
 /// Returns the path of the CLI: `$RAFTWORKS`, or the debug build.
-fn raftworks() -> Step<PathBuf> {
+fn raftworks() -> TestResult<PathBuf> {
     let path = std::env::var_os("RAFTWORKS").unwrap_or_else(|| "target/debug/raftworks".into());
     let path = Path::new(&path);
     let help = "build the CLI, or set RAFTWORKS to its path";
@@ -309,7 +309,7 @@ fn raftworks() -> Step<PathBuf> {
 }
 
 /// Runs a command, which must succeed without warnings. mdBook only warns about broken HTML.
-fn run(command: &mut Command) -> Step {
+fn run(command: &mut Command) -> TestResult {
     let output = command
         .output()
         .map_err(|error| format!("{command:?}: {error}"))?;

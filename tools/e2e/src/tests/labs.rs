@@ -2,105 +2,107 @@
 
 use serde_json::json;
 
-use super::panels::done;
-use super::{Test, once, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::server::Server;
+use super::panels::wait_for_action;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
-    once(test(
+pub(super) const TESTS: &[BrowserTest] = &[
+    chromium_only(test(
         "the_quorum_lab_previews_and_applies_crashes",
         "index.html",
-        how_many,
+        fault_tolerance,
     )),
     test(
         "the_performance_lab_compares_and_applies_settings",
         "index.html",
-        how_fast,
+        performance,
     ),
     test(
         "the_failover_lab_compares_and_applies_timeouts",
         "index.html",
-        how_long,
+        failover_time,
     ),
-    once(test(
+    chromium_only(test(
         "a_share_link_restores_an_experiment",
         "index.html",
-        found_again,
+        restore_experiment,
     )),
     test(
         "the_timeout_lab_recommends_timeouts_for_the_latency",
         "index.html",
-        which_timeouts,
+        timeout_recommendation,
     ),
-    once(test(
+    chromium_only(test(
         "the_failover_lab_reproduces_figure_16",
         "index.html",
-        figure,
+        figure_16,
     )),
-    once(test(
+    chromium_only(test(
         "the_quorum_lab_grows_a_cluster_from_three_to_five",
         "index.html",
-        plan,
+        membership_plan,
     )),
-    once(test(
+    chromium_only(test(
         "the_quorum_lab_shows_that_minority_quorums_are_unsafe",
         "index.html",
-        less,
+        disjoint_quorums,
     )),
     test(
         "the_crdt_lab_shows_an_overdraft_only_without_raft",
         "index.html",
-        worlds,
+        crdt_comparison,
     ),
     test(
         "the_threat_lab_shows_and_replays_attacks",
         "index.html",
-        threats,
+        attacks,
     ),
 ];
 
-fn says(browser: &Browser<'_>, text: &str) -> Step {
-    let said = format!(
+fn wait_for_caption(browser: &Browser<'_>, text: &str) -> TestResult {
+    let script = format!(
         "return document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ') === '{text}'"
     );
-    browser.wait(text, &said).map(drop)
+    browser.wait(text, &script).map(drop)
 }
 
 /// Selects a lab from the menu of questions.
-fn ask(browser: &Browser<'_>, question: &str) -> Step {
+fn open_lab(browser: &Browser<'_>, question: &str) -> TestResult {
     browser.click("[data-menu=questions] summary")?;
     browser.click(&format!("[data-does='{question}']"))
 }
 
 /// Starts recording every vertical position of a lab's controls, for
 /// [`check_controls_did_not_move`].
-fn watch_controls(browser: &Browser<'_>, room: &str) -> Step {
+fn watch_controls(browser: &Browser<'_>, lab: &str) -> TestResult {
     let watch = format!(
-        "window.places = new Set(); new MutationObserver(() => {{ const it = document.querySelector('.{room} > .lab'); if (it) places.add(it.offsetTop) }}).observe(document.body, {{ subtree: true, childList: true, characterData: true }})"
+        "window.places = new Set(); new MutationObserver(() => {{ const it = document.querySelector('.{lab} > .lab'); if (it) places.add(it.offsetTop) }}).observe(document.body, {{ subtree: true, childList: true, characterData: true }})"
     );
     browser.run(&watch).map(drop)
 }
 
 /// Checks for layout shifts. Results arrive asynchronously and must not move a different button
 /// under the pointer.
-fn controls_stayed(browser: &Browser<'_>) -> Step {
-    let places = browser.run("return [...places]")?;
-    let is_one = places.as_array().is_some_and(|places| places.len() == 1);
-    check(&format!("the controls stood at {places}"), is_one)
+fn check_controls_did_not_move(browser: &Browser<'_>) -> TestResult {
+    let positions = browser.run("return [...places]")?;
+    let is_one = positions
+        .as_array()
+        .is_some_and(|positions| positions.len() == 1);
+    check(&format!("the controls stood at {positions}"), is_one)
 }
 
-fn plan(browser: &Browser<'_>, _: &Server) -> Step {
+fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.open('servers 5\\nmembers 1 2 3\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    says(browser, "Any one of three may fail.")?;
+    wait_for_caption(browser, "Any one of three may fail.")?;
     // A first-time user must guess before the lab shows the result and its advice.
     browser.click("[data-guess='4']")?;
     let works =
         "return document.querySelector('[data-part=advice]')?.innerText.includes('works 99.999')";
     browser.wait("what five servers would do", works)?;
     browser.click("[data-does=advice]")?;
-    says(browser, "Three steps to go.")?;
+    wait_for_caption(browser, "Three steps to go.")?;
     let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('an even number buys nothing')";
     browser.wait("a warning", warned)?;
     for (left, action) in [
@@ -113,36 +115,36 @@ fn plan(browser: &Browser<'_>, _: &Server) -> Step {
             "return !document.querySelector('[data-does=next-step]').disabled",
         )?;
         browser.click("[data-does=next-step]")?;
-        done(browser, action)?;
-        says(browser, left)?;
+        wait_for_action(browser, action)?;
+        wait_for_caption(browser, left)?;
     }
     Ok(())
 }
 
-fn less(browser: &Browser<'_>, _: &Server) -> Step {
+fn disjoint_quorums(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    ask(browser, "Is less than a majority enough?")?;
-    says(browser, "Two lead at once.")?;
+    open_lab(browser, "Is less than a majority enough?")?;
+    wait_for_caption(browser, "Two lead at once.")?;
     let marked = "return document.querySelectorAll('.needed.is-wrong').length === 2";
     browser.wait("both quorums", marked)?;
     browser.click("[data-does=watch]")?;
-    let harm = "return !!document.querySelector('.player.break-it .modified')";
-    browser.wait("a run without the rule", harm).map(drop)
+    let violation = "return !!document.querySelector('.player.break-it .modified')";
+    browser.wait("a run without the rule", violation).map(drop)
 }
 
-fn how_many(browser: &Browser<'_>, _: &Server) -> Step {
-    let says = |text: &str| says(browser, text);
+fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let expect_caption = |text: &str| wait_for_caption(browser, text);
     browser
         .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    says("Any two of five may fail.")?;
+    expect_caption("Any two of five may fail.")?;
     browser.click("[data-key=server-3] .body")?;
     browser.click("[data-key=server-5] .body")?;
-    says("Two are off. Now each of the others is needed.")?;
+    expect_caption("Two are off. Now each of the others is needed.")?;
     let up = "return raftworks.state().servers.map(server => server.up)";
-    equal(
+    check_eq(
         "nothing happened",
         browser.run(up)?,
         json!([true, true, true, true, true]),
@@ -150,55 +152,55 @@ fn how_many(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-does=do-it]")?;
     let down = "return !raftworks.state().servers[2].up && !raftworks.state().servers[4].up";
     browser.wait("the crashes", down)?;
-    says("Two are off. Now each of the others is needed.")?;
+    expect_caption("Two are off. Now each of the others is needed.")?;
     browser.click("[data-key=server-1] .body")?;
-    says("Nobody can lead any more.")?;
+    expect_caption("Nobody can lead any more.")?;
     browser.click("[data-does=turn-back]")?;
-    says("Two are off. Now each of the others is needed.")
+    expect_caption("Two are off. Now each of the others is needed.")
 }
 
 /// Benchmarks the user's scenario with its baseline and alternative settings, then applies the best
 /// ones.
-fn how_fast(browser: &Browser<'_>, _: &Server) -> Step {
+fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let own = "servers 3\\nuntil 1s\\nlatency 5ms\\ndisk 1ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "speed")?;
-    ask(browser, "How fast is it?")?;
-    let said = |text: &str| {
-        let said = format!(
+    open_lab(browser, "How fast is it?")?;
+    let expect_text = |text: &str| {
+        let expect_text = format!(
             "return document.querySelector('.sentence').innerText.replace(/\\s+/g, ' ').includes('{text}')"
         );
-        browser.wait(text, &said).map(drop)
+        browser.wait(text, &expect_text).map(drop)
     };
-    said("Half of the answers come within")?;
-    let give = |settings: &str| {
+    expect_text("Half of the answers come within")?;
+    let enter = |settings: &str| {
         browser.run(&format!("const it = document.querySelector('#other-settings'); it.value = '{settings}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
-    give("latency 20ms,2ms")?;
-    said("with latency 2ms, the best of 2")?;
-    give("latncy 2ms")?;
-    let wrong =
+    enter("latency 20ms,2ms")?;
+    expect_text("with latency 2ms, the best of 2")?;
+    enter("latncy 2ms")?;
+    let error_shown =
         "return document.querySelector('.asks [role=alert]')?.innerText.includes('latency')";
-    browser.wait("what was meant", wrong)?;
-    give("latency 5ms,1ms")?;
+    browser.wait("what was meant", error_shown)?;
+    enter("latency 5ms,1ms")?;
     browser.click("[data-does=find-better]")?;
-    said("% better")?;
-    controls_stayed(browser)?;
+    expect_text("% better")?;
+    check_controls_did_not_move(browser)?;
     browser.click("[data-does=use-them]")?;
     let used =
         "return location.hash.includes('room=explore') && location.hash.includes('latency+1ms')";
     browser.wait("the better settings", used).map(drop)
 }
 
-fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
+fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "elections")?;
-    ask(browser, "How long without a leader?")?;
+    open_lab(browser, "How long without a leader?")?;
     // Simulate 1,000 leader crashes with the paper's timeouts, and later with a narrow timeout
     // range.
-    let half = "const it = /within ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
-    let wide = browser.wait("all crashes", half)?;
+    let median = "const it = /within ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
+    let wide = browser.wait("all crashes", median)?;
     let wide = wide.as_f64().unwrap_or_default();
     check(&format!("{wide} ms"), (150.0..200.0).contains(&wide))?;
     let curves = |count: u32| {
@@ -212,14 +214,14 @@ fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("const it = document.querySelectorAll('.knob input')[1]; it.value = 1; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
     browser.wait(
         "an election that takes longer",
-        &half.replace(
+        &median.replace(
             "return runs && it &&",
             "return runs && it && it[1] > 220 &&",
         ),
     )?;
     let longer = "return document.querySelector('.sentence .more').innerText.endsWith('% longer than before.')";
     browser.wait("the difference", longer)?;
-    controls_stayed(browser)?;
+    check_controls_did_not_move(browser)?;
     browser.click("[data-does=compare]")?;
     curves(3)?;
     browser.click("[data-menu=save-chart] summary")?;
@@ -227,48 +229,48 @@ fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
     let command = "return document.querySelector('.again').innerText.endsWith('--election-timeout 150000us..155000us')";
     browser.wait("the command that repeats it", command)?;
     browser.click("[data-does=use-these]")?;
-    done(browser, "election-timeout 150ms..155ms")?;
-    let told = "return document.body.innerText.includes('uses these timeouts from now on')";
-    browser.wait("what changed", told).map(drop)
+    wait_for_action(browser, "election-timeout 150ms..155ms")?;
+    let notice = "return document.body.innerText.includes('uses these timeouts from now on')";
+    browser.wait("what changed", notice).map(drop)
 }
 
 /// The lab recommends timeouts for the user's cluster, or for a round-trip time that the user
 /// enters.
-fn which_timeouts(browser: &Browser<'_>, _: &Server) -> Step {
+fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let own = "servers 3\\nlatency 5ms\\nheartbeat 50ms\\nelection-timeout 80ms..120ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "timeouts")?;
-    ask(browser, "Which timeouts?")?;
-    let shortest = |least: u32| {
-        let said = format!(
-            "const it = /timeouts of (\\d+) ms/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); return it && it[1] > {least} && it[1]"
+    open_lab(browser, "Which timeouts?")?;
+    let shortest = |min_ms: u32| {
+        let script = format!(
+            "const it = /timeouts of (\\d+) ms/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); return it && it[1] > {min_ms} && it[1]"
         );
-        browser.wait("an answer", &said)
+        browser.wait("an answer", &script)
     };
     shortest(100)?;
-    let give = |text: &str| {
+    let enter = |text: &str| {
         browser.run(&format!("const it = document.querySelector('#round-trip'); it.value = '{text}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
-    give("eighty")?;
-    let wrong =
+    enter("eighty")?;
+    let error_shown =
         "return document.querySelector('.asks [role=alert]')?.innerText.includes('a time from')";
-    browser.wait("what was meant", wrong)?;
-    give("80 ms")?;
+    browser.wait("what was meant", error_shown)?;
+    enter("80 ms")?;
     let shortest = shortest(300)?;
-    controls_stayed(browser)?;
+    check_controls_did_not_move(browser)?;
     browser.click("[data-does=use-these]")?;
     let shortest = shortest.as_str().unwrap_or_default();
-    done(browser, &format!("election-timeout {shortest}ms.."))
+    wait_for_action(browser, &format!("election-timeout {shortest}ms.."))
 }
 
 /// The first rows of Figure 16 get a verdict while the others are still being measured.
-fn figure(browser: &Browser<'_>, _: &Server) -> Step {
+fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
-    ask(browser, "How long without a leader?")?;
+    open_lab(browser, "How long without a leader?")?;
     browser.click("[data-does=figure-16]")?;
-    let judged = "return document.querySelectorAll('.published tbody tr').length === 13 && document.querySelector('.published abbr')?.title === 'as published'";
-    browser.wait("a verdict", judged)?;
+    let has_verdict = "return document.querySelectorAll('.published tbody tr').length === 13 && document.querySelector('.published abbr')?.title === 'as published'";
+    browser.wait("a verdict", has_verdict)?;
     browser.wait(
         "its curve",
         "return !!document.querySelector('.chart .curve')",
@@ -278,21 +280,21 @@ fn figure(browser: &Browser<'_>, _: &Server) -> Step {
 
 /// A share link restores the experiment, and so does navigating back after watching one of its
 /// crashes.
-fn found_again(browser: &Browser<'_>, _: &Server) -> Step {
-    let half = "return /(\\d+) ms/.exec(document.querySelector('.say')?.innerText)?.[1]";
+fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let median = "return /(\\d+) ms/.exec(document.querySelector('.say')?.innerText)?.[1]";
     browser.click("[data-room=labs]")?;
-    ask(browser, "How long without a leader?")?;
+    open_lab(browser, "How long without a leader?")?;
     browser.run("const it = document.querySelectorAll('.knob input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
     let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /within 9\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
     browser.wait("all crashes", quick)?;
-    let before = browser.run(half)?;
+    let before = browser.run(median)?;
     browser.click("[data-does=share]")?;
     let link = "return document.querySelector('[data-part=link]')?.value";
     let link = browser.wait("the link", link)?;
-    browser.go("about:blank")?;
-    browser.go(link.as_str().unwrap_or_default())?;
+    browser.navigate("about:blank")?;
+    browser.navigate(link.as_str().unwrap_or_default())?;
     browser.wait("the same experiment", quick)?;
-    equal("what came out", browser.run(half)?, before.clone())?;
+    check_eq("what came out", browser.run(median)?, before.clone())?;
     // Open the slowest failover, starting at the leader's crash.
     browser.run("document.querySelector('.mark:last-child').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))")?;
     browser.wait("the cluster", "return !!document.querySelector('.explore [data-key=server-1]') && !raftworks.state().servers[0].up && !raftworks.state().playing")?;
@@ -302,7 +304,7 @@ fn found_again(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.run("history.back()")?;
     browser.wait("the experiment, again", quick)?;
-    equal("what came out", browser.run(half)?, before)?;
+    check_eq("what came out", browser.run(median)?, before)?;
     // An invalid setting in the URL shows a notice and leaves the lab usable.
     browser.run("location.hash = 'v=2&scenario=votes&room=elections&ask=disk+1min'")?;
     browser.wait("why not", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')").map(drop)
@@ -310,11 +312,11 @@ fn found_again(browser: &Browser<'_>, _: &Server) -> Step {
 
 /// The bank account is overdrawn with CRDTs but not with Raft. Healing the partition early keeps it
 /// correct in both, and leaving the lab restores the user's cluster.
-fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
+fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser
         .run("raftworks.pause(); raftworks.open('servers 3\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    ask(browser, "Do I need Raft?")?;
+    open_lab(browser, "Do I need Raft?")?;
     browser.wait(
         "both worlds",
         "return document.querySelectorAll('.worlds .purse').length === 6",
@@ -327,7 +329,7 @@ fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
         browser.wait("what all agree on", &cells).map(drop)
     };
     at(4_500)?;
-    says(browser, "There were 100 €. Now 80 € are paid out twice.")?;
+    wait_for_caption(browser, "There were 100 €. Now 80 € are paid out twice.")?;
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
     browser.click("[data-part=ending] summary")?;
@@ -339,25 +341,25 @@ fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     browser.click("[data-does=mend]")?;
     at(5_900)?;
     ends("20 €", "20 €")?;
-    says(browser, "Mended in time.")?;
+    wait_for_caption(browser, "Mended in time.")?;
     // Run again without healing the partition.
     browser.click("[data-does=next-application]")?;
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
     browser.click("[data-does=next-application]")?;
-    says(browser, "People like something, at every server.")?;
+    wait_for_caption(browser, "People like something, at every server.")?;
     browser.click("[data-room=explore]")?;
     let own = "return !raftworks.link().includes('application')";
     browser.wait("the reader's own cluster", own)?;
     // The user's cluster is also kept when the lab is opened through the URL.
     browser.run(&format!("location.hash = {shared}"))?;
-    says(browser, "The servers agree again, and 60 € are missing.")?;
+    wait_for_caption(browser, "The servers agree again, and 60 € are missing.")?;
     browser.click("[data-room=explore]")?;
     browser.wait("the reader's own cluster again", own)?;
     // The share link and the embed both show the comparison for the same run.
     for page in ["index.html#room=worlds&", "embed.html?autoplay=0#"] {
-        browser.go("about:blank")?;
-        browser.go(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
+        browser.navigate("about:blank")?;
+        browser.navigate(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
         browser.wait(
             page,
             "return document.querySelectorAll('.purse.is-bad').length === 3",
@@ -367,11 +369,11 @@ fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     Ok(())
 }
 
-fn threats(browser: &Browser<'_>, _: &Server) -> Step {
+fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
     browser.click("[data-room=labs]")?;
-    ask(browser, "Who can harm it?")?;
-    says(browser, "A dead leader’s last heartbeat.")?;
+    open_lab(browser, "Who can harm it?")?;
+    wait_for_caption(browser, "A dead leader’s last heartbeat.")?;
     let outcome = |expected: &str| {
         let chosen = format!(
             "return document.querySelector('.attacks [aria-pressed=true]')?.dataset.outcome === '{expected}'"
@@ -385,21 +387,21 @@ fn threats(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-does=proof]")?;
     let signed = "return document.querySelectorAll('.proof blockquote').length === 2";
     browser.wait("two signed messages", signed)?;
-    let harm = "return document.body.innerText.includes('Election Safety is violated')";
+    let violation = "return document.body.innerText.includes('Election Safety is violated')";
     // Run the attack on the user's cluster and on the built-in one. Both end up with two leaders.
     for (play, until_us) in [("play-attack-here", 3_000_000), ("play-attack", 1_000_000)] {
         browser
             .run("raftworks.open('servers 5'); raftworks.pause(); raftworks.seekTime(2000000)")?;
         browser.click("[data-room=labs]")?;
-        ask(browser, "Who can harm it?")?;
+        open_lab(browser, "Who can harm it?")?;
         browser.click(&format!("[data-does={play}]"))?;
         browser.run(&format!(
             "raftworks.pause(); raftworks.seekTime({until_us})"
         ))?;
-        browser.wait("two leaders", harm)?;
+        browser.wait("two leaders", violation)?;
     }
     // The lab remembers the selected attack.
     browser.click("[data-room=labs]")?;
-    ask(browser, "Who can harm it?")?;
+    open_lab(browser, "Who can harm it?")?;
     outcome("caught")
 }

@@ -2,12 +2,12 @@
 
 use serde_json::json;
 
-use super::{Test, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::driver::Kind;
-use crate::server::Server;
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::driver::BrowserKind;
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test(
         "the_lazy_module_loads_on_first_use",
         "index.html",
@@ -59,11 +59,11 @@ pub(super) const TESTS: &[Test] = &[
 const fn network(
     name: &'static str,
     path: &'static str,
-    run: fn(&Browser<'_>, &Server) -> Step,
-) -> Test {
+    run: fn(&Browser<'_>, &TestServer) -> TestResult,
+) -> BrowserTest {
     const WHY: &str = "the driver cannot delay or block requests";
-    Test {
-        not_in: &[(Kind::Firefox, WHY), (Kind::Webkit, WHY)],
+    BrowserTest {
+        skip_in: &[(BrowserKind::Firefox, WHY), (BrowserKind::Webkit, WHY)],
         ..test(name, path, run)
     }
 }
@@ -71,41 +71,41 @@ const fn network(
 const DIALOG_IS_OPEN: &str = "return document.querySelector('[data-part=dialog]')?.open === true";
 
 /// Returns whether a resource whose URL contains `name` has been downloaded.
-fn is_loaded(browser: &Browser<'_>, name: &str) -> Step<bool> {
+fn is_loaded(browser: &Browser<'_>, name: &str) -> TestResult<bool> {
     let script = "return performance.getEntriesByType('resource').some(it => it.name.includes(arguments[0]))";
     Ok(browser.run_with(script, &json!([name]))? == true)
 }
 
-fn is_shown(browser: &Browser<'_>, selector: &str) -> Step<bool> {
+fn is_shown(browser: &Browser<'_>, selector: &str) -> TestResult<bool> {
     let script = "return !!document.querySelector(arguments[0])";
     Ok(browser.run_with(script, &json!([selector]))? == true)
 }
 
-fn wait_for(browser: &Browser<'_>, selector: &str) -> Step {
+fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
     let script = format!("return !!document.querySelector({})", json!(selector));
     browser.wait(selector, &script).map(drop)
 }
 
 /// Blocks all requests that match these patterns, even if the service worker has cached the files.
-fn block(browser: &Browser<'_>, patterns: &[&str]) -> Step {
-    browser.delay_files(0, true)?;
+fn block(browser: &Browser<'_>, patterns: &[&str]) -> TestResult {
+    browser.set_network_latency(0, true)?;
     let urls = json!({ "urls": patterns });
-    browser.chromium("Network.setBlockedURLs", &urls).map(drop)
+    browser.cdp("Network.setBlockedURLs", &urls).map(drop)
 }
 
-fn visit(browser: &Browser<'_>, server: &Server, path: &str) -> Step {
-    browser.go("about:blank")?;
-    browser.go(&server.url(path))
+fn visit(browser: &Browser<'_>, server: &TestServer, path: &str) -> TestResult {
+    browser.navigate("about:blank")?;
+    browser.navigate(&server.url(path))
 }
 
-fn crash_server_3(browser: &Browser<'_>) -> Step {
+fn crash_server_3(browser: &Browser<'_>) -> TestResult {
     browser.click(".cluster [data-key=server-3] .body")?;
     browser.click("[data-does=Crash]")?;
     let is_down = "return !raftworks.state().servers[2].up";
     browser.wait("the crash", is_down).map(drop)
 }
 
-fn first_use(browser: &Browser<'_>, _: &Server) -> Step {
+fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check(
         "the module is not loaded yet",
         !is_loaded(browser, "lazy-")?,
@@ -124,7 +124,7 @@ fn first_use(browser: &Browser<'_>, _: &Server) -> Step {
     wait_for(browser, "[data-part=diagram] canvas")
 }
 
-fn main_module(browser: &Browser<'_>, server: &Server) -> Step {
+fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let headline = "return document.querySelector('.say')?.innerText";
     let first = browser.run(headline)?;
     block(browser, &["*_bg.wasm"])?;
@@ -133,7 +133,7 @@ fn main_module(browser: &Browser<'_>, server: &Server) -> Step {
         "a moving message",
         "const it = document.querySelector('.film.wide .message'); const at = () => it.getBoundingClientRect().x; const x = at(); return new Promise(done => setTimeout(() => done(at() !== x), 200))",
     )?;
-    equal("the caption", browser.run(headline)?, first)?;
+    check_eq("the caption", browser.run(headline)?, first)?;
     let retrying = "return document.getElementById('boot')?.innerText.includes('Retrying')";
     browser.wait("the error message", retrying)?;
     // A share link does not show the first chapter's animation.
@@ -142,7 +142,7 @@ fn main_module(browser: &Browser<'_>, server: &Server) -> Step {
     browser.wait("the error message", retrying)?;
     block(browser, &[])?;
     browser.wait_ready()?;
-    equal(
+    check_eq(
         "the scenario",
         browser.state()?["scenario"].take(),
         "leader-crash".into(),
@@ -154,14 +154,14 @@ fn main_module(browser: &Browser<'_>, server: &Server) -> Step {
     browser.wait("the error message", retrying)?;
     block(browser, &[])?;
     browser.wait_ready()?;
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
 /// The download never finishes. A synchronous request would hang this test.
-fn slow_module(browser: &Browser<'_>, _: &Server) -> Step {
-    browser.delay_files(600_000, true)?;
+fn slow_module(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.set_network_latency(600_000, true)?;
     browser.click("[data-room=labs]")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     check(
         "the tab is selected",
         is_shown(browser, "[data-room=labs][aria-current]")?,
@@ -173,7 +173,7 @@ fn slow_module(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-room=explore]")?;
     crash_server_3(browser)?;
     browser.run("raftworks.open('#v=2&scenario=figure-7')")?;
-    equal(
+    check_eq(
         "the scenario",
         browser.state()?["scenario"].take(),
         "figure-7".into(),
@@ -185,22 +185,22 @@ fn slow_module(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// Keys pressed after `/` must become search text, not shortcuts (`c` crashes a server).
-fn early_typing(browser: &Browser<'_>, server: &Server) -> Step {
-    browser.delay_files(1000, true)?;
-    browser.go(&server.url("index.html"))?;
+fn early_typing(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    browser.set_network_latency(1000, true)?;
+    browser.navigate(&server.url("index.html"))?;
     browser.press(&["/", "c"])?;
     let is_early = browser.run("return typeof raftworks !== 'object'")?;
-    equal("the module is not loaded yet", is_early, true.into())?;
-    browser.delay_files(0, false)?;
+    check_eq("the module is not loaded yet", is_early, true.into())?;
+    browser.set_network_latency(0, false)?;
     browser.wait(
         "the search",
         "return document.querySelector('[data-part=find] input')?.value === 'c'",
     )?;
     let up = browser.run("return raftworks.state().servers.every(server => server.up)")?;
-    equal("all servers are up", up, true.into())
+    check_eq("all servers are up", up, true.into())
 }
 
-fn lost_connection(browser: &Browser<'_>, server: &Server) -> Step {
+fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     block(browser, &["*split_*.wasm", "*chunk_*.wasm"])?;
     visit(
         browser,
@@ -226,23 +226,23 @@ fn lost_connection(browser: &Browser<'_>, server: &Server) -> Step {
         "the message to disappear",
         "return !document.querySelector('.status-bar p')",
     )?;
-    equal(
+    check_eq(
         "the digest",
         browser.run("return raftworks.digest()")?,
         digest,
     )?;
     check(
         "the console reports the failures",
-        !browser.errors()?.is_empty(),
+        !browser.take_console_errors()?.is_empty(),
     )
 }
 
-fn lost_language(browser: &Browser<'_>, server: &Server) -> Step {
+fn lost_language(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     block(browser, &["*translations-*"])?;
     visit(browser, server, "index.html?lang=de")?;
     browser.wait_ready()?;
     wait_for(browser, "[data-part=download-failed]")?;
-    equal(
+    check_eq(
         "the tab",
         browser.text("[data-room=learn]")?.as_str(),
         "Learn",
@@ -250,10 +250,10 @@ fn lost_language(browser: &Browser<'_>, server: &Server) -> Step {
     block(browser, &[])?;
     let german = "return document.querySelector('[data-room=learn]').innerText === 'Lernen' && document.documentElement.lang === 'de'";
     browser.wait("German", german)?;
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
-fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
+fn distant_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let text = "text=servers%203%0Aat%200s%20every%201us%20write%20x%3D1%0A&seed=1";
     let link = format!("index.html#v=2&{text}&at=1999999&time=36000000000");
     visit(browser, server, &link)?;
@@ -276,7 +276,7 @@ fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
     // The same by mouse, for a link that is opened later.
     browser.run("raftworks.open('#v=2&text=servers+9%0Aclient+pause+0ms&at=2000000')")?;
     browser.run("return new Promise(done => { const look = () => document.querySelector('[data-does=cancel-replay]') ? done(document.querySelector('[data-does=cancel-replay]').click()) : setTimeout(look); look(); })")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     check(
         "no progress is shown",
         !is_shown(browser, "[data-part=replaying]")?,
@@ -301,10 +301,10 @@ fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
     // A replay that completes gives the same run as a direct seek.
     let direct = "raftworks.open('servers 5\\nclient pause 0ms'); raftworks.seek(60000); return [raftworks.link(), raftworks.digest()]";
     let direct = browser.run(direct)?;
-    browser.go("about:blank")?;
-    browser.go(direct[0].as_str().unwrap_or_default())?;
+    browser.navigate("about:blank")?;
+    browser.navigate(direct[0].as_str().unwrap_or_default())?;
     browser.wait_ready()?;
-    equal(
+    check_eq(
         "the digest",
         &browser.run("return raftworks.digest()")?,
         &direct[1],
@@ -312,13 +312,13 @@ fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
 }
 
 /// `raftworks link --at CAPTION` points at the last event of the caption's instant.
-fn caption_link(browser: &Browser<'_>, server: &Server) -> Step {
+fn caption_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let script = "raftworks.open('servers 3\\nat 100ms partition 1 | 2 3\\nat 1s say \"The network is back.\"\\nthen heal'); raftworks.pause(); raftworks.seekTime(1000000); return raftworks.link().split('#')[1]";
     let fragment = browser.run(script)?;
     let fragment = fragment.as_str().unwrap_or_default();
     visit(browser, server, &format!("index.html#{fragment}"))?;
     browser.wait_ready()?;
-    equal(
+    check_eq(
         "the headline",
         browser.text(".say")?.as_str(),
         "The network is back.",
@@ -328,7 +328,7 @@ fn caption_link(browser: &Browser<'_>, server: &Server) -> Step {
     browser.wait("the next event's caption", event).map(drop)
 }
 
-fn dropped_trace(browser: &Browser<'_>, _: &Server) -> Step {
+fn dropped_trace(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check(
         "the module is not loaded yet",
         !is_loaded(browser, "lazy-")?,

@@ -3,11 +3,11 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Test, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::server::Server;
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test("the_playground_works_offline", "index.html", offline),
     test(
         "an_update_takes_effect_on_the_next_visit",
@@ -18,12 +18,12 @@ pub(super) const TESTS: &[Test] = &[
 ];
 
 /// A temporary, writable copy of the built playground, removed on drop.
-struct Copy(PathBuf);
+struct SiteCopy(PathBuf);
 
-impl Copy {
-    fn of(folder: &Path, name: &str) -> Step<Copy> {
+impl SiteCopy {
+    fn new(folder: &Path, name: &str) -> TestResult<SiteCopy> {
         let unique = format!("raftworks-{name}-{}", std::process::id());
-        let copy = Copy(std::env::temp_dir().join(unique));
+        let copy = SiteCopy(std::env::temp_dir().join(unique));
         let made = std::fs::create_dir_all(&copy.0);
         made.map_err(|error| error.to_string())?;
         let files = std::fs::read_dir(folder).map_err(|error| error.to_string())?;
@@ -36,7 +36,7 @@ impl Copy {
     }
 
     /// Replaces the first occurrence of `old` in a file, and fails if there is none.
-    fn replace(&self, file: &str, old: &str, new: &str) -> Step {
+    fn replace(&self, file: &str, old: &str, new: &str) -> TestResult {
         let file = self.0.join(file);
         let text = std::fs::read_to_string(&file).map_err(|error| error.to_string())?;
         check(old, text.contains(old))?;
@@ -45,7 +45,7 @@ impl Copy {
     }
 }
 
-impl Drop for Copy {
+impl Drop for SiteCopy {
     fn drop(&mut self) {
         let _ = std::fs::remove_dir_all(&self.0);
     }
@@ -53,16 +53,16 @@ impl Drop for Copy {
 
 /// Loads a URL from a blank page. WebKit's driver may return before the previous page has unloaded,
 /// which could then be mistaken for the new one.
-fn visit(browser: &Browser<'_>, address: &str) -> Step {
-    browser.go("about:blank")?;
+fn visit(browser: &Browser<'_>, url: &str) -> TestResult {
+    browser.navigate("about:blank")?;
     browser.wait("a blank page", "return typeof raftworks === 'undefined'")?;
-    browser.go(address)?;
+    browser.navigate(url)?;
     browser.wait_ready()
 }
 
 /// Waits until the service worker is active. Pauses playback first, because Chromium checks for
 /// updates only when idle.
-fn wait_kept(browser: &Browser<'_>) -> Step {
+fn wait_for_service_worker(browser: &Browser<'_>) -> TestResult {
     browser.run("raftworks.pause()")?;
     browser
         .wait(
@@ -72,25 +72,25 @@ fn wait_kept(browser: &Browser<'_>) -> Step {
         .map(drop)
 }
 
-fn offline(browser: &Browser<'_>, server: &Server) -> Step {
-    let own = Server::start(server.folder())?;
+fn offline(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let own = TestServer::start(server.folder())?;
     let page = own.url("index.html");
     visit(browser, &page)?;
-    wait_kept(browser)?;
+    wait_for_service_worker(browser)?;
     drop(own);
-    for address in [page.clone(), page.replace("index.html", "")] {
-        visit(browser, &address)?;
+    for url in [page.clone(), page.replace("index.html", "")] {
+        visit(browser, &url)?;
         browser.run("raftworks.pause(); raftworks.seekTime(700000)")?;
-        equal(
+        check_eq(
             "the simulation advances",
             browser.run("return raftworks.state().event > 50")?,
             true.into(),
         )?;
-        let coloured =
+        let is_styled =
             "return getComputedStyle(document.querySelector('.page')).display === 'grid'";
-        equal(
+        check_eq(
             "the style sheet is applied",
-            browser.run(coloured)?,
+            browser.run(is_styled)?,
             true.into(),
         )?;
     }
@@ -98,20 +98,20 @@ fn offline(browser: &Browser<'_>, server: &Server) -> Step {
     browser.press(&["?"])?;
     browser.wait("the help", "return document.querySelector('dialog')?.open")?;
     let book = browser.run("return fetch('book/index.html').then(() => true, () => false)")?;
-    equal("the book is available", book, false.into())?;
+    check_eq("the book is available", book, false.into())?;
     // Discard the errors for the test's error recorder and other uncached files.
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
-fn update(browser: &Browser<'_>, server: &Server) -> Step {
-    let copy = Copy::of(server.folder(), &format!("update-{}", browser.kind()))?;
-    let own = Server::start(&copy.0)?;
+fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("update-{}", browser.kind()))?;
+    let own = TestServer::start(&copy.0)?;
     visit(browser, &own.url("index.html"))?;
-    wait_kept(browser)?;
+    wait_for_service_worker(browser)?;
     let caches =
         "return caches.keys().then(names => names.filter(name => name.startsWith('raftworks ')))";
     let first = browser.run(caches)?;
-    equal("caches", first.as_array().map(Vec::len), Some(1))?;
+    check_eq("caches", first.as_array().map(Vec::len), Some(1))?;
     copy.replace(
         "index.html",
         "<div id=\"app\"",
@@ -126,7 +126,7 @@ fn update(browser: &Browser<'_>, server: &Server) -> Step {
     visit(browser, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
     let is_newer = "return 'newer' in document.getElementById('app').dataset";
-    equal(
+    check_eq(
         "the update is active on the first visit",
         browser.run(is_newer)?,
         false.into(),
@@ -134,36 +134,36 @@ fn update(browser: &Browser<'_>, server: &Server) -> Step {
     let newer = "return caches.keys().then(names => names.length === 1 && names[0].startsWith('raftworks newer'))";
     browser.wait("the new cache to replace the old one", newer)?;
     visit(browser, &own.url("index.html"))?;
-    equal(
+    check_eq(
         "the update is active on the next visit",
         browser.run(is_newer)?,
         true.into(),
     )?;
-    equal(
+    check_eq(
         "caches",
         browser.run(caches)?.as_array().map(Vec::len),
         Some(1),
     )
 }
 
-fn embed(browser: &Browser<'_>, server: &Server) -> Step {
+fn embed(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // A new server has a new origin, with no service worker or cache.
-    let own = Server::start(server.folder())?;
-    let address = own.url("embed.html?scenario=clean-election&autoplay=0");
-    visit(browser, &address)?;
-    let kept = "return Promise.all([navigator.serviceWorker.getRegistrations(), caches.keys()]).then(lists => lists.map(list => list.length))";
-    equal(
+    let own = TestServer::start(server.folder())?;
+    let url = own.url("embed.html?scenario=clean-election&autoplay=0");
+    visit(browser, &url)?;
+    let cached = "return Promise.all([navigator.serviceWorker.getRegistrations(), caches.keys()]).then(lists => lists.map(list => list.length))";
+    check_eq(
         "service workers and caches",
-        browser.run(kept)?,
+        browser.run(cached)?,
         serde_json::json!([0, 0]),
     )?;
     // Even after the playground has installed its service worker, the embed must bypass it.
     visit(browser, &own.url("index.html"))?;
-    wait_kept(browser)?;
+    wait_for_service_worker(browser)?;
     browser.run("return caches.keys().then(async names => { const cache = await caches.open(names[0]); await cache.put('style.css', new Response('body { display: none }', { headers: { 'Content-Type': 'text/css' } })); })")?;
-    visit(browser, &address)?;
+    visit(browser, &url)?;
     let display = browser.run("return getComputedStyle(document.body).display")?;
-    equal(
+    check_eq(
         "the body's display (from the uncached style sheet)",
         display,
         "block".into(),

@@ -3,13 +3,13 @@
 use serde_json::json;
 
 use super::element::{HOST, script};
-use super::{Test, test};
-use crate::browser::{Browser, Step, equal};
-use crate::server::Server;
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check_eq};
+use crate::server::TestServer;
 
 const BLANK: &str = "blank/host.html";
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test("element_runs_sandboxed_from_an_npm_cdn", BLANK, cdn),
     test("element_distrusts_players_on_other_origins", BLANK, foreign),
     test("element_explains_why_the_player_is_missing", HOST, missing),
@@ -17,7 +17,7 @@ pub(super) const TESTS: &[Test] = &[
 ];
 
 /// Loads the element's script and checks its export.
-fn import(browser: &Browser<'_>, url: &str) -> Step {
+fn import(browser: &Browser<'_>, url: &str) -> TestResult {
     let body = format!(
         "const {{ RaftPlaygroundElement }} = await import({});
          same('the exported class', RaftPlaygroundElement === customElements.get('raft-playground'), true)",
@@ -27,7 +27,7 @@ fn import(browser: &Browser<'_>, url: &str) -> Step {
 }
 
 /// German and the logs view are in modules that the frame downloads later.
-fn cdn(browser: &Browser<'_>, server: &Server) -> Step {
+fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
     let body = r#"
         const [player] = mount("<raft-playground src=/element-test.raft views='picture logs' lang=de start=1s></raft-playground>");
@@ -40,17 +40,17 @@ fn cdn(browser: &Browser<'_>, server: &Server) -> Step {
         same("the link", (await player.toLink()).split(/[?#]/)[0], playground);
         return playground !== "";"#;
     let has_playground = script(browser, body)?;
-    browser.player_frame("raft-playground")?;
+    browser.switch_to_player_frame("raft-playground")?;
     let body = r#"
         await until(() => document.querySelectorAll(".logs tbody tr").length === 6);
         same("the origin and language", [origin, document.documentElement.lang], ["null", "de"]);
         return isShown(document.querySelector("[data-part=open-page]"));"#;
     let has_link = script(browser, body)?;
-    browser.frame(None)?;
-    equal("the link to the playground", has_link, has_playground)
+    browser.switch_to_frame(None)?;
+    check_eq("the link to the playground", has_link, has_playground)
 }
 
-fn foreign(browser: &Browser<'_>, server: &Server) -> Step {
+fn foreign(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, "/raft-playground/raft-playground.js")?;
     let cdn = json!(server.other_origin_url("cdn/"));
     let body = r#"
@@ -71,21 +71,21 @@ fn foreign(browser: &Browser<'_>, server: &Server) -> Step {
         // A message from the page itself is not from the player.
         postMessage({ raftworks: 1, event: "ended" }, "*");"#;
     script(browser, &format!("const cdn = {cdn}; {body}"))?;
-    browser.player_frame("raft-playground")?;
+    browser.switch_to_player_frame("raft-playground")?;
     browser.run(
         "parent.postMessage({ raftworks: 1, event: 'click' }, '*');
          parent.postMessage({ raftworks: 1, event: 'caption', height: 1e9 }, '*')",
     )?;
-    browser.frame(None)?;
+    browser.switch_to_frame(None)?;
     let body = r#"
         const [player] = players();
         await until(() => player.events.length > 0);
         same("forged events and height", player.events, ["caption", 4000]);"#;
     script(browser, body)?;
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
-fn missing(browser: &Browser<'_>, _: &Server) -> Step {
+fn missing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const cases = [
             ["scenario=leader-crash player=/nowhere/", "copy node_modules/raft-playground"],
@@ -106,11 +106,11 @@ fn missing(browser: &Browser<'_>, _: &Server) -> Step {
             same("alert, poster and events", [isOnTop, isShown(player.firstChild), player.events], [true, true, ["error"]]);
         }"#;
     script(browser, body)?;
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }
 
 /// Values that reach the frame are tested with the CDN, because `srcdoc` puts them into markup.
-fn hostile(browser: &Browser<'_>, server: &Server) -> Step {
+fn hostile(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // Relative URLs must not resolve to the blank host, which has a page for every path.
     browser.run("history.replaceState(null, '', '/nowhere/')")?;
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
@@ -149,5 +149,5 @@ fn hostile(browser: &Browser<'_>, server: &Server) -> Step {
         same("the alert's elements", alertOf(player).children.length, 0);
         same("injected script", "pwned" in window, false);"#;
     script(browser, &format!("const strings = {strings}; {body}"))?;
-    browser.errors().map(drop)
+    browser.take_console_errors().map(drop)
 }

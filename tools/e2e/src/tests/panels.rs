@@ -3,64 +3,64 @@
 
 use serde_json::{Value, json};
 
-use super::ways::find;
-use super::{Test, once, test};
-use crate::browser::{Browser, Look, Step, check, equal};
-use crate::server::Server;
+use super::ways::run_command;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::server::TestServer;
 
 const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test(
         "the_event_list_follows_the_playhead_and_is_searchable",
         RUN,
         events,
     ),
-    once(test("a_long_search_can_be_stopped", RUN, long_search)),
-    once(test(
+    chromium_only(test("a_long_search_can_be_stopped", RUN, long_search)),
+    chromium_only(test(
         "pending_messages_can_be_delivered_held_and_released",
         RUN,
-        coming,
+        upcoming_events,
     )),
     test(
         "hover_and_focus_highlight_a_server_in_other_views",
         RUN,
-        pointed,
+        hover_highlight,
     ),
     test(
         "the_sequence_diagram_can_be_zoomed_panned_and_exported",
         RUN,
         sequence,
     ),
-    Test {
-        look: Look::PHONE,
+    BrowserTest {
+        device: DeviceProfile::PHONE,
         ..test(
             "the_sequence_diagram_responds_to_touch",
             RUN,
             sequence_by_touch,
         )
     },
-    once(test(
+    chromium_only(test(
         "two_branches_can_be_compared_side_by_side",
         RUN,
-        compared,
+        branch_comparison,
     )),
     test(
         "a_network_link_can_be_configured_by_slider_and_text",
         RUN,
-        dials,
+        link_settings,
     ),
-    once(test(
+    chromium_only(test(
         "membership_can_be_changed_by_joint_consensus",
         RUN,
         members,
     )),
-    once(test(
+    chromium_only(test(
         "the_options_panel_applies_changes_and_explains_errors",
         RUN,
         options,
     )),
-    once(test(
+    chromium_only(test(
         "reads_and_writes_can_be_sent_to_a_chosen_server",
         RUN,
         requests,
@@ -68,14 +68,14 @@ pub(super) const TESTS: &[Test] = &[
     test(
         "a_crash_that_would_lose_quorum_needs_confirmation",
         RUN,
-        gate,
+        preflight_confirmation,
     ),
-    once(test(
+    chromium_only(test(
         "a_run_fails_only_while_a_rule_is_disabled",
         "index.html",
-        rule,
+        disable_rule,
     )),
-    once(test(
+    chromium_only(test(
         "linearizability_refinement_and_recovery_can_be_checked",
         RUN,
         verdicts,
@@ -83,15 +83,15 @@ pub(super) const TESTS: &[Test] = &[
 ];
 
 /// Opens a scenario in the Explore tab, paused at `ms` milliseconds.
-fn open(browser: &Browser<'_>, text: &str, ms: u32) -> Step {
+fn open(browser: &Browser<'_>, text: &str, ms: u32) -> TestResult {
     browser.run(&format!(
         "raftworks.open({text:?}); raftworks.pause(); raftworks.seekTime({ms}000)"
     ))?;
-    browser.settle()
+    browser.wait_for_render()
 }
 
 /// Sets a field's value and dispatches `input` and `change` events.
-fn set(browser: &Browser<'_>, selector: &str, value: &str) -> Step {
+fn set_field(browser: &Browser<'_>, selector: &str, value: &str) -> TestResult {
     browser.wait(
         selector,
         &format!("return !!document.querySelector({selector:?})"),
@@ -99,11 +99,11 @@ fn set(browser: &Browser<'_>, selector: &str, value: &str) -> Step {
     browser.run(&format!(
         "const f = document.querySelector({selector:?}); f.value = {value:?}; for (const type of ['input', 'change']) f.dispatchEvent(new Event(type, {{ bubbles: true }}))"
     ))?;
-    browser.settle()
+    browser.wait_for_render()
 }
 
 /// Waits until an element that matches `selector` contains `text`.
-fn says(browser: &Browser<'_>, selector: &str, text: &str) -> Step {
+fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
     let script = format!(
         "return [...document.querySelectorAll({selector:?})].some(it => it.innerText.includes({text:?}))"
     );
@@ -111,14 +111,14 @@ fn says(browser: &Browser<'_>, selector: &str, text: &str) -> Step {
 }
 
 /// Waits until the run's share link contains the action.
-pub(super) fn done(browser: &Browser<'_>, action: &str) -> Step {
+pub(super) fn wait_for_action(browser: &Browser<'_>, action: &str) -> TestResult {
     let script = format!(
         "return new URLSearchParams(raftworks.link().split('#')[1]).getAll('do').some(it => it.includes({action:?}))"
     );
     browser.wait(action, &script).map(drop)
 }
 
-fn events(browser: &Browser<'_>, _: &Server) -> Step {
+fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=events]")?;
     // The list follows the playhead, and its current row matches the caption.
     let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && row.querySelector('.event-says').innerText === document.querySelector('.say').innerText";
@@ -133,10 +133,10 @@ fn events(browser: &Browser<'_>, _: &Server) -> Step {
         &format!("return raftworks.state().event === {number} + 1"),
     )?;
     let search = "[data-part=search]";
-    set(browser, search, "kind:vote sevrer:3")?;
-    says(browser, ".search-status", "At letter 11")?;
-    set(browser, search, "kind:leader")?;
-    says(browser, ".search-status", "found")?;
+    set_field(browser, search, "kind:vote sevrer:3")?;
+    wait_for_text(browser, ".search-status", "At letter 11")?;
+    set_field(browser, search, "kind:leader")?;
+    wait_for_text(browser, ".search-status", "found")?;
     browser.run("raftworks.seek(0)")?;
     browser.click("[data-action=match-next]")?;
     browser.wait("the first leader", "return raftworks.state().event > 0 && document.querySelector('.say').innerText.includes('leads')")?;
@@ -147,44 +147,44 @@ fn events(browser: &Browser<'_>, _: &Server) -> Step {
         "the restored search query",
         "return document.querySelector('[data-part=search]')?.value",
     )?;
-    equal("the restored search query", line, json!("kind:leader"))
+    check_eq("the restored search query", line, json!("kind:leader"))
 }
 
 /// With 300,000 events, only the visible rows are rendered and searching does not block the UI.
-fn long_search(browser: &Browser<'_>, _: &Server) -> Step {
+fn long_search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.open('servers 5\\nclient pause 0ms\\n'); raftworks.pause(); raftworks.seek(300000)")?;
     browser.click("[data-tab=events]")?;
     browser.wait(
         "a virtualized list of rows",
         "const n = document.querySelectorAll('[data-event]').length; return n > 3 && n < 60",
     )?;
-    set(browser, "[data-part=search]", "nothing says this")?;
+    set_field(browser, "[data-part=search]", "nothing says this")?;
     browser.wait(
         "search progress",
         "return /[1-9]\\d? % searched/.test(document.querySelector('.search-status').innerText)",
     )?;
     browser.click("[data-action=search-stop]")?;
     browser.click("[data-action=search-go-on]")?;
-    says(browser, ".search-status", "0 events found")?;
+    wait_for_text(browser, ".search-status", "0 events found")?;
     // An empty result suggests what to try.
-    says(
+    wait_for_text(
         browser,
         "[data-part=nothing-found]",
         "Leave a condition out",
     )
 }
 
-fn coming(browser: &Browser<'_>, _: &Server) -> Step {
+fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=next]")?;
     browser.wait("two messages in flight", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     // Delivering the last message now moves it to the top of the list.
     let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const it = rows.at(-1); it.querySelector('[data-action=next-now]').id = 'chosen'; return it.querySelector('.next-says').innerText.replace(/:[^:]*$/, '')";
     let text = browser.run(last)?;
     browser.click("#chosen")?;
     browser.wait("the chosen message to be first in the queue", &format!("return document.querySelector('[data-part=coming] li .next-says').innerText.startsWith({text})"))?;
     browser.wait("a message in flight", "if (!document.querySelector('[data-part=coming] [data-next=message]')) { raftworks.step(1); return false; } return true")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     browser.click("[data-next=message] [data-action=next-hold]")?;
     browser.wait(
         "the message to be held",
@@ -199,58 +199,58 @@ fn coming(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn pointed(browser: &Browser<'_>, _: &Server) -> Step {
-    let lit = "return [...new Set([...document.querySelectorAll('.server[data-lit]')].map(it => it.dataset.key))]";
-    let (x, y) = browser.middle(".logs tbody tr:nth-child(4) td.entry")?;
+fn hover_highlight(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let highlighted = "return [...new Set([...document.querySelectorAll('.server[data-lit]')].map(it => it.dataset.key))]";
+    let (x, y) = browser.center_of(".logs tbody tr:nth-child(4) td.entry")?;
     browser.hover_at(x, y)?;
-    browser.settle()?;
-    equal(
+    browser.wait_for_render()?;
+    check_eq(
         "the highlighted server in the cluster view",
-        browser.run(lit)?,
+        browser.run(highlighted)?,
         json!(["server-4"]),
     )?;
     // Keyboard focus highlights like hovering does, including in the logs.
     browser.hover_at(5.0, 5.0)?;
     browser.run("document.querySelector('[data-key=server-2]').focus()")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     let rows = "return [...document.querySelectorAll('.logs th.who[data-lit]')].map(it => it.innerText.slice(0, 2))";
-    equal("the highlighted log row", browser.run(rows)?, json!(["S2"]))
+    check_eq("the highlighted log row", browser.run(rows)?, json!(["S2"]))
 }
 
 const CANVAS: &str = "[data-part=diagram] canvas";
 
 /// Performs an action and checks that it redraws the sequence diagram.
-fn redraws(browser: &Browser<'_>, what: &str, act: impl Fn() -> Step) -> Step {
+fn check_redraws(browser: &Browser<'_>, what: &str, act: impl Fn() -> TestResult) -> TestResult {
     let pixels = format!("return document.querySelector('{CANVAS}').toDataURL()");
-    browser.settle()?;
+    browser.wait_for_render()?;
     let before = browser.run(&pixels)?;
     act()?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     check(what, browser.run(&pixels)? != before)
 }
 
-fn show_sequence(browser: &Browser<'_>) -> Step {
+fn show_sequence(browser: &Browser<'_>) -> TestResult {
     browser.press(&["v"])?;
     browser.wait(
         "the sequence diagram",
         &format!("return document.querySelector('{CANVAS}')?.width > 100"),
     )?;
-    browser.settle()
+    browser.wait_for_render()
 }
 
-fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
+fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     show_sequence(browser)?;
     for action in ["zoom-in", "zoom-out", "zoom-all", "by-event", "by-time"] {
-        redraws(browser, action, || {
+        check_redraws(browser, action, || {
             browser.click(&format!("[data-action={action}]"))
         })?;
     }
-    let (x, y) = browser.middle(CANVAS)?;
+    let (x, y) = browser.center_of(CANVAS)?;
     let event = browser.state()?["event"].clone();
-    redraws(browser, "dragging redraws the diagram", || {
+    check_redraws(browser, "dragging redraws the diagram", || {
         browser.drag(&[(x, y), (x + 90.0, y)])
     })?;
-    equal(
+    check_eq(
         "the current event after a drag",
         &browser.state()?["event"],
         &event,
@@ -259,13 +259,13 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
     let wheel = format!(
         "const turn = ctrlKey => document.querySelector('{CANVAS}').dispatchEvent(new WheelEvent('wheel', {{ bubbles: true, cancelable: true, ctrlKey, deltaY: -240 }})); return [turn(false), turn(true)]"
     );
-    equal(
+    check_eq(
         "whether the wheel scrolls the page, without and with Ctrl",
         browser.run(&wheel)?,
         json!([true, false]),
     )?;
     browser.click("[data-action=zoom-all]")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     browser.drag(&[(x - 150.0, y)])?;
     browser.wait(
         "the playhead to move",
@@ -273,12 +273,12 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     // The selection is shared with the other views.
     browser.click("[data-lane='1']")?;
-    says(browser, "[data-part=about]", "Server 2")?;
+    wait_for_text(browser, "[data-part=about]", "Server 2")?;
     browser.run("window.saved = []; const make = URL.createObjectURL; URL.createObjectURL = blob => { window.saved.push(blob); return make.call(URL, blob); }")?;
     browser.click("[data-action=diagram-save]")?;
-    for (place, action) in ["save-svg", "save-shiviz"].into_iter().enumerate() {
+    for (index, action) in ["save-svg", "save-shiviz"].into_iter().enumerate() {
         browser.click(&format!("[data-action={action}]"))?;
-        browser.wait(action, &format!("return window.saved.length > {place}"))?;
+        browser.wait(action, &format!("return window.saved.length > {index}"))?;
     }
     let texts = browser.run("return Promise.all(window.saved.map(b => b.text()))")?;
     let begins = |n: usize, with: &str| texts[n].as_str().is_some_and(|it| it.starts_with(with));
@@ -288,10 +288,10 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
     )
 }
 
-fn sequence_by_touch(browser: &Browser<'_>, _: &Server) -> Step {
+fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     show_sequence(browser)?;
-    let (x, y) = browser.middle(CANVAS)?;
-    redraws(browser, "panning by touch redraws the diagram", || {
+    let (x, y) = browser.center_of(CANVAS)?;
+    check_redraws(browser, "panning by touch redraws the diagram", || {
         browser.drag(&[(x, y), (x + 90.0, y)])
     })?;
     let event = browser.state()?["event"].clone();
@@ -304,8 +304,8 @@ fn sequence_by_touch(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn compared(browser: &Browser<'_>, _: &Server) -> Step {
-    find(browser, "compare two branches")?;
+fn branch_comparison(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    run_command(browser, "compare two branches")?;
     browser.click("[data-action=vary-pre-vote-on]")?;
     browser.wait(
         "two cluster views",
@@ -330,30 +330,30 @@ fn compared(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("a leader in the other branch", "return document.querySelectorAll('[data-part=compare-there] .server path.body').length === 1").map(drop)
 }
 
-fn dials(browser: &Browser<'_>, _: &Server) -> Step {
+fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-key=link-1-2]")?;
     browser.wait(
         "the link's menu",
         "return !!document.querySelector('[data-part=verbs]')",
     )?;
     browser.press(&["Enter"])?;
-    let dial = "[data-dial=loss]";
-    let (x, y) = browser.middle(dial)?;
+    let slider = "[data-dial=loss]";
+    let (x, y) = browser.center_of(slider)?;
     let width = browser.run(&format!(
-        "return document.querySelector('{dial}').getBoundingClientRect().width"
+        "return document.querySelector('{slider}').getBoundingClientRect().width"
     ))?;
     browser.drag(&[(x + width.as_f64().unwrap_or_default() / 4.0, y)])?;
-    done(browser, "set 1 -> 2 loss")?;
+    wait_for_action(browser, "set 1 -> 2 loss")?;
     browser.click("[data-scope=both]")?;
-    browser.settle()?;
-    set(browser, "[data-setting=latency]", "80ms..120ms")?;
-    done(browser, "set 2 -> 1 latency 80ms..120ms")?;
-    says(
+    browser.wait_for_render()?;
+    set_field(browser, "[data-setting=latency]", "80ms..120ms")?;
+    wait_for_action(browser, "set 2 -> 1 latency 80ms..120ms")?;
+    wait_for_text(
         browser,
         "[data-says=latency]",
         "near the shortest election timeout",
     )?;
-    set(browser, "[data-setting=jitter]", "soon")?;
+    set_field(browser, "[data-setting=jitter]", "soon")?;
     browser
         .wait(
             "the validation error",
@@ -362,16 +362,16 @@ fn dials(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn members(browser: &Browser<'_>, _: &Server) -> Step {
+fn members(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(
         browser,
         "servers 5\nseed 3\nmembers 1 2 3\noption catch-up off\n",
         1_000,
     )?;
-    find(browser, "members: add")?;
+    run_command(browser, "members: add")?;
     for id in [4, 5] {
         browser.wait("the form", &format!("const f = document.querySelector('[data-member=\"{id}\"]'); if (!f) return false; f.selectedIndex = 0; f.dispatchEvent(new Event('change', {{ bubbles: true }})); return true"))?;
-        browser.settle()?;
+        browser.wait_for_render()?;
     }
     browser.click("[name=stay]")?;
     browser.click("[data-action=reconfigure]")?;
@@ -379,28 +379,28 @@ fn members(browser: &Browser<'_>, _: &Server) -> Step {
         "the joint configuration",
         "return raftworks.state().servers.some(s => s.configuration.outgoing.length === 3)",
     )?;
-    let on = "raftworks.seekTime(raftworks.state().time_us + 1000000)";
-    browser.run(on)?;
+    let advance = "raftworks.seekTime(raftworks.state().time_us + 1000000)";
+    browser.run(advance)?;
     browser.click("[data-action=leave-joint]")?;
-    browser.run(on)?;
+    browser.run(advance)?;
     browser.wait(
         "all servers to leave the joint configuration",
         "return raftworks.state().servers.every(s => s.configuration.outgoing.length === 0 && s.configuration.voters.length === 5)",
     )?;
-    equal("violations", &browser.state()?["violations"], &json!([]))
+    check_eq("violations", &browser.state()?["violations"], &json!([]))
 }
 
-fn options(browser: &Browser<'_>, _: &Server) -> Step {
+fn options(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.press(&["o"])?;
     browser.click("[data-setting=pre-vote]")?;
-    done(browser, "switch pre-vote on")?;
+    wait_for_action(browser, "switch pre-vote on")?;
     // An invalid value shows an error next to the field and changes nothing.
     let events = browser.state()?["events"].clone();
-    set(browser, "[data-setting=lease]", "drif 1%")?;
-    says(browser, ".facts", "did you mean \u{201c}drift\u{201d}?")?;
-    equal("events", &browser.state()?["events"], &events)?;
-    set(browser, "[data-setting=heartbeat]", "140ms")?;
-    says(
+    set_field(browser, "[data-setting=lease]", "drif 1%")?;
+    wait_for_text(browser, ".facts", "did you mean \u{201c}drift\u{201d}?")?;
+    check_eq("events", &browser.state()?["events"], &events)?;
+    set_field(browser, "[data-setting=heartbeat]", "140ms")?;
+    wait_for_text(
         browser,
         "[data-part=timer-warning]",
         "Fewer than two heartbeats",
@@ -412,14 +412,14 @@ fn options(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("both runs", both).map(drop)
 }
 
-fn requests(browser: &Browser<'_>, _: &Server) -> Step {
+fn requests(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, "servers 3\nseed 3\n", 1_000)?;
     let follower = "return raftworks.state().servers.find(s => s.role === 'follower').id";
     let follower = browser.run(follower)?;
     browser.press(&[&follower.to_string()])?;
     browser.press(&["Enter"])?;
-    set(browser, "[name=key]", "colour")?;
-    set(browser, "[name=value]", "deep blue")?;
+    set_field(browser, "[name=key]", "colour")?;
+    set_field(browser, "[name=value]", "deep blue")?;
     browser.click("[data-action=send-write]")?;
     browser.wait(
         "the request",
@@ -432,39 +432,39 @@ fn requests(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.press(&["w"])?;
     browser.wait("the form", "const f = document.querySelector('[name=ask]'); if (!f) return false; f.selectedIndex = 1; f.dispatchEvent(new Event('change', { bubbles: true })); return true")?;
-    browser.settle()?;
-    set(browser, "[name=key]", "colour")?;
+    browser.wait_for_render()?;
+    set_field(browser, "[name=key]", "colour")?;
     browser.click("[data-action=send-write]")?;
     browser.run("raftworks.seekTime(raftworks.state().time_us + 500000)")?;
-    equal(
+    check_eq(
         "completed requests",
         &browser.state()?["clients"][0]["completed"],
         &json!(2),
     )
 }
 
-fn verdicts(browser: &Browser<'_>, _: &Server) -> Step {
+fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-does=properties]")?;
-    says(
+    wait_for_text(
         browser,
         "[data-part=linearizability]",
         "the order of the log explains",
     )?;
     browser.click("[data-action=settle]")?;
-    says(browser, "[data-part=recovery]", "It recovers")?;
+    wait_for_text(browser, "[data-part=recovery]", "It recovers")?;
     let kept = browser.run("return raftworks.state().playing")?;
-    equal("playing", kept, Value::Bool(false))
+    check_eq("playing", kept, Value::Bool(false))
 }
 
 /// A crash that would make the cluster unavailable asks for confirmation and offers a safe
 /// alternative.
-fn gate(browser: &Browser<'_>, _: &Server) -> Step {
+fn preflight_confirmation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, "servers 5\nat 1s crash 4\nat 1s crash 5\n", 2_000)?;
     let up = "return raftworks.state().servers.filter(server => server.up).length";
     browser.click("[data-key=server-2] .body")?;
     browser.click("[data-part=verbs] button")?;
-    says(browser, "[data-part=gate]", "Then nobody can write.")?;
-    equal(
+    wait_for_text(browser, "[data-part=gate]", "Then nobody can write.")?;
+    check_eq(
         "running servers before confirmation",
         browser.run(up)?,
         3.into(),
@@ -488,36 +488,40 @@ fn gate(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// The same run violates a property with the rule disabled and passes with it enabled.
-fn rule(browser: &Browser<'_>, _: &Server) -> Step {
-    let there = |part: &str| {
-        let there = format!("return !!document.querySelector('[data-part={part}]')");
-        browser.wait(part, &there).map(drop)
+fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let expect_part = |part: &str| {
+        let expect_part = format!("return !!document.querySelector('[data-part={part}]')");
+        browser.wait(part, &expect_part).map(drop)
     };
     browser.click("[data-room=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
-    there("broken")?;
+    expect_part("broken")?;
     // Meanwhile, web workers fuzz the user's own cluster.
-    says(browser, ".words", "See it in your own cluster")?;
+    wait_for_text(browser, ".words", "See it in your own cluster")?;
     browser.click("[data-does=another-way]")?;
     let found = "return document.body.innerText.includes('Found in your own cluster')";
     browser.wait("a counterexample in the user's cluster", found)?;
     browser.click("[data-does=put-back]")?;
-    there("with-the-rule")?;
+    expect_part("with-the-rule")?;
     // With the rule disabled, there would be two leaders by this time.
     browser.run("raftworks.seekTime(40000)")?;
-    browser.settle()?;
-    let harm =
+    browser.wait_for_render()?;
+    let has_violation =
         browser.run("return !!document.querySelector('.chip.is-bad, [data-part=broken]')")?;
-    equal("a violation with the rule enabled", harm, json!(false))?;
+    check_eq(
+        "a violation with the rule enabled",
+        has_violation,
+        json!(false),
+    )?;
     browser.click("[data-does=take-again]")?;
-    there("broken")?;
+    expect_part("broken")?;
     browser.click("[data-does=put-back]")?;
     browser.click("[data-does=all-rules]")?;
-    there("rules")?;
-    find(browser, "who may lead")?;
-    there("where")?;
+    expect_part("rules")?;
+    run_command(browser, "who may lead")?;
+    expect_part("where")?;
     browser.click("[data-room=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
     browser.click("[data-does=back-to-the-course]")?;
-    says(browser, ".learn .where", "Who may lead")
+    wait_for_text(browser, ".learn .where", "Who may lead")
 }

@@ -3,11 +3,11 @@
 
 use serde_json::json;
 
-use super::{Test, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::server::Server;
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test(
         "a_question_pauses_playback_and_reveals_the_answer",
         "index.html#v=2&scenario=leader-crash",
@@ -28,7 +28,7 @@ pub(super) const TESTS: &[Test] = &[
 const TEXT: &str = "servers 3\\nuntil 3s\\nwhen leader name leader as old\\nthen after 100ms ask \"Will it lead?\" wrong \"For ever\" right \"Until it crashes\" because \"Leaders lead while they live.\"\\nthen after 100ms crash old\\nthen after 300ms say \"It crashed.\"\\n";
 
 /// Opens the scenario and plays until the question appears.
-fn play(browser: &Browser<'_>) -> Step {
+fn play(browser: &Browser<'_>) -> TestResult {
     browser.run(&format!(
         "raftworks.open('{TEXT}'); raftworks.speed(1); raftworks.play()"
     ))?;
@@ -40,9 +40,9 @@ fn play(browser: &Browser<'_>) -> Step {
         .map(drop)
 }
 
-fn by_mouse(browser: &Browser<'_>, _: &Server) -> Step {
+fn by_mouse(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     play(browser)?;
-    equal(
+    check_eq(
         "the question",
         browser.text(".say")?,
         "Will it lead?".to_owned(),
@@ -50,16 +50,16 @@ fn by_mouse(browser: &Browser<'_>, _: &Server) -> Step {
     let event = browser.state()?["event"].clone();
     browser.click("[data-choice='0']")?;
     browser.wait("the verdict", "return document.querySelector('[data-part=verdict]')?.innerText === 'Not so. Leaders lead while they live.'")?;
-    let told = browser.run("return [...document.querySelectorAll('[data-choice]')].map(c => c.innerText.replace(/\\s+/g, ' ').trim())")?;
-    equal(
+    let choices = browser.run("return [...document.querySelectorAll('[data-choice]')].map(c => c.innerText.replace(/\\s+/g, ' ').trim())")?;
+    check_eq(
         "the choices",
-        told,
+        choices,
         json!([
             "\u{2717} For ever your answer",
             "\u{2713} Until it crashes the right one"
         ]),
     )?;
-    equal(
+    check_eq(
         "the current event after answering",
         &browser.state()?["event"],
         &event,
@@ -72,10 +72,10 @@ fn by_mouse(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run(&format!(
         "raftworks.open('{TEXT}'); raftworks.seekTime(3000000)"
     ))?;
-    equal("digest", browser.run("return raftworks.digest()")?, digest)
+    check_eq("digest", browser.run("return raftworks.digest()")?, digest)
 }
 
-fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
+fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     play(browser)?;
     browser.wait(
         "the first choice to get focus",
@@ -96,15 +96,17 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-fn embed(browser: &Browser<'_>, _: &Server) -> Step {
+fn embed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     play(browser)?;
     browser.click("[data-choice='1']")?;
-    let said = browser.wait(
+    let verdict = browser.wait(
         "the verdict",
         "return document.querySelector('[data-part=verdict]')?.innerText",
     )?;
     check(
         "the answer is marked correct",
-        said.as_str().is_some_and(|said| said.starts_with("Right.")),
+        verdict
+            .as_str()
+            .is_some_and(|verdict| verdict.starts_with("Right.")),
     )
 }

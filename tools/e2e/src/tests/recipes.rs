@@ -1,12 +1,12 @@
 //! Opens the sites that `tools/xtask/src/ci/recipes.rs` builds from `docs/embed-docs.md`.
 
-use super::{Test, once, test};
-use crate::browser::{Browser, Step};
-use crate::server::Server;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult};
+use crate::server::TestServer;
 
 pub(super) const NAME: &str = "every_recipe_shows_a_cluster";
 
-pub(super) const TESTS: &[Test] = &[once(test(NAME, "host.html", all))];
+pub(super) const TESTS: &[BrowserTest] = &[chromium_only(test(NAME, "host.html", all))];
 
 /// The page that each tool generates, and the script that checks it.
 const PAGES: [(&str, &str); 9] = [
@@ -29,12 +29,12 @@ const FRAME: &str =
     "return document.querySelector('iframe').contentWindow.raftworks?.state().servers.length > 1";
 const IMAGE: &str = "return document.querySelector('img').naturalWidth > 0";
 
-fn all(browser: &Browser<'_>, server: &Server) -> Step {
+fn all(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     for (page, is_ready) in PAGES {
-        browser.go(&server.url(&format!("unprotected/recipes/{page}")))?;
+        browser.navigate(&server.url(&format!("unprotected/recipes/{page}")))?;
         browser.wait(page, is_ready)?;
         // Ignore the tools' own errors, such as web fonts that cannot be fetched.
-        browser.errors()?;
+        browser.take_console_errors()?;
     }
     Ok(())
 }

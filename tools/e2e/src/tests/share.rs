@@ -2,21 +2,21 @@
 
 use serde_json::Value;
 
-use super::{Test, once, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::server::Server;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test("a_share_link_restores_the_same_state", "index.html", link),
-    once(test(
+    chromium_only(test(
         "an_invalid_link_leaves_the_run_unchanged",
         "index.html",
         bad_link,
     )),
-    once(test(
+    chromium_only(test(
         "a_link_selects_the_tab_and_presentation_mode",
         "index.html#room=labs",
-        room,
+        tab_link,
     )),
     test(
         "the_last_good_state_can_be_restored_after_a_panic",
@@ -31,7 +31,7 @@ pub(super) const TESTS: &[Test] = &[
 ];
 
 /// The playground's delayed URL update can run between a navigation and its `hashchange` event.
-fn navigation_race(browser: &Browser<'_>, _: &Server) -> Step {
+fn navigation_race(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the URL to be written", "return location.hash !== ''")?;
     browser.run(
         "const before = location.hash; location.hash = 'v=2&scenario=split-vote'; history.replaceState(null, '', before)",
@@ -40,10 +40,10 @@ fn navigation_race(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("the linked scenario", is_open).map(drop)
 }
 
-fn link(browser: &Browser<'_>, server: &Server) -> Step {
+fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(600000)")?;
     for action in ["crash follower", "cut 1 -> 3", "write a=b to 4"] {
-        equal(
+        check_eq(
             "the action's error",
             browser.run(&format!("return raftworks.act('{action}')"))?,
             Value::Null,
@@ -67,36 +67,36 @@ fn link(browser: &Browser<'_>, server: &Server) -> Step {
         .split_once('#')
         .map(|(_, fragment)| fragment)
         .unwrap_or_default();
-    for address in [
+    for url in [
         link.clone(),
         frame,
         server.url(&format!("some/folder/index.html#{fragment}")),
     ] {
-        browser.go("about:blank")?;
-        browser.go(&address)?;
+        browser.navigate("about:blank")?;
+        browser.navigate(&url)?;
         browser.wait_ready()?;
-        equal(
+        check_eq(
             "digest",
             browser.run("return raftworks.digest()")?,
             digest.clone(),
         )?;
-        let there = browser.state()?;
+        let restored = browser.state()?;
         for name in ["event", "time_us", "servers", "messages", "cut", "clients"] {
-            equal(name, &there[name], &state[name])?;
+            check_eq(name, &restored[name], &state[name])?;
         }
-        equal(
+        check_eq(
             "playing after opening the link",
-            &there["playing"],
+            &restored["playing"],
             &false.into(),
         )?;
     }
     Ok(())
 }
 
-fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
+fn bad_link(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seek(123)")?;
     let digest = browser.run("return raftworks.digest()")?;
-    for (fragment, why) in [
+    for (fragment, expected) in [
         ("v=9&scenario=welcome", "version"),
         ("v=2&scenario=nowhere", "expected one of"),
         ("v=2&scenario=welcome&do=7+at+1s+crsh+2", "did you mean"),
@@ -104,13 +104,13 @@ fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
     ] {
         browser.run(&format!("location.hash = '{fragment}'"))?;
         browser.wait(
-            why,
+            expected,
             &format!(
-                "return document.querySelector('[data-part=notice]')?.innerText.includes('{why}')"
+                "return document.querySelector('[data-part=notice]')?.innerText.includes('{expected}')"
             ),
         )?;
-        equal("event", &browser.state()?["event"], &123.into())?;
-        equal(
+        check_eq("event", &browser.state()?["event"], &123.into())?;
+        check_eq(
             "digest",
             browser.run("return raftworks.digest()")?,
             digest.clone(),
@@ -129,7 +129,7 @@ fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// A link that names only a tab opens it with the default cluster, or keeps the current one.
-fn room(browser: &Browser<'_>, _: &Server) -> Step {
+fn tab_link(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let quorums = "return !!document.querySelector('[data-part=lab] .outages li')";
     browser.wait("the lab", quorums)?;
     browser.run("raftworks.pause()")?;
@@ -138,16 +138,16 @@ fn room(browser: &Browser<'_>, _: &Server) -> Step {
     let rules = "return !!document.querySelector('[data-part=rules] [data-rule]')";
     browser.wait("the rules", rules)?;
     let now = browser.run("return raftworks.digest()")?;
-    equal("the digest after switching tabs", now, digest.clone())?;
+    check_eq("the digest after switching tabs", now, digest.clone())?;
     browser.press(&["f"])?;
-    let address = "return location.hash.includes('lecture=1') && location.href";
-    let address = browser.wait("the presentation mode URL", address)?;
-    browser.go("about:blank")?;
-    browser.go(address.as_str().unwrap_or_default())?;
-    let lecture = "return !!document.querySelector('.player.lecture') && raftworks.digest()";
-    equal(
+    let url = "return location.hash.includes('lecture=1') && location.href";
+    let url = browser.wait("the presentation mode URL", url)?;
+    browser.navigate("about:blank")?;
+    browser.navigate(url.as_str().unwrap_or_default())?;
+    let presentation = "return !!document.querySelector('.player.lecture') && raftworks.digest()";
+    check_eq(
         "the digest in presentation mode",
-        browser.wait("presentation mode", lecture)?,
+        browser.wait("presentation mode", presentation)?,
         digest,
     )?;
     browser.run("location.hash = 'room=explore'")?;
@@ -155,9 +155,9 @@ fn room(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("presentation mode to end", ended).map(drop)
 }
 
-fn panic(browser: &Browser<'_>, _: &Server) -> Step {
+fn panic(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(700000); raftworks.act('crash 4')")?;
-    browser.settle()?;
+    browser.wait_for_render()?;
     let before = browser.state()?;
     let digest = browser.run("return raftworks.digest()")?;
     browser.run("try { raftworks.panic() } catch {}")?;
@@ -165,7 +165,7 @@ fn panic(browser: &Browser<'_>, _: &Server) -> Step {
         "the panic screen",
         "return document.querySelector('.guard')?.innerText.includes('a panic on purpose')",
     )?;
-    let reported = browser.errors()?;
+    let reported = browser.take_console_errors()?;
     check(
         "the console reports only the panic",
         reported
@@ -174,9 +174,9 @@ fn panic(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.click("#go-on")?;
     browser.wait_ready()?;
-    equal("digest", browser.run("return raftworks.digest()")?, digest)?;
-    equal("event", &browser.state()?["event"], &before["event"])?;
-    equal(
+    check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
+    check_eq("event", &browser.state()?["event"], &before["event"])?;
+    check_eq(
         "the panic screen after recovery",
         browser.run("return document.querySelector('.guard')")?,
         Value::Null,

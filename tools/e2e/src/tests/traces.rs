@@ -3,45 +3,48 @@
 
 use serde_json::json;
 
-use super::ways::find;
-use super::{Test, once, test};
-use crate::browser::{Browser, Step, check, equal};
-use crate::driver::Kind;
-use crate::server::Server;
+use super::ways::run_command;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::driver::BrowserKind;
+use crate::server::TestServer;
 
-pub(super) const TESTS: &[Test] = &[
+pub(super) const TESTS: &[BrowserTest] = &[
     test(
         "an_exported_trace_can_be_imported_again",
         "index.html#v=2&scenario=leader-crash",
         round_trip,
     ),
-    once(test(
+    chromium_only(test(
         "a_diverging_trace_points_to_the_first_difference",
         "index.html#v=2&scenario=clean-election",
-        differs,
+        replay_mismatch,
     )),
     test(
         "an_external_trace_can_be_navigated_by_keyboard",
         "index.html",
         by_keyboard,
     ),
-    once(test(
+    chromium_only(test(
         "an_etcd_raft_trace_is_displayed_and_checked",
         "index.html",
         etcd,
     )),
-    once(test(
+    chromium_only(test(
         "an_invalid_trace_gives_a_localized_error",
         "index.html?lang=de",
-        garbage,
+        invalid_input,
     )),
-    once(test(
+    chromium_only(test(
         "a_long_trace_can_be_cancelled",
         "index.html",
         cancelled,
     )),
-    Test {
-        not_in: &[(Kind::Webkit, "the driver does not support file inputs")],
+    BrowserTest {
+        skip_in: &[(
+            BrowserKind::Webkit,
+            "the driver does not support file inputs",
+        )],
         ..test(
             "a_trace_file_can_be_selected_or_dropped",
             "index.html",
@@ -67,8 +70,8 @@ const ETCD: &str = r#"{"tag":"trace","event":{"name":"InitState","nid":"1","stat
 "#;
 
 /// Opens the trace dialog.
-fn open(browser: &Browser<'_>) -> Step {
-    find(browser, "import export etcd")?;
+fn open(browser: &Browser<'_>) -> TestResult {
+    run_command(browser, "import export etcd")?;
     browser
         .wait(
             "the dialog",
@@ -78,7 +81,7 @@ fn open(browser: &Browser<'_>) -> Step {
 }
 
 /// Fills in the text field as if by pasting, and submits it.
-fn paste(browser: &Browser<'_>, text: &str) -> Step {
+fn paste(browser: &Browser<'_>, text: &str) -> TestResult {
     browser.run_with(
         "const f = document.querySelector('[data-part=trace-text]'); f.value = arguments[0]; f.focus()",
         &json!([text]),
@@ -88,14 +91,14 @@ fn paste(browser: &Browser<'_>, text: &str) -> Step {
 }
 
 /// Selects a file with this content by script, without the driver's file upload.
-fn choose(browser: &Browser<'_>, text: &str) -> Step {
+fn choose_file(browser: &Browser<'_>, text: &str) -> TestResult {
     browser
         .run_with("const t = new DataTransfer(); t.items.add(new File([arguments[0]], 'a.jsonl')); const i = document.querySelector('[data-part=trace-file]'); i.files = t.files; i.dispatchEvent(new Event('change', {bubbles: true}))", &json!([text]))
         .map(drop)
 }
 
 /// Exports the run as a trace from the editor, and returns the intercepted download.
-fn saved(browser: &Browser<'_>) -> Step<String> {
+fn export_trace(browser: &Browser<'_>) -> TestResult<String> {
     browser.run("window.savedText = null; const make = URL.createObjectURL; URL.createObjectURL = b => { b.text().then(t => { window.savedText = t; }); return make.call(URL, b); }; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }")?;
     browser.press(&["e"])?;
     browser.wait(
@@ -107,7 +110,7 @@ fn saved(browser: &Browser<'_>) -> Step<String> {
         "the status message",
         "return document.querySelector('[data-part=trace-status]')?.innerText.includes('Saved')",
     )?;
-    equal(
+    check_eq(
         "the file name",
         browser.run("return window.saved")?,
         "raftworks-trace.jsonl".into(),
@@ -119,12 +122,12 @@ fn saved(browser: &Browser<'_>) -> Step<String> {
 }
 
 const OUTCOME: &str = "document.querySelector('[data-part=trace-outcome]')?.innerText";
-const HERE: &str = "document.querySelector('[data-part=told-here]')?.innerText";
+const CURRENT_OBSERVATION: &str = "document.querySelector('[data-part=told-here]')?.innerText";
 
-fn round_trip(browser: &Browser<'_>, _: &Server) -> Step {
+fn round_trip(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(900000); raftworks.act('crash 2'); raftworks.seekTime(1500000)")?;
     let before = browser.run("return [raftworks.digest(), raftworks.state().event]")?;
-    let text = saved(browser)?;
+    let text = export_trace(browser)?;
     let lines: Vec<&str> = text.lines().collect();
     check(
         "the trace has a header and events",
@@ -137,7 +140,7 @@ fn round_trip(browser: &Browser<'_>, _: &Server) -> Step {
     browser.press(&["Escape"])?;
     browser.run("raftworks.open('servers 3\\n')")?;
     open(browser)?;
-    choose(browser, &text)?;
+    choose_file(browser, &text)?;
     browser.wait(
         "all events to match",
         &format!(
@@ -149,28 +152,32 @@ fn round_trip(browser: &Browser<'_>, _: &Server) -> Step {
         "the trace's scenario is loaded",
         browser.run("return raftworks.state().scenario")? == "leader-crash",
     )?;
-    equal(
+    check_eq(
         "the digest and current event",
         browser.run("return [raftworks.digest(), raftworks.state().event]")?,
         before,
     )?;
-    let held =
+    let passed =
         browser.run("return document.querySelectorAll('[data-part=claims] .holds').length")?;
-    check("the properties are checked", held.as_u64() > Some(5))?;
+    check("the properties are checked", passed.as_u64() > Some(5))?;
     // Another trace can be opened afterwards.
-    another(browser)
+    close_trace(browser)
 }
 
-fn differs(browser: &Browser<'_>, _: &Server) -> Step {
+fn replay_mismatch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(600000)")?;
-    let text = saved(browser)?;
+    let text = export_trace(browser)?;
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    let odd = lines.len() / 2;
-    lines[odd] = lines[odd].replacen("\"time_us\":", "\"time_us\":9", 1);
+    let changed_index = lines.len() / 2;
+    lines[changed_index] = lines[changed_index].replacen("\"time_us\":", "\"time_us\":9", 1);
     browser.press(&["Escape"])?;
     open(browser)?;
-    choose(browser, &lines.join("\n"))?;
-    let line = format!("Line {} differs, after {} events", odd + 1, odd - 1);
+    choose_file(browser, &lines.join("\n"))?;
+    let line = format!(
+        "Line {} differs, after {} events",
+        changed_index + 1,
+        changed_index - 1
+    );
     browser.wait(
         "the first differing line",
         &format!("const t = {OUTCOME}; return t?.includes('{line}') && t.includes('time_us is 9')"),
@@ -185,16 +192,16 @@ fn differs(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait(
         "the playhead to move to the first difference",
         &format!(
-            "return !document.querySelector('dialog').open && raftworks.state().event === {odd}"
+            "return !document.querySelector('dialog').open && raftworks.state().event === {changed_index}"
         ),
     )?;
     // A truncated trace is reported as such.
-    let cut = text
+    let truncated = text
         .trim_end()
         .rsplit_once('\n')
         .map_or("", |(before, _)| before);
     open_again(browser)?;
-    choose(browser, cut)?;
+    choose_file(browser, truncated)?;
     browser
         .wait(
             "the truncation error",
@@ -204,7 +211,7 @@ fn differs(browser: &Browser<'_>, _: &Server) -> Step {
 }
 
 /// Closes the current trace and waits for the form.
-fn another(browser: &Browser<'_>) -> Step {
+fn close_trace(browser: &Browser<'_>) -> TestResult {
     browser.click("[data-action=another-trace]")?;
     browser
         .wait(
@@ -215,21 +222,21 @@ fn another(browser: &Browser<'_>) -> Step {
 }
 
 /// Opens the trace dialog and closes the trace that it still shows.
-fn open_again(browser: &Browser<'_>) -> Step {
+fn open_again(browser: &Browser<'_>) -> TestResult {
     open(browser)?;
-    another(browser)
+    close_trace(browser)
 }
 
-fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
+fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser)?;
     let digest = browser.run("return raftworks.digest()")?;
     paste(browser, TWO_LEADERS)?;
     browser.wait(
         "the trace to be displayed",
-        &format!("return {HERE}?.includes('observation 1 of 6')"),
+        &format!("return {CURRENT_OBSERVATION}?.includes('observation 1 of 6')"),
     )?;
     let rows = "return [...document.querySelectorAll('[data-told]')].map(r => [r.dataset.told, r.querySelector('.term').textContent, r.querySelector('.role-letter').textContent])";
-    equal(
+    check_eq(
         "the servers",
         browser.run(rows)?,
         json!([["anna", "0", "F"], ["bert", "?", "?"]]),
@@ -238,46 +245,46 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait(
         "the next observation",
         &format!(
-            "return {HERE}?.includes('observation 2 of 6') && {HERE}.includes('is a candidate')"
+            "return {CURRENT_OBSERVATION}?.includes('observation 2 of 6') && {CURRENT_OBSERVATION}.includes('is a candidate')"
         ),
     )?;
     browser.press(&["Shift+Right"])?;
-    browser.wait("the violation", &format!("const t = {HERE}; return t?.includes('observation 5 of 6') && t.includes('Election Safety: servers anna and bert both lead term 1')"))?;
-    equal(
+    browser.wait("the violation", &format!("const t = {CURRENT_OBSERVATION}; return t?.includes('observation 5 of 6') && t.includes('Election Safety: servers anna and bert both lead term 1')"))?;
+    check_eq(
         "the servers",
         browser.run(rows)?,
         json!([["anna", "1", "L"], ["bert", "1", "L"]]),
     )?;
     // One server has an entry from term 1; the other has three entries with unknown terms.
     let cells = "return [...document.querySelectorAll('[data-told]')].map(r => [...r.querySelectorAll('td')].slice(0, 3).map(c => c.innerText.trim()).join(''))";
-    equal("the logs", browser.run(cells)?, json!(["1", "???"]))?;
+    check_eq("the logs", browser.run(cells)?, json!(["1", "???"]))?;
     browser.press(&["Home"])?;
     browser.wait(
         "the first observation",
-        &format!("return {HERE}?.includes('observation 1 of 6')"),
+        &format!("return {CURRENT_OBSERVATION}?.includes('observation 1 of 6')"),
     )?;
     browser.press(&["End"])?;
     browser.wait(
         "the last observation",
-        &format!("return {HERE}?.includes('observation 6 of 6')"),
+        &format!("return {CURRENT_OBSERVATION}?.includes('observation 6 of 6')"),
     )?;
     browser.click("[data-claim=\"Election Safety\"] [data-line=\"5\"]")?;
     browser.wait(
         "the observation that violates the property",
-        &format!("return {HERE}?.includes('observation 5 of 6')"),
+        &format!("return {CURRENT_OBSERVATION}?.includes('observation 5 of 6')"),
     )?;
     browser.click("[data-part=observed] [role=option][data-line=\"3\"]")?;
     browser.wait(
         "the clicked observation",
-        &format!("return {HERE}?.includes('observation 3 of 6')"),
+        &format!("return {CURRENT_OBSERVATION}?.includes('observation 3 of 6')"),
     )?;
     let verdicts = browser.run("return ['One Vote per Term', 'State Machine Safety'].map(c => document.querySelector(`[data-claim='${c}']`).className)")?;
-    equal(
+    check_eq(
         "the results of other properties",
         verdicts,
         json!(["holds", "quiet"]),
     )?;
-    equal(
+    check_eq(
         "the digest",
         browser.run("return raftworks.digest()")?,
         digest,
@@ -288,12 +295,12 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
     browser
         .wait(
             "the trace to be restored",
-            &format!("return {HERE}?.includes('of 6')"),
+            &format!("return {CURRENT_OBSERVATION}?.includes('of 6')"),
         )
         .map(drop)
 }
 
-fn etcd(browser: &Browser<'_>, _: &Server) -> Step {
+fn etcd(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser)?;
     paste(browser, ETCD)?;
     browser.wait("the trace to be displayed", "return document.querySelector('[data-part=observed]')?.innerText.includes('A trace of etcd/raft, 4 observations')")?;
@@ -301,12 +308,12 @@ fn etcd(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-action=told-next]")?;
     browser.wait(
         "the etcd event name",
-        &format!("return {HERE}?.includes('SendRequestVoteRequest MsgVote 1 → 2')"),
+        &format!("return {CURRENT_OBSERVATION}?.includes('SendRequestVoteRequest MsgVote 1 → 2')"),
     )?;
     browser.run("const s = document.querySelector('[data-part=told-playhead]'); s.value = 3; s.dispatchEvent(new InputEvent('input', {bubbles: true}))")?;
     browser.wait(
         "the observation at the slider's position",
-        &format!("return {HERE}?.includes('BecomeLeader')"),
+        &format!("return {CURRENT_OBSERVATION}?.includes('BecomeLeader')"),
     )?;
     let missing =
         browser.run("return document.querySelector(\"[data-claim='Log Matching']\").innerText")?;
@@ -318,11 +325,11 @@ fn etcd(browser: &Browser<'_>, _: &Server) -> Step {
     )
 }
 
-fn garbage(browser: &Browser<'_>, _: &Server) -> Step {
+fn invalid_input(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
     let digest = browser.run("return raftworks.digest()")?;
     open(browser)?;
-    for (text, why) in [
+    for (text, expected) in [
         ("", "Erwartet: ein Trace"),
         (
             "{\"server\": 1}\nso nicht",
@@ -342,39 +349,39 @@ fn garbage(browser: &Browser<'_>, _: &Server) -> Step {
         ),
     ] {
         paste(browser, text)?;
-        let told = format!(
+        let script = format!(
             "return document.querySelector('[data-part=trace-error]')?.innerText.includes({})",
-            json!(why)
+            json!(expected)
         );
-        browser.wait(why, &told)?;
+        browser.wait(expected, &script)?;
     }
-    equal(
+    check_eq(
         "the digest",
         browser.run("return raftworks.digest()")?,
         digest,
     )
 }
 
-fn cancelled(browser: &Browser<'_>, _: &Server) -> Step {
+fn cancelled(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
     let digest = browser.run("return raftworks.digest()")?;
     open(browser)?;
     let line = "{\"server\": 1, \"term\": 1, \"last_index\": 1}\n";
     browser.run_with("const t = new DataTransfer(); t.items.add(new File([arguments[0].repeat(199000)], 'a.jsonl')); const i = document.querySelector('[data-part=trace-file]'); i.files = t.files; i.dispatchEvent(new Event('change', {bubbles: true})); return new Promise(done => { const look = () => { const b = document.querySelector('[data-action=cancel-trace]'); if (b) { b.click(); done(); } else setTimeout(look, 1); }; look(); })", &json!([line]))?;
     browser.wait("the status message", "return document.querySelector('[data-part=trace-status]')?.innerText.startsWith('Cancelled')")?;
-    equal(
+    check_eq(
         "the digest",
         browser.run("return raftworks.digest()")?,
         digest,
     )?;
     // A trace with too many observations is rejected.
-    choose(browser, &line.repeat(200_001))?;
+    choose_file(browser, &line.repeat(200_001))?;
     browser
         .wait("the size limit error", "return document.querySelector('[data-part=trace-error]')?.innerText.includes('more than 200000 observations')")
         .map(drop)
 }
 
-fn files(browser: &Browser<'_>, _: &Server) -> Step {
+fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser)?;
     let name = format!("raftworks-observed-{}.jsonl", std::process::id());
     let path = std::env::temp_dir().join(name);
@@ -383,7 +390,7 @@ fn files(browser: &Browser<'_>, _: &Server) -> Step {
     let shown = chosen.and_then(|()| {
         browser.wait(
             "the trace to be displayed",
-            &format!("return {HERE}?.includes('of 6')"),
+            &format!("return {CURRENT_OBSERVATION}?.includes('of 6')"),
         )
     });
     let removed = std::fs::remove_file(&path);
@@ -396,7 +403,7 @@ fn files(browser: &Browser<'_>, _: &Server) -> Step {
         "return !document.querySelector('dialog').open",
     )?;
     let dropped = browser.run_with("const t = new DataTransfer(); t.items.add(new File([arguments[0]], 'b.jsonl')); const over = new DragEvent('dragover', {bubbles: true, cancelable: true, dataTransfer: t}); const e = new DragEvent('drop', {bubbles: true, cancelable: true, dataTransfer: t}); document.body.dispatchEvent(over); document.body.dispatchEvent(e); return [over.defaultPrevented, e.defaultPrevented]", &json!([ETCD]))?;
-    equal(
+    check_eq(
         "defaultPrevented of dragover and drop",
         dropped,
         json!([true, true]),

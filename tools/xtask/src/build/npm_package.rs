@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::playground::{self, DIST};
 use crate::install::tools;
 use crate::run::{copy_folder, files_in, output, run};
@@ -36,7 +36,7 @@ const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
 ///
 /// The packed player links to the playground at `base_url`, which
 /// [`parse_base_url`](crate::build::site::parse_base_url) has validated. Without one, it has no link.
-pub(crate) fn pack(base_url: Option<&str>) -> Outcome<Option<PathBuf>> {
+pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<Option<PathBuf>> {
     if output(Command::new("npm").arg("--version")).is_none() {
         println!("npm is not installed; skipping the npm package.");
         return Ok(None);
@@ -46,21 +46,21 @@ pub(crate) fn pack(base_url: Option<&str>) -> Outcome<Option<PathBuf>> {
     let assets = files_in(DIST)?.into_iter().filter(|path| is_asset(path));
     for path in SOURCES.into_iter().map(PathBuf::from).chain(assets) {
         let copy = staging.join(path.file_name().unwrap_or_default());
-        fs::copy(&path, copy).map_err(at(&path))?;
+        fs::copy(&path, copy).map_err(with_path(&path))?;
     }
     let (built, packed) = (
         Path::new(DIST).join("embed.html"),
         staging.join("embed.html"),
     );
-    let html = fs::read_to_string(&built).map_err(at(&built))?;
-    fs::write(&packed, link_to_playground(&html, base_url)?).map_err(at(&packed))?;
+    let html = fs::read_to_string(&built).map_err(with_path(&built))?;
+    fs::write(&packed, link_to_playground(&html, base_url)?).map_err(with_path(&packed))?;
     run(Command::new("npm").args(["pack", "--silent", "--pack-destination", DIST, STAGING]))?;
     tarball().map(Some)
 }
 
 /// Tests the tarball in `dist/` as a dependency of two projects: strict TypeScript without
 /// React's types, and a React app that is rendered in Node and then hydrated in Chromium.
-pub(crate) fn test() -> Outcome {
+pub(crate) fn test() -> TaskResult {
     let typescript =
         tools::npm_package("typescript", TYPESCRIPT, "needed to type-check the package");
     let (typescript, esbuild) = typescript
@@ -81,12 +81,12 @@ pub(crate) fn test() -> Outcome {
     let html = output(Command::new("node").arg("server.js").current_dir(&react));
     let html = html.ok_or(format!("failed: node {PROJECTS}/react/server.js"))?;
     let index = react.join("index.html");
-    fs::write(&index, html).map_err(at(&index))?;
+    fs::write(&index, html).map_err(with_path(&index))?;
     run(playground::end_to_end(&["test", "--filter", "react_app"])?.env("REACT_APP", &react))
 }
 
 /// Copies a project from `embed/tests` and installs the tarball in it. Returns its folder.
-fn install(name: &str) -> Outcome<PathBuf> {
+fn install(name: &str) -> TaskResult<PathBuf> {
     let project = Path::new(PROJECTS).join(name);
     create_empty(&project)?;
     copy_folder(Path::new("embed/tests").join(name), &project)?;
@@ -97,14 +97,14 @@ fn install(name: &str) -> Outcome<PathBuf> {
     Ok(project)
 }
 
-fn tarball() -> Outcome<PathBuf> {
+fn tarball() -> TaskResult<PathBuf> {
     let path = Path::new(DIST).join(TARBALL);
     if !path.is_file() {
         return Err(format!(
             "{DIST}/{TARBALL} is missing; run `cargo xtask site`"
         ));
     }
-    std::path::absolute(&path).map_err(at(&path))
+    std::path::absolute(&path).map_err(with_path(&path))
 }
 
 fn is_asset(path: &Path) -> bool {
@@ -116,7 +116,7 @@ fn is_asset(path: &Path) -> bool {
 }
 
 /// Points `embed.html` at the hosted playground, or at none.
-fn link_to_playground(html: &str, base_url: Option<&str>) -> Outcome<String> {
+fn link_to_playground(html: &str, base_url: Option<&str>) -> TaskResult<String> {
     if !html.contains(PLAYGROUND_LINK) {
         return Err(format!("embed.html does not contain {PLAYGROUND_LINK}"));
     }
@@ -125,15 +125,15 @@ fn link_to_playground(html: &str, base_url: Option<&str>) -> Outcome<String> {
     Ok(html.replace(PLAYGROUND_LINK, &link))
 }
 
-fn create_empty(folder: &Path) -> Outcome {
+fn create_empty(folder: &Path) -> TaskResult {
     if folder.exists() {
-        fs::remove_dir_all(folder).map_err(at(folder))?;
+        fs::remove_dir_all(folder).map_err(with_path(folder))?;
     }
-    fs::create_dir_all(folder).map_err(at(folder))
+    fs::create_dir_all(folder).map_err(with_path(folder))
 }
 
 /// Prefixes an I/O error with the path that caused it.
-fn at(path: &Path) -> impl Fn(std::io::Error) -> String {
+fn with_path(path: &Path) -> impl Fn(std::io::Error) -> String {
     move |error| format!("{}: {error}", path.display())
 }
 

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::{code_splitting, service_worker};
 use crate::install::{browsers, tools};
 use crate::run::{cargo, files_in, run};
@@ -17,14 +17,14 @@ const MODULE: &str = "dist/raftworks-web_bg.wasm";
 const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 
 /// Builds the playground for publication.
-pub(crate) fn build() -> Outcome {
-    let tools = tools::for_page(true)?;
+pub(crate) fn build() -> TaskResult {
+    let tools = tools::for_playground(true)?;
     let mut trunk = Command::new("trunk");
     trunk.args(["build", "--release"]).env("PATH", &tools.path);
     if tools.splitter {
         trunk.args(["--features", code_splitting::FEATURE]);
-        run(trunk.env(FLAGS, remap_paths() + code_splitting::LINK))?;
-        code_splitting::cut(&tools)?;
+        run(trunk.env(FLAGS, remap_paths() + code_splitting::LINK_FLAGS))?;
+        code_splitting::split_module(&tools)?;
     } else {
         run(trunk.env(FLAGS, remap_paths()))?;
         println!("Built without code splitting; the initial download will be larger.");
@@ -36,7 +36,7 @@ pub(crate) fn build() -> Outcome {
 }
 
 /// Optimizes the modules and minifies scripts and style sheets, if the tools are installed.
-fn minify(tools: &tools::Tools) -> Outcome {
+fn minify(tools: &tools::BuildTools) -> TaskResult {
     if !tools.wasm_opt || !tools.esbuild {
         println!("wasm-opt or esbuild is missing; the download will be larger.");
     }
@@ -78,7 +78,7 @@ fn remap_paths() -> String {
 }
 
 /// Builds the playground, unless `dist/` already has one.
-pub(crate) fn built() -> Outcome {
+pub(crate) fn ensure_built() -> TaskResult {
     if Path::new(MODULE).is_file() {
         println!("Using the playground in {DIST}/; `cargo xtask build` rebuilds it.");
         return Ok(());
@@ -87,24 +87,24 @@ pub(crate) fn built() -> Outcome {
 }
 
 /// Returns a command that runs the `e2e` package with Chromium installed.
-pub(crate) fn end_to_end(words: &[&str]) -> Outcome<Command> {
+pub(crate) fn end_to_end(arguments: &[&str]) -> TaskResult<Command> {
     let driver = browsers::chromium()?;
     let mut command = cargo(&["run", "--quiet", "--package", "e2e", "--"]);
-    command.args(words).env("CHROMEDRIVER", driver);
+    command.args(arguments).env("CHROMEDRIVER", driver);
     Ok(command)
 }
 
 /// Takes screenshots of all views, or those of the README.
-pub(crate) fn shots(readme: bool) -> Outcome {
+pub(crate) fn shots(readme: bool) -> TaskResult {
     if readme {
         build()?;
     } else {
-        built()?;
+        ensure_built()?;
     }
-    let words: &[&str] = if readme {
+    let arguments: &[&str] = if readme {
         &["shots", "--readme"]
     } else {
         &["shots"]
     };
-    run(&mut end_to_end(words)?)
+    run(&mut end_to_end(arguments)?)
 }

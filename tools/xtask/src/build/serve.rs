@@ -5,24 +5,24 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::time::{Duration, SystemTime};
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::site;
 use crate::install::tools;
-use crate::run::{copy_folder, shown};
+use crate::run::{copy_folder, format_command};
 
 /// The book is kept here, because Trunk empties `dist/` on every rebuild.
 const BOOK: &str = "target/serve-book";
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Serves the playground until Trunk exits.
-pub(crate) fn run(port: u16, release: bool) -> Outcome {
-    let tools = tools::for_page(false)?;
+pub(crate) fn run(port: u16, release: bool) -> TaskResult {
+    let tools = tools::for_playground(false)?;
     let port = free_port(port)?;
     let mut command = Command::new("trunk");
     command.args(["serve", "--port", &port.to_string()]);
     command.args(release.then_some("--release"));
-    println!("$ {}", shown(&command));
+    println!("$ {}", format_command(&command));
     let started = SystemTime::now();
     let trunk = command.env("PATH", tools.path).spawn();
     let mut trunk = trunk.map_err(|error| format!("cannot run trunk: {error}"))?;
@@ -60,7 +60,7 @@ pub(crate) fn run(port: u16, release: bool) -> Outcome {
 }
 
 /// Waits for one poll interval. Fails if Trunk has exited with an error.
-fn is_still_running(trunk: &mut Child) -> Outcome<bool> {
+fn is_still_running(trunk: &mut Child) -> TaskResult<bool> {
     std::thread::sleep(POLL_INTERVAL);
     match trunk.try_wait().map_err(|error| error.to_string())? {
         Some(status) if !status.success() => Err(format!("trunk serve failed: {status}")),
@@ -68,7 +68,7 @@ fn is_still_running(trunk: &mut Child) -> Outcome<bool> {
     }
 }
 
-fn free_port(wanted: u16) -> Outcome<u16> {
+fn free_port(wanted: u16) -> TaskResult<u16> {
     let mut ports = wanted..=wanted.saturating_add(50);
     let free = ports.find(|&port| TcpListener::bind(("127.0.0.1", port)).is_ok());
     free.ok_or_else(|| format!("no free port at or above {wanted}; choose another with --port"))

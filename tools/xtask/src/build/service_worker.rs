@@ -7,10 +7,10 @@ use std::path::Path;
 use base64::Engine as _;
 use sha2::{Digest, Sha256};
 
-use crate::Outcome;
+use crate::TaskResult;
 
 /// Files that are not cached: the service worker itself and those that only embeds use.
-const NOT_KEPT: [&str; 6] = [
+const NOT_CACHED: [&str; 6] = [
     "offline.js",
     "embed.html",
     "embed.css",
@@ -21,11 +21,11 @@ const NOT_KEPT: [&str; 6] = [
 
 /// Fills in the service worker's version and file list. The version is a hash of the cached files
 /// and of the worker itself.
-pub(crate) fn write(dist: &Path) -> Outcome {
+pub(crate) fn write(dist: &Path) -> TaskResult {
     let worker = dist.join("offline.js");
     let fail = |error: std::io::Error| format!("{}: {error}", worker.display());
     let text = std::fs::read_to_string(&worker).map_err(fail)?;
-    let mut all = Sha256::new_with_prefix(&text);
+    let mut version_hasher = Sha256::new_with_prefix(&text);
     let mut files = BTreeMap::new();
     let mut entries = std::fs::read_dir(dist)
         .and_then(Iterator::collect::<std::io::Result<Vec<_>>>)
@@ -33,13 +33,13 @@ pub(crate) fn write(dist: &Path) -> Outcome {
     entries.sort_by_key(std::fs::DirEntry::file_name);
     for entry in entries {
         let name = entry.file_name().to_string_lossy().into_owned();
-        if NOT_KEPT.contains(&name.as_str()) || entry.path().is_dir() {
+        if NOT_CACHED.contains(&name.as_str()) || entry.path().is_dir() {
             continue;
         }
         let bytes = std::fs::read(entry.path()).map_err(fail)?;
-        all.update(&name);
-        all.update(&bytes);
-        let hash = format!("sha256-{}", encoded(&Sha256::digest(&bytes)));
+        version_hasher.update(&name);
+        version_hasher.update(&bytes);
+        let hash = format!("sha256-{}", encode_base64(&Sha256::digest(&bytes)));
         // HTML files get no integrity hash, because web hosts may modify them. The index page is
         // cached under its directory's URL.
         let (name, hash) = match name.strip_suffix(".html") {
@@ -50,23 +50,23 @@ pub(crate) fn write(dist: &Path) -> Outcome {
         files.insert(name, hash);
     }
     let files = serde_json::to_string(&files).map_err(|error| error.to_string())?;
-    let version = encoded(all.finalize().get(..9).unwrap_or_default());
+    let version = encode_base64(version_hasher.finalize().get(..9).unwrap_or_default());
     let mut filled = text;
-    for (empty, full) in [
+    for (placeholder, replacement) in [
         (
             "const VERSION = \"\";",
             format!("const VERSION = \"{version}\";"),
         ),
         ("const FILES = {};", format!("const FILES = {files};")),
     ] {
-        if filled.matches(empty).count() != 1 {
-            return Err(format!("{} has no line `{empty}`", worker.display()));
+        if filled.matches(placeholder).count() != 1 {
+            return Err(format!("{} has no line `{placeholder}`", worker.display()));
         }
-        filled = filled.replace(empty, &full);
+        filled = filled.replace(placeholder, &replacement);
     }
     std::fs::write(&worker, filled).map_err(fail)
 }
 
-fn encoded(bytes: &[u8]) -> String {
+fn encode_base64(bytes: &[u8]) -> String {
     base64::engine::general_purpose::STANDARD.encode(bytes)
 }

@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
 use crate::install::tools;
@@ -18,7 +18,7 @@ const API: &str = "target/api";
 const PLACEHOLDER_URL: &str = "https://example.com/raftworks/";
 
 /// Validates `--base-url`, and adds the trailing slash.
-pub(crate) fn parse_base_url(url: &str) -> Outcome<String> {
+pub(crate) fn parse_base_url(url: &str) -> TaskResult<String> {
     let rest = url.strip_prefix("https://").or(url.strip_prefix("http://"));
     // These characters need no escaping in HTML, JavaScript or a shell.
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._~:/%@".contains(c);
@@ -38,9 +38,9 @@ pub(crate) fn build(
     keep_page: bool,
     base_url: Option<&str>,
     preprocessor: Option<&str>,
-) -> Outcome {
+) -> TaskResult {
     if keep_page {
-        playground::built()?;
+        playground::ensure_built()?;
     } else {
         playground::build()?;
     }
@@ -58,7 +58,7 @@ pub(crate) fn build(
 }
 
 /// Checks that every local link in the built book leads to an existing file and anchor.
-pub(crate) fn check_links() -> Outcome {
+pub(crate) fn check_links() -> TaskResult {
     let mut lychee = Command::new("lychee");
     lychee.args(["--offline", "--include-fragments", "--no-progress"]);
     lychee.args(["--index-files", "index.html"]);
@@ -69,7 +69,11 @@ pub(crate) fn check_links() -> Outcome {
 }
 
 /// Builds the book into `folder`.
-pub(crate) fn book(folder: &Path, base_url: Option<&str>, preprocessor: Option<&str>) -> Outcome {
+pub(crate) fn book(
+    folder: &Path,
+    base_url: Option<&str>,
+    preprocessor: Option<&str>,
+) -> TaskResult {
     let mut mdbook = Command::new("mdbook");
     mdbook.envs(preprocessor.map(|command| ("MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND", command)));
     mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
@@ -77,7 +81,7 @@ pub(crate) fn book(folder: &Path, base_url: Option<&str>, preprocessor: Option<&
     base_url.map_or(Ok(()), |url| fill_in_base_url(folder, url))
 }
 
-fn fill_in_base_url(folder: &Path, url: &str) -> Outcome {
+fn fill_in_base_url(folder: &Path, url: &str) -> TaskResult {
     for file in files_in(folder)? {
         // The search index, a script, holds the text of the pages too.
         if file

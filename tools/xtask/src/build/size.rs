@@ -6,7 +6,7 @@ use std::path::Path;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::code_splitting;
 use crate::build::playground::DIST;
 use crate::install::tools;
@@ -33,7 +33,7 @@ const PAGE: [&str; 2] = ["index.html", "first.css"];
 const ELEMENT: &str = "raft-playground.js";
 const EMBED: [&str; 4] = [ELEMENT, "embed.html", "embed.css", "embed.js"];
 /// The main module and its glue, which hold the player and all built-in scenarios.
-const PROGRAM: [&str; 3] = [
+const MAIN_MODULE: [&str; 3] = [
     "raftworks-web.js",
     "__wasm_split.js",
     "raftworks-web_bg.wasm",
@@ -47,7 +47,7 @@ struct Size {
 }
 
 impl Size {
-    fn with(self, other: Size) -> Size {
+    fn plus(self, other: Size) -> Size {
         Size {
             raw: self.raw + other.raw,
             gzip: self.gzip + other.gzip,
@@ -56,7 +56,7 @@ impl Size {
     }
 }
 
-fn size_of(path: &Path) -> Outcome<Size> {
+fn size_of(path: &Path) -> TaskResult<Size> {
     let bytes = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
     let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
     let gzip = gzip.write_all(&bytes).and_then(|()| gzip.finish());
@@ -66,17 +66,17 @@ fn size_of(path: &Path) -> Outcome<Size> {
         lgwin: 24,
         ..Default::default()
     };
-    let mut squeezed = Vec::new();
-    brotli::BrotliCompress(&mut bytes.as_slice(), &mut squeezed, &parameters)
+    let mut compressed = Vec::new();
+    brotli::BrotliCompress(&mut bytes.as_slice(), &mut compressed, &parameters)
         .map_err(|error| error.to_string())?;
     Ok(Size {
         raw: bytes.len(),
         gzip: gzip.len(),
-        brotli: squeezed.len(),
+        brotli: compressed.len(),
     })
 }
 
-fn line(name: &str, size: Size) {
+fn print_row(name: &str, size: Size) {
     println!(
         "{name:<32} {:>9} {:>9} {:>9}",
         size.raw, size.gzip, size.brotli
@@ -84,7 +84,7 @@ fn line(name: &str, size: Size) {
 }
 
 /// Prints the sizes of the downloads that have a limit, and fails if one exceeds it.
-pub(crate) fn check() -> Outcome {
+pub(crate) fn check() -> TaskResult {
     println!(
         "{:<32} {:>9} {:>9} {:>9}",
         "Download (bytes)", "raw", "gzip", "brotli"
@@ -93,23 +93,27 @@ pub(crate) fn check() -> Outcome {
         let mut sizes = files
             .iter()
             .map(|name| size_of(&Path::new(DIST).join(name)));
-        sizes.try_fold(Size::default(), |sum, size| Outcome::Ok(sum.with(size?)))
+        sizes.try_fold(Size::default(), |sum, size| TaskResult::Ok(sum.plus(size?)))
     };
-    let (shell, program) = (total(&SHELL)?, total(&PROGRAM)?);
-    let page = shell.with(total(&PAGE)?);
-    let embed = shell.with(total(&EMBED)?);
+    let (shell, main_module) = (total(&SHELL)?, total(&MAIN_MODULE)?);
+    let page = shell.plus(total(&PAGE)?);
+    let embed = shell.plus(total(&EMBED)?);
     let mut exceeded = Vec::new();
     for (name, size, limit) in [
         ("first animation", page, FIRST_ANIMATION_LIMIT),
         (
             "interactive: visit or share link",
-            page.with(program),
+            page.plus(main_module),
             INTERACTIVE_LIMIT,
         ),
-        ("interactive: embed", embed.with(program), INTERACTIVE_LIMIT),
+        (
+            "interactive: embed",
+            embed.plus(main_module),
+            INTERACTIVE_LIMIT,
+        ),
         (ELEMENT, total(&[ELEMENT])?, ELEMENT_LIMIT),
     ] {
-        line(name, size);
+        print_row(name, size);
         println!(
             "    limit {limit} (brotli), ratio {:.2}",
             size.brotli as f64 / limit as f64
@@ -125,12 +129,14 @@ pub(crate) fn check() -> Outcome {
 }
 
 /// Like [`check`], but also prints the sizes of the lazy modules and of the core.
-pub(crate) fn print() -> Outcome {
+pub(crate) fn print() -> TaskResult {
     let within_limits = check();
     println!("Loaded on first use");
-    for module in code_splitting::lazy_parts(Path::new(DIST)).map_err(|error| error.to_string())? {
+    for module in
+        code_splitting::lazy_modules(Path::new(DIST)).map_err(|error| error.to_string())?
+    {
         let file = module.file_name().unwrap_or_default().to_string_lossy();
-        line(
+        print_row(
             file.split('-').next().unwrap_or_default(),
             size_of(&module)?,
         );
@@ -140,7 +146,7 @@ pub(crate) fn print() -> Outcome {
 }
 
 /// Prints the WebAssembly size of the core, linked with a driver that uses all of its features.
-fn core() -> Outcome {
+fn core() -> TaskResult {
     tools::rustup(
         "target",
         tools::WASM,
@@ -159,7 +165,7 @@ fn core() -> Outcome {
     let module = format!("target/bench/{}/small/driver.wasm", tools::WASM);
     let size = size_of(Path::new(&module))?;
     let ratio = size.raw as f64 / CORE_TARGET as f64;
-    line("the core, with a driver", size);
+    print_row("the core, with a driver", size);
     println!("    target {CORE_TARGET} raw, ratio {ratio:.2}");
     Ok(())
 }

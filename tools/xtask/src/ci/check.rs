@@ -4,20 +4,20 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::ci::{release, tidy};
 use crate::install::tools;
 use crate::run::{cargo, output, run};
 
 /// Runs all checks except [`docs`], the quickest first.
-pub(crate) fn all() -> Outcome {
+pub(crate) fn all() -> TaskResult {
     tidy::check()?;
     rust_version()?;
     trunk_watches_all_crates()?;
     release::check_packages()?;
     tools::rustup("component", "rustfmt", "needed to check formatting")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
-    format_of_benchmarks()?;
+    benchmark_formatting()?;
     tools::rustup("component", "clippy", "needed to run the lints")?;
     run(&mut cargo(&[
         "clippy",
@@ -41,7 +41,7 @@ pub(crate) fn all() -> Outcome {
 }
 
 /// Builds the API documentation with warnings denied.
-pub(crate) fn docs() -> Outcome {
+pub(crate) fn docs() -> TaskResult {
     let docs = [
         "doc",
         "--workspace",
@@ -56,7 +56,7 @@ pub(crate) fn docs() -> Outcome {
 }
 
 /// Checks that Trunk rebuilds the playground when any workspace crate that it uses changes.
-fn trunk_watches_all_crates() -> Outcome {
+fn trunk_watches_all_crates() -> TaskResult {
     let config = std::fs::read_to_string("Trunk.toml").map_err(|error| error.to_string())?;
     let watched = config.lines().find(|line| line.starts_with("watch = "));
     let mut tree = cargo(&["tree", "--package", "raftworks-web", "--edges", "normal"]);
@@ -74,7 +74,7 @@ fn trunk_watches_all_crates() -> Outcome {
 }
 
 /// Checks the formatting of `bench/`, which is a separate workspace.
-fn format_of_benchmarks() -> Outcome {
+fn benchmark_formatting() -> TaskResult {
     let root = Path::new("tools/bench");
     let folders = std::fs::read_dir(root).map_err(|error| format!("tools/bench/: {error}"))?;
     let inner = folders.flatten().map(|folder| folder.path());
@@ -89,7 +89,7 @@ fn format_of_benchmarks() -> Outcome {
 
 /// Checks that our `rust-version` equals the highest one that any dependency requires. A lower one
 /// would be wrong, and a higher one needlessly strict.
-fn rust_version() -> Outcome {
+fn rust_version() -> TaskResult {
     let packages = packages()?;
     let version_of = |package: &Value| package["rust_version"].as_str().map(parse_version);
     let ours = packages
@@ -101,11 +101,11 @@ fn rust_version() -> Outcome {
     let others = packages
         .iter()
         .filter(|package| !package["source"].is_null());
-    let asked = others.filter_map(|package| {
+    let required = others.filter_map(|package| {
         let name = package["name"].as_str().unwrap_or_default().to_owned();
         version_of(package).map(|version| (version, name))
     });
-    let (highest, name) = asked
+    let (highest, name) = required
         .max()
         .ok_or("no dependency specifies a rust-version")?;
     if ours == highest {

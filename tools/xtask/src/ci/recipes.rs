@@ -11,7 +11,7 @@ use std::process::Command;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde_json::json;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
 use crate::install::tools;
@@ -47,8 +47,8 @@ const BUILDS: [(&str, &str); 6] = [
 ];
 
 /// Builds every recipe and checks it in a browser.
-pub(crate) fn check() -> Outcome {
-    playground::built()?;
+pub(crate) fn check() -> TaskResult {
+    playground::ensure_built()?;
     let absolute = |path: &Path| std::path::absolute(path).map_err(|error| error.to_string());
     let folder = absolute(&Path::new(DIST).join("recipes"))?;
     let _ = std::fs::remove_dir_all(&folder);
@@ -83,7 +83,7 @@ pub(crate) fn check() -> Outcome {
 }
 
 /// Runs the page's commands and writes its files, in order.
-fn follow_page(folder: &Path, path: &OsStr) -> Outcome {
+fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
     let page = std::fs::read_to_string(PAGE).map_err(|error| format!("{PAGE}: {error}"))?;
     let mut events = Parser::new(&page);
     while let Some(event) = events.next() {
@@ -111,7 +111,7 @@ fn follow_page(folder: &Path, path: &OsStr) -> Outcome {
     Ok(())
 }
 
-fn shell(script: &str, directory: &Path, path: &OsStr) -> Outcome {
+fn shell(script: &str, directory: &Path, path: &OsStr) -> TaskResult {
     std::fs::create_dir_all(directory).map_err(|error| error.to_string())?;
     let mut shell = Command::new("sh");
     run_command(
@@ -122,7 +122,7 @@ fn shell(script: &str, directory: &Path, path: &OsStr) -> Outcome {
     )
 }
 
-fn write(file: &Path, text: &str) -> Outcome {
+fn write(file: &Path, text: &str) -> TaskResult {
     let fail = |error: std::io::Error| format!("{}: {error}", file.display());
     let folder = file.parent().unwrap_or(Path::new("."));
     std::fs::create_dir_all(folder).map_err(fail)?;
@@ -138,7 +138,7 @@ const DOCUSAURUS: [&str; 5] = [
     "webpack@5.102.1",
 ];
 
-fn docusaurus(folder: &Path) -> Outcome {
+fn docusaurus(folder: &Path) -> TaskResult {
     // The test serves the site from a subdirectory.
     let settings = folder.join("docusaurus.config.js");
     let text = std::fs::read_to_string(&settings).map_err(|error| error.to_string())?;
@@ -154,7 +154,7 @@ fn docusaurus(folder: &Path) -> Outcome {
 }
 
 /// Returns a Jupyter notebook whose only cell is the file `cell`.
-fn notebook(cell: &Path) -> Outcome<String> {
+fn notebook(cell: &Path) -> TaskResult<String> {
     let source = std::fs::read_to_string(cell).map_err(|error| error.to_string())?;
     let cell = json!({"cell_type": "code", "id": "raft", "source": source, "metadata": {}, "outputs": [], "execution_count": null});
     let kernel = json!({"kernelspec": {"name": "python3", "display_name": "Python 3"}});

@@ -6,18 +6,18 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::install::{browsers, tools};
-use crate::run::{cargo, output, run, shown};
+use crate::run::{cargo, format_command, output, run};
 
 /// Lints the workflows with actionlint, which passes their shell commands to `shellcheck`.
-pub(crate) fn lint_workflows() -> Outcome {
-    browsers::debian("workflow", &[("shellcheck", "shellcheck")])?;
+pub(crate) fn lint_workflows() -> TaskResult {
+    browsers::apt_install("workflow", &[("shellcheck", "shellcheck")])?;
     run(Command::new("actionlint").env("PATH", tools::actionlint()?))
 }
 
 /// Packages the published crates and builds each one from its package alone.
-pub(crate) fn package_crates() -> Outcome {
+pub(crate) fn package_crates() -> TaskResult {
     // Cargo serves the packages to each other from a registry inside the target directory, and
     // caches them by that path and their version. Reusing a path would verify stale code.
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
@@ -31,7 +31,7 @@ pub(crate) fn package_crates() -> Outcome {
 
 /// Checks the packages without compiling them: Cargo must have no complaints about the metadata,
 /// and no packaged source file, not even a test, may refer to a file outside its crate.
-pub(crate) fn check_packages() -> Outcome {
+pub(crate) fn check_packages() -> TaskResult {
     let members = members()?;
     let mut package = package_command(&members);
     package.args(["--no-verify", "--color", "never"]);
@@ -41,7 +41,7 @@ pub(crate) fn check_packages() -> Outcome {
     let is_problem =
         |line: &str| line.starts_with("warning") && !line.starts_with("warning: ignoring test `");
     if !packaged.status.success() || messages.lines().any(is_problem) {
-        return Err(format!("failed: {}\n{messages}", shown(&package)));
+        return Err(format!("failed: {}\n{messages}", format_command(&package)));
     }
     let mut published = members.iter().filter(|member| member.is_published);
     published.try_for_each(check_self_contained)
@@ -54,7 +54,7 @@ struct Member {
     is_published: bool,
 }
 
-fn members() -> Outcome<Vec<Member>> {
+fn members() -> TaskResult<Vec<Member>> {
     let mut metadata = cargo(&["metadata", "--no-deps", "--format-version", "1"]);
     let text = output(&mut metadata).ok_or("cargo metadata failed")?;
     let metadata: Value = serde_json::from_str(&text).map_err(|error| error.to_string())?;
@@ -76,10 +76,10 @@ fn package_command(members: &[Member]) -> Command {
     command
 }
 
-fn check_self_contained(member: &Member) -> Outcome {
+fn check_self_contained(member: &Member) -> TaskResult {
     let mut list = cargo(&["package", "--list", "--allow-dirty", "--package"]);
     list.arg(&member.name);
-    let files = output(&mut list).ok_or_else(|| format!("failed: {}", shown(&list)))?;
+    let files = output(&mut list).ok_or_else(|| format!("failed: {}", format_command(&list)))?;
     let is_rust = |file: &&Path| file.extension().is_some_and(|extension| extension == "rs");
     for file in files.lines().map(Path::new).filter(is_rust) {
         let path = Path::new(&member.manifest).with_file_name(file);

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::run::{cargo, files_in, run};
 
 /// Builds two clones of the last commit in different folders, and compares the results.
-pub(crate) fn check() -> Outcome {
+pub(crate) fn check() -> TaskResult {
     let (first, second) = (build("first")?, build("second-clone")?);
     let names = first
         .keys()
@@ -25,7 +25,7 @@ pub(crate) fn check() -> Outcome {
 }
 
 /// Returns the contents of all files that a fresh clone builds.
-fn build(name: &str) -> Outcome<BTreeMap<PathBuf, Vec<u8>>> {
+fn build(name: &str) -> TaskResult<BTreeMap<PathBuf, Vec<u8>>> {
     let clone = Path::new("target/reproducible").join(name);
     let _ = std::fs::remove_dir_all(&clone);
     run(Command::new("git")

@@ -6,7 +6,7 @@ use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::build::{npm_package, playground, site, size};
 use crate::ci::{check, release};
 use crate::install::{browsers, tools};
@@ -15,20 +15,24 @@ use crate::run::{cargo, run as run_command};
 
 /// One step of the test suite or the campaign.
 #[derive(Clone, Copy)]
-pub(crate) struct Step {
+pub(crate) struct TaskStep {
     /// Name for `--only`.
     pub(crate) name: &'static str,
     /// One-line description.
-    pub(crate) what: &'static str,
-    pub(crate) run: fn() -> Outcome,
+    pub(crate) description: &'static str,
+    pub(crate) run: fn() -> TaskResult,
 }
 
-const fn step(name: &'static str, what: &'static str, run: fn() -> Outcome) -> Step {
-    Step { name, what, run }
+const fn step(name: &'static str, description: &'static str, run: fn() -> TaskResult) -> TaskStep {
+    TaskStep {
+        name,
+        description,
+        run,
+    }
 }
 
 /// First phase, foreground.
-const NATIVE: &[Step] = &[
+const NATIVE: &[TaskStep] = &[
     step(
         "check",
         "formatting, lints and repository hygiene",
@@ -38,14 +42,14 @@ const NATIVE: &[Step] = &[
 ];
 
 /// First phase, background: link-time optimization uses only one core.
-const BUILD: &[Step] = &[step(
+const BUILD: &[TaskStep] = &[step(
     "build",
     "optimized playground and its size limits",
     build,
 )];
 
 /// Second phase, foreground. These need the results of the first phase.
-const BROWSER: &[Step] = &[
+const BROWSER: &[TaskStep] = &[
     step(
         "site",
         "book, API documentation and npm tarball, with all links",
@@ -55,13 +59,13 @@ const BROWSER: &[Step] = &[
 ];
 
 /// Second phase, background: mostly compiling, while the browser tests mostly wait.
-const WASM: &[Step] = &[
+const WASM: &[TaskStep] = &[
     step("wasm", "wasm-bindgen-test in Chromium", wasm),
     step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox),
 ];
 
 /// Added to the second phase's foreground by `--full`.
-const FULL_BROWSER: &[Step] = &[
+const FULL_BROWSER: &[TaskStep] = &[
     step(
         "views",
         "accessibility of every view: axe, contrast and target sizes",
@@ -77,7 +81,7 @@ const FULL_BROWSER: &[Step] = &[
 ];
 
 /// Added to the second phase's background by `--full`.
-const FULL_BUILDS: &[Step] = &[
+const FULL_BUILDS: &[TaskStep] = &[
     step("docs", "API documentation without warnings", check::docs),
     step(
         "core",
@@ -108,7 +112,7 @@ const FULL_BUILDS: &[Step] = &[
 ];
 
 /// Runs the default or the full suite, or the steps whose name contains `only`.
-pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
+pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> TaskResult {
     let default = [NATIVE, BUILD, BROWSER, WASM].concat();
     let extra = [FULL_BROWSER, FULL_BUILDS].concat();
     if list {
@@ -119,23 +123,23 @@ pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
     if only.is_some() {
         return run_steps("test", &[default, extra].concat(), only, false);
     }
-    let if_full = |steps: &'static [Step]| if full { steps } else { &[] };
+    let if_full = |steps: &'static [TaskStep]| if full { steps } else { &[] };
     let foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
     let background = [WASM, if_full(FULL_BUILDS)].concat();
     // Install the target first: both lanes need it, and rustup cannot run concurrently.
     tools::rustup("target", tools::WASM, "needed to build the playground")?;
     let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
     let failed = AtomicBool::new(false);
-    let until_one_fails = |steps: &[Step], take: &dyn Fn(&Step) -> Outcome| {
+    let until_one_fails = |steps: &[TaskStep], run_one: &dyn Fn(&TaskStep) -> TaskResult| {
         let mut steps = steps.iter().take_while(|_| !failed.load(Ordering::Relaxed));
-        let outcome = steps.try_for_each(take);
+        let outcome = steps.try_for_each(run_one);
         outcome.inspect_err(|_| failed.store(true, Ordering::Relaxed))
     };
-    let side_by_side = |steps: &[Step], others: &[Step], is_urgent: bool| {
+    let run_in_parallel = |steps: &[TaskStep], others: &[TaskStep], is_urgent: bool| {
         std::thread::scope(|scope| {
-            let apart = |step: &Step| take_apart(&xtask, step, is_urgent);
-            let others = scope.spawn(move || until_one_fails(others, &apart));
-            let first = until_one_fails(steps, &|step| take("test", step));
+            let in_subprocess = |step: &TaskStep| run_step_in_subprocess(&xtask, step, is_urgent);
+            let others = scope.spawn(move || until_one_fails(others, &in_subprocess));
+            let first = until_one_fails(steps, &|step| run_step("test", step));
             if !others.is_finished() {
                 println!("\nWaiting for the background steps to finish.");
             }
@@ -145,8 +149,8 @@ pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
             }
         })
     };
-    side_by_side(NATIVE, BUILD, true)?;
-    side_by_side(&foreground, &background, false)?;
+    run_in_parallel(NATIVE, BUILD, true)?;
+    run_in_parallel(&foreground, &background, false)?;
     let steps = NATIVE.len() + BUILD.len() + foreground.len() + background.len();
     println!("\nxtask: {steps} passed, 0 failed");
     Ok(())
@@ -154,7 +158,7 @@ pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
 
 /// Runs a step in a child process and buffers its output, so that the lanes do not interleave.
 /// Unless `is_urgent`, the process has low priority.
-fn take_apart(xtask: &Path, step: &Step, is_urgent: bool) -> Outcome {
+fn run_step_in_subprocess(xtask: &Path, step: &TaskStep, is_urgent: bool) -> TaskResult {
     let mut command = Command::new(xtask);
     if !is_urgent && cfg!(unix) {
         command = Command::new("nice");
@@ -162,17 +166,27 @@ fn take_apart(xtask: &Path, step: &Step, is_urgent: bool) -> Outcome {
     }
     let output = command.args(["test", "--only", step.name]).output();
     let output = output.map_err(|error| format!("{}: {error}", step.name))?;
-    let said = String::from_utf8_lossy(&output.stdout);
+    let stdout = String::from_utf8_lossy(&output.stdout);
     if !output.status.success() {
-        return Err(format!("{said}{}", String::from_utf8_lossy(&output.stderr)));
+        return Err(format!(
+            "{stdout}{}",
+            String::from_utf8_lossy(&output.stderr)
+        ));
     }
-    print!("{said}");
+    print!("{stdout}");
     Ok(())
 }
 
 /// Runs a step and prints its duration. `command` names the task in the hint for rerunning it.
-fn take(command: &str, Step { name, what, run }: &Step) -> Outcome {
-    println!("\n=== {name}: {what}");
+fn run_step(
+    command: &str,
+    TaskStep {
+        name,
+        description,
+        run,
+    }: &TaskStep,
+) -> TaskResult {
+    println!("\n=== {name}: {description}");
     let start = Instant::now();
     let outcome = run();
     let seconds = start.elapsed().as_secs();
@@ -185,17 +199,22 @@ fn take(command: &str, Step { name, what, run }: &Step) -> Outcome {
 
 /// Runs the step named `only`, or else all steps whose name contains it. With `list`, prints the
 /// steps instead.
-pub(crate) fn run_steps(command: &str, all: &[Step], only: Option<&str>, list: bool) -> Outcome {
+pub(crate) fn run_steps(
+    command: &str,
+    all: &[TaskStep],
+    only: Option<&str>,
+    list: bool,
+) -> TaskResult {
     let exact = only.filter(|only| all.iter().any(|step| step.name == *only));
-    let chosen = |step: &&Step| match (exact, only) {
+    let chosen = |step: &&TaskStep| match (exact, only) {
         (Some(name), _) => step.name == name,
         (None, Some(part)) => step.name.contains(part),
         (None, None) => true,
     };
-    let steps: Vec<&Step> = all.iter().filter(chosen).collect();
+    let steps: Vec<&TaskStep> = all.iter().filter(chosen).collect();
     if list || steps.is_empty() {
         for step in all {
-            println!("{:<12} {}", step.name, step.what);
+            println!("{:<12} {}", step.name, step.description);
         }
         return if list {
             Ok(())
@@ -203,21 +222,23 @@ pub(crate) fn run_steps(command: &str, all: &[Step], only: Option<&str>, list: b
             Err("no such step".to_owned())
         };
     }
-    steps.into_iter().try_for_each(|step| take(command, step))
+    steps
+        .into_iter()
+        .try_for_each(|step| run_step(command, step))
 }
 
-fn build() -> Outcome {
+fn build() -> TaskResult {
     playground::build()?;
     size::check()
 }
 
-fn native() -> Outcome {
+fn native() -> TaskResult {
     run_command(&mut cargo(&["test", "--workspace", "--quiet"]))
 }
 
 /// Tests the packaged core on its own. In the workspace, feature unification with the simulator
 /// would enable `ablation`.
-fn core() -> Outcome {
+fn core() -> TaskResult {
     run_command(&mut cargo(&[
         "package",
         "--quiet",
@@ -241,7 +262,7 @@ fn core() -> Outcome {
     ]))
 }
 
-fn no_std() -> Outcome {
+fn no_std() -> TaskResult {
     for target in ["wasm32v1-none", "thumbv7em-none-eabihf"] {
         tools::rustup(
             "target",
@@ -260,7 +281,7 @@ fn no_std() -> Outcome {
 }
 
 /// Runs only the digest tests, since no other result could differ in a release build.
-fn release() -> Outcome {
+fn release() -> TaskResult {
     run_command(&mut cargo(&[
         "test",
         "--quiet",
@@ -274,22 +295,22 @@ fn release() -> Outcome {
 
 /// Builds the site with the CLI binary from the test build, because compiling another takes
 /// minutes.
-fn site() -> Outcome {
+fn site() -> TaskResult {
     run_command(&mut cargo(&["test", "--workspace", "--quiet", "--no-run"]))?;
     site::build(true, None, Some("../target/debug/raftworks mdbook"))?;
     site::check_links()
 }
 
-fn wasm() -> Outcome {
-    parts("CHROMEDRIVER", browsers::chromium()?)
+fn wasm() -> TaskResult {
+    wasm_tests("CHROMEDRIVER", browsers::chromium()?)
 }
 
-fn wasm_firefox() -> Outcome {
-    parts("GECKODRIVER", browsers::firefox()?)
+fn wasm_firefox() -> TaskResult {
+    wasm_tests("GECKODRIVER", browsers::firefox()?)
 }
 
 /// Runs the wasm-bindgen tests with `driver`, passed in the environment variable `variable`.
-fn parts(variable: &str, driver: PathBuf) -> Outcome {
+fn wasm_tests(variable: &str, driver: PathBuf) -> TaskResult {
     let bindgen = tools::for_wasm_tests()?;
     let mut command = cargo(&[
         "test",
@@ -315,15 +336,15 @@ fn parts(variable: &str, driver: PathBuf) -> Outcome {
     run_command(&mut command)
 }
 
-fn chromium() -> Outcome {
+fn chromium() -> TaskResult {
     in_chromium(&["test"])
 }
 
-fn firefox() -> Outcome {
+fn firefox() -> TaskResult {
     in_browser("firefox", "GECKODRIVER", browsers::firefox()?)
 }
 
-fn webkit() -> Outcome {
+fn webkit() -> TaskResult {
     if cfg!(not(target_os = "linux")) {
         println!("Skipped: WebKitGTK needs Linux.");
         return Ok(());
@@ -331,7 +352,7 @@ fn webkit() -> Outcome {
     in_browser("webkit", "WEBKITDRIVER", browsers::webkit()?)
 }
 
-fn in_browser(name: &str, variable: &str, driver: PathBuf) -> Outcome {
+fn in_browser(name: &str, variable: &str, driver: PathBuf) -> TaskResult {
     let mut command = cargo(&["run", "--quiet", "--package", "e2e", "--"]);
     command.args(["test", "--browser", name]);
     command
@@ -340,12 +361,12 @@ fn in_browser(name: &str, variable: &str, driver: PathBuf) -> Outcome {
     run_command(command.env(variable, driver))
 }
 
-fn views() -> Outcome {
+fn views() -> TaskResult {
     in_chromium(&["test", "--views"])
 }
 
-fn in_chromium(words: &[&str]) -> Outcome {
-    let mut command = playground::end_to_end(words)?;
+fn in_chromium(arguments: &[&str]) -> TaskResult {
+    let mut command = playground::end_to_end(arguments)?;
     command.envs(browsers::headless_shell().map(|shell| ("CHROMIUM", shell)));
     // One test builds a book.
     command.env("PATH", tools::mdbook()?);

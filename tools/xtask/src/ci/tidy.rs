@@ -5,12 +5,12 @@ use std::path::Path;
 use std::process::Command;
 
 use super::layers;
-use crate::Outcome;
+use crate::TaskResult;
 use crate::run::output;
 
 /// Returns the markers that must not be committed. They are split up so that this file passes the
 /// check.
-fn forbidden() -> Vec<String> {
+fn forbidden_words() -> Vec<String> {
     let words = [
         ("todo", "!"),
         ("unimplemented", "!"),
@@ -22,10 +22,10 @@ fn forbidden() -> Vec<String> {
 }
 
 /// Nondeterministic types, which the core and the simulator must not use.
-const NOT_BELOW_WEB: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
+const NONDETERMINISTIC: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
 
 /// Checks every file that is tracked, or untracked and not ignored.
-pub(crate) fn check() -> Outcome {
+pub(crate) fn check() -> TaskResult {
     let mut list = Command::new("git");
     list.args(["ls-files", "--cached", "--others", "--exclude-standard"]);
     let files = output(&mut list).ok_or("git could not list the files")?;
@@ -33,23 +33,23 @@ pub(crate) fn check() -> Outcome {
         .lines()
         .filter(|file| Path::new(file).is_file())
         .collect();
-    let mut faults = layers::check(&existing);
+    let mut problems = layers::check(&existing);
     for file in existing {
         let Ok(text) = std::fs::read_to_string(file) else {
             continue;
         };
-        look_at(file, &text, &mut faults);
+        check_file(file, &text, &mut problems);
     }
-    if faults.is_empty() {
+    if problems.is_empty() {
         println!("tidy: {} files", files.lines().count());
         return Ok(());
     }
-    Err(format!("not tidy:\n  {}", faults.join("\n  ")))
+    Err(format!("not tidy:\n  {}", problems.join("\n  ")))
 }
 
 /// Returns whether `file` is a test that is missing from both the adjacent `all.rs` and the crate's
 /// manifest, and so never runs.
-fn is_left_out(file: &Path) -> bool {
+fn is_unregistered_test(file: &Path) -> bool {
     let folder = file.parent().filter(|_| file.ends_with("main.rs"));
     let file = folder.unwrap_or(file);
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
@@ -60,36 +60,37 @@ fn is_left_out(file: &Path) -> bool {
     lacks("all.rs", format!("mod {name};")) && lacks("../Cargo.toml", format!("name = \"{name}\""))
 }
 
-fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
-    let mut fault = |line: usize, what: String| faults.push(format!("{file}:{line}: {what}"));
+fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
+    let mut report =
+        |line: usize, message: String| problems.push(format!("{file}:{line}: {message}"));
     let is_rust = Path::new(file)
         .extension()
-        .is_some_and(|ending| ending == "rs");
+        .is_some_and(|extension| extension == "rs");
     for (line, number) in text.lines().zip(1..) {
         if ["/home/", "/root/", "/Users/"]
             .iter()
             .any(|home| line.contains(home))
             && !file.ends_with("tidy.rs")
         {
-            fault(number, "a path of somebody's machine".to_owned());
+            report(number, "a path of somebody's machine".to_owned());
         }
         if !is_rust {
             continue;
         }
-        for word in forbidden()
+        for word in forbidden_words()
             .iter()
             .filter(|word| line.contains(word.as_str()))
         {
-            fault(number, format!("`{word}` must not stay"));
+            report(number, format!("`{word}` must not stay"));
         }
-        let below_web = ["core/src/", "sim/src/"]
+        let must_be_deterministic = ["core/src/", "sim/src/"]
             .iter()
-            .any(|room| file.starts_with(room));
-        for word in NOT_BELOW_WEB
+            .any(|prefix| file.starts_with(prefix));
+        for word in NONDETERMINISTIC
             .iter()
-            .filter(|word| below_web && line.contains(**word))
+            .filter(|word| must_be_deterministic && line.contains(**word))
         {
-            fault(
+            report(
                 number,
                 format!("`{word}` would make runs differ between machines"),
             );
@@ -97,13 +98,13 @@ fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
     }
     if is_rust {
         if !text.starts_with("//!") {
-            fault(
+            report(
                 1,
                 "a file opens with what it owns, in `//!` lines".to_owned(),
             );
         }
-        if is_left_out(Path::new(file)) {
-            fault(1, "these tests never run: name them in all.rs".to_owned());
+        if is_unregistered_test(Path::new(file)) {
+            report(1, "these tests never run: name them in all.rs".to_owned());
         }
     }
 }
@@ -113,10 +114,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tests_that_would_never_run_are_noticed() {
-        let left_out = |file| is_left_out(&Path::new("../..").join(file));
-        assert!(left_out("sim/tests/new.rs") && left_out("sim/tests/new/main.rs"));
-        assert!(!left_out("sim/tests/why.rs") && !left_out("sim/tests/digests.rs"));
-        assert!(!left_out("view/tests/new.rs"));
+    fn detects_unregistered_tests() {
+        let is_unregistered = |file| is_unregistered_test(&Path::new("../..").join(file));
+        assert!(is_unregistered("sim/tests/new.rs") && is_unregistered("sim/tests/new/main.rs"));
+        assert!(!is_unregistered("sim/tests/why.rs") && !is_unregistered("sim/tests/digests.rs"));
+        assert!(!is_unregistered("view/tests/new.rs"));
     }
 }

@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 
 use sha2::{Digest as _, Sha256};
 
-use crate::run::host;
+use crate::run::host_triple;
 
 /// Version of Trunk that builds the playground.
 pub(crate) const TRUNK: &str = "0.21.14";
@@ -35,19 +35,19 @@ const ARCHIVES: [(&str, &str); 4] = [
 /// Downloads a prebuilt tool into `folder`. Returns `false` if there is none for this host or the
 /// download fails.
 pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
-    let host = host().unwrap_or_default();
-    let archive = ARCHIVES.iter().find(|(kind, _)| *kind == host);
+    let host = host_triple().unwrap_or_default();
+    let archive = ARCHIVES.iter().find(|(triple, _)| *triple == host);
     let Some((_, digest)) = archive.filter(|_| (name, version) == ("trunk", TRUNK)) else {
         return false;
     };
     let releases = "https://github.com/trunk-rs/trunk/releases/download";
-    let address = format!("{releases}/v{version}/trunk-{host}.tar.gz");
-    unpack(&address, digest, folder)
+    let url = format!("{releases}/v{version}/trunk-{host}.tar.gz");
+    unpack(&url, digest, folder)
 }
 
 /// Downloads an archive and unpacks it if its SHA-256 matches `digest`. Returns whether it
 /// succeeded.
-fn unpack(address: &str, digest: &str, folder: &Path) -> bool {
+fn unpack(url: &str, digest: &str, folder: &Path) -> bool {
     let mut curl = Command::new("curl");
     curl.args([
         "--fail",
@@ -56,13 +56,13 @@ fn unpack(address: &str, digest: &str, folder: &Path) -> bool {
         "--connect-timeout",
         "10",
     ]);
-    let fetched = curl.arg(address).stderr(Stdio::null()).output();
+    let fetched = curl.arg(url).stderr(Stdio::null()).output();
     let Some(fetched) = fetched.ok().filter(|fetched| fetched.status.success()) else {
         return false;
     };
-    let found = sha256(&fetched.stdout);
-    if found != digest {
-        println!("Checksum mismatch for {address}: found SHA-256 {found}.");
+    let actual = sha256(&fetched.stdout);
+    if actual != digest {
+        println!("Checksum mismatch for {url}: found SHA-256 {actual}.");
         return false;
     }
     let mut tar = Command::new("tar");
@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_was_published_is_unpacked() {
+    fn unpacks_only_archives_with_the_expected_checksum() {
         let folder = std::env::temp_dir().join(format!("raftworks-{}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         std::fs::write(folder.join("tool"), "a program").unwrap();
@@ -101,13 +101,13 @@ mod tests {
         tar.arg("-czf").arg(&archive).arg("-C").arg(&folder);
         assert!(tar.arg("tool").status().unwrap().success());
         let digest = sha256(&std::fs::read(&archive).unwrap());
-        let address = format!("file://{}", archive.display());
+        let url = format!("file://{}", archive.display());
 
         let bin = folder.join("bin");
-        assert!(!unpack(&address, ARCHIVES[0].1, &bin));
+        assert!(!unpack(&url, ARCHIVES[0].1, &bin));
         assert!(!unpack("file:///nowhere", &digest, &bin));
         assert!(!bin.exists());
-        assert!(unpack(&address, &digest, &bin));
+        assert!(unpack(&url, &digest, &bin));
         assert_eq!(
             std::fs::read_to_string(bin.join("tool")).unwrap(),
             "a program"

@@ -4,116 +4,121 @@
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use crate::Outcome;
-use crate::ci::test::{Step, run_steps};
+use crate::TaskResult;
+use crate::ci::test::{TaskStep, run_steps};
 use crate::ci::{deploy, recipes, reproducible};
 use crate::measure::{bench, pgo};
 use crate::run::{cargo, run as run_command};
 
-const STEPS: &[Step] = &[
-    Step {
+const STEPS: &[TaskStep] = &[
+    TaskStep {
         name: "reproducible",
-        what: "two clean builds of the playground are identical",
+        description: "two clean builds of the playground are identical",
         run: reproducible::check,
     },
-    Step {
+    TaskStep {
         name: "many-machines",
-        what: "the scripts in deploy/ resume a killed task and match a single run",
+        description: "the scripts in deploy/ resume a killed task and match a single run",
         run: deploy::check,
     },
-    Step {
+    TaskStep {
         name: "seeds",
-        what: "fuzzing of a million seeds with all fault types (20 minutes on one CPU core)",
+        description: "fuzzing of a million seeds with all fault types (20 minutes on one CPU core)",
         run: seeds,
     },
-    Step {
+    TaskStep {
         name: "convictions",
-        what: "fuzzing of a million seeds with signed messages; no honest server is accused",
-        run: convictions,
+        description: "fuzzing of a million seeds with signed messages; no honest server is accused",
+        run: false_accusations,
     },
-    Step {
+    TaskStep {
         name: "second-opinion",
-        what: "differential testing of the checkers on 20,000 seeds with a rule disabled",
-        run: second_opinion,
+        description: "differential testing of the checkers on 20,000 seeds with a rule disabled",
+        run: differential,
     },
-    Step {
+    TaskStep {
         name: "rules",
-        what: "no disabled rule causes a panic (500 seeds per rule)",
+        description: "no disabled rule causes a panic (500 seeds per rule)",
         run: rules,
     },
-    Step {
+    TaskStep {
         name: "kills",
-        what: "the replicated store stays linearizable through ten minutes of process kills",
+        description: "the replicated store stays linearizable through ten minutes of process kills",
         run: kills,
     },
-    Step {
+    TaskStep {
         name: "what-if",
-        what: "10,000 fault tolerance predictions match the simulation",
+        description: "10,000 fault tolerance predictions match the simulation",
         run: what_if,
     },
-    Step {
+    TaskStep {
         name: "recipes",
-        what: "the embedding recipes work with the real documentation tools",
+        description: "the embedding recipes work with the real documentation tools",
         run: recipes::check,
     },
-    Step {
+    TaskStep {
         name: "states",
-        what: "model checking of a three-server cluster with larger bounds",
-        run: states,
+        description: "model checking of a three-server cluster with larger bounds",
+        run: model_check,
     },
-    Step {
+    TaskStep {
         name: "subtle",
-        what: "hand-written mutants, and how soon the fuzzer finds each",
-        run: subtle,
+        description: "hand-written mutants, and how soon the fuzzer finds each",
+        run: handwritten_mutants,
     },
-    Step {
+    TaskStep {
         name: "mutants",
-        what: "mutation testing of the core",
+        description: "mutation testing of the core",
         run: mutants,
     },
 ];
 
 /// Runs the steps whose name contains `only`.
-pub(crate) fn run(only: Option<&str>, list: bool) -> Outcome {
+pub(crate) fn run(only: Option<&str>, list: bool) -> TaskResult {
     run_steps("campaign", STEPS, only, list)
 }
 
-fn seeds() -> Outcome {
-    million("seeds", &[])
+fn seeds() -> TaskResult {
+    fuzz_million_seeds("seeds", &[])
 }
 
-fn convictions() -> Outcome {
-    million("convictions", &["--protection", "signatures"])
+fn false_accusations() -> TaskResult {
+    fuzz_million_seeds("convictions", &["--protection", "signatures"])
 }
 
 /// Fuzzes a million seeds and writes the results to a file whose name starts with `results`. The
 /// range depends on the date, so each day covers new seeds and a rerun on the same day resumes.
-fn million(found: &str, how: &[&str]) -> Outcome {
-    let program = pgo::command_line()?;
+fn fuzz_million_seeds(results: &str, options: &[&str]) -> TaskResult {
+    let program = pgo::build_cli()?;
     let today = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = today.map_or(0, |since| since.as_secs() / (24 * 60 * 60));
-    let found = program.with_file_name(format!("{found}-{day}.jsonl"));
+    let results = program.with_file_name(format!("{results}-{day}.jsonl"));
     let seeds = format!("{}..{}", day * 1_000_000, (day + 1) * 1_000_000);
-    let mut explore = Command::new(program);
-    explore.args(["fuzz", "--seeds", &seeds, "--resume", "--json-lines"]);
-    run_command(explore.arg(&found).args(how))
+    let mut fuzz = Command::new(program);
+    fuzz.args(["fuzz", "--seeds", &seeds, "--resume", "--json-lines"]);
+    run_command(fuzz.arg(&results).args(options))
 }
 
 /// Runs a test in a release build, with an environment variable that makes it run longer.
-fn longer(package: &str, test: &str, only: &str, variable: (&str, &str)) -> Outcome {
-    let mut test_it = cargo(&["test", "--release", "--package", package, "--test", test]);
+fn run_extended_test(
+    package: &str,
+    test: &str,
+    filter: &str,
+    variable: (&str, &str),
+) -> TaskResult {
+    let mut command = cargo(&["test", "--release", "--package", package, "--test", test]);
     let (name, value) = variable;
     println!("{name}={value}");
-    run_command(test_it.args([only, "--", "--nocapture"]).env(name, value))
+    run_command(command.args([filter, "--", "--nocapture"]).env(name, value))
 }
 
-fn second_opinion() -> Outcome {
+fn differential() -> TaskResult {
     let seeds = ("DIFFERENTIAL_SEEDS", "20000");
-    longer("raftworks-sim", "all", "differential::", seeds)
+    run_extended_test("raftworks-sim", "all", "differential::", seeds)
 }
 
-fn rules() -> Outcome {
-    longer(
+fn rules() -> TaskResult {
+    run_extended_test(
         "raftworks-sim",
         "all",
         "rules::no_missing_rule",
@@ -121,22 +126,22 @@ fn rules() -> Outcome {
     )
 }
 
-fn kills() -> Outcome {
-    longer("store", "fault_injection", "", ("STORE_SECONDS", "600"))
+fn kills() -> TaskResult {
+    run_extended_test("store", "fault_injection", "", ("STORE_SECONDS", "600"))
 }
 
-fn what_if() -> Outcome {
-    longer("raftworks-labs", "what_if", "", ("WHAT_IFS", "10000"))
+fn what_if() -> TaskResult {
+    run_extended_test("raftworks-labs", "what_if", "", ("WHAT_IFS", "10000"))
 }
 
-fn states() -> Outcome {
-    bench::explore(true)
+fn model_check() -> TaskResult {
+    bench::model_check(true)
 }
 
-fn subtle() -> Outcome {
-    bench::subtle(&[], false)
+fn handwritten_mutants() -> TaskResult {
+    bench::handwritten_mutants(&[], false)
 }
 
-fn mutants() -> Outcome {
+fn mutants() -> TaskResult {
     bench::mutants(&[])
 }

@@ -6,127 +6,135 @@ use super::super::{Point, translate};
 use crate::fixed::{Fixed, tenths};
 
 /// Tolerance for dropping a keyframe that interpolation would reproduce, in CSS pixels.
-const CLOSE: f64 = 0.3;
+const TOLERANCE_PX: f64 = 0.3;
 const VISIBLE: &str = "visibility:visible";
 const HIDDEN: &str = "visibility:hidden";
 
 /// A piece of markup with its visibility intervals and its motion.
-pub(super) struct Seen {
+pub(super) struct Sprite {
     /// Identifies the appearance. Parts with the same key can reuse this sprite.
     key: String,
     /// Key of the part that last used this sprite.
-    pub(super) who: String,
+    pub(super) owner: String,
     /// The element's markup, or the opening tags for a group.
     markup: String,
     /// Intervals during which the sprite is visible, in milliseconds.
-    shown: Vec<(f64, f64)>,
+    visible_ms: Vec<(f64, f64)>,
     /// Keyframes with their times in milliseconds. Empty if the sprite has no position of its own.
-    way: Vec<(f64, Place)>,
+    keyframes: Vec<(f64, Keyframe)>,
     /// Child sprites, if this is a group.
-    pub(super) inside: Vec<Seen>,
+    pub(super) children: Vec<Sprite>,
 }
 
 /// The animated properties of a sprite at one keyframe.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Place {
+pub(super) enum Keyframe {
     /// Position and opacity.
     At(Point, f64),
     /// Elapsed fraction of the election timeout ring.
     Ring(f64),
 }
 
-impl Seen {
+impl Sprite {
     /// Returns a free sprite with this key, or inserts a new one at `cursor`. Moves `cursor` past
     /// the result, so that new sprites keep their drawing order.
-    pub(super) fn among<'a>(
-        all: &'a mut Vec<Seen>,
-        place: &mut usize,
+    pub(super) fn find_or_insert<'a>(
+        all: &'a mut Vec<Sprite>,
+        cursor: &mut usize,
         key: &str,
         markup: &str,
-        is_free: impl Fn(&Seen) -> bool,
-    ) -> &'a mut Seen {
+        is_free: impl Fn(&Sprite) -> bool,
+    ) -> &'a mut Sprite {
         let found = all.iter().position(|one| one.key == key && is_free(one));
         let at = found.unwrap_or_else(|| {
-            let new = Seen {
+            let new = Sprite {
                 key: key.to_owned(),
-                who: String::new(),
+                owner: String::new(),
                 markup: markup.to_owned(),
-                shown: Vec::new(),
-                way: Vec::new(),
-                inside: Vec::new(),
+                visible_ms: Vec::new(),
+                keyframes: Vec::new(),
+                children: Vec::new(),
             };
-            all.insert(*place, new);
-            *place
+            all.insert(*cursor, new);
+            *cursor
         });
-        *place = at + 1;
+        *cursor = at + 1;
         &mut all[at]
     }
 
     /// Returns the end of the last visible interval, in milliseconds.
-    pub(super) fn until(&self) -> f64 {
-        self.shown.last().map_or(0.0, |(_, until)| *until)
+    pub(super) fn visible_until_ms(&self) -> f64 {
+        self.visible_ms.last().map_or(0.0, |(_, until)| *until)
     }
 
     pub(super) fn show(&mut self, (from, until): (f64, f64)) {
-        match self.shown.last_mut() {
+        match self.visible_ms.last_mut() {
             Some((_, end)) if *end >= from => *end = until,
-            _ => self.shown.push((from, until)),
+            _ => self.visible_ms.push((from, until)),
         }
     }
 
     /// Adds a keyframe, and drops the previous one if linear interpolation reproduces it.
-    pub(super) fn go(&mut self, at_ms: f64, place: Place) {
-        let begun = self.shown.last().map_or(0.0, |(from, _)| *from);
-        if let [.., (before_ms, before), (last_ms, last)] = self.way.as_slice()
+    pub(super) fn add_keyframe(&mut self, at_ms: f64, keyframe: Keyframe) {
+        let begun = self.visible_ms.last().map_or(0.0, |(from, _)| *from);
+        if let [.., (before_ms, before), (last_ms, last)] = self.keyframes.as_slice()
             && *before_ms >= begun
             && last_ms > before_ms
         {
-            let part = (last_ms - before_ms) / (at_ms - before_ms);
-            if before.towards(place, part).is_close_to(*last) {
-                self.way.pop();
+            let fraction = (last_ms - before_ms) / (at_ms - before_ms);
+            if before.lerp(keyframe, fraction).is_close_to(*last) {
+                self.keyframes.pop();
             }
         }
-        if self.way.last() != Some(&(at_ms, place)) {
-            self.way.push((at_ms, place));
+        if self.keyframes.last() != Some(&(at_ms, keyframe)) {
+            self.keyframes.push((at_ms, keyframe));
         }
     }
 
     /// Appends the sprite's SVG to `to` and its animation to `sheet`. A stationary sprite needs no
     /// animation if it is visible exactly when its parent is.
-    pub(super) fn write(&self, around: &[(f64, f64)], sheet: &mut Sheet, to: &mut String) {
+    pub(super) fn write(
+        &self,
+        parent_visible_ms: &[(f64, f64)],
+        sheet: &mut AnimationSheet,
+        to: &mut String,
+    ) {
         let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
         to.push_str(tag);
-        let is_seen_first = self.shown.first().is_some_and(|it| it.0 == 0.0);
-        let is_moving = self.way.iter().any(|(_, place)| *place != self.way[0].1);
-        let rest = if is_moving || self.shown != around {
-            if !is_seen_first {
+        let is_initially_visible = self.visible_ms.first().is_some_and(|it| it.0 == 0.0);
+        let is_moving = self
+            .keyframes
+            .iter()
+            .any(|(_, keyframe)| *keyframe != self.keyframes[0].1);
+        let rest = if is_moving || self.visible_ms != parent_visible_ms {
+            if !is_initially_visible {
                 to.push_str(" visibility=\"hidden\"");
             }
             let rule = sheet.rule(
-                self.frames(sheet.length_ms, is_seen_first),
-                !self.way.is_empty(),
+                self.frames(sheet.duration_ms, is_initially_visible),
+                !self.keyframes.is_empty(),
             );
             rest.replacen("class=\"", &format!("class=\"{}{rule} ", sheet.name), 1)
         } else {
             rest.to_owned()
         };
         // Static attributes for renderers that do not animate, and for still images.
-        match self.way.first() {
-            Some((_, Place::At(at, _))) => {
+        match self.keyframes.first() {
+            Some((_, Keyframe::At(at, _))) => {
                 let _ = write!(to, " transform=\"{}\"", translate(*at));
             }
-            Some((_, Place::Ring(gone))) => {
-                let gone = Fixed(*gone, 3);
+            Some((_, Keyframe::Ring(elapsed))) => {
+                let elapsed = Fixed(*elapsed, 3);
                 let _ = write!(
                     to,
-                    " pathLength=\"1\" stroke-dasharray=\"1\" stroke-dashoffset=\"{gone}\""
+                    " pathLength=\"1\" stroke-dasharray=\"1\" stroke-dashoffset=\"{elapsed}\""
                 );
             }
             None => {}
         }
         let _ = write!(to, " {rest}");
-        for inner in &self.inside {
-            inner.write(&self.shown, sheet, to);
+        for inner in &self.children {
+            inner.write(&self.visible_ms, sheet, to);
         }
         for _ in self.markup.matches("<g ") {
             to.push_str("</g>");
@@ -134,22 +142,23 @@ impl Seen {
     }
 
     /// Returns the body of the `@keyframes` rule for the sprite's visibility and motion.
-    fn frames(&self, length_ms: f64, is_seen_first: bool) -> String {
+    fn frames(&self, duration_ms: f64, is_initially_visible: bool) -> String {
         let (mut frames, mut last) = (String::new(), -1.0);
         let mut frame = |at_ms: f64, declaration: &[&str]| {
             // Keyframe offsets must be distinct, so a jump takes 0.01% of the animation.
-            last = (at_ms / length_ms * 100.0).max(last + 0.01).min(100.0);
+            last = (at_ms / duration_ms * 100.0).max(last + 0.01).min(100.0);
             let _ = write!(frames, "{}%{{{}}}", Fixed(last, 2), declaration.join(";"));
         };
-        for &(from, until) in &self.shown {
-            let then = if until < length_ms { HIDDEN } else { VISIBLE };
-            let way = self.way.iter();
-            let way = way.filter(|(at_ms, _)| (from..=until).contains(at_ms));
-            let way: Vec<(f64, String)> =
-                way.map(|(at_ms, at)| (*at_ms, at.declaration())).collect();
-            let [(_, first), between @ .., (_, end)] = way.as_slice() else {
+        for &(from, until) in &self.visible_ms {
+            let final_visibility = if until < duration_ms { HIDDEN } else { VISIBLE };
+            let keyframes = self.keyframes.iter();
+            let keyframes = keyframes.filter(|(at_ms, _)| (from..=until).contains(at_ms));
+            let keyframes: Vec<(f64, String)> = keyframes
+                .map(|(at_ms, at)| (*at_ms, at.declaration()))
+                .collect();
+            let [(_, first), between @ .., (_, end)] = keyframes.as_slice() else {
                 frame(from, &[VISIBLE]);
-                frame(until, &[then]);
+                frame(until, &[final_visibility]);
                 continue;
             };
             // Moving sprites use linear timing, so an explicit keyframe must keep them hidden until
@@ -158,36 +167,36 @@ impl Seen {
                 frame(from, &[HIDDEN]);
             }
             frame(from, &[VISIBLE, first]);
-            for (at_ms, place) in between {
-                frame(*at_ms, &[place]);
+            for (at_ms, declarations) in between {
+                frame(*at_ms, &[declarations]);
             }
-            frame(until, &[then, end]);
+            frame(until, &[final_visibility, end]);
         }
-        if is_seen_first && self.until() < length_ms {
-            frame(length_ms, &[HIDDEN]);
+        if is_initially_visible && self.visible_until_ms() < duration_ms {
+            frame(duration_ms, &[HIDDEN]);
         }
         frames
     }
 }
 
-impl Place {
-    fn towards(self, there: Place, part: f64) -> Place {
-        let between = |a: f64, b: f64| a + (b - a) * part;
-        match (self, there) {
-            (Place::At(from, seen), Place::At(to, then)) => {
-                Place::At(from.towards(to, part), between(seen, then))
+impl Keyframe {
+    fn lerp(self, target: Keyframe, fraction: f64) -> Keyframe {
+        let between = |a: f64, b: f64| a + (b - a) * fraction;
+        match (self, target) {
+            (Keyframe::At(from, opacity), Keyframe::At(to, target_opacity)) => {
+                Keyframe::At(from.lerp(to, fraction), between(opacity, target_opacity))
             }
-            (Place::Ring(from), Place::Ring(to)) => Place::Ring(between(from, to)),
-            _ => there,
+            (Keyframe::Ring(from), Keyframe::Ring(to)) => Keyframe::Ring(between(from, to)),
+            _ => target,
         }
     }
 
-    fn is_close_to(self, other: Place) -> bool {
+    fn is_close_to(self, other: Keyframe) -> bool {
         match (self, other) {
-            (Place::At(a, seen), Place::At(b, then)) => {
-                a.distance(b) < CLOSE && (seen - then).abs() < 0.02
+            (Keyframe::At(a, opacity), Keyframe::At(b, other_opacity)) => {
+                a.distance(b) < TOLERANCE_PX && (opacity - other_opacity).abs() < 0.02
             }
-            (Place::Ring(a), Place::Ring(b)) => (a - b).abs() < 0.002,
+            (Keyframe::Ring(a), Keyframe::Ring(b)) => (a - b).abs() < 0.002,
             _ => false,
         }
     }
@@ -195,38 +204,38 @@ impl Place {
     /// Formats the keyframe as CSS declarations.
     fn declaration(self) -> String {
         match self {
-            Place::At(at, seen) => {
+            Keyframe::At(at, opacity) => {
                 let mut declaration =
                     format!("transform:translate({}px,{}px)", tenths(at.x), tenths(at.y));
-                if seen < 1.0 {
-                    let _ = write!(declaration, ";opacity:{}", Fixed(seen, 2));
+                if opacity < 1.0 {
+                    let _ = write!(declaration, ";opacity:{}", Fixed(opacity, 2));
                 }
                 declaration
             }
-            Place::Ring(gone) => format!("stroke-dashoffset:{}", Fixed(gone, 3)),
+            Keyframe::Ring(elapsed) => format!("stroke-dashoffset:{}", Fixed(elapsed, 3)),
         }
     }
 }
 
 /// The CSS animation rules of a recording. Sprites with identical keyframes share a rule.
-pub(super) struct Sheet {
+pub(super) struct AnimationSheet {
     name: &'static str,
-    length_ms: f64,
+    duration_ms: f64,
     /// The keyframes and timing-function declaration of each rule.
     rules: Vec<(String, &'static str)>,
 }
 
-impl Sheet {
-    pub(super) fn new(name: &'static str, length_ms: f64) -> Sheet {
-        Sheet {
+impl AnimationSheet {
+    pub(super) fn new(name: &'static str, duration_ms: f64) -> AnimationSheet {
+        AnimationSheet {
             name,
-            length_ms,
+            duration_ms,
             rules: Vec::new(),
         }
     }
 
-    fn rule(&mut self, frames: String, slides: bool) -> usize {
-        let timing = if slides {
+    fn rule(&mut self, frames: String, is_interpolated: bool) -> usize {
+        let timing = if is_interpolated {
             ";animation-timing-function:linear"
         } else {
             ""
@@ -240,11 +249,11 @@ impl Sheet {
 
     /// Renders the style sheet. Under `prefers-reduced-motion`, the animation is paused at
     /// `still_frame_ms`.
-    pub(super) fn into_text(self, rest_ms: f64) -> String {
+    pub(super) fn into_css(self, still_frame_ms: f64) -> String {
         if self.rules.is_empty() {
             return String::new();
         }
-        let (name, seconds) = (self.name, Fixed(self.length_ms / 1_000.0, 2));
+        let (name, seconds) = (self.name, Fixed(self.duration_ms / 1_000.0, 2));
         let mut text = format!(":where(.film *){{animation:{seconds}s step-end infinite}}\n");
         for (rule, (frames, timing)) in self.rules.iter().enumerate() {
             let _ = writeln!(
@@ -255,7 +264,7 @@ impl Sheet {
         let _ = writeln!(
             text,
             "@media (prefers-reduced-motion:reduce){{.film *{{animation-play-state:paused;animation-delay:-{}s}}}}",
-            Fixed(rest_ms / 1_000.0, 2)
+            Fixed(still_frame_ms / 1_000.0, 2)
         );
         text
     }

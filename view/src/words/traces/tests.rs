@@ -10,80 +10,80 @@ fn a_breach_is_said_alike_on_the_command_line_and_in_all_languages() {
     let name = |text: &str| text.into();
     let (server, other) = (name("s7"), name("s8"));
     for seen in [
-        Evidence::TwoLeaders {
+        ViolationEvidence::TwoLeaders {
             term: 3,
             first: name("s7"),
             second: name("s8"),
         },
-        Evidence::TwoVotes {
+        ViolationEvidence::TwoVotes {
             server: name("s1"),
             term: 3,
             first: name("s7"),
             second: name("s8"),
         },
-        Evidence::OlderTerm {
+        ViolationEvidence::TermDecreased {
             server: name("s7"),
             before: 5,
             term: 4,
         },
-        Evidence::LeaderRemoved {
+        ViolationEvidence::LeaderRemovedEntry {
             server: name("s7"),
             term: 3,
             index: 9,
         },
-        Evidence::LogsDiffer {
+        ViolationEvidence::LogsDiffer {
             server: name("s7"),
             index: 9,
             term: 3,
             before: 1,
             elsewhere: 2,
         },
-        Evidence::LeaderLacks {
+        ViolationEvidence::LeaderMissingEntry {
             server: name("s7"),
             term: 3,
             index: 9,
             in_term: 2,
         },
-        Evidence::CommitsDiffer {
+        ViolationEvidence::CommitsDiffer {
             server,
             index: 9,
             term: 3,
             other,
             other_term: 2,
         },
-        Evidence::CommitFell {
+        ViolationEvidence::CommitDecreased {
             server: name("s7"),
             before: 5,
             commit: 4,
         },
-        Evidence::CommittedNotThere {
+        ViolationEvidence::CommitBeyondLog {
             server: name("s7"),
             commit: 5,
             last: 4,
         },
-        Evidence::AppliedNotCommitted {
+        ViolationEvidence::AppliedNotCommitted {
             server: name("s7"),
             applied: 5,
             commit: 4,
         },
-        Evidence::NotElected {
+        ViolationEvidence::NotElected {
             server: name("s7"),
             term: 3,
             without: vec![name("s8")],
             voters: 2,
         },
-        Evidence::NotOnMajority {
+        ViolationEvidence::NotOnMajority {
             server: name("s7"),
             index: 4,
             without: vec![name("s8")],
             voters: 2,
         },
-        Evidence::AppliedFell {
+        ViolationEvidence::AppliedDecreased {
             server: name("s7"),
             before: 5,
             applied: 4,
         },
-        Evidence::AppliedDiffer {
+        ViolationEvidence::AppliedDiffer {
             server: name("s7"),
             index: 9,
             other: name("s8"),
@@ -94,9 +94,9 @@ fn a_breach_is_said_alike_on_the_command_line_and_in_all_languages() {
         assert_ne!(german, seen.to_string());
         assert_eq!(numbers(&german), numbers(&seen.to_string()), "{german}");
     }
-    for claim in raftworks_sim::trace::CLAIMS {
+    for claim in raftworks_sim::trace::INVARIANTS {
         assert!(
-            not_judged(claim).ends_with(claim.needs()),
+            not_judged(claim).ends_with(claim.required_data()),
             "{}",
             claim.name()
         );

@@ -1,55 +1,57 @@
 //! Why a trace cannot be read.
 
-use raftworks_sim::trace::json::{MAX_ACTIONS, MAX_EVENTS, Problem, VERSION};
+use raftworks_sim::trace::json::{MAX_ACTIONS, MAX_EVENTS, TraceErrorKind, VERSION};
 
 use crate::t;
-use crate::trace::MAX_TOLD;
-use crate::trace::reader::{MAX_FILE_BYTES, Refusal};
+use crate::trace::MAX_OBSERVATIONS;
+use crate::trace::reader::{MAX_FILE_BYTES, TraceFileError};
 use crate::words::{mistake, problem};
 
 /// Why a trace was not read, or not written.
-pub fn trace_refused(refusal: &Refusal) -> String {
+pub fn trace_refused(refusal: &TraceFileError) -> String {
     let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
     match refusal {
-        Refusal::Wrong(error) if error.line == 0 => wrong(&error.problem),
-        Refusal::Wrong(error) => t!(
+        TraceFileError::Malformed(error) if error.line == 0 => wrong(&error.kind),
+        TraceFileError::Malformed(error) => t!(
             "trace-wrong",
             line = error.line,
-            problem = wrong(&error.problem)
+            problem = wrong(&error.kind)
         ),
-        Refusal::TooLarge(bytes) => t!(
+        TraceFileError::TooLarge(bytes) => t!(
             "trace-too-large",
             bytes = mebibytes(*bytes),
             limit = mebibytes(MAX_FILE_BYTES)
         ),
-        Refusal::TooMany => t!("trace-too-many", limit = MAX_TOLD),
-        Refusal::NothingSaid => t!("trace-nothing-said").to_owned(),
-        Refusal::Unreadable => t!("trace-unreadable").to_owned(),
-        Refusal::RunTooLong => t!("trace-run-too-long", limit = mebibytes(MAX_FILE_BYTES)),
+        TraceFileError::TooManyObservations => t!("trace-too-many", limit = MAX_OBSERVATIONS),
+        TraceFileError::NoObservations => t!("trace-nothing-said").to_owned(),
+        TraceFileError::Unreadable => t!("trace-unreadable").to_owned(),
+        TraceFileError::RunTooLong => t!("trace-run-too-long", limit = mebibytes(MAX_FILE_BYTES)),
     }
 }
 
 /// What is wrong with a line.
-fn wrong(wrong: &Problem) -> String {
+fn wrong(wrong: &TraceErrorKind) -> String {
     match wrong {
-        Problem::Empty => t!("trace-empty").to_owned(),
-        Problem::LineTooLong => t!("trace-line-too-long").to_owned(),
-        Problem::TooManyLines => t!("trace-too-many-lines", limit = MAX_EVENTS + 2),
-        Problem::TooDeep => t!("trace-too-deep").to_owned(),
-        Problem::NotJson { column, .. } => t!("trace-not-json", column),
-        Problem::NoObject => t!("trace-no-object").to_owned(),
-        Problem::Lacks(name) => t!("trace-lacks", name),
-        Problem::Odd { name, found } => t!("trace-invalid-value", name, found),
-        Problem::NoRole(role) => t!("trace-no-role", role),
-        Problem::NeitherEventNorEnd => t!("trace-neither").to_owned(),
-        Problem::AfterEnd => t!("trace-after-end").to_owned(),
-        Problem::OtherProgram => t!("trace-other-program").to_owned(),
-        Problem::OtherVersion(version) => t!("trace-other-version", version, supported = VERSION),
-        Problem::Scenario(error) => t!("trace-in-scenario", error = mistake(error)),
-        Problem::TooManyActions => t!("trace-too-many-actions", limit = MAX_ACTIONS),
-        Problem::ActionsNoText => t!("trace-actions-no-text").to_owned(),
-        Problem::Action(error) => t!("trace-in-actions", problem = problem(error)),
-        Problem::SeedNoDigits => t!("trace-seed-no-digits").to_owned(),
+        TraceErrorKind::Empty => t!("trace-empty").to_owned(),
+        TraceErrorKind::LineTooLong => t!("trace-line-too-long").to_owned(),
+        TraceErrorKind::TooManyLines => t!("trace-too-many-lines", limit = MAX_EVENTS + 2),
+        TraceErrorKind::TooDeep => t!("trace-too-deep").to_owned(),
+        TraceErrorKind::InvalidJson { column, .. } => t!("trace-not-json", column),
+        TraceErrorKind::NotAnObject => t!("trace-no-object").to_owned(),
+        TraceErrorKind::MissingField(name) => t!("trace-lacks", name),
+        TraceErrorKind::InvalidField { name, found } => t!("trace-invalid-value", name, found),
+        TraceErrorKind::UnknownRole(role) => t!("trace-no-role", role),
+        TraceErrorKind::NeitherEventNorEnd => t!("trace-neither").to_owned(),
+        TraceErrorKind::AfterEnd => t!("trace-after-end").to_owned(),
+        TraceErrorKind::UnknownFormat => t!("trace-other-program").to_owned(),
+        TraceErrorKind::UnsupportedVersion(version) => {
+            t!("trace-other-version", version, supported = VERSION)
+        }
+        TraceErrorKind::Scenario(error) => t!("trace-in-scenario", error = mistake(error)),
+        TraceErrorKind::TooManyActions => t!("trace-too-many-actions", limit = MAX_ACTIONS),
+        TraceErrorKind::ActionNotString => t!("trace-actions-no-text").to_owned(),
+        TraceErrorKind::Action(error) => t!("trace-in-actions", problem = problem(error)),
+        TraceErrorKind::InvalidSeed => t!("trace-seed-no-digits").to_owned(),
     }
 }
 
@@ -61,42 +63,42 @@ mod tests {
     use super::*;
     use crate::words::tests::{in_german, numbers};
 
-    fn problems() -> Vec<Problem> {
+    fn problems() -> Vec<TraceErrorKind> {
         let parse = Scenario::parse("srvers 3").expect_err("no word");
         vec![
-            Problem::Empty,
-            Problem::LineTooLong,
-            Problem::TooManyLines,
-            Problem::TooDeep,
-            Problem::NotJson {
+            TraceErrorKind::Empty,
+            TraceErrorKind::LineTooLong,
+            TraceErrorKind::TooManyLines,
+            TraceErrorKind::TooDeep,
+            TraceErrorKind::InvalidJson {
                 column: 17,
-                said: "expected value".to_owned(),
+                message: "expected value".to_owned(),
             },
-            Problem::NoObject,
-            Problem::Lacks("server"),
-            Problem::Odd {
+            TraceErrorKind::NotAnObject,
+            TraceErrorKind::MissingField("server"),
+            TraceErrorKind::InvalidField {
                 name: "term",
                 found: "-1".to_owned(),
             },
-            Problem::NoRole("king".to_owned()),
-            Problem::NeitherEventNorEnd,
-            Problem::AfterEnd,
-            Problem::OtherProgram,
-            Problem::OtherVersion("2".to_owned()),
-            Problem::Scenario(parse.clone()),
-            Problem::TooManyActions,
-            Problem::ActionsNoText,
-            Problem::Action(parse),
-            Problem::SeedNoDigits,
+            TraceErrorKind::UnknownRole("king".to_owned()),
+            TraceErrorKind::NeitherEventNorEnd,
+            TraceErrorKind::AfterEnd,
+            TraceErrorKind::UnknownFormat,
+            TraceErrorKind::UnsupportedVersion("2".to_owned()),
+            TraceErrorKind::Scenario(parse.clone()),
+            TraceErrorKind::TooManyActions,
+            TraceErrorKind::ActionNotString,
+            TraceErrorKind::Action(parse),
+            TraceErrorKind::InvalidSeed,
         ]
     }
 
     #[test]
     fn what_is_wrong_is_said_with_its_line_in_all_languages() {
         for problem in problems() {
-            let refusal = Refusal::Wrong(TraceError {
+            let refusal = TraceFileError::Malformed(TraceError {
                 line: 1234,
-                problem,
+                kind: problem,
             });
             let english = trace_refused(&refusal);
             let german = in_german(|| trace_refused(&refusal));
@@ -104,9 +106,9 @@ mod tests {
             assert_eq!(numbers(&english), numbers(&german), "{german}");
             assert!(english.starts_with("Line 1234: ") && german.starts_with("Zeile 1234: "));
         }
-        let empty = Refusal::Wrong(TraceError {
+        let empty = TraceFileError::Malformed(TraceError {
             line: 0,
-            problem: Problem::Empty,
+            kind: TraceErrorKind::Empty,
         });
         assert!(in_german(|| trace_refused(&empty)).starts_with("Erwartet"));
     }

@@ -3,16 +3,16 @@
 use yew::html::Scope;
 use yew::prelude::*;
 
-use super::{Diagram, Msg};
-use crate::panels::canvas::{PAN, ZOOM};
+use super::{DiagramMsg, SequenceDiagram};
+use crate::panels::canvas::{PAN_STEP, ZOOM_STEP};
 use crate::ui::button;
-use raftworks_view::diagram::KINDS;
+use raftworks_view::diagram::EVENT_CATEGORIES;
 use raftworks_view::t;
 use raftworks_view::words;
 
-pub(super) fn bar(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
+pub(super) fn bar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html {
     let window = diagram.surface.window.get();
-    let send = |label: &str, name: &str, title: &'static str, message: fn() -> Msg| {
+    let send = |label: &str, name: &str, title: &'static str, message: fn() -> DiagramMsg| {
         button(label, name, title, link.callback(move |()| message()))
     };
     let pressed = |label: &'static str,
@@ -27,26 +27,26 @@ pub(super) fn bar(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
     html! {
         <div class="diagram-bar">
             <div class="joined" role="group" aria-label={t!("sequence-zoom")}>
-                { send("−", "zoom-out", t!("sequence-zoom-out"), || Msg::Zoom(ZOOM)) }
-                { send("+", "zoom-in", t!("sequence-zoom-in"), || Msg::Zoom(1.0 / ZOOM)) }
-                { send(t!("sequence-all"), "zoom-all", t!("sequence-zoom-all"), || Msg::Fit) }
+                { send("−", "zoom-out", t!("sequence-zoom-out"), || DiagramMsg::Zoom(ZOOM_STEP)) }
+                { send("+", "zoom-in", t!("sequence-zoom-in"), || DiagramMsg::Zoom(1.0 / ZOOM_STEP)) }
+                { send(t!("sequence-all"), "zoom-all", t!("sequence-zoom-all"), || DiagramMsg::Fit) }
             </div>
             <div class="joined" role="group" aria-label={t!("sequence-shift")}>
-                { send("‹", "pan-left", t!("sequence-earlier"), || Msg::Pan(-PAN)) }
-                { send("›", "pan-right", t!("sequence-later"), || Msg::Pan(PAN)) }
-                { pressed(t!("sequence-follow"), "follow", t!("sequence-follow-title"), window.follows, link.callback(|_| Msg::Follow)) }
+                { send("‹", "pan-left", t!("sequence-earlier"), || DiagramMsg::Pan(-PAN_STEP)) }
+                { send("›", "pan-right", t!("sequence-later"), || DiagramMsg::Pan(PAN_STEP)) }
+                { pressed(t!("sequence-follow"), "follow", t!("sequence-follow-title"), window.follows_playhead, link.callback(|_| DiagramMsg::ToggleFollow)) }
             </div>
             <div class="joined" role="group" aria-label={t!("sequence-measure")}>
-                { pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| Msg::Compact(false))) }
-                { pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| Msg::Compact(true))) }
+                { pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| DiagramMsg::Compact(false))) }
+                { pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| DiagramMsg::Compact(true))) }
             </div>
-            { choices(diagram, link) }
+            { filter_menu(diagram, link) }
             <details class="menu">
                 <summary class="button" data-action="diagram-save">{ t!("sequence-save") }</summary>
                 <div class="menu-body">
-                    { send(t!("sequence-save-svg"), "save-svg", "", || Msg::SaveSvg) }
-                    { send(t!("sequence-save-png"), "save-png", "", || Msg::SavePng) }
-                    { send(t!("sequence-save-shiviz"), "save-shiviz", t!("sequence-save-shiviz-title"), || Msg::SaveShiViz) }
+                    { send(t!("sequence-save-svg"), "save-svg", "", || DiagramMsg::SaveSvg) }
+                    { send(t!("sequence-save-png"), "save-png", "", || DiagramMsg::SavePng) }
+                    { send(t!("sequence-save-shiviz"), "save-shiviz", t!("sequence-save-shiviz-title"), || DiagramMsg::SaveShiViz) }
                 </div>
             </details>
         </div>
@@ -54,32 +54,32 @@ pub(super) fn bar(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
 }
 
 /// Renders the menu that filters event categories and lanes.
-fn choices(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
+fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html {
     let (servers, clients) = diagram.lanes;
-    let box_for = |key: String, label: String, on: bool, message: Callback<Event>| {
+    let checkbox = |key: String, label: String, on: bool, message: Callback<Event>| {
         html! {
             <label key={key.clone()}><input type="checkbox" data-show={key} checked={on} onchange={message} />{ label }</label>
         }
     };
-    let partner = diagram.surface.choice.borrow().partner;
+    let partner = diagram.surface.filter.borrow().selected_lane_only;
     html! {
         <details class="menu">
             <summary class="button" data-action="diagram-show">{ t!("sequence-show") }</summary>
             <div class="menu-body">
                 <h2>{ t!("sequence-kinds") }</h2>
                 <div class="checks">
-                    { for KINDS.into_iter().map(|kind| box_for(
+                    { for EVENT_CATEGORIES.into_iter().map(|kind| checkbox(
                         format!("kind-{}", kind as u8), words::kind(kind).to_owned(), diagram.surface.shows(kind),
-                        link.callback(move |_| Msg::Kind(kind)))) }
+                        link.callback(move |_| DiagramMsg::ToggleCategory(kind)))) }
                 </div>
                 <h2>{ t!("sequence-lanes") }</h2>
                 <div class="checks">
-                    { for (0..servers + clients).map(|lane| box_for(
+                    { for (0..servers + clients).map(|lane| checkbox(
                         format!("lane-{lane}"), words::lane(lane, servers), !diagram.surface.is_hidden(lane),
-                        link.callback(move |_| Msg::Lane(lane)))) }
+                        link.callback(move |_| DiagramMsg::ToggleLane(lane)))) }
                 </div>
                 <div class="checks">
-                    { box_for("partner".to_owned(), t!("sequence-only-selected").to_owned(), partner, link.callback(|_| Msg::Partner)) }
+                    { checkbox("partner".to_owned(), t!("sequence-only-selected").to_owned(), partner, link.callback(|_| DiagramMsg::ToggleSelectedOnly)) }
                 </div>
                 <h2>{ t!("sequence-shapes-title") }</h2>
                 <ul class="shapes">

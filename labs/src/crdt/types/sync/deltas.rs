@@ -10,80 +10,83 @@ use std::collections::{BTreeMap, VecDeque};
 use raftworks_sim::ServerId;
 use serde::Serialize;
 
-use super::{Merge, Protocol, join};
+use super::{Merge, SyncProtocol, join};
 
 /// Delta-state protocol that buffers at most `MAX_DELTAS` deltas. Joining many more would be slower
 /// than sending the full state.
 #[derive(Default)]
-pub struct Deltas<S, const MOST: usize = 30> {
+pub struct DeltaSync<S, const MAX_DELTAS: usize = 30> {
     /// Total number of deltas recorded, which is also the sequence number of the latest one.
     count: u64,
     /// The most recent deltas, each with the replica that it came from.
-    latest: VecDeque<(ServerId, S)>,
+    buffer: VecDeque<(ServerId, S)>,
     /// Highest sequence number that each peer has acknowledged.
     acknowledged: BTreeMap<ServerId, u64>,
 }
 
 /// Full-state protocol: with no delta buffer, a peer that is missing anything receives the whole
 /// state.
-pub type States<S> = Deltas<S, 0>;
+pub type FullStateSync<S> = DeltaSync<S, 0>;
 
 /// A delta with the highest sequence number that it covers, or an acknowledgement of that number.
 #[derive(Serialize)]
-pub enum Message<S> {
+pub enum DeltaMessage<S> {
     Delta(S, u64),
     Acknowledge(u64),
 }
 
-impl<S: Merge + Default, const MOST: usize> Protocol<S> for Deltas<S, MOST> {
-    type Message = Message<S>;
+impl<S: Merge + Default, const MAX_DELTAS: usize> SyncProtocol<S> for DeltaSync<S, MAX_DELTAS> {
+    type Message = DeltaMessage<S>;
 
-    fn changed(&mut self, replica: ServerId, delta: S) {
+    fn on_update(&mut self, replica: ServerId, delta: S) {
         self.count += 1;
-        self.latest.push_back((replica, delta));
-        if self.latest.len() > MOST {
-            self.latest.pop_front();
+        self.buffer.push_back((replica, delta));
+        if self.buffer.len() > MAX_DELTAS {
+            self.buffer.pop_front();
         }
     }
 
-    fn gossip(&self, state: &S, to: ServerId) -> Option<Message<S>> {
+    fn gossip(&self, state: &S, to: ServerId) -> Option<DeltaMessage<S>> {
         let missing = self.count - self.acknowledged.get(&to).unwrap_or(&0);
-        let delta = match self.latest.len().checked_sub(missing as usize) {
-            Some(known) => {
-                let new = self.latest.range(known..).filter(|(from, _)| *from != to);
+        let delta = match self.buffer.len().checked_sub(missing as usize) {
+            Some(first_unacknowledged) => {
+                let new = self
+                    .buffer
+                    .range(first_unacknowledged..)
+                    .filter(|(from, _)| *from != to);
                 join(new.map(|(_, delta)| delta))?
             }
             None => state.clone(),
         };
-        Some(Message::Delta(delta, self.count))
+        Some(DeltaMessage::Delta(delta, self.count))
     }
 
     fn receive(
         &mut self,
         state: &mut S,
         from: ServerId,
-        message: Message<S>,
-    ) -> Option<Message<S>> {
+        message: DeltaMessage<S>,
+    ) -> Option<DeltaMessage<S>> {
         match message {
-            Message::Delta(delta, up_to) => {
+            DeltaMessage::Delta(delta, up_to) => {
                 if !state.knows(&delta)
                     && let Some(new) = join(delta.parts().iter().filter(|it| !state.knows(it)))
                 {
                     state.merge(&new);
-                    self.changed(from, new);
+                    self.on_update(from, new);
                 }
-                Some(Message::Acknowledge(up_to))
+                Some(DeltaMessage::Acknowledge(up_to))
             }
-            Message::Acknowledge(up_to) => {
-                let known = self.acknowledged.entry(from).or_default();
-                *known = up_to.max(*known);
+            DeltaMessage::Acknowledge(up_to) => {
+                let acknowledged = self.acknowledged.entry(from).or_default();
+                *acknowledged = up_to.max(*acknowledged);
                 None
             }
         }
     }
 
     fn restart(&mut self) {
-        self.latest.clear();
+        self.buffer.clear();
         self.acknowledged.clear();
     }
 }

@@ -11,26 +11,26 @@ use raftworks_sim::ServerId;
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 
-use super::{Merge, Protocol, join};
+use super::{Merge, SyncProtocol, join};
 
 /// Maximum number of parts in a leaf. A differing node of this size is sent instead of being split
 /// further.
-const LEAF_PARTS: usize = 4;
+const MAX_LEAF_PARTS: usize = 4;
 
 /// Stateless protocol that finds differences by comparing Merkle tree hashes.
 #[derive(Default)]
-pub struct Merkle;
+pub struct MerkleSync;
 
 /// A tree node, encoded as a 1 bit followed by a hash prefix. It covers the parts whose hashes
 /// start with that prefix.
 #[derive(Clone, Copy, Serialize)]
-struct Node(u64);
+struct MerkleNode(u64);
 
-impl Node {
-    const ROOT: Node = Node(1);
+impl MerkleNode {
+    const ROOT: MerkleNode = MerkleNode(1);
 
-    fn children(self) -> [Node; 4] {
-        [0, 1, 2, 3].map(|bits| Node(self.0 << 2 | bits))
+    fn children(self) -> [MerkleNode; 4] {
+        [0, 1, 2, 3].map(|bits| MerkleNode(self.0 << 2 | bits))
     }
 
     fn range(self) -> RangeInclusive<u64> {
@@ -42,26 +42,26 @@ impl Node {
 /// One round of the comparison: node hashes to compare, leaves that the sender requests, and parts
 /// that the receiver may be missing.
 #[derive(Default, Serialize)]
-pub struct Message<S> {
-    hashes: Vec<(Node, u64)>,
-    wanted: Vec<Node>,
+pub struct MerkleMessage<S> {
+    hashes: Vec<(MerkleNode, u64)>,
+    wanted: Vec<MerkleNode>,
     delta: Option<S>,
 }
 
 /// The join decomposition of a state, keyed by the hash of each part.
-struct Tree<S>(BTreeMap<u64, S>);
+struct MerkleTree<S>(BTreeMap<u64, S>);
 
-impl<S: Merge + Serialize> Tree<S> {
-    fn of(state: &S) -> Tree<S> {
+impl<S: Merge + Serialize> MerkleTree<S> {
+    fn of(state: &S) -> MerkleTree<S> {
         let parts = state.parts().into_iter();
-        Tree(parts.map(|part| (hash(&part), part)).collect())
+        MerkleTree(parts.map(|part| (hash(&part), part)).collect())
     }
 
-    fn parts(&self, node: Node) -> impl Iterator<Item = &S> {
+    fn parts(&self, node: MerkleNode) -> impl Iterator<Item = &S> {
         self.0.range(node.range()).map(|(_, part)| part)
     }
 
-    fn hash(&self, node: Node) -> u64 {
+    fn hash(&self, node: MerkleNode) -> u64 {
         let hashes = self.0.range(node.range()).map(|(hash, _)| hash);
         hash(&hashes.collect::<Vec<_>>())
     }
@@ -69,39 +69,47 @@ impl<S: Merge + Serialize> Tree<S> {
 
 fn hash(value: &impl Serialize) -> u64 {
     let bytes = Sha256::digest(postcard::to_allocvec(value).unwrap_or_default());
-    u64::from_be_bytes(std::array::from_fn(|place| bytes[place]))
+    u64::from_be_bytes(std::array::from_fn(|index| bytes[index]))
 }
 
-impl<S: Merge + Default + Serialize> Protocol<S> for Merkle {
-    type Message = Message<S>;
+impl<S: Merge + Default + Serialize> SyncProtocol<S> for MerkleSync {
+    type Message = MerkleMessage<S>;
 
-    fn changed(&mut self, _: ServerId, _: S) {}
+    fn on_update(&mut self, _: ServerId, _: S) {}
 
-    fn gossip(&self, state: &S, _: ServerId) -> Option<Message<S>> {
-        Some(Message {
-            hashes: vec![(Node::ROOT, Tree::of(state).hash(Node::ROOT))],
-            ..Message::default()
+    fn gossip(&self, state: &S, _: ServerId) -> Option<MerkleMessage<S>> {
+        Some(MerkleMessage {
+            hashes: vec![(
+                MerkleNode::ROOT,
+                MerkleTree::of(state).hash(MerkleNode::ROOT),
+            )],
+            ..MerkleMessage::default()
         })
     }
 
-    fn receive(&mut self, state: &mut S, _: ServerId, message: Message<S>) -> Option<Message<S>> {
-        let (tree, mut answer) = (Tree::of(state), Message::default());
+    fn receive(
+        &mut self,
+        state: &mut S,
+        _: ServerId,
+        message: MerkleMessage<S>,
+    ) -> Option<MerkleMessage<S>> {
+        let (tree, mut reply) = (MerkleTree::of(state), MerkleMessage::default());
         let hashes = message.hashes.into_iter();
         for (node, _) in hashes.filter(|(node, theirs)| tree.hash(*node) != *theirs) {
-            if tree.parts(node).count() <= LEAF_PARTS {
-                answer.wanted.push(node);
+            if tree.parts(node).count() <= MAX_LEAF_PARTS {
+                reply.wanted.push(node);
             } else {
-                answer
+                reply
                     .hashes
                     .extend(node.children().map(|it| (it, tree.hash(it))));
             }
         }
         let theirs = message.delta.unwrap_or_default();
-        let differing = message.wanted.iter().chain(&answer.wanted);
+        let differing = message.wanted.iter().chain(&reply.wanted);
         let parts = differing.flat_map(|node| tree.parts(*node));
-        answer.delta = join(parts.filter(|part| !theirs.knows(part)));
+        reply.delta = join(parts.filter(|part| !theirs.knows(part)));
         state.merge(&theirs);
-        let asks = !answer.hashes.is_empty() || !answer.wanted.is_empty();
-        (asks || answer.delta.is_some()).then_some(answer)
+        let has_requests = !reply.hashes.is_empty() || !reply.wanted.is_empty();
+        (has_requests || reply.delta.is_some()).then_some(reply)
     }
 }

@@ -9,96 +9,97 @@ use std::collections::BTreeMap;
 use raftworks_sim::ServerId;
 use serde::Serialize;
 
-use super::{Merge, Protocol};
+use super::{Merge, SyncProtocol};
 
 /// Number of operations applied from each replica.
-type Clock = BTreeMap<ServerId, usize>;
+type VectorClock = BTreeMap<ServerId, usize>;
 
 /// Causal broadcast protocol. All of its state is treated as durable and survives a restart.
 #[derive(Default)]
-pub struct Operations<S> {
-    clock: Clock,
-    own: Vec<Operation<S>>,
+pub struct OperationSync<S> {
+    clock: VectorClock,
+    local_operations: Vec<CausalOperation<S>>,
     /// Number of this replica's operations that each peer has acknowledged.
-    acknowledged: Clock,
+    acknowledged: VectorClock,
     /// Operations waiting for their dependencies, keyed by origin and sequence number.
-    early: BTreeMap<(ServerId, usize), Operation<S>>,
+    pending: BTreeMap<(ServerId, usize), CausalOperation<S>>,
 }
 
 /// An update and the vector clock of its origin just before the update.
 #[derive(Clone, Serialize)]
-pub struct Operation<S> {
-    after: Clock,
+pub struct CausalOperation<S> {
+    after: VectorClock,
     effect: S,
 }
 
 /// The sender's unacknowledged operations in order, or the number of the receiver's operations that
 /// have arrived.
 #[derive(Serialize)]
-pub enum Message<S> {
-    Operations(Vec<Operation<S>>),
+pub enum OperationMessage<S> {
+    Operations(Vec<CausalOperation<S>>),
     Acknowledge(usize),
 }
 
-fn count(clock: &Clock, replica: ServerId) -> usize {
+fn count(clock: &VectorClock, replica: ServerId) -> usize {
     clock.get(&replica).copied().unwrap_or(0)
 }
 
-impl<S> Operations<S> {
+impl<S> OperationSync<S> {
     /// Removes a buffered operation whose dependencies have been applied, advances the clock and
     /// returns the operation's effect.
-    fn next_ready(&mut self) -> Option<S> {
+    fn pop_ready(&mut self) -> Option<S> {
         let is_ready =
-            |it: &Operation<S>| it.after.iter().all(|(of, n)| *n <= count(&self.clock, *of));
-        let (&(author, number), _) = self.early.iter().find(|(_, it)| is_ready(it))?;
-        self.clock.insert(author, number);
-        self.early.remove(&(author, number)).map(|it| it.effect)
+            |it: &CausalOperation<S>| it.after.iter().all(|(of, n)| *n <= count(&self.clock, *of));
+        let (&(origin, sequence), _) = self.pending.iter().find(|(_, it)| is_ready(it))?;
+        self.clock.insert(origin, sequence);
+        self.pending.remove(&(origin, sequence)).map(|it| it.effect)
     }
 }
 
-impl<S: Merge + Default> Protocol<S> for Operations<S> {
-    type Message = Message<S>;
+impl<S: Merge + Default> SyncProtocol<S> for OperationSync<S> {
+    type Message = OperationMessage<S>;
 
-    fn changed(&mut self, replica: ServerId, effect: S) {
+    fn on_update(&mut self, replica: ServerId, effect: S) {
         let after = self.clock.clone();
-        self.own.push(Operation { after, effect });
-        self.clock.insert(replica, self.own.len());
+        self.local_operations
+            .push(CausalOperation { after, effect });
+        self.clock.insert(replica, self.local_operations.len());
     }
 
-    fn gossip(&self, _: &S, to: ServerId) -> Option<Message<S>> {
-        let missing = &self.own[count(&self.acknowledged, to)..];
-        (!missing.is_empty()).then(|| Message::Operations(missing.to_vec()))
+    fn gossip(&self, _: &S, to: ServerId) -> Option<OperationMessage<S>> {
+        let missing = &self.local_operations[count(&self.acknowledged, to)..];
+        (!missing.is_empty()).then(|| OperationMessage::Operations(missing.to_vec()))
     }
 
     fn receive(
         &mut self,
         state: &mut S,
         from: ServerId,
-        message: Message<S>,
-    ) -> Option<Message<S>> {
+        message: OperationMessage<S>,
+    ) -> Option<OperationMessage<S>> {
         match message {
-            Message::Operations(operations) => {
-                let mut number = 0;
+            OperationMessage::Operations(operations) => {
+                let mut sequence = 0;
                 for operation in operations {
-                    number = count(&operation.after, from) + 1;
-                    if number > count(&self.clock, from) {
-                        self.early.insert((from, number), operation);
+                    sequence = count(&operation.after, from) + 1;
+                    if sequence > count(&self.clock, from) {
+                        self.pending.insert((from, sequence), operation);
                     }
                 }
-                while let Some(effect) = self.next_ready() {
+                while let Some(effect) = self.pop_ready() {
                     state.merge(&effect);
                 }
-                Some(Message::Acknowledge(number))
+                Some(OperationMessage::Acknowledge(sequence))
             }
-            Message::Acknowledge(number) => {
-                let known = count(&self.acknowledged, from);
-                self.acknowledged.insert(from, number.max(known));
+            OperationMessage::Acknowledge(sequence) => {
+                let previous = count(&self.acknowledged, from);
+                self.acknowledged.insert(from, sequence.max(previous));
                 None
             }
         }
     }
 
-    fn waiting(&self) -> usize {
-        self.early.len()
+    fn buffered(&self) -> usize {
+        self.pending.len()
     }
 }

@@ -5,18 +5,18 @@ use std::sync::Arc;
 
 use raftworks_core::{Entry, Index, Payload, ServerId, Term, Time};
 
-use super::{S1, changes, checks_of, found, of};
-use crate::check::history::{End, Told};
-use crate::check::safety::{Checks, Detail, Property, Suspicion};
-use crate::client::{Answer, ClientId, Invocation, ReadMode};
-use crate::node::command::{Change, Command, Outcome};
+use super::{S1, all_violations, checker_for, executed, of};
+use crate::check::history::{LinearizabilityResult, OperationStatus};
+use crate::check::safety::{Checker, Property, Suspicion, ViolationDetail};
+use crate::client::{ClientId, Invocation, ReadMode, ResponseBody};
+use crate::node::command::{Command, CommandKind, CommandResult};
 
 const ONE: ClientId = ClientId(1);
 const TWO: ClientId = ClientId(2);
 
 /// Drives the checker with invocations, applied entries and responses, one per event.
 struct Fixture {
-    checks: Checks,
+    checks: Checker,
     event: u64,
     log: u64,
 }
@@ -24,13 +24,13 @@ struct Fixture {
 impl Fixture {
     fn new() -> Fixture {
         Fixture {
-            checks: checks_of(3),
+            checks: checker_for(3),
             event: 0,
             log: 0,
         }
     }
 
-    fn event(&mut self) -> &mut Checks {
+    fn event(&mut self) -> &mut Checker {
         self.event += 1;
         self.checks.begin_event(self.event, Time(self.event));
         &mut self.checks
@@ -42,7 +42,7 @@ impl Fixture {
             // In these tests, client 2 issues all reads.
             Invocation::Read { .. } => TWO,
         };
-        self.event().invoked(client, invocation)
+        self.event().on_invoke(client, invocation)
     }
 
     /// Applies the command as the next log entry.
@@ -57,12 +57,12 @@ impl Fixture {
             payload: Payload::Command(command.clone()),
         };
         let digest = self.log;
-        self.event().applied(S1, &entry, changes(), digest);
+        self.event().on_applied(S1, &entry, executed(), digest);
         Index(self.log)
     }
 
-    fn answer(&mut self, number: u64, answer: &Answer) {
-        self.event().answered(number, S1, answer);
+    fn respond(&mut self, number: u64, answer: &ResponseBody) {
+        self.event().on_response(number, S1, answer);
     }
 
     /// Invokes, applies and completes a write.
@@ -70,13 +70,13 @@ impl Fixture {
         let invocation = set(client, sequence, value);
         let number = self.begin(&invocation);
         let index = self.apply(&invocation);
-        self.answer(number, &done(index));
+        self.respond(number, &done(index));
     }
 
     /// Invokes and completes a read that returns the state after entry `applied`.
     fn read(&mut self, sequence: u64, value: Option<&str>, applied: u64) {
-        let number = self.begin(&look(sequence, ReadMode::Index));
-        self.answer(number, &told(value, applied));
+        let number = self.begin(&read_request(sequence, ReadMode::Index));
+        self.respond(number, &value_response(value, applied));
     }
 
     fn suspicions(&self) -> &[Suspicion] {
@@ -89,11 +89,11 @@ fn set(client: ClientId, sequence: u64, value: &str) -> Invocation {
 }
 
 fn swap(client: ClientId, sequence: u64, expected: &str, value: &str) -> Invocation {
-    let change = Change::CompareAndSet {
+    let change = CommandKind::CompareAndSet {
         expected: Some(expected.into()),
         value: value.into(),
     };
-    Invocation::Command(Command::with(
+    Invocation::Command(Command::with_kind(
         client,
         sequence,
         sequence,
@@ -102,7 +102,7 @@ fn swap(client: ClientId, sequence: u64, expected: &str, value: &str) -> Invocat
     ))
 }
 
-fn look(sequence: u64, mode: ReadMode) -> Invocation {
+fn read_request(sequence: u64, mode: ReadMode) -> Invocation {
     let key = Arc::from("x");
     Invocation::Read {
         sequence,
@@ -111,22 +111,22 @@ fn look(sequence: u64, mode: ReadMode) -> Invocation {
     }
 }
 
-fn done(index: Index) -> Answer {
-    Answer::Done {
+fn done(index: Index) -> ResponseBody {
+    ResponseBody::Done {
         index,
-        outcome: Outcome::Done,
+        outcome: CommandResult::Done,
     }
 }
 
-fn told(value: Option<&str>, applied: u64) -> Answer {
-    Answer::Value {
+fn value_response(value: Option<&str>, applied: u64) -> ResponseBody {
+    ResponseBody::Value {
         value: value.map(Arc::from),
         applied: Index(applied),
     }
 }
 
 #[test]
-fn answers_that_the_log_explains_need_no_search() {
+fn responses_that_match_the_log_need_no_search() {
     let mut fixture = Fixture::new();
     fixture.read(1, None, 0);
     fixture.write(ONE, 1, "1");
@@ -134,35 +134,35 @@ fn answers_that_the_log_explains_need_no_search() {
     let (first, second) = (swap(ONE, 2, "1", "2"), swap(TWO, 3, "1", "3"));
     let numbers = [fixture.begin(&first), fixture.begin(&second)];
     let indices = [fixture.apply(&first), fixture.apply(&second)];
-    fixture.answer(numbers[0], &done(indices[0]));
-    let unequal = Answer::Done {
+    fixture.respond(numbers[0], &done(indices[0]));
+    let unequal = ResponseBody::Done {
         index: indices[1],
-        outcome: Outcome::Unequal {
+        outcome: CommandResult::Mismatch {
             current: Some("2".into()),
         },
     };
-    fixture.answer(numbers[1], &unequal);
+    fixture.respond(numbers[1], &unequal);
     fixture.read(4, Some("2"), 3);
     let mode = ReadMode::Stale;
-    let number = fixture.begin(&look(5, mode));
+    let number = fixture.begin(&read_request(5, mode));
     // A stale read may return an old value.
-    fixture.answer(number, &told(None, 0));
-    assert_eq!(found(&fixture.checks), []);
+    fixture.respond(number, &value_response(None, 0));
+    assert_eq!(all_violations(&fixture.checks), []);
     assert!(fixture.suspicions().is_empty());
     let verdict = fixture.checks.linearizability(0);
-    assert_eq!(verdict.told, Told::Linearizable);
+    assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
     assert!(verdict.searched.is_empty(), "the log is the proof");
     assert_eq!(fixture.checks.evaluations(Property::Linearizability), 6);
     let history = fixture.checks.history();
     assert_eq!(history.len(), 7);
-    let record = history.of_client(ONE, 2).expect("it is remembered");
+    let record = history.get_by_sequence(ONE, 2).expect("it is remembered");
     assert_eq!(
         record.effect.as_ref().map(|effect| effect.index),
         Some(Index(2))
     );
     assert!(matches!(
-        record.end,
-        End::Answered {
+        record.status,
+        OperationStatus::Completed {
             by: ServerId(1),
             ..
         }
@@ -170,21 +170,27 @@ fn answers_that_the_log_explains_need_no_search() {
 }
 
 #[test]
-fn i21_an_answered_command_took_effect() {
+fn i21_acknowledged_command_must_take_effect() {
     let mut fixture = Fixture::new();
     let invocation = set(ONE, 1, "1");
     let number = fixture.begin(&invocation);
-    fixture.answer(number, &done(Index(1)));
-    let detail = Detail::AnsweredWithoutEffect {
+    fixture.respond(number, &done(Index(1)));
+    let detail = ViolationDetail::AcknowledgedButNotApplied {
         client: ONE,
         sequence: 1,
     };
-    assert_eq!(found(&fixture.checks), [(Property::ExactlyOnce, detail)]);
+    assert_eq!(
+        all_violations(&fixture.checks),
+        [(Property::ExactlyOnce, detail)]
+    );
     // The history is still linearizable, because no client has read the key.
-    assert_eq!(fixture.suspicions()[0].explanation.told, Told::Linearizable);
+    assert_eq!(
+        fixture.suspicions()[0].analysis.result,
+        LinearizabilityResult::Linearizable
+    );
     fixture.read(1, None, 0);
     // This read exposes the lost write, even though it agrees with the log.
-    let detail = Detail::NoOrder {
+    let detail = ViolationDetail::NotLinearizable {
         client: TWO,
         sequence: 1,
     };
@@ -192,7 +198,7 @@ fn i21_an_answered_command_took_effect() {
 }
 
 #[test]
-fn i21_a_repetition_gets_the_answer_of_its_first_entry() {
+fn i21_retry_gets_the_result_of_its_first_entry() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
     let invocation = swap(ONE, 2, "1", "2");
@@ -200,7 +206,7 @@ fn i21_a_repetition_gets_the_answer_of_its_first_entry() {
     fixture.apply(&invocation);
     // The retried request is appended again, but must not swap a second time.
     fixture.apply(&invocation);
-    fixture.answer(number, &done(Index(3)));
+    fixture.respond(number, &done(Index(3)));
     assert_eq!(of(&fixture.checks, Property::RealTimeOrder), []);
     assert_eq!(of(&fixture.checks, Property::Linearizability), []);
     let record = fixture.checks.history().get(number).expect("it");
@@ -212,14 +218,14 @@ fn i21_a_repetition_gets_the_answer_of_its_first_entry() {
     let invocation = swap(ONE, 3, "2", "3");
     let number = fixture.begin(&invocation);
     fixture.apply(&invocation);
-    let wrong = Answer::Done {
+    let wrong = ResponseBody::Done {
         index: Index(5),
-        outcome: Outcome::Unequal {
+        outcome: CommandResult::Mismatch {
             current: Some("3".into()),
         },
     };
-    fixture.answer(number, &wrong);
-    let detail = Detail::WrongAnswer {
+    fixture.respond(number, &wrong);
+    let detail = ViolationDetail::WrongResponse {
         client: ONE,
         sequence: 3,
         index: Index(4),
@@ -229,99 +235,111 @@ fn i21_a_repetition_gets_the_answer_of_its_first_entry() {
 }
 
 #[test]
-fn i22_writes_take_effect_in_the_order_in_which_they_are_seen() {
+fn i22_writes_take_effect_in_real_time_order() {
     let mut fixture = Fixture::new();
     let (one, two) = (set(ONE, 1, "1"), set(TWO, 1, "2"));
     let numbers = [fixture.begin(&one), fixture.begin(&two)];
     let (second, first) = (fixture.apply(&two), fixture.apply(&one));
     // The writes were concurrent, so either order is valid.
-    fixture.answer(numbers[0], &done(first));
-    fixture.answer(numbers[1], &done(second));
-    assert_eq!(found(&fixture.checks), []);
+    fixture.respond(numbers[0], &done(first));
+    fixture.respond(numbers[1], &done(second));
+    assert_eq!(all_violations(&fixture.checks), []);
     // An impossible history: this write takes effect before another write that completes before it
     // is invoked.
     let early = set(TWO, 2, "3");
     fixture.apply(&early);
     fixture.write(ONE, 2, "4");
     let number = fixture.begin(&early);
-    fixture.answer(number, &done(Index(3)));
-    let detail = Detail::WriteOutOfOrder {
+    fixture.respond(number, &done(Index(3)));
+    let detail = ViolationDetail::WriteOutOfOrder {
         client: TWO,
         sequence: 2,
         index: Index(3),
         after: Index(4),
     };
     // The history is still linearizable, because no client has read the key.
-    assert_eq!(found(&fixture.checks), [(Property::RealTimeOrder, detail)]);
-    assert_eq!(fixture.suspicions()[0].explanation.told, Told::Linearizable);
+    assert_eq!(
+        all_violations(&fixture.checks),
+        [(Property::RealTimeOrder, detail)]
+    );
+    assert_eq!(
+        fixture.suspicions()[0].analysis.result,
+        LinearizabilityResult::Linearizable
+    );
 }
 
 #[test]
-fn i23_a_read_sees_what_was_answered_before_it() {
+fn i23_read_sees_all_completed_writes() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
     fixture.write(ONE, 2, "2");
     fixture.read(1, Some("1"), 1);
-    let detail = Detail::StaleRead {
+    let detail = ViolationDetail::StaleRead {
         client: TWO,
         missed: Index(2),
         applied: Index(1),
     };
     assert_eq!(
-        found(&fixture.checks),
+        all_violations(&fixture.checks),
         [(Property::Linearizability, detail)]
     );
     let [suspicion] = fixture.suspicions() else {
         panic!("one suspicion");
     };
-    let explanation = &suspicion.explanation;
-    assert_eq!(explanation.told, Told::NotLinearizable);
+    let explanation = &suspicion.analysis;
+    assert_eq!(explanation.result, LinearizabilityResult::NotLinearizable);
     assert_eq!(explanation.order, [0, 1]);
     assert_eq!(
         (explanation.stuck, explanation.conflict),
         (Some(2), Some(1))
     );
     let verdict = fixture.checks.linearizability(u64::MAX);
-    assert_eq!(verdict.told, Told::NotLinearizable);
+    assert_eq!(verdict.result, LinearizabilityResult::NotLinearizable);
     assert_eq!(verdict.searched[0].1.order, [0, 1]);
     // With no search budget, the result is unknown.
-    assert_eq!(fixture.checks.linearizability(0).told, Told::Unknown);
+    assert_eq!(
+        fixture.checks.linearizability(0).result,
+        LinearizabilityResult::Unknown
+    );
 }
 
 #[test]
-fn i23_a_read_shows_the_state_that_it_names() {
+fn i23_read_returns_the_value_at_its_applied_index() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
     fixture.read(1, Some("7"), 1);
-    let detail = Detail::WrongAnswer {
+    let detail = ViolationDetail::WrongResponse {
         client: TWO,
         sequence: 1,
         index: Index(1),
     };
     assert_eq!(
-        found(&fixture.checks),
+        all_violations(&fixture.checks),
         [(Property::Linearizability, detail)]
     );
 }
 
 /// A response that contradicts the log is not a violation if another order explains it.
 #[test]
-fn i23_a_suspicion_may_be_false() {
+fn i23_log_mismatch_can_still_be_linearizable() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
     fixture.write(ONE, 2, "1");
     // The read sees an outdated index, but the value is the same.
     fixture.read(1, Some("1"), 1);
-    assert_eq!(found(&fixture.checks), []);
+    assert_eq!(all_violations(&fixture.checks), []);
     let [suspicion] = fixture.suspicions() else {
         panic!("one suspicion");
     };
-    assert_eq!(suspicion.explanation.told, Told::Linearizable);
+    assert_eq!(
+        suspicion.analysis.result,
+        LinearizabilityResult::Linearizable
+    );
     assert_eq!(suspicion.operation, 2);
     // The log order no longer proves anything for this key, so later responses need a search.
     fixture.read(2, Some("1"), 2);
     let verdict = fixture.checks.linearizability(10_000);
-    assert_eq!(verdict.told, Told::Linearizable);
+    assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
     assert_eq!(verdict.searched.len(), 1);
     fixture.write(ONE, 3, "3");
     fixture.read(3, Some("1"), 2);
@@ -332,23 +350,23 @@ fn i23_a_suspicion_may_be_false() {
 /// A response that agrees with the log can rule out the order in which an abandoned write explained
 /// an earlier read.
 #[test]
-fn i23_an_honest_answer_can_give_the_lie_away() {
+fn i23_correct_response_can_expose_an_earlier_violation() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
     // The write is abandoned before it reaches the log, yet a read observes it.
     let lost = set(ONE, 2, "2");
     let number = fixture.begin(&lost);
-    fixture.event().given_up(number);
+    fixture.event().on_abandon(number);
     fixture.read(1, Some("2"), 1);
-    assert_eq!(found(&fixture.checks), [], "it may have happened");
+    assert_eq!(all_violations(&fixture.checks), [], "it may have happened");
     assert_eq!(fixture.suspicions().len(), 1);
     fixture.read(2, Some("1"), 1);
-    let detail = Detail::NoOrder {
+    let detail = ViolationDetail::NotLinearizable {
         client: TWO,
         sequence: 2,
     };
     assert_eq!(
-        found(&fixture.checks),
+        all_violations(&fixture.checks),
         [(Property::Linearizability, detail)]
     );
 }

@@ -4,97 +4,103 @@ use super::*;
 
 #[test]
 fn i7_a_follower_may_truncate_and_a_leader_may_not() {
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     let old = [entry(1, 1), entry(2, 1)];
-    checks.log_changed(S1, Term(1), false, Index(1), &old);
-    checks.log_changed(S1, Term(2), false, Index(2), &[entry(2, 2)]);
-    checks.log_changed(S1, Term(3), true, Index(3), &[entry(3, 3)]);
+    checks.on_log_changed(S1, Term(1), false, Index(1), &old);
+    checks.on_log_changed(S1, Term(2), false, Index(2), &[entry(2, 2)]);
+    checks.on_log_changed(S1, Term(3), true, Index(3), &[entry(3, 3)]);
     // Rewriting identical entries is not a change.
     let same = [entry(2, 2), entry(3, 3), entry(4, 3)];
-    checks.log_changed(S1, Term(3), true, Index(2), &same);
-    assert_eq!(found(&checks), []);
-    checks.log_changed(S1, Term(3), true, Index(3), &[entry_of(3, 3, "b")]);
-    let detail = Detail::LeaderRemoved {
+    checks.on_log_changed(S1, Term(3), true, Index(2), &same);
+    assert_eq!(all_violations(&checks), []);
+    checks.on_log_changed(S1, Term(3), true, Index(3), &[entry_of(3, 3, "b")]);
+    let detail = ViolationDetail::LeaderRemoved {
         leader: S1,
         term: Term(3),
         index: Index(3),
     };
-    assert_eq!(found(&checks)[0], (Property::LeaderAppendOnly, detail));
+    assert_eq!(
+        all_violations(&checks)[0],
+        (Property::LeaderAppendOnly, detail)
+    );
 }
 
 #[test]
 fn i8_equal_entries_need_equal_prefixes() {
-    let mut checks = checks_of(3);
-    checks.log_changed(S1, Term(3), false, Index(1), &[entry(1, 1), entry(2, 3)]);
-    checks.log_changed(S2, Term(2), false, Index(1), &[entry(1, 2), entry(2, 2)]);
-    assert_eq!(found(&checks), [], "different terms may differ");
-    checks.log_changed(S3, Term(3), false, Index(1), &[entry(1, 2), entry(2, 3)]);
-    let detail = Detail::LogsDiffer {
+    let mut checks = checker_for(3);
+    checks.on_log_changed(S1, Term(3), false, Index(1), &[entry(1, 1), entry(2, 3)]);
+    checks.on_log_changed(S2, Term(2), false, Index(1), &[entry(1, 2), entry(2, 2)]);
+    assert_eq!(all_violations(&checks), [], "different terms may differ");
+    checks.on_log_changed(S3, Term(3), false, Index(1), &[entry(1, 2), entry(2, 3)]);
+    let detail = ViolationDetail::LogsDiffer {
         server: S3,
         index: Index(2),
         term: Term(3),
     };
-    assert_eq!(found(&checks), [(Property::LogMatching, detail)]);
+    assert_eq!(all_violations(&checks), [(Property::LogMatching, detail)]);
 }
 
-fn commits(checks: &mut Checks, server: ServerId, term: u64, commit: u64) {
-    let view = Seen {
+fn observe_commit(checks: &mut Checker, server: ServerId, term: u64, commit: u64) {
+    let view = ObservedState {
         commit: Index(commit),
-        ..seen(checks, server, term, Role::Follower)
+        ..observed_state(checks, server, term, Role::Follower)
     };
     observe(checks, server, view);
 }
 
 #[test]
-fn i9_what_a_server_takes_for_committed_is_stored_by_a_quorum_in_its_own_term() {
-    let mut checks = checks_of(3);
+fn i9_commit_requires_a_quorum_in_the_term_of_the_entry() {
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
     store(&mut checks, S2, 1, &[entry(1, 1)]);
-    commits(&mut checks, S1, 1, 1);
-    assert_eq!(found(&checks), []);
+    observe_commit(&mut checks, S1, 1, 1);
+    assert_eq!(all_violations(&checks), []);
     store(&mut checks, S1, 1, &[entry(2, 1)]);
-    commits(&mut checks, S1, 1, 2);
-    let detail = Detail::CommitUnjustified {
+    observe_commit(&mut checks, S1, 1, 2);
+    let detail = ViolationDetail::CommitUnjustified {
         server: S1,
         commit: Index(2),
         committed: Index(1),
     };
-    assert_eq!(found(&checks), [(Property::CommitJustified, detail)]);
+    assert_eq!(
+        all_violations(&checks),
+        [(Property::CommitJustified, detail)]
+    );
 }
 
 /// Figure 8: a majority stores the entry from term 1, but the leader of term 3 must not commit it
 /// by counting replicas. The check fails at the commit, before any entry is lost.
 #[test]
 fn i9_flags_figure_8_at_the_commit() {
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
     store(&mut checks, S2, 3, &[entry(1, 1)]);
-    assert_eq!(found(&checks), []);
-    commits(&mut checks, S1, 3, 1);
+    assert_eq!(all_violations(&checks), []);
+    observe_commit(&mut checks, S1, 3, 1);
     assert_eq!(of(&checks, Property::CommitJustified).len(), 1);
 }
 
 /// A commit index is unjustified if the server holds a different entry at that index.
 #[test]
 fn i9_compares_the_log_and_not_only_its_length() {
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 2, &[entry(1, 2)]);
     store(&mut checks, S2, 2, &[entry(1, 2)]);
     store(&mut checks, S3, 1, &[entry(1, 1)]);
-    assert_eq!(found(&checks), []);
-    commits(&mut checks, S3, 1, 1);
+    assert_eq!(all_violations(&checks), []);
+    observe_commit(&mut checks, S3, 1, 1);
     assert_eq!(of(&checks, Property::CommitJustified).len(), 1);
 }
 
 #[test]
 fn i10_two_quorums_cannot_commit_different_entries() {
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
     store(&mut checks, S2, 1, &[entry(1, 1)]);
     store(&mut checks, S3, 2, &[entry(1, 2)]);
-    assert_eq!(found(&checks), []);
+    assert_eq!(all_violations(&checks), []);
     store(&mut checks, S2, 2, &[entry(1, 2)]);
-    let detail = Detail::CommittedTwice {
+    let detail = ViolationDetail::CommittedTwice {
         index: Index(1),
         term: Term(2),
     };
@@ -102,113 +108,125 @@ fn i10_two_quorums_cannot_commit_different_entries() {
 }
 
 #[test]
-fn i11_a_later_leader_needs_what_a_quorum_stored_in_its_own_term() {
-    let mut checks = checks_of(3);
+fn i11_later_leader_must_have_committed_entries() {
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
-    wins(&mut checks, S3, S2, 2);
-    assert_eq!(found(&checks), [], "one server is no majority");
+    win_election(&mut checks, S3, S2, 2);
+    assert_eq!(all_violations(&checks), [], "one server is no majority");
 
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
     store(&mut checks, S2, 1, &[entry(1, 1)]);
-    wins(&mut checks, S2, S3, 2);
-    assert_eq!(found(&checks), [], "it has the entry");
-    wins(&mut checks, S3, S2, 3);
-    let detail = Detail::LeaderLacks {
+    win_election(&mut checks, S2, S3, 2);
+    assert_eq!(all_violations(&checks), [], "it has the entry");
+    win_election(&mut checks, S3, S2, 3);
+    let detail = ViolationDetail::LeaderLacks {
         leader: S3,
         term: Term(3),
         index: Index(1),
         committed_in: Term(1),
     };
-    assert_eq!(found(&checks), [(Property::LeaderCompleteness, detail)]);
+    assert_eq!(
+        all_violations(&checks),
+        [(Property::LeaderCompleteness, detail)]
+    );
 }
 
 /// Counting replicas does not commit an entry from an older term. Committing an entry from the
 /// leader's own term does.
 #[test]
 fn i11_an_entry_of_an_older_term_is_committed_by_a_newer_one() {
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
     // The leader of term 3 replicates the old entry, which does not commit it.
     store(&mut checks, S2, 3, &[entry(1, 1)]);
-    wins(&mut checks, S3, S1, 4);
-    assert_eq!(found(&checks), []);
+    win_election(&mut checks, S3, S1, 4);
+    assert_eq!(all_violations(&checks), []);
     // Replicating an entry from the current term commits both.
     store(&mut checks, S1, 5, &[entry(2, 5)]);
     store(&mut checks, S2, 5, &[entry(2, 5)]);
-    wins(&mut checks, S3, S2, 6);
-    let detail = Detail::LeaderLacks {
+    win_election(&mut checks, S3, S2, 6);
+    let detail = ViolationDetail::LeaderLacks {
         leader: S3,
         term: Term(6),
         index: Index(1),
         committed_in: Term(5),
     };
-    assert_eq!(found(&checks), [(Property::LeaderCompleteness, detail)]);
+    assert_eq!(
+        all_violations(&checks),
+        [(Property::LeaderCompleteness, detail)]
+    );
 }
 
 /// The leader of an old term commits an entry after a later leader was elected without it. The
 /// violation is found even though the election came first.
 #[test]
-fn i11_a_late_commit_is_checked_against_elections_that_were_before_it() {
-    let mut checks = checks_of(3);
+fn i11_late_commit_is_checked_against_earlier_elections() {
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
-    wins(&mut checks, S3, S1, 2);
-    assert_eq!(found(&checks), []);
+    win_election(&mut checks, S3, S1, 2);
+    assert_eq!(all_violations(&checks), []);
     store(&mut checks, S2, 1, &[entry(1, 1)]);
-    let detail = Detail::LeaderLacks {
+    let detail = ViolationDetail::LeaderLacks {
         leader: S3,
         term: Term(2),
         index: Index(1),
         committed_in: Term(1),
     };
-    assert_eq!(found(&checks), [(Property::LeaderCompleteness, detail)]);
+    assert_eq!(
+        all_violations(&checks),
+        [(Property::LeaderCompleteness, detail)]
+    );
 }
 
 #[test]
 fn i12_committed_entries_are_not_removed() {
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     store(&mut checks, S1, 1, &[entry(1, 1), entry(2, 1)]);
     store(&mut checks, S2, 1, &[entry(1, 1)]);
     // Entry 2 is on only one server.
     store(&mut checks, S1, 2, &[entry(2, 2)]);
-    assert_eq!(found(&checks), []);
+    assert_eq!(all_violations(&checks), []);
     // Entry 1 is committed, whether or not this server knows it.
-    checks.log_changed(S2, Term(2), false, Index(1), &[entry(1, 2)]);
-    let detail = Detail::CommittedRemoved {
+    checks.on_log_changed(S2, Term(2), false, Index(1), &[entry(1, 2)]);
+    let detail = ViolationDetail::CommittedRemoved {
         server: S2,
         index: Index(1),
         commit: Index(0),
         committed: Index(1),
     };
-    assert_eq!(found(&checks), [(Property::NoCommittedTruncation, detail)]);
+    assert_eq!(
+        all_violations(&checks),
+        [(Property::NoCommittedTruncation, detail)]
+    );
 }
 
 /// A naive check of whether the entry is committed by now would be a false positive here. A message
 /// from the leader of term 2 makes a paused server remove an entry that the leader of term 3 has
 /// since committed on other servers.
 #[test]
-fn i12_a_late_leader_may_remove_what_was_committed_after_it() {
-    let mut checks = checks_of(5);
+fn i12_stale_leader_may_overwrite_entries_committed_in_later_terms() {
+    let mut checks = checker_for(5);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
     store(&mut checks, S3, 1, &[entry(1, 1)]);
-    wins(&mut checks, S1, S2, 3);
+    win_election(&mut checks, S1, S2, 3);
     for server in [S1, S2, ServerId(4)] {
         store(&mut checks, server, 3, &[entry(1, 1), entry(2, 3)]);
     }
-    checks.log_changed(S3, Term(2), false, Index(1), &[entry(1, 2)]);
+    checks.on_log_changed(S3, Term(2), false, Index(1), &[entry(1, 2)]);
     assert_eq!(of(&checks, Property::NoCommittedTruncation), []);
 }
 
 /// A server must keep the entries up to its own commit index, even if that index is wrong.
 #[test]
-fn i12_a_server_keeps_what_it_knows_to_be_committed() {
-    let mut checks = checks_of(3);
+fn i12_server_keeps_entries_up_to_its_commit_index() {
+    let mut checks = checker_for(3);
     store(&mut checks, S3, 1, &[entry(1, 1), entry(2, 1)]);
-    commits(&mut checks, S3, 1, 1);
-    checks.log_changed(S3, Term(2), false, Index(2), &[entry(2, 2)]);
+    observe_commit(&mut checks, S3, 1, 1);
+    checks.on_log_changed(S3, Term(2), false, Index(2), &[entry(2, 2)]);
     assert_eq!(of(&checks, Property::NoCommittedTruncation), []);
-    checks.log_changed(S3, Term(2), false, Index(1), &[]);
-    let detail = Detail::CommittedRemoved {
+    checks.on_log_changed(S3, Term(2), false, Index(1), &[]);
+    let detail = ViolationDetail::CommittedRemoved {
         server: S3,
         index: Index(1),
         commit: Index(1),
@@ -218,12 +236,12 @@ fn i12_a_server_keeps_what_it_knows_to_be_committed() {
 }
 
 #[test]
-fn a_write_that_was_lost_in_a_crash_counts_for_nothing() {
-    let mut checks = checks_of(3);
-    checks.log_changed(S1, Term(1), false, Index(1), &[entry(1, 1)]);
-    let view = Seen::default();
-    checks.restarted(S1, view, &configuration(&[1, 2, 3]));
+fn write_lost_in_a_crash_does_not_count_toward_commit() {
+    let mut checks = checker_for(3);
+    checks.on_log_changed(S1, Term(1), false, Index(1), &[entry(1, 1)]);
+    let view = ObservedState::default();
+    checks.on_restart(S1, view, &configuration(&[1, 2, 3]));
     store(&mut checks, S2, 1, &[entry(1, 1)]);
-    wins(&mut checks, S3, S1, 2);
-    assert_eq!(found(&checks), []);
+    win_election(&mut checks, S3, S1, 2);
+    assert_eq!(all_violations(&checks), []);
 }

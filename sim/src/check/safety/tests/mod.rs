@@ -14,7 +14,7 @@ use raftworks_core::{
     ServerId, Term, Time,
 };
 
-use super::{Checks, Detail, Effected, PROPERTIES, Property, Seen};
+use super::{ApplySummary, Checker, ObservedState, PROPERTIES, Property, ViolationDetail};
 use crate::client::ClientId;
 use crate::node::command::Command;
 
@@ -27,11 +27,11 @@ fn configuration(voters: &[u64]) -> Configuration {
     Members::new(voters).expect("voters").into()
 }
 
-fn checks_of(servers: u64) -> Checks {
+fn checker_for(servers: u64) -> Checker {
     let all: Vec<u64> = (1..=servers).collect();
     let all = configuration(&all);
     let own = vec![all.clone(); servers as usize];
-    Checks::new(&all, own.iter())
+    Checker::new(&all, own.iter())
 }
 
 fn entry(index: u64, term: u64) -> Entry<Command> {
@@ -61,28 +61,28 @@ fn vote(term: u64, candidate: ServerId) -> HardState {
 }
 
 /// Returns the observed state of a server, taking its last index from the checker's records.
-fn seen(checks: &Checks, server: ServerId, term: u64, role: Role) -> Seen {
-    Seen {
+fn observed_state(checks: &Checker, server: ServerId, term: u64, role: Role) -> ObservedState {
+    ObservedState {
         term: Term(term),
         role,
-        last: checks.log_seen(server).index,
-        ..Seen::default()
+        last: checks.last_log_position(server).index,
+        ..ObservedState::default()
     }
 }
 
 /// Observes a server that uses the cluster's initial configuration.
-fn observe(checks: &mut Checks, server: ServerId, seen: Seen) {
+fn observe(checks: &mut Checker, server: ServerId, observed_state: ObservedState) {
     let servers = checks.servers.len() as u64;
     let all: Vec<u64> = (1..=servers).collect();
     let all = configuration(&all);
-    checks.observe(server, seen, &all, std::iter::empty());
+    checks.observe(server, observed_state, &all, std::iter::empty());
 }
 
 /// Appends and persists `entries` on a server that is in `term`.
-fn store(checks: &mut Checks, server: ServerId, term: u64, entries: &[Entry<Command>]) {
+fn store(checks: &mut Checker, server: ServerId, term: u64, entries: &[Entry<Command>]) {
     let first = entries[0].index;
-    checks.log_changed(server, Term(term), false, first, entries);
-    checks.log_durable(server, Term(term), first, entries);
+    checks.on_log_changed(server, Term(term), false, first, entries);
+    checks.on_log_persisted(server, Term(term), first, entries);
 }
 
 fn message(from: ServerId, to: ServerId, term: u64, body: Body<Command>) -> Message<Command> {
@@ -95,60 +95,60 @@ fn message(from: ServerId, to: ServerId, term: u64, body: Body<Command>) -> Mess
 }
 
 /// Persists a vote and delivers it to the candidate.
-fn votes(checks: &mut Checks, voter: ServerId, candidate: ServerId, term: u64) {
-    checks.hard_state_durable(voter, vote(term, candidate));
+fn cast_vote(checks: &mut Checker, voter: ServerId, candidate: ServerId, term: u64) {
+    checks.on_hard_state_persisted(voter, vote(term, candidate));
     if voter != candidate {
         let body = Body::RequestVoteReply { granted: true };
         let reply = message(voter, candidate, term, body);
-        checks.sent(&reply);
-        checks.delivered(&reply);
+        checks.on_sent(&reply);
+        checks.on_delivered(&reply);
     }
 }
 
 /// Elects `leader` with its own vote and that of `voter`.
-fn wins(checks: &mut Checks, leader: ServerId, voter: ServerId, term: u64) {
-    votes(checks, leader, leader, term);
-    votes(checks, voter, leader, term);
-    checks.elected(leader, Term(term));
-    let view = seen(checks, leader, term, Role::Leader);
+fn win_election(checks: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
+    cast_vote(checks, leader, leader, term);
+    cast_vote(checks, voter, leader, term);
+    checks.on_elected(leader, Term(term));
+    let view = observed_state(checks, leader, term, Role::Leader);
     observe(checks, leader, view);
 }
 
 /// Returns the summary of a newly executed command.
-fn changes() -> Effected {
-    Effected {
-        changed: true,
-        forgotten: false,
-        outcome: 1,
+fn executed() -> ApplySummary {
+    ApplySummary {
+        executed: true,
+        expired: false,
+        result_hash: 1,
     }
 }
 
 /// Returns the summary of a duplicate that got the original response.
-fn repeats() -> Effected {
-    Effected {
-        changed: false,
-        ..changes()
+fn deduplicated() -> ApplySummary {
+    ApplySummary {
+        executed: false,
+        ..executed()
     }
 }
 
 /// Returns all violations.
-fn found(checks: &Checks) -> Vec<(Property, Detail)> {
+fn all_violations(checks: &Checker) -> Vec<(Property, ViolationDetail)> {
     let violations = checks.violations().iter();
     violations.map(|v| (v.property, v.detail)).collect()
 }
 
 /// Returns the violations and warnings of one property.
-fn of(checks: &Checks, property: Property) -> Vec<Detail> {
+fn of(checks: &Checker, property: Property) -> Vec<ViolationDetail> {
     let all = checks.violations().iter().chain(checks.warnings());
     let all = all.filter(|v| v.property == property);
     all.map(|v| v.detail).collect()
 }
 
 #[test]
-fn every_property_has_a_number_a_name_and_a_key_of_its_own() {
-    for (place, property) in PROPERTIES.into_iter().enumerate() {
-        assert_eq!(property.number(), format!("I{}", place + 1));
-        assert_eq!(property.place_in_list(), place);
+fn properties_have_unique_numbers_names_and_keys() {
+    for (offset, property) in PROPERTIES.into_iter().enumerate() {
+        assert_eq!(property.number(), format!("I{}", offset + 1));
+        assert_eq!(property.ordinal(), offset);
         for name in [property.number(), property.name(), property.key()] {
             assert_eq!(Property::named(name), Some(property), "{name}");
         }
@@ -163,10 +163,10 @@ fn every_property_has_a_number_a_name_and_a_key_of_its_own() {
 /// Without these counts, "no violations" could mean that nothing was checked.
 #[test]
 fn evaluations_are_counted() {
-    let mut checks = checks_of(3);
+    let mut checks = checker_for(3);
     let never = |property: &Property| checks.evaluations(*property) == 0;
     assert!(PROPERTIES.iter().all(never));
-    wins(&mut checks, S1, S2, 1);
+    win_election(&mut checks, S1, S2, 1);
     let count = |property: Property| checks.evaluations(property);
     assert_eq!(count(Property::ElectionSafety), 1);
     assert_eq!(count(Property::LeadershipQuorum), 1);
@@ -175,16 +175,16 @@ fn evaluations_are_counted() {
 }
 
 #[test]
-fn a_violation_names_its_event_and_is_kept_once() {
-    let mut checks = checks_of(3);
+fn violation_records_its_event_and_is_deduplicated() {
+    let mut checks = checker_for(3);
     checks.begin_event(16, Time(4));
-    checks.elected(S1, Term(1));
+    checks.on_elected(S1, Term(1));
     checks.begin_event(17, Time(5));
-    checks.elected(S3, Term(1));
-    checks.elected(S3, Term(1));
-    let mut of = checks.violations().iter();
-    let of = of.rfind(|v| v.property == Property::ElectionSafety);
-    let violation = of.expect("two leaders");
+    checks.on_elected(S3, Term(1));
+    checks.on_elected(S3, Term(1));
+    let mut candidates = checks.violations().iter();
+    let candidates = candidates.rfind(|v| v.property == Property::ElectionSafety);
+    let violation = candidates.expect("two leaders");
     assert_eq!((violation.event, violation.time), (17, Time(5)));
     let all = checks.violations().iter();
     let same = all.filter(|v| v.property == Property::ElectionSafety);
