@@ -15,9 +15,9 @@
 //! run.seek_time(Time(2_000_000));
 //!
 //! let analysis = QuorumAnalysis::new(run.world());
-//! assert_eq!(analysis.standing(), Availability::Unavailable);
+//! assert_eq!(analysis.availability(), Availability::Unavailable);
 //! let repaired = analysis.after(&Action::Restart(Selector::Down));
-//! assert_ne!(repaired.standing(), Availability::Unavailable);
+//! assert_ne!(repaired.availability(), Availability::Unavailable);
 //! ```
 
 use raftworks_core::{Mode, Rule as CoreRule, ServerId};

@@ -12,8 +12,8 @@
 //! use raftworks_sim::Coverage;
 //!
 //! let coverage = Coverage::default();
-//! assert_eq!(coverage.of("role", "candidate", "leader"), Some(0));
-//! assert_eq!(coverage.of("role", "candidate", "king"), None);
+//! assert_eq!(coverage.get("role", "candidate", "leader"), Some(0));
+//! assert_eq!(coverage.get("role", "candidate", "king"), None);
 //! ```
 
 use raftworks_core::{Note, ReadKind, Role};

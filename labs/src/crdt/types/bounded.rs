@@ -5,7 +5,7 @@
 //! transfer part of it to a replica that has less.
 //!
 //! ```
-//! use raftworks_labs::crdt::BoundedCounter;
+//! use raftworks_labs::crdt::types::BoundedCounter;
 //! use raftworks_sim::ServerId;
 //!
 //! let mut seats = BoundedCounter::default();

@@ -6,7 +6,7 @@
 //! (Bieniusa et al., RR-8083).
 //!
 //! ```
-//! use raftworks_labs::crdt::{AddWinsSet, Merge};
+//! use raftworks_labs::crdt::types::{AddWinsSet, Merge};
 //! use raftworks_sim::ServerId;
 //!
 //! let mut a = AddWinsSet::default();

@@ -5,7 +5,7 @@
 //! their state. The protocols that deliver the updates are in [`sync`].
 //!
 //! ```
-//! use raftworks_labs::crdt::{GCounter, Merge};
+//! use raftworks_labs::crdt::types::{GCounter, Merge};
 //! use raftworks_sim::ServerId;
 //!
 //! let (mut a, mut b) = (GCounter::default(), GCounter::default());
