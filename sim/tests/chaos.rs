@@ -323,7 +323,7 @@ proptest! {
 
     /// Seeking by event index or by time must reach the same state as running straight through.
     #[test]
-    fn every_way_to_a_moment_leads_to_the_same_digest(
+    fn seeking_reaches_the_same_digest_as_running(
         scenario in chaos(),
         moments in prop::collection::vec(0_u64..9_000, 1..12),
     ) {

@@ -40,7 +40,7 @@ fn scramble_layout(text: &str, spaces: &[&str]) -> String {
 
 proptest! {
     #[test]
-    fn a_tidied_text_says_the_same_and_stays_tidy(
+    fn formatting_preserves_meaning_and_is_idempotent(
         scenario in scenario(),
         spaces in prop::collection::vec(prop::sample::select(vec![" ", "  ", "\t ", "     "]), 1..9),
     ) {

@@ -29,7 +29,7 @@ fn play(text: &str) -> (Vec<ExpectationResult>, Vec<String>, Run) {
     (verdicts, skipped, run)
 }
 
-macro_rules! comes_out {
+macro_rules! scenario_tests {
     ($($name:ident: $file:literal,)*) => {$(
         #[test]
         fn $name() {
@@ -43,16 +43,16 @@ macro_rules! comes_out {
     )*};
 }
 
-comes_out! {
-    isolating_a_second_server_leaves_the_first_one_alone: "isolate-two",
-    a_read_that_is_refused_at_once_is_an_event: "read-refused-at-once",
-    a_timeout_asks_first_under_pre_vote: "timeout-under-pre-vote",
-    the_leader_chooses_whom_priorities_would_not: "handover-to-lower-priority",
-    who_cannot_win_holds_nobody_up: "priority-without-an-end",
-    reads_are_answered_after_a_handover_that_failed: "lease-reads-after-a-failed-handover",
-    steps_repeat_and_bring_along_what_follows: "crash-again-and-again",
-    a_witness_that_is_removed_is_not_ahead_of_all_who_can_lead: "removed-witness-outlives-the-log",
-    followers_that_need_a_snapshot_take_turns: "waits-for-its-snapshot",
+scenario_tests! {
+    isolating_a_second_server_keeps_the_first_isolated: "isolate-two",
+    immediately_refused_read_produces_an_event: "read-refused-at-once",
+    timeout_action_uses_pre_vote_when_enabled: "timeout-under-pre-vote",
+    leadership_transfers_to_a_lower_priority_server: "handover-to-lower-priority",
+    unelectable_high_priority_server_does_not_block_progress: "priority-without-an-end",
+    lease_reads_succeed_after_a_failed_transfer: "lease-reads-after-a-failed-handover",
+    repeated_steps_also_repeat_their_follow_up_actions: "crash-again-and-again",
+    removed_witness_is_not_ahead_of_every_eligible_leader: "removed-witness-outlives-the-log",
+    followers_queue_for_snapshots: "waits-for-its-snapshot",
 }
 
 #[test]

@@ -331,7 +331,7 @@ proptest! {
     /// Figure 3: Election Safety, Log Matching, Leader Completeness, State
     /// Machine Safety; and progress once the faults end.
     #[test]
-    fn clusters_are_safe_always_and_live_when_healed(schedule in schedule()) {
+    fn cluster_stays_safe_and_recovers_after_healing(schedule in schedule()) {
         let run = schedule.run();
         let (mut world, _) = run.map_err(|(problem, _)| TestCaseError::fail(problem))?;
         let committed = world.committed();

@@ -32,7 +32,7 @@ proptest! {
     /// §5.3: repairing a follower costs at most one rejection per conflicting term, plus one if its
     /// log is too short.
     #[test]
-    fn any_follower_converges_with_one_question_per_term(
+    fn follower_converges_with_one_rejection_per_term(
         (shared, ours, theirs) in (steps(12), steps(12), steps(90))
     ) {
         // After the common prefix, the leader's terms are odd and the follower's are even. A term

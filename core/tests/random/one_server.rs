@@ -347,7 +347,7 @@ proptest! {
     #![proptest_config(cases(2_048))]
 
     #[test]
-    fn one_server_keeps_its_invariants_whatever_it_is_told(
+    fn invariants_hold_for_arbitrary_input(
         options in 0..32_u8,
         steps in prop::collection::vec(step(), 1..120)
     ) {

@@ -76,7 +76,7 @@ impl Bounds {
         Config {
             pre_vote: self.pre_vote,
             #[cfg(feature = "ablation")]
-            broken: self.disabled_rules,
+            disabled_rules: self.disabled_rules,
             ..Config::new(id)
         }
     }
@@ -94,7 +94,7 @@ impl Bounds {
     /// disabled.
     fn expects_valid_messages(&self) -> bool {
         #[cfg(feature = "ablation")]
-        let all_rules_enabled = self.disabled_rules.never_any();
+        let all_rules_enabled = self.disabled_rules.never_disabled();
         #[cfg(not(feature = "ablation"))]
         let all_rules_enabled = true;
         all_rules_enabled && self.disk_mode != DiskMode::Lying

@@ -7,7 +7,7 @@
 use raftworks_core::{ServerId, Time};
 use raftworks_sim::scenario::{Order, Step, When};
 use raftworks_sim::{Action, ClientSettings, ClusterSettings, LinkSettings};
-use raftworks_sim::{Scenario, Selector, Span};
+use raftworks_sim::{DelayDistribution, Scenario, Selector};
 
 const SERVERS: u64 = 5;
 /// Duration of fault injection, the same as in a swarm run.
@@ -84,7 +84,7 @@ fn cluster() -> ClusterSettings {
         servers: SERVERS,
         clients: vec![ClientSettings::default(); 2],
         link: LinkSettings {
-            latency: Span::between(5_000, 25_000),
+            latency: DelayDistribution::between(5_000, 25_000),
             loss_ppm: 50_000,
             duplicate_ppm: 20_000,
             ..LinkSettings::default()

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use raftworks_sim::fuzz::swarm;
 use raftworks_sim::{Rule, Scenario};
 
@@ -19,12 +19,12 @@ pub struct Fuzzer {
 }
 
 impl Fuzzer {
-    fn run_seed(&self, seed: u64, disabled: Option<Rule>) -> Option<Target> {
+    fn run_seed(&self, seed: u64, disabled: Option<Rule>) -> Option<ShrinkTarget> {
         let mut scenario = (self.scenario)(seed);
         if let Some(rule) = disabled {
             scenario.cluster.options.rules.switch(rule, false);
         }
-        Target::reached_in(&swarm::play(Arc::new(scenario), seed))
+        ShrinkTarget::from_swarm_result(&swarm::play(Arc::new(scenario), seed))
     }
 }
 

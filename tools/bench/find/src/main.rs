@@ -20,7 +20,7 @@ mod search;
 use std::process::ExitCode;
 
 use raftworks_sim::Rule;
-use raftworks_sim::fuzz::swarm::{self, Profile};
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 
 use fuzz::Fuzzer;
 use model_check::{BreadthFirst, RandomWalks};
@@ -71,11 +71,11 @@ impl Options {
 }
 
 fn searches() -> [Box<dyn Search>; 5] {
-    let swarm = |seed| swarm::scenario(seed, &Profile::default());
+    let swarm = |seed| swarm::scenario(seed, &SwarmProfile::default());
     let fixed = |seed| {
-        let fixed = Profile {
+        let fixed = SwarmProfile {
             membership: false,
-            ..Profile::default()
+            ..SwarmProfile::default()
         };
         swarm::scenario(seed, &fixed)
     };

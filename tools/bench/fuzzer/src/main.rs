@@ -1,6 +1,6 @@
 //! Fuzzes consecutive seeds until one fails or the time limit is reached.
 //!
-//! Usage: `fuzzer FIRST-SEED PLAYBACK_SECS`. On a failure, prints the seed, the CPU time in seconds and
+//! Usage: `fuzzer FIRST-SEED SECONDS`. On a failure, prints the seed, the CPU time in seconds and
 //! the name of the failure. Mutation testing builds this program against a mutated core, because it
 //! compiles faster than the full CLI.
 
@@ -8,8 +8,8 @@ use std::panic::catch_unwind;
 use std::process::ExitCode;
 
 use cpu_time::ProcessTime;
-use raftworks_sim::Profile;
-use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::SwarmProfile;
+use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use raftworks_sim::fuzz::swarm;
 
 fn main() -> ExitCode {
@@ -25,9 +25,9 @@ fn main() -> ExitCode {
     std::panic::set_hook(Box::new(|_| {}));
     let start = ProcessTime::now();
     for seed in first_seed.. {
-        let outcome = catch_unwind(|| swarm::run(seed, &Profile::default()));
+        let outcome = catch_unwind(|| swarm::run(seed, &SwarmProfile::default()));
         let failure = match &outcome {
-            Ok(outcome) => Target::reached_in(outcome).map(Target::name),
+            Ok(outcome) => ShrinkTarget::from_swarm_result(outcome).map(ShrinkTarget::name),
             Err(_) => Some("a panic"),
         };
         let elapsed = start.elapsed().as_secs_f64();

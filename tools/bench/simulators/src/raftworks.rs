@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use cpu_time::ThreadTime;
 use raftworks_core::Time;
-use raftworks_sim::{ClientSettings, ClusterSettings, EventKind, Packet, Scenario, Span, World};
+use raftworks_sim::{
+    ClientSettings, ClusterSettings, DelayDistribution, EventKind, Packet, Scenario, World,
+};
 
 use crate::heartbeats::{HEARTBEAT_INTERVAL, LATENCY, NODES};
 
@@ -20,7 +22,8 @@ fn cluster() -> ClusterSettings {
         clients: Vec::new(),
         ..ClusterSettings::default()
     };
-    cluster.link.latency = Span::between(microseconds(LATENCY.0), microseconds(LATENCY.1));
+    cluster.link.latency =
+        DelayDistribution::between(microseconds(LATENCY.0), microseconds(LATENCY.1));
     cluster
 }
 
@@ -56,7 +59,7 @@ pub fn print_commits() {
         let mut busy = cluster();
         busy.clients = vec![
             ClientSettings {
-                pause: Span::exactly(0),
+                think_time: DelayDistribution::exactly(0),
                 ..ClientSettings::default()
             };
             5

@@ -17,7 +17,7 @@ thread_local! {
 pub extern "C" fn reset(seed: u64) {
     let world = Scenario::parse(BUSY).ok().map(|busy| {
         let mut world = World::new(Arc::new(busy), seed);
-        world.leave_packets_out();
+        world.omit_packets();
         world
     });
     WORLD.replace(world);

@@ -121,7 +121,7 @@ fn rules() -> TaskResult {
     run_extended_test(
         "raftworks-sim",
         "all",
-        "rules::no_missing_rule",
+        "rules::disabled_rules_never_cause_a_panic",
         ("RULES_SEEDS", "500"),
     )
 }

@@ -174,7 +174,7 @@ fn search(program: &Path, id: u32, mutant: &HandwrittenMutant) -> Outcome<Option
     }
 }
 
-/// Runs the fuzzer and returns its output: `SEED PLAYBACK_SECS FAILURE`, or nothing if all seeds passed.
+/// Runs the fuzzer and returns its output: `SEED SECONDS FAILURE`, or nothing if all seeds passed.
 fn fuzz(program: &Path, id: u32, first: u64, seconds: u64) -> Outcome<String> {
     // A mutant may loop forever or allocate without bound.
     let limit = seconds + 30;
