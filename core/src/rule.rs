@@ -297,7 +297,7 @@ impl Config {
         #[cfg(feature = "ablation")]
         let enabled = !self.disabled_rules.contains(rule);
         #[cfg(not(feature = "ablation"))]
-        let keeps = {
+        let enabled = {
             let _ = rule;
             true
         };
@@ -311,7 +311,7 @@ impl Config {
         #[cfg(feature = "ablation")]
         let raft_guarantees_hold = self.disabled_rules.never_disabled();
         #[cfg(not(feature = "ablation"))]
-        let is_raft = true;
+        let raft_guarantees_hold = true;
         raft_guarantees_hold
     }
 }

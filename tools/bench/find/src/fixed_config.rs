@@ -5,7 +5,7 @@
 //! six types of fault occurs about every half second.
 
 use raftworks_core::{ServerId, Time};
-use raftworks_sim::scenario::{Order, Step, When};
+use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, ClientSettings, ClusterSettings, LinkSettings};
 use raftworks_sim::{DelayDistribution, Scenario, Selector};
 
@@ -63,12 +63,12 @@ pub fn scenario(seed: u64) -> Scenario {
         time_us += rng.between(250_000, 750_000);
     }
     steps.sort_by_key(|(time_us, _)| *time_us);
-    let step = |(time_us, action)| Step {
+    let step = |(time_us, action)| ScenarioStep {
         line: 0,
         then: false,
-        when: When::At(Time(time_us)),
+        when: Schedule::At(Time(time_us)),
         delay_us: 0,
-        order: Order::Act(action),
+        directive: Directive::Act(action),
     };
     Scenario {
         seed,

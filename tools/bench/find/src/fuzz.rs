@@ -24,7 +24,7 @@ impl Fuzzer {
         if let Some(rule) = disabled {
             scenario.cluster.options.rules.switch(rule, false);
         }
-        ShrinkTarget::from_swarm_result(&swarm::play(Arc::new(scenario), seed))
+        ShrinkTarget::from_swarm_result(&swarm::run_scenario(Arc::new(scenario), seed))
     }
 }
 

@@ -34,7 +34,7 @@ fn all_bounds() -> impl Iterator<Item = Bounds> {
 /// Disables `rule` in `bounds`. Rules that do not belong to the core are ignored.
 fn disable_rule(rule: Rule, mut bounds: Bounds) -> Bounds {
     if let Rule::Raft(rule) = rule {
-        bounds.disabled_rules.switch(rule, false);
+        bounds.disabled_rules.set_enabled(rule, false);
     }
     bounds
 }

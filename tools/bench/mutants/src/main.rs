@@ -55,7 +55,7 @@ fn root() -> Result<&'static Path, String> {
     root.ok_or_else(|| "cannot find the repository root".to_owned())
 }
 
-/// Returns whether the mutant matches a `FILE` or `FILE:LINE_HEIGHT` filter, or there are no filters.
+/// Returns whether the mutant matches a `FILE` or `FILE:LINE` filter, or there are no filters.
 fn is_selected(mutant: &Mutant, filters: &[String]) -> bool {
     let file = Path::new(&mutant.file).file_stem().unwrap_or_default();
     let file = file.to_string_lossy();
