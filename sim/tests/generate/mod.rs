@@ -26,6 +26,9 @@ use settings::setting;
 const NAMES: [&str; 2] = ["old", "second-leader"];
 /// Minimum number of servers in a generated scenario.
 const MIN_SERVERS: u64 = 9;
+/// Shortest interval at which an attack may repeat between all pairs of 100 servers, the largest
+/// generated cluster.
+const MIN_ATTACK_INTERVAL_US: u64 = 100_000;
 
 /// Generates a selector or a list of selectors. A name can appear only at the start of a list.
 fn servers() -> impl Strategy<Value = Selector> {
@@ -355,7 +358,12 @@ fn step() -> impl Strategy<Value = ScenarioStep> {
         question().prop_map(|question| Directive::Ask(Arc::new(question))),
         (selector(), "[a-z][a-z0-9-]{3,8}x").prop_map(|(who, name)| Directive::Name { who, name }),
     ];
-    (any::<bool>(), when, 0..9_000_000_u64, order).prop_map(|(then, when, delay_us, order)| {
+    (any::<bool>(), when, 0..9_000_000_u64, order).prop_map(|(then, mut when, delay_us, order)| {
+        if let (Schedule::Every { every_us, .. }, Some(Action::Attack(_))) =
+            (&mut when, order.action())
+        {
+            *every_us = MIN_ATTACK_INTERVAL_US.max(*every_us);
+        }
         ScenarioStep {
             line: 0,
             then: then || when == Schedule::Now,
