@@ -204,8 +204,8 @@ fn cutting_one_direction_leaves_the_other_intact() {
         run.world().host(other).expect("a host").node().term(),
         before
     );
-    let heard = run.world().last_event().expect("an event").number;
-    assert!(heard > 0);
+    let follower = run.world().host(other).expect("a host").node();
+    assert_eq!(follower.leader(), Some(id));
     act(&mut run, &format!("restore {other} -> {id}"));
     assert!(!run.world().link(other, id).expect("a link").cut);
 }

@@ -126,14 +126,12 @@ fn every_core_setting_is_configurable() {
         checked.unwrap_or_else(|error| panic!("{setting:?}: {error}"));
         let changed = fields(&cluster);
         let same = |field: &(&str, String)| changed.contains(field);
-        let before = untouched.len();
         let still = fields(&defaults).iter().filter(|field| same(field)).count();
         assert!(
             still < fields(&defaults).len(),
             "{setting:?} changes nothing"
         );
         untouched.retain(same);
-        assert!(untouched.len() <= before);
     }
     assert_eq!(untouched, [], "no switch reaches these");
 }
