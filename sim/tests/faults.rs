@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    AbortReason, Address, Effect, EventKind, FailedPrecondition, Index, LossReason, MessageId,
-    MessageKind, Role, Run, Scenario, ServerId, SkipReason, Time,
+    AbortReason, Address, Effect, EventKind, FailedPrecondition, Index, LossReason, MarkKind,
+    MessageId, MessageKind, Role, Run, Scenario, ServerId, SkipReason, Time,
 };
 
 fn run(text: &str) -> Run {
@@ -433,5 +433,15 @@ fn rate_limit_does_not_depose_a_busy_leader() {
         assert!(run.world().leader().is_some());
         let terms = run.world().hosts().iter().map(|host| host.node().term());
         assert_eq!(terms.max(), Some(raftworks_sim::Term(1)), "seed {seed}");
+    }
+}
+
+#[test]
+fn every_kind_of_crash_gets_a_crash_marker() {
+    for command in ["crash 1", "crash 1 keeping 1 torn", "wipe 1"] {
+        let mut run = run_to("servers 3\n", 1_000_000);
+        assert_eq!(act(&mut run, command), None, "{command}");
+        let crashes = run.marks().filter(|mark| mark.kind == MarkKind::Crash);
+        assert_eq!(crashes.count(), 1, "{command}");
     }
 }

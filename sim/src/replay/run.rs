@@ -27,6 +27,7 @@ use std::sync::Arc;
 
 use raftworks_core::{Note, ServerId, Term, Time};
 
+use crate::fault::Fault;
 use crate::replay::chunked_vec::ChunkedVec;
 use crate::replay::event_index::EventIndex;
 use crate::scenario::Scenario;
@@ -430,7 +431,7 @@ impl Run {
 
 fn kind_of(action: &Action) -> MarkKind {
     match action {
-        Action::Crash(_) => MarkKind::Crash,
+        Action::Crash(_) | Action::Wipe(_) | Action::Fault(Fault::Crash { .. }) => MarkKind::Crash,
         Action::Restart(_) => MarkKind::Restart,
         Action::Pause(_) => MarkKind::Pause,
         Action::Resume(_) => MarkKind::Resume,
