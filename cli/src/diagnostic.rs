@@ -5,7 +5,7 @@
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 use raftworks_sim::scenario::{Expected, ParseError, Thing};
-use raftworks_view::escape;
+use raftworks_view::markup::escape;
 
 /// An error at a position in a file or in a command-line argument.
 pub(crate) struct Diagnostic<'a> {

@@ -9,7 +9,7 @@
 use std::io::{self, BufWriter, IsTerminal as _, Write};
 use std::process::ExitCode;
 
-use raftworks_view::escape;
+use raftworks_view::markup::escape;
 use serde::Serialize;
 
 /// The command succeeded.

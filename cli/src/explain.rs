@@ -7,9 +7,9 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Time};
-use raftworks_view::broken::{CounterexampleStep, find_counterexample};
+use raftworks_view::explain::counterexample::{CounterexampleStep, find_counterexample};
 use raftworks_view::i18n;
-use raftworks_view::situation::{ClusterStatus, cluster_status};
+use raftworks_view::explain::status::{ClusterStatus, cluster_status};
 use serde::Serialize;
 
 /// Number of maximum election timeouts after which an outage gets an explanation. A normal election

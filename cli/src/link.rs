@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_sim::Run;
-use raftworks_view::link::{self, ScenarioSource, ShareLink};
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 
 use crate::exit::{SUCCESS, print};
 use crate::input;
@@ -40,13 +41,13 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let end = run.scenario().until;
     let at = resolve_time_option(&mut run, end, "at", &arguments.at)?;
     run.seek_time(at);
-    let link = link::encode(&ShareLink::from_run(
+    let link = share_link::encode(&ShareLink::from_run(
         &run,
         ScenarioSource::from_text(text),
         at.0,
     ));
     // Links have limits, for example on the number of events before the playhead.
-    link::decode(&link).map_err(|error| format!("cannot create a link to this point: {error}"))?;
+    share_link::decode(&link).map_err(|error| format!("cannot create a link to this point: {error}"))?;
     let base_url = arguments.base_url.as_deref().unwrap_or_default();
     print(&format!("{base_url}#{link}\n"))?;
     Ok(SUCCESS)

@@ -11,7 +11,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use raftworks_view::escape;
+use raftworks_view::markup::escape;
 use serde_json::Value;
 
 use crate::diagnostic::with_help;

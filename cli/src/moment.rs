@@ -2,7 +2,7 @@
 
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
-use raftworks_view::embedding::seek_caption;
+use raftworks_view::app::embedding::seek_caption;
 
 /// Parses a time, or advances the run to the next caption that starts with `words`.
 pub(crate) fn resolve_time(run: &mut Run, words: &str) -> Result<Time, String> {

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_sim::{Run, Time};
-use raftworks_view::link::{self, ExpectedValue, LinkError};
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{ExpectedValue, LinkError};
 
 use crate::diagnostic::{Diagnostic, parse_error, with_help};
 use crate::exit::warning;
@@ -51,7 +52,7 @@ fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
         return Err(with_help("the link has no # fragment", COPY_AGAIN_HELP));
     };
     let explain = |error| link_error(url, fragment, &error);
-    let link = link::decode(fragment).map_err(explain)?;
+    let link = share_link::decode(fragment).map_err(explain)?;
     let run = link.run().map_err(explain)?;
     if let Some(engine) = link.mismatched_version(&run) {
         warning(&format!(
@@ -116,7 +117,7 @@ fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
         LinkError::UnknownVersion { version } => point_at(
             "v",
             &format!("unsupported link version \"{version}\""),
-            &format!("the latest supported version is {}", link::VERSION),
+            &format!("the latest supported version is {}", share_link::VERSION),
         ),
         LinkError::Missing { name } => point_at(
             name,
@@ -124,9 +125,9 @@ fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
             COPY_AGAIN_HELP,
         ),
         LinkError::Truncated => point_at("digest", "the link is truncated", COPY_AGAIN_HELP),
-        LinkError::TooLong { .. } => format!("the link is longer than {} bytes", link::MAX_BYTES),
+        LinkError::TooLong { .. } => format!("the link is longer than {} bytes", share_link::MAX_BYTES),
         LinkError::TooManyActions => {
-            format!("the link has more than {} actions", link::MAX_ACTIONS)
+            format!("the link has more than {} actions", share_link::MAX_ACTIONS)
         }
     }
 }

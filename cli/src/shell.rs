@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Command};
 use clap_complete::Shell;
-use raftworks_view::escape;
+use raftworks_view::markup::escape;
 
 use crate::exit::{SUCCESS, print};
 use crate::input::io_error;

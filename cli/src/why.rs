@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::{Client, Run, Time, World};
-use raftworks_view::why::answer;
+use raftworks_view::explain::why::answer;
 
 use crate::run::RunResult;
 

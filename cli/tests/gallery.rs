@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use raftworks_view::link::{self, ScenarioSource};
-use raftworks_view::page::Tab;
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::ScenarioSource;
+use raftworks_view::app::state::Tab;
 use raftworks_view::scenarios;
 
 const GALLERY: &str = include_str!("../../docs/gallery.md");
@@ -48,9 +49,9 @@ fn lists_every_built_in_scenario_once() {
 #[test]
 fn links_open_the_named_scenario() {
     for Entry { name, fragment, .. } in entries() {
-        let source = link::decode(fragment).map(|link| link.source);
+        let source = share_link::decode(fragment).map(|link| link.source);
         assert_eq!(source, Ok(ScenarioSource::BuiltIn(name)));
-        let opens_learn_tab = link::tab(fragment, &[]) == Some(Tab::Learn);
+        let opens_learn_tab = share_link::tab(fragment, &[]) == Some(Tab::Learn);
         let is_chapter = scenarios::chapter(name).is_some();
         assert_eq!(opens_learn_tab, is_chapter, "{name}");
     }

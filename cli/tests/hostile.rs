@@ -8,7 +8,7 @@ use std::sync::Arc;
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use raftworks_sim::replay::export;
 use raftworks_sim::{Run, Scenario};
-use raftworks_view::escape;
+use raftworks_view::markup::escape;
 use serde_json::{Value, json};
 
 use crate::common::{file, raftworks, stderr, stdout, temp_path};

@@ -28,10 +28,11 @@ pub mod security;
 pub mod worker;
 
 use raftworks_sim::World;
-use raftworks_view::command::{CommandCategory, CommandItem, UiCommand};
-use raftworks_view::link::{self, LinkError, Pairs};
-use raftworks_view::page::{Tab, UiChange};
-use raftworks_view::words::Named;
+use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{LinkError, Pairs};
+use raftworks_view::app::state::{Tab, UiChange};
+use raftworks_view::describe::Named;
 
 pub use parameters::LabParameters;
 
@@ -140,8 +141,8 @@ pub fn commands(world: &World) -> Vec<CommandItem> {
 
 /// Returns the page change that restores the lab parameters in a URL fragment.
 pub fn recall(fragment: &str, world: &World) -> Result<UiChange, LinkError> {
-    let query = link::pairs(fragment)?;
-    let room = link::tab(fragment, &LAB_ROOMS);
+    let query = share_link::pairs(fragment)?;
+    let room = share_link::tab(fragment, &LAB_ROOMS);
     let change = match LABS.iter().find(|lab| Some(lab.room) == room) {
         Some(lab) => (lab.restore)(&query, world)?,
         None if room == Some(Tab::Labs) => restore::<quorum::view::QuorumQuestion>(&query, world)?,

@@ -3,8 +3,9 @@
 use std::rc::Rc;
 
 use raftworks_sim::World;
-use raftworks_view::link::{self, ExpectedValue, LinkError, Pairs};
-use raftworks_view::page::{AppState, LabState, Tab, UiChange};
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::app::state::{AppState, LabState, Tab, UiChange};
 
 /// The name of the main URL parameter of every lab.
 pub(crate) const ASK: &str = "ask";
@@ -33,7 +34,7 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
         let query = if self == Self::default() {
             String::new()
         } else {
-            link::query(&self.to_query())
+            share_link::query(&self.to_query())
         };
         LabState {
             tab: Self::ROOM,
@@ -57,10 +58,10 @@ pub(crate) fn parse_parameter<'a, T>(
     name: &str,
     parse: impl FnOnce(&'a str) -> Result<T, InvalidValue<'a>>,
 ) -> Result<Option<T>, LinkError> {
-    let parsed = link::value(query, name).map(parse).transpose();
+    let parsed = share_link::value(query, name).map(parse).transpose();
     parsed.map_err(|(found, expected)| LinkError::BadParameter {
         name: name.to_owned(),
-        found: link::shorten(found),
+        found: share_link::shorten(found),
         expected,
     })
 }

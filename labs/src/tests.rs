@@ -2,9 +2,9 @@
 
 use raftworks_sim::{Protection, Quorums, ServerId};
 use raftworks_view::Selection;
-use raftworks_view::command::{all_commands, matching_commands};
-use raftworks_view::link::with_tab;
-use raftworks_view::page::{AppState, MainView};
+use raftworks_view::app::commands::{all_commands, matching_commands};
+use raftworks_view::app::share_link::with_tab;
+use raftworks_view::app::state::{AppState, MainView};
 
 use super::*;
 use crate::failover::case::ElectionTiming;

@@ -4,7 +4,8 @@
 //! not depend on a serialization format, but the format must preserve `u64` seeds and infinite
 //! `f64` values, which rules out JSON.
 
-use raftworks_view::job::{self, CounterexampleProgress, CounterexampleQuery};
+use raftworks_view::app::counterexample_search;
+use raftworks_view::app::counterexample_search::{CounterexampleProgress, CounterexampleQuery};
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::{BatchResults, TrialBatch};
@@ -34,7 +35,7 @@ pub fn handle(request: &WorkerRequest, respond: &mut dyn FnMut(WorkerResponse)) 
     match request {
         WorkerRequest::RunTrials(batch) => respond(WorkerResponse::Trials(batch.run())),
         WorkerRequest::FindCounterexample(query) => {
-            job::search(query, &mut |progress| {
+            counterexample_search::search(query, &mut |progress| {
                 respond(WorkerResponse::Counterexample(progress));
             });
         }

@@ -9,54 +9,26 @@
     deny(clippy::unwrap_used, clippy::expect_used, clippy::panic)
 )]
 
-pub mod broken;
-pub mod command;
-pub mod compare;
 pub mod controls;
-pub mod diagram;
 pub mod editor;
-pub mod embedding;
-pub mod escape;
-pub mod events;
-pub mod fixed;
-pub mod gate;
 pub mod i18n;
-pub mod inspector;
-pub mod job;
-pub mod journey;
-pub mod link;
-pub mod logs;
-pub mod metrics;
-pub mod narration;
-pub mod next;
-pub mod operations;
-pub mod pace;
-pub mod page;
-pub mod picture;
-pub mod pointed;
-pub mod query;
-pub mod report;
-pub mod rows;
-pub mod rules;
 pub mod scenarios;
-pub mod search;
-pub mod settings;
-pub mod situation;
-pub mod state;
-pub mod time_bar;
 pub mod timeline;
 pub mod trace;
-pub mod tree;
-pub mod trial;
-pub mod verdicts;
-pub mod why;
-pub mod words;
+pub mod markup;
+pub mod panels;
+pub mod app;
+pub mod selection;
+pub mod explain;
+pub mod sequence;
+pub mod cluster;
+pub mod describe;
 
 use std::sync::Arc;
 
 use raftworks_sim::{MessageId, Run, ServerId, Term, World};
 
-use crate::words::Sentence;
+use crate::describe::Sentence;
 
 /// Playback position and state of the player.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -143,7 +115,7 @@ pub fn caption(world: &World) -> CaptionView {
         text: world
             .caption()
             .map(|caption| localize(world, &caption.text)),
-        event: last.map_or_else(words::nothing_yet, words::event_sentence),
+        event: last.map_or_else(describe::nothing_yet, describe::event_sentence),
         number: last.map(|event| event.number),
     }
 }
@@ -175,7 +147,7 @@ pub fn properties(world: &World) -> Vec<PropertyView> {
         .map(|property| {
             let mut found = world.violations().iter().chain(world.warnings());
             let first = found.find(|v| v.property == property);
-            let text = words::property_text(property);
+            let text = describe::property_text(property);
             PropertyView {
                 number: property.number(),
                 is_theorem: property.is_theorem(),
@@ -183,7 +155,7 @@ pub fn properties(world: &World) -> Vec<PropertyView> {
                 name: property.name(),
                 meaning: text.meaning,
                 keywords: text.also,
-                first_violation: first.map(|v| (v.event, words::detail(&v.detail))),
+                first_violation: first.map(|v| (v.event, describe::detail(&v.detail))),
             }
         })
         .collect()
@@ -205,7 +177,7 @@ pub fn header(run: &Run) -> HeaderView {
     HeaderView {
         title: localize(run.world(), &run.scenario().title).to_string(),
         seed: run.seed(),
-        modified: rules::modified_badge(run.world()),
+        modified: controls::rule_switches::modified_badge(run.world()),
     }
 }
 
@@ -227,7 +199,7 @@ mod tests {
         let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
         let run = run_of(text, 0);
         assert_eq!(caption(run.world()).text, None);
-        assert_eq!(caption(run.world()).event, words::nothing_yet());
+        assert_eq!(caption(run.world()).event, describe::nothing_yet());
         let run = run_of(text, 1_000_000);
         let view = caption(run.world());
         assert_eq!(view.text.as_deref(), Some("Somebody leads."));
@@ -239,7 +211,7 @@ mod tests {
         for file in crate::scenarios::LIST {
             let mut run = run_of(file.text(), 0);
             while let Some(event) = run.next_event_by(run.scenario().until) {
-                let sentence = words::event_sentence(event);
+                let sentence = describe::event_sentence(event);
                 let text = &sentence.text;
                 assert!(
                     text.ends_with('.') && text.len() < 180,

@@ -1,6 +1,6 @@
 //! Share links of the current version stay readable. The golden file covers many kinds of action.
 
-use raftworks_view::link::{ScenarioSource, decode, encode};
+use raftworks_view::app::share_link::{ScenarioSource, decode, encode};
 
 const GOLDEN: &str = include_str!("golden/links-v2.txt");
 

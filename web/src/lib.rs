@@ -12,24 +12,26 @@
 // Yew's components take their properties by reference and their callbacks by value.
 #![allow(clippy::needless_pass_by_value)]
 
-pub mod api;
 pub mod app;
-pub mod browser;
 mod labs;
 mod panels;
 pub mod player;
-pub mod rooms;
-pub mod ui;
+pub(crate) mod trace;
+pub mod platform;
+mod dialogs;
+pub mod tabs;
+pub mod components;
 
-use app::{App, AppMode, AppProps, address, language};
+use app::{App, AppMode, AppProps, url_sync, language};
 use player::Player;
-use raftworks_view::page::{AppState, Tab};
-use raftworks_view::{link, words};
+use raftworks_view::app::state::{AppState, Tab};
+use raftworks_view::app::share_link;
+use raftworks_view::describe;
 
 /// Starts the application in the document's `#app` element. Does nothing if there is none.
 pub fn start() {
-    yew::set_custom_panic_hook(Box::new(browser::report_panic));
-    let Some(root) = browser::document().and_then(|document| document.get_element_by_id("app"))
+    yew::set_custom_panic_hook(Box::new(platform::report_panic));
+    let Some(root) = platform::document().and_then(|document| document.get_element_by_id("app"))
     else {
         return;
     };
@@ -42,18 +44,18 @@ pub fn start() {
     language::init(mode, &player.clone(), async move || {
         let page = match open_initial(mode, &player).await {
             Ok(page) => page,
-            Err(reason) => return browser::show_error(&root, &reason),
+            Err(reason) => return platform::show_error(&root, &reason),
         };
         // Resume from the point that the placeholder animation has reached.
         if let Some(seen_ms) =
-            browser::placeholder_elapsed_ms().filter(|_| player.playhead().playing)
+            platform::placeholder_elapsed_ms().filter(|_| player.playhead().playing)
         {
             player.catch_up(seen_ms);
         }
         root.set_inner_html("");
         mount(root, player.clone(), page);
         player.start();
-        player.after_replay(api::install);
+        player.after_replay(app::js_api::install);
     });
 }
 
@@ -72,41 +74,41 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
         tab: room,
         ..AppState::default()
     };
-    let fragment = browser::fragment();
+    let fragment = platform::fragment();
     if mode == AppMode::Embed {
-        let mut slice_start_ms = browser::now_ms();
+        let mut slice_start_ms = platform::now_ms();
         let pause = async || {
-            if browser::now_ms() - slice_start_ms > player::SLICE_MS {
+            if platform::now_ms() - slice_start_ms > player::SLICE_MS {
                 gloo_timers::future::TimeoutFuture::new(0).await;
-                slice_start_ms = browser::now_ms();
+                slice_start_ms = platform::now_ms();
             }
         };
-        let embed = link::decode_embed_with_pauses(&browser::query(), &fragment, pause)
+        let embed = share_link::decode_embed_with_pauses(&platform::query(), &fragment, pause)
             .await
-            .map_err(|error| words::embed_refused(&error))?;
+            .map_err(|error| describe::embed_refused(&error))?;
         player.open_embed(&embed);
-        let autoplay = embed.autoplay && !browser::prefers_reduced_motion();
+        let autoplay = embed.autoplay && !platform::prefers_reduced_motion();
         player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
         return Ok(AppState {
             embedding: Some(embed.embedding),
             ..in_room(Tab::Explore)
         });
     }
-    let opened = (!fragment.is_empty()).then(|| address::open(player, &fragment));
+    let opened = (!fragment.is_empty()).then(|| url_sync::open(player, &fragment));
     if let Some(Ok(())) = opened {
-        let (room, lab_query) = address::tab_and_lab_query(&fragment);
+        let (room, lab_query) = url_sync::tab_and_lab_query(&fragment);
         player.set_interactive(room == Tab::Learn);
-        if let Some(branches) = browser::load_for_session(browser::BRANCHES_KEY) {
+        if let Some(branches) = platform::load_for_session(platform::BRANCHES_KEY) {
             player.restore_branches(&branches);
         }
-        if let Some(undone) = browser::load_for_session(browser::REDO_KEY) {
+        if let Some(undone) = platform::load_for_session(platform::REDO_KEY) {
             player.restore_redo_stack(&undone);
         }
         let mut page = in_room(room).with_change(&lab_query);
-        page.is_presenting = link::is_presentation(&fragment);
+        page.is_presenting = share_link::is_presentation(&fragment);
         return Ok(page);
     }
-    rooms::learn::enter_tab(player, Tab::Learn);
+    tabs::learn::enter_tab(player, Tab::Learn);
     if let Some(Err(refused)) = opened {
         player.notify(refused);
     }

@@ -7,9 +7,10 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use js_sys::{JSON, Promise, eval};
-use raftworks_view::page::{AppState, Tab};
+use raftworks_view::app::state::{AppState, Tab};
 use raftworks_web::player::Player;
-use raftworks_web::{api, app, browser, mount};
+use raftworks_web::app::js_api;
+use raftworks_web::{app, platform, mount};
 use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 use web_sys::Element;
@@ -18,7 +19,7 @@ wasm_bindgen_test_configure!(run_in_browser);
 
 /// Mounts the playground with a paused scenario, and waits for the first render.
 async fn page(player: &Player) -> (Element, yew::AppHandle<app::App>) {
-    let document = browser::document().expect("a document");
+    let document = platform::document().expect("a document");
     let root = document.create_element("div").expect("an element");
     let body = document.body().expect("a body");
     body.append_child(&root).expect("a child");
@@ -37,7 +38,7 @@ async fn page(player: &Player) -> (Element, yew::AppHandle<app::App>) {
 async fn frames() {
     for _ in 0..3 {
         let frame = Promise::new(&mut |done, _| {
-            let window = browser::window().expect("a window");
+            let window = platform::window().expect("a window");
             window.request_animation_frame(&done).expect("a frame");
         });
         JsFuture::from(frame).await.expect("a frame");
@@ -54,7 +55,7 @@ fn says(script: &str) -> String {
 async fn what_scripts_do_is_seen() {
     let player = Player::new();
     let (root, handle) = page(&player).await;
-    api::publish(&player);
+    js_api::publish(&player);
     let leaders = || {
         let found = root.query_selector_all(".cluster .server path.body");
         found.expect("a selector").length()

@@ -190,12 +190,12 @@ impl PrintableReport for BenchmarkReport {
         }
         // The text output names the bottleneck of the first variant only.
         let bottleneck = self.bottlenecks.iter().take(1).flatten();
-        let (name, _) = experiment::words::measured(*metric);
+        let (name, _) = experiment::messages::measured(*metric);
         TextReport {
             title: format!("{name}, {}", count(seeds.end - seeds.start, "run")),
             rows,
             notes: bottleneck
-                .map(|it| format!("Bottleneck: {}", performance::words::bottleneck(it)))
+                .map(|it| format!("Bottleneck: {}", performance::messages::bottleneck(it)))
                 .collect(),
         }
     }

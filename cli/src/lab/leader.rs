@@ -28,7 +28,7 @@ pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = scenario.seed;
     let world = World::new(Arc::new(scenario), seed);
-    let configuration = raftworks_view::settings::effective_configuration(&world);
+    let configuration = raftworks_view::panels::members::effective_configuration(&world);
     let estimates = configuration.map_or(Vec::new(), |it| rank_leaders(&world, it));
     if arguments.json {
         let record = |&(ServerId(id), latency_us): &(_, u64)| json!({ "leader": id, "commit_us": latency_us });

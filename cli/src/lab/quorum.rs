@@ -252,7 +252,7 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
 fn text(report: &QuorumReport) -> String {
     let sets = |sets: &[Vec<u64>]| list(&sets.iter().map(|it| set(it)).collect::<Vec<_>>(), " ");
     let downtime =
-        |availability: f64| quorum::words::length((1.0 - availability) * SECONDS_PER_YEAR);
+        |availability: f64| quorum::messages::length((1.0 - availability) * SECONDS_PER_YEAR);
     let mut lines = vec![format!(
         "Fault tolerance: {} (best case: {})",
         count(report.fault_tolerance as u64, "server"),

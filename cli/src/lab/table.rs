@@ -1,12 +1,12 @@
 //! Plain-text tables.
 
-use raftworks_view::words;
+use raftworks_view::describe;
 
 /// Formats a measurement. NaN stands for an empty sample, and infinity for a failover that did
 /// not complete.
 pub(super) fn cell(value: f64) -> String {
     match value {
-        _ if value.is_nan() => words::NO_VALUE.to_owned(),
+        _ if value.is_nan() => describe::NO_VALUE.to_owned(),
         _ if value.is_infinite() => "\u{221e}".to_owned(),
         _ if value > 0.0 && value < 1.0 => format!("{value:.3}"),
         _ if value < 100.0 => format!("{value:.1}"),

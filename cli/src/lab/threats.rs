@@ -14,7 +14,7 @@ use raftworks_labs::security::view::{
     describe_precondition, run_attack_from, run_with_crypto, score_alerts, view, with_protection,
 };
 use raftworks_sim::{PROTECTIONS, Property, Protection, Run, Scenario, Time};
-use raftworks_view::words;
+use raftworks_view::describe;
 use serde_json::{Value, json};
 
 use super::count;
@@ -217,13 +217,13 @@ fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
             };
             let headings = levels
                 .iter()
-                .map(|level| security::words::protection_name(*level));
+                .map(|level| security::messages::protection_name(*level));
             lines.extend(previous.map(|_| Vec::new()));
             lines.push(cells([name].into_iter().chain(headings)));
             previous = Some(attacker);
         }
         let outcome =
-            |level: &Protection| security::words::outcome_name(row.trials[*level as usize].outcome);
+            |level: &Protection| security::messages::outcome_name(row.trials[*level as usize].outcome);
         let name = format!("  {}", threat.name());
         lines.push(cells(
             [name.as_str()]
@@ -261,8 +261,8 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
             },
         };
         let (level, outcome) = (
-            security::words::protection_name(*level),
-            security::words::outcome_name(trial.outcome),
+            security::messages::protection_name(*level),
+            security::messages::outcome_name(trial.outcome),
         );
         lines.push(cells([level, outcome, reason.as_str()]));
     }
@@ -302,7 +302,7 @@ fn alerts(runs: u64, scores: &[AlertScore], as_json: bool) -> String {
         return lines.collect();
     }
     let percent = |part: u64, whole: u64| match whole {
-        0 => words::NO_VALUE.to_owned(),
+        0 => describe::NO_VALUE.to_owned(),
         _ => format!("{}%", (100 * part + whole / 2) / whole),
     };
     let delay = format!("{} (ms)", raftworks_labs::t!("security-delay"));
@@ -314,7 +314,7 @@ fn alerts(runs: u64, scores: &[AlertScore], as_json: bool) -> String {
     ])];
     rows.extend(scores.iter().map(|score| {
         vec![
-            security::words::alarm_name(score.alert).to_owned(),
+            security::messages::alarm_name(score.alert).to_owned(),
             percent(score.true_positives, runs),
             percent(
                 score.true_positives,

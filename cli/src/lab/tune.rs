@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use raftworks_labs::experiment::variant::SweepParameter;
-use raftworks_labs::experiment::words;
+use raftworks_labs::experiment::messages;
 use raftworks_labs::performance::tuning::{Tuning, TuningReport};
 use serde_json::{Value, json};
 
@@ -64,7 +64,7 @@ impl PrintableReport for TuningReport {
             Some(overrides) => format!("Best settings: {overrides}"),
             None => "No setting gave a significant improvement of 5% or more.".to_owned(),
         };
-        let (name, _) = words::measured(self.metric);
+        let (name, _) = messages::measured(self.metric);
         let runs = count(self.samples[0].run_count() as u64, "run");
         TextReport {
             title: format!("{name}, {runs} per setting"),

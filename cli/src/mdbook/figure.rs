@@ -4,11 +4,12 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
-use raftworks_view::embedding::{EmbedView, VIEWS, find};
-use raftworks_view::page::Panel;
-use raftworks_view::picture::Viewport;
-use raftworks_view::picture::film::{ImageSubject, RecordOptions, record};
-use raftworks_view::{escape, scenarios};
+use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
+use raftworks_view::app::state::Panel;
+use raftworks_view::cluster::Viewport;
+use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
+use raftworks_view::markup::escape;
+use raftworks_view::scenarios;
 
 use super::block::{Block, PREPROCESSOR_OPTIONS};
 use crate::moment::resolve_time;
@@ -90,7 +91,7 @@ fn check_player_options(options: &Options<'_>) -> Result<(), String> {
     for name in ["speed", "theme", "controls"] {
         if let Some(value) = value(options, name) {
             let query = format!("{name}={}", escape::url_path(value));
-            let embed = raftworks_view::link::decode_embed(&query, "text=servers+1");
+            let embed = raftworks_view::app::share_link::decode_embed(&query, "text=servers+1");
             embed.map_err(|error| format!("invalid {name}: {error}"))?;
         }
     }

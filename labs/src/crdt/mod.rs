@@ -4,9 +4,9 @@
 pub mod comparison;
 pub mod types;
 pub mod view;
-pub mod words;
+pub mod messages;
 
-use raftworks_view::page::Tab;
+use raftworks_view::app::state::Tab;
 
 /// The id of this lab.
 pub const ROOM: Tab = Tab::Lab("worlds");

@@ -1,7 +1,7 @@
 //! CSV output for the playground and the CLI.
 
-use raftworks_view::escape;
-use raftworks_view::fixed::Fixed;
+use raftworks_view::markup::escape;
+use raftworks_view::markup::number::Fixed;
 
 /// A CSV document under construction.
 #[derive(Default)]

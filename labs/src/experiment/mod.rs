@@ -19,7 +19,7 @@ mod runner;
 mod series;
 pub mod statistics;
 pub mod variant;
-pub mod words;
+pub mod messages;
 
 use raftworks_sim::Run;
 

@@ -12,7 +12,7 @@ pub mod elections;
 pub mod presets;
 pub mod reproduction;
 pub mod timeouts;
-pub mod words;
+pub mod messages;
 
 use raftworks_sim::{Action, DelayDistribution, Setting};
 

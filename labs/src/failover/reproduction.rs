@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use raftworks_sim::{Run, World};
-use raftworks_view::link::{LinkError, Pairs};
-use raftworks_view::page::Tab;
+use raftworks_view::app::share_link::{LinkError, Pairs};
+use raftworks_view::app::state::Tab;
 
 use super::case::{Agreement, FailoverResults};
 use super::presets::{FIGURE_16_QUANTILES, FailoverPreset, UPPER_HALF_LEN};

@@ -4,14 +4,14 @@
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use raftworks_sim::{DelayDistribution, Run, World};
 use raftworks_view::i18n;
-use raftworks_view::link::{ExpectedValue, LinkError, Pairs};
-use raftworks_view::page::Tab;
+use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::app::state::Tab;
 
 use super::advice::{
     DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, TimeoutReport,
     TimeoutSearch,
 };
-use super::words;
+use super::messages;
 use crate::experiment::charts::AxisUnit;
 use crate::experiment::{
     Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
@@ -190,7 +190,7 @@ impl MeasuringLab for TimeoutLab {
         let (mut conditions, mut error) = (NetworkConditions::of(run.world()), None);
         for (field, text) in parameters.filled_fields() {
             if let Err(invalid) = field.apply(text, &mut conditions) {
-                error.get_or_insert_with(|| words::link_error(&invalid));
+                error.get_or_insert_with(|| messages::link_error(&invalid));
             }
         }
         let candidates = conditions.candidates();
@@ -273,7 +273,7 @@ fn describe_current(report: &TimeoutReport) -> Option<String> {
     {
         t!("timeouts-hasty", range)
     } else if current.spurious_per_year > 1.0 {
-        let interval = words::length(SECONDS_PER_YEAR / current.spurious_per_year);
+        let interval = messages::length(SECONDS_PER_YEAR / current.spurious_per_year);
         t!("timeouts-too-many", range, interval)
     } else {
         t!("timeouts-enough", range)

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::{format_change, samples_to_csv, words};
+use super::{format_change, samples_to_csv, messages};
 use crate::experiment::charts::{
     AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart, heatmap, sweep_chart,
 };
@@ -137,7 +137,7 @@ impl BenchmarkReport {
             (last, self.describe_interval(last))
         };
         if let Some(Some(bottleneck)) = self.bottlenecks.get(index) {
-            details = [details, words::bottleneck(bottleneck)].join(" ");
+            details = [details, messages::bottleneck(bottleneck)].join(" ");
         }
         LabSummary {
             headline: self.describe_value(index),
@@ -167,7 +167,7 @@ impl BenchmarkReport {
         match self.value(index) {
             value if value.is_nan() => t!("performance-nothing").to_owned(),
             value if value.is_infinite() => t!("experiment-half-never").to_owned(),
-            value => words::answers(metric, &AxisUnit::of(metric).format(value)),
+            value => messages::answers(metric, &AxisUnit::of(metric).format(value)),
         }
     }
 
@@ -214,7 +214,7 @@ impl ExperimentReport for BenchmarkReport {
         let parameter_names: Vec<String> = swept.iter().map(SweepParameter::name).collect();
         let title = t!(
             "experiment-by",
-            measured = words::measured(*metric).0,
+            measured = messages::measured(*metric).0,
             parameter_names = parameter_names.join(", ")
         );
         Some(match &swept[..] {
@@ -271,5 +271,5 @@ pub(super) fn distribution_chart<'a>(
         samples.iter().flat_map(Sample::values),
         AxisUnit::of(metric),
     );
-    cdf_chart(words::measured(metric).1, "", &curves, &scale, size)
+    cdf_chart(messages::measured(metric).1, "", &curves, &scale, size)
 }

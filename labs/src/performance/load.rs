@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{DelayDistribution, Scenario};
 
-use super::{samples_to_csv, words};
+use super::{samples_to_csv, messages};
 use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
@@ -167,7 +167,7 @@ impl LoadReport {
             (true, false) => (t!("performance-bears", rate), t!("performance-not-tried")),
         };
         let details = match &self.bottleneck {
-            Some(bottleneck) => [details, " ", &words::bottleneck(bottleneck)].concat(),
+            Some(bottleneck) => [details, " ", &messages::bottleneck(bottleneck)].concat(),
             None => details.to_owned(),
         };
         LabSummary { headline, details }
@@ -186,7 +186,7 @@ impl ExperimentReport for LoadReport {
             }
         };
         let points: Vec<SweepPoint> = self.levels.iter().map(point).collect();
-        let (latency, _) = words::measured(Metric::Latency);
+        let (latency, _) = messages::measured(Metric::Latency);
         let title = t!(
             "experiment-by",
             measured = latency,

@@ -8,14 +8,14 @@ pub mod benchmark;
 pub mod load;
 mod parameters;
 pub mod tuning;
-pub mod words;
+pub mod messages;
 
 use std::ops::Range;
 
 use raftworks_sim::replay::export;
 use raftworks_sim::scenario::{Directive, ScenarioStep};
 use raftworks_sim::{Action, Run, Scenario};
-use raftworks_view::escape;
+use raftworks_view::markup::escape;
 use raftworks_view::i18n;
 
 pub use parameters::{PerformanceGoal, PerformanceParameters};
@@ -236,7 +236,7 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
 
 /// Chooses and validates the experiment that the parameters describe.
 fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePlan, String> {
-    let describe = |it: OverrideError| format!("{}: {}", it.overrides, words::problem(&it.error));
+    let describe = |it: OverrideError| format!("{}: {}", it.overrides, messages::problem(&it.error));
     let variant = |overrides: &str| ScenarioVariant::new(text, overrides).map_err(describe);
     let PerformanceGoal::Metric(metric) = parameters.goal else {
         return Ok(PerformancePlan::Load(LoadTest {

@@ -1,10 +1,11 @@
 //! The inputs and URL parameters of the performance lab.
 
 use raftworks_sim::World;
-use raftworks_view::link::{self, ExpectedValue, LinkError, Pairs};
-use raftworks_view::page::Tab;
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::app::state::Tab;
 
-use super::words;
+use super::messages;
 use crate::experiment::metric::Metric;
 use crate::parameters::{ASK, LabParameters, parse_parameter};
 use crate::t;
@@ -45,7 +46,7 @@ impl PerformanceGoal {
     /// Returns its label in the current language.
     pub fn label(self) -> &'static str {
         match self {
-            PerformanceGoal::Metric(metric) => words::measured(metric).0,
+            PerformanceGoal::Metric(metric) => messages::measured(metric).0,
             PerformanceGoal::MaxLoad => t!("performance-load"),
         }
     }
@@ -118,11 +119,11 @@ impl LabParameters for PerformanceParameters {
                 ExpectedValue::OneOf("latency, failover, load, \u{2026}"),
             ))
         })?;
-        let tuned = link::value(query, TUNE);
+        let tuned = share_link::value(query, TUNE);
         Ok(Some(PerformanceParameters {
             goal: goal.unwrap_or(PerformanceParameters::default().goal),
             overrides: tuned
-                .or(link::value(query, WITH))
+                .or(share_link::value(query, WITH))
                 .unwrap_or_default()
                 .to_owned(),
             tunes: tuned.is_some(),

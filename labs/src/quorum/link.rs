@@ -4,8 +4,8 @@
 use std::fmt::Display;
 
 use raftworks_sim::{Quorums, ServerId, World};
-use raftworks_view::link::{ExpectedValue, LinkError, Pairs};
-use raftworks_view::page::Tab;
+use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::app::state::Tab;
 
 use super::plan::ChangeStrategy;
 use super::view::{QuorumQuestion, WhatIf};

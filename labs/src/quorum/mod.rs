@@ -10,10 +10,10 @@ pub mod placement;
 pub mod plan;
 pub mod tolerance;
 pub mod view;
-pub mod words;
+pub mod messages;
 
 use raftworks_view::Selection;
-use raftworks_view::page::{AppState, Tab, UiChange};
+use raftworks_view::app::state::{AppState, Tab, UiChange};
 
 use crate::parameters::LabParameters;
 use view::QuorumQuestion;

@@ -1,8 +1,8 @@
 //! The URL parameter of the security lab, such as `ask=replay-heartbeat keys`.
 
 use raftworks_sim::{PROTECTIONS, World};
-use raftworks_view::link::{ExpectedValue, LinkError, Pairs};
-use raftworks_view::page::Tab;
+use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
+use raftworks_view::app::state::Tab;
 
 use super::THREATS;
 use super::view::AttackCase;

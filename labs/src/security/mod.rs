@@ -10,7 +10,7 @@ mod retarget;
 mod sealing;
 pub mod view;
 mod wire;
-pub mod words;
+pub mod messages;
 
 pub use alarms::{ALERTS, Alert, AlertScore, score_alerts};
 pub use evidence::{Evidence, EvidenceError, SignedClaim, SignedMessage};

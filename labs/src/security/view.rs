@@ -8,7 +8,7 @@ pub use crate::security::{
 use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{PROTECTIONS, Protection};
 
-use crate::security::words;
+use crate::security::messages;
 use crate::t;
 use raftworks_view::i18n;
 
@@ -76,7 +76,7 @@ pub fn view(
     let mut stronger = stronger.filter(|(_, other)| rank(other.outcome) > rank(result.outcome));
     let stronger = stronger.next().map(|(protection, _)| {
         let case = AttackCase { threat, protection };
-        (case, words::protection_button(protection))
+        (case, messages::protection_button(protection))
     });
     let defended = threat.with_mitigation().map(|threat| {
         let case = AttackCase { threat, protection };

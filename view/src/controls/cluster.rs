@@ -2,7 +2,7 @@
 
 use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Shape, World};
 
-use super::super::settings::members;
+use crate::panels::members::members;
 use super::{
     Consequence, Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link,
     server, setup,

@@ -13,7 +13,7 @@ use super::{
     Consequence, Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlTopic,
     common_value, group, server_ids,
 };
-use crate::words;
+use crate::describe;
 
 /// Default duty cycle of a flapping link.
 pub(super) const DEFAULT_DUTY_CYCLE: DutyCycle = DutyCycle {
@@ -368,7 +368,7 @@ fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec
         let span = model.around(centre_us);
         ControlChoice {
             value: span.to_string(),
-            name: words::latency_model(model).to_owned(),
+            name: describe::latency_model(model).to_owned(),
             effect: latency(span),
         }
     });

@@ -14,6 +14,7 @@ mod message;
 mod options;
 mod server;
 mod setup;
+pub mod rule_switches;
 #[cfg(test)]
 mod tests;
 
@@ -200,7 +201,7 @@ impl ControlChoice {
 
 impl Control {
     fn new(id: ControlId, input: ControlInput) -> Control {
-        let text = crate::words::control_text(id);
+        let text = crate::describe::control_text(id);
         Control {
             key: id.key().to_owned(),
             label: text.label.to_owned(),

@@ -7,7 +7,7 @@ use raftworks_sim::{
 
 use super::{Consequence, Control, ControlChoice, ControlInput};
 use crate::t;
-use crate::words;
+use crate::describe;
 
 /// A Raft option with its control and description.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -96,7 +96,7 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
 }
 
 fn view(world: &World, setting: Setting) -> OptionView {
-    let text = words::option_text(setting);
+    let text = describe::option_text(setting);
     let (key, current) = name_and_value(setting);
     let label = match setting {
         Setting::Priority(id, _) => format!("{} {id}", text.label),

@@ -321,7 +321,7 @@ fn setup_controls_change_the_scenario() {
 fn consequence_after(lines: &str, selection: Selection, id: ControlId) -> (Consequence, String) {
     let control = control(&run_after(lines), selection, LinkScope::Forward, id);
     let consequence = control.consequence.unwrap();
-    (consequence, crate::words::consequence(&consequence))
+    (consequence, crate::describe::consequence(&consequence))
 }
 
 #[test]
@@ -442,7 +442,7 @@ fn every_hint_is_a_short_sentence() {
         let Some(consequence) = control.consequence else {
             continue;
         };
-        let text = crate::words::consequence(&consequence);
+        let text = crate::describe::consequence(&consequence);
         assert!(text.ends_with('.') && text.len() < 190, "{text}");
     }
 }

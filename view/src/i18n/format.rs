@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use crate::fixed::Fixed;
+use crate::markup::number::Fixed;
 use crate::t;
 
 /// Formats a time in seconds, truncated to milliseconds: `1.516 s`.

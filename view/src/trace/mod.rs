@@ -7,8 +7,8 @@
 //! The viewer is for traces from other Raft implementations. A Raftworks trace is replayed as a run
 //! instead, and needs the viewer only if the replay diverges.
 
-pub mod moment;
 pub mod reader;
+pub mod viewer;
 
 use raftworks_sim::trace::json::{ImportedObservation, TraceFormat};
 use raftworks_sim::trace::{

@@ -2,20 +2,20 @@
 
 use std::rc::Rc;
 
-use raftworks_view::embedding::{EmbedControls, EmbedView, Embedding};
-use raftworks_view::page::{MainView, UiChange};
-use raftworks_view::words;
+use raftworks_view::app::embedding::{EmbedControls, EmbedView, Embedding};
+use raftworks_view::app::state::{MainView, UiChange};
+use raftworks_view::describe;
 use yew::prelude::*;
 
 use crate::player::UpdateRate;
-use crate::rooms::lazy::{LazyModule, use_lazy};
-use crate::ui::cluster::ClusterPane;
-use crate::ui::icons::{Icon, icon};
-use crate::ui::invitation::{BetOutcome, InvitationButtons, Prompt};
-use crate::ui::time::Timeline;
-use crate::ui::transport::PlaybackControls;
-use crate::ui::words::CaptionPane;
-use crate::ui::{UiContext, use_view_model};
+use crate::tabs::lazy::{LazyModule, use_lazy};
+use crate::components::cluster_pane::ClusterPane;
+use crate::components::icons::{Icon, icon};
+use crate::components::invitation::{BetOutcome, InvitationButtons, Prompt};
+use crate::components::timeline::Timeline;
+use crate::components::playback_controls::PlaybackControls;
+use crate::components::caption::CaptionPane;
+use crate::components::{UiContext, use_view_model};
 
 /// Properties of [`EmbeddedPlayer`].
 #[derive(PartialEq, Properties)]
@@ -68,7 +68,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     <PlaybackControls ..ui.clone() />
                     <Timeline ui={ui.clone()} />
                     if has_playground {
-                        <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ words::NAME }{ icon(Icon::ExternalLink) }</a>
+                        <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ describe::NAME }{ icon(Icon::ExternalLink) }</a>
                     }
                 }
             </main>

@@ -7,10 +7,10 @@
 use form_urlencoded::{Serializer, parse};
 
 use super::AppMode;
-use crate::browser;
+use crate::platform;
 use crate::player::Player;
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::link::{LANGUAGE_PARAMETER, language as asked_for};
+use raftworks_view::app::share_link::{LANGUAGE_PARAMETER, language as asked_for};
 use raftworks_view::t;
 
 /// Returns the language in the query, else the first supported one in `preferred`, else English.
@@ -30,7 +30,7 @@ pub(crate) fn query_with_language(query: &str, language: Language) -> String {
 /// Loads the initial language, then calls `show`. If the download fails, the page starts in
 /// English and switches when a retry succeeds.
 pub(crate) fn init(mode: AppMode, player: &Player, show: impl AsyncFnOnce() + 'static) {
-    let first = first(&browser::query(), &browser::preferred_languages());
+    let first = first(&platform::query(), &platform::preferred_languages());
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
         let is_loaded = load(first).await.is_some();
@@ -47,7 +47,7 @@ pub(crate) fn select(player: &Player, language: Language) {
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
         switch(AppMode::Playground, &player, language).await;
-        browser::set_query(&query_with_language(&browser::query(), language));
+        platform::set_query(&query_with_language(&platform::query(), language));
     });
 }
 
@@ -64,8 +64,8 @@ fn localize_document(mode: AppMode) {
         AppMode::Playground => t!("page-document"),
         AppMode::Embed => t!("page-embed"),
     };
-    browser::set_language(i18n::language().code(), title);
-    browser::set_guard_strings(&[
+    platform::set_language(i18n::language().code(), title);
+    platform::set_guard_strings(&[
         t!("page-guard-head"),
         t!("page-guard-what"),
         t!("page-guard-link-leads"),

@@ -13,19 +13,19 @@ use raftworks_labs::crdt::view::{
     comparison, cues, draw, view,
 };
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
-use raftworks_view::command::UiCommand;
+use raftworks_view::app::commands::UiCommand;
 use raftworks_view::i18n;
-use raftworks_view::pace::PlaybackRate as Speed;
-use raftworks_view::pace::application_speed;
+use raftworks_view::timeline::playback_rate::PlaybackRate as Speed;
+use raftworks_view::timeline::playback_rate::application_speed;
 use raftworks_view::t;
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::{Notice, questions};
-use crate::browser::{prefers_reduced_motion, scroll_into_view};
+use crate::platform::{prefers_reduced_motion, scroll_into_view};
 use crate::player::{Player, UpdateRate};
-use crate::ui::words::{CaptionPane, headline};
-use crate::ui::{UiContext, use_size, use_view_model};
+use crate::components::caption::{CaptionPane, headline};
+use crate::components::{UiContext, use_size, use_view_model};
 
 /// Renders the Raft vs. CRDTs lab.
 pub(crate) fn render(ui: &UiContext) -> Html {
@@ -162,7 +162,7 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
         change_to.reform(move |_: MouseEvent| app)
     };
     let option = |app: ExampleApp| {
-        let name = crdt::words::app_words(app).is;
+        let name = crdt::messages::app_words(app).is;
         html! { <option selected={name == view.app}>{ name }</option> }
     };
     let choice = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };

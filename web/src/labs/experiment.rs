@@ -10,12 +10,12 @@ use raftworks_view::t;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::save::SaveMenu;
+use super::export::SaveMenu;
 use super::scheduler::use_experiment;
 use super::{Notice, questions};
 use crate::player::{Player, UpdateRate};
-use crate::ui::words::headline;
-use crate::ui::{UiContext, use_size, use_view_model};
+use crate::components::caption::headline;
+use crate::components::{UiContext, use_size, use_view_model};
 
 /// The parts of the page that are specific to one lab.
 pub(super) trait LabControls: MeasuringLab + Sized {

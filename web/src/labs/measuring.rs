@@ -17,15 +17,15 @@ use raftworks_labs::performance::{
     PerformanceGoal, PerformanceLab, PerformanceParameters, PerformanceReport,
 };
 use raftworks_sim::Action;
-use raftworks_view::command::UiCommand;
-use raftworks_view::page::{Tab, UiChange};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Tab, UiChange};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::experiment::{ExperimentPage, LabControls};
-use crate::browser::value_unless_focused;
-use crate::ui::UiContext;
+use crate::platform::value_unless_focused;
+use crate::components::UiContext;
 
 /// Renders the measuring lab that is open.
 pub(super) fn page(ui: &UiContext) -> Html {

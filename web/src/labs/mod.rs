@@ -5,22 +5,22 @@ mod experiment;
 mod measuring;
 mod proof;
 pub(crate) mod quorum;
-mod save;
 mod scheduler;
 mod security;
+mod export;
 
 use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LabParameters, recall};
-use raftworks_view::command::UiCommand;
-use raftworks_view::page::UiChange;
-use raftworks_view::words;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::UiChange;
+use raftworks_view::describe;
 use yew::prelude::*;
 
 use crate::player::UpdateRate;
-use crate::ui::icons::{Icon, icon};
-use crate::ui::menu::menu;
-use crate::ui::words::notices;
-use crate::ui::{UiContext, use_view_model};
+use crate::components::icons::{Icon, icon};
+use crate::components::menu::menu;
+use crate::components::caption::notices;
+use crate::components::{UiContext, use_view_model};
 
 /// Renders the open lab, which must be one that replaces the cluster view.
 pub(crate) fn page(ui: &UiContext) -> Html {
@@ -52,7 +52,7 @@ fn Notice(ui: &UiContext) -> Html {
         let Some(link) = followed else { return };
         let asks = player.with(|run, _| recall(link, run.world()));
         let asks = asks.unwrap_or_else(|refused| {
-            player.notify(move || words::link_refused(&refused));
+            player.notify(move || describe::link_refused(&refused));
             UiChange::SetPendingLabQuery(None)
         });
         run.emit(UiCommand::Ui(asks));

@@ -11,17 +11,17 @@ use raftworks_labs::quorum::view::{
     voter_advice,
 };
 use raftworks_sim::Quorums;
-use raftworks_view::command::UiCommand;
+use raftworks_view::app::commands::UiCommand;
 use raftworks_view::i18n;
 use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::{Notice, questions};
-use crate::browser;
+use crate::platform;
 use crate::player::UpdateRate;
-use crate::ui::words::headline;
-use crate::ui::{UiContext, use_view_model};
+use crate::components::caption::headline;
+use crate::components::{UiContext, use_view_model};
 
 /// Selectable fractions of time for which each server is down.
 const DOWN_FRACTIONS: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];
@@ -150,7 +150,7 @@ struct DowntimeChartProps {
 #[component]
 fn DowntimeChart(props: &DowntimeChartProps) -> Html {
     let chosen = use_state(|| DEFAULT_DOWN_INDEX);
-    let asks = use_state(|| browser::load(HAS_GUESSED_KEY).is_none());
+    let asks = use_state(|| platform::load(HAS_GUESSED_KEY).is_none());
     let answered = use_state(|| false);
     let onchange = {
         let chosen = chosen.clone();
@@ -178,7 +178,7 @@ fn DowntimeChart(props: &DowntimeChartProps) -> Html {
     let guess = {
         let (asks, answered) = (asks.setter(), answered.setter());
         Callback::from(move |_: MouseEvent| {
-            browser::store(HAS_GUESSED_KEY, "1");
+            platform::store(HAS_GUESSED_KEY, "1");
             asks.set(false);
             answered.set(true);
         })

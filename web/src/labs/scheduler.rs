@@ -11,7 +11,7 @@ use raftworks_labs::experiment::{Evaluation, MeasuringLab, Runner, TrialProgress
 use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
 use yew::prelude::*;
 
-use crate::browser::{Turns, WorkerPool, now_ms};
+use crate::platform::{Turns, WorkerPool, now_ms};
 
 /// The time for which the main thread runs trials before it yields.
 const SLICE_MS: f64 = 10.0;

@@ -11,18 +11,19 @@ use raftworks_labs::security::view::{
     captioned_scenario, describe_precondition, run_attack, view,
 };
 use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
-use raftworks_view::command::UiCommand;
+use raftworks_view::app::commands::UiCommand;
 use raftworks_view::i18n;
-use raftworks_view::page::{Tab, UiChange};
+use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::t;
 use yew::prelude::*;
 
 use super::proof::{ProofView, prove_equivocation};
 use super::{Notice, questions};
-use crate::browser::{self, Turns, now_ms, prefers_reduced_motion};
+use crate::platform;
+use crate::platform::{Turns, now_ms, prefers_reduced_motion};
 use crate::player::Player;
-use crate::ui::UiContext;
-use crate::ui::words::headline;
+use crate::components::UiContext;
+use crate::components::caption::headline;
 
 /// Time budget for running attacks before yielding to the browser, in milliseconds.
 const SLICE_MS: f64 = 10.0;
@@ -107,7 +108,7 @@ fn ThreatLab(ui: &UiContext) -> Html {
     let seen = use_mut_ref(|| tested);
     use_effect_with((tested, outcome.is_some()), move |(tested, is_there)| {
         if *is_there && seen.replace(*tested) != *tested {
-            browser::scroll_into_view(".attacks [aria-pressed=true]");
+            platform::scroll_into_view(".attacks [aria-pressed=true]");
         }
     });
     let on_its_own = {
@@ -136,7 +137,7 @@ fn ThreatLab(ui: &UiContext) -> Html {
     html! {
         <>
             <section class="words" aria-label={t!("player-words")}>
-                <div class="where">{ questions(ui, raftworks_labs::t!("security-question")) }<span>{ security::words::protection_name(protection) }</span></div>
+                <div class="where">{ questions(ui, raftworks_labs::t!("security-question")) }<span>{ security::messages::protection_name(protection) }</span></div>
                 if let Some(about) = &about {
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(&about.headline) }
@@ -203,7 +204,7 @@ fn matrix(
     // Each protection includes the ones before it.
     let head = |it: Protection| {
         let plus = if it > Protection::Mac { "+ " } else { "" };
-        html! { <th scope="col" title={security::words::protection_description(it)}>{ plus }{ security::words::protection_name(it) }</th> }
+        html! { <th scope="col" title={security::messages::protection_description(it)}>{ plus }{ security::messages::protection_name(it) }</th> }
     };
     let heads = PROTECTIONS.map(head);
     let group = |attacker: Attacker, name: &'static str| {
@@ -216,12 +217,12 @@ fn matrix(
                 let onclick = choose.reform(move |_: MouseEvent| AttackCase { threat, protection });
                 let outcome = trial.map(|trial| trial.outcome);
                 html! {
-                    <td data-column={security::words::protection_name(protection)}>if let Some(outcome) = outcome {
-                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ security::words::outcome_name(outcome) }</button>
+                    <td data-column={security::messages::protection_name(protection)}>if let Some(outcome) = outcome {
+                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ security::messages::outcome_name(outcome) }</button>
                     }</td>
                 }
             });
-            html! { <tr key={threat.name()}><th scope="row">{ security::words::threat_name(threat) }</th>{ for cells }</tr> }
+            html! { <tr key={threat.name()}><th scope="row">{ security::messages::threat_name(threat) }</th>{ for cells }</tr> }
         });
         html! { <tbody><tr><th scope="rowgroup" colspan="6">{ name }</th></tr>{ for rows }</tbody> }
     };
@@ -259,7 +260,7 @@ fn ProofPanel(props: &ProofPanelProps) -> Html {
     let onclick = {
         let json = conviction.json.clone();
         Callback::from(move |_: MouseEvent| {
-            browser::save_text("evidence.json", "application/json", &json);
+            platform::save_text("evidence.json", "application/json", &json);
         })
     };
     html! {

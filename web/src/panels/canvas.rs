@@ -9,11 +9,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 use yew::Callback;
 
-use crate::browser;
+use crate::platform;
 use crate::player::{Player, Subscription, UpdateRate};
-use raftworks_view::diagram::picture::{
-    DiagramShape, DisplayList, LabelBackground, PAINTS, Paint, TextLabel,
-};
+use raftworks_view::sequence::display_list::{DiagramShape, DisplayList, LabelBackground, PAINTS, Paint, TextLabel};
 
 const FONT: &str = "600 11px Inter, \"Segoe UI\", system-ui, sans-serif";
 
@@ -29,8 +27,8 @@ pub(super) const DRAG_THRESHOLD_PX: f64 = 4.0;
 pub(super) struct RedrawSubscriptions {
     player: Player,
     _subscriptions: [Subscription; 2],
-    _theme: Option<browser::Listener>,
-    resized: Option<browser::SizeWatcher>,
+    _theme: Option<platform::Listener>,
+    resized: Option<platform::SizeWatcher>,
 }
 
 impl RedrawSubscriptions {
@@ -43,7 +41,7 @@ impl RedrawSubscriptions {
     ) -> RedrawSubscriptions {
         let theme = {
             let player = player.clone();
-            browser::on_system_theme(move || player.request_redraw())
+            platform::on_system_theme(move || player.request_redraw())
         };
         RedrawSubscriptions {
             player: player.clone(),
@@ -64,7 +62,7 @@ impl RedrawSubscriptions {
         on_resize: impl Fn((f64, f64)) + 'static,
     ) {
         let player = self.player.clone();
-        self.resized = browser::SizeWatcher::watch(element, move |width, height| {
+        self.resized = platform::SizeWatcher::watch(element, move |width, height| {
             on_resize((width, height));
             player.request_redraw();
         });
@@ -76,9 +74,9 @@ pub(super) type PaletteCache = ((Option<String>, bool), Vec<String>);
 
 /// Re-reads the palette from CSS if the cache is empty or the theme has changed.
 pub(super) fn refresh_palette(element: &Element, colours: &mut PaletteCache) {
-    let theme = browser::theme();
+    let theme = platform::theme();
     if colours.1.is_empty() || colours.0 != theme {
-        *colours = (theme, browser::custom_properties(element, &PAINTS));
+        *colours = (theme, platform::custom_properties(element, &PAINTS));
     }
 }
 

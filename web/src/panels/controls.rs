@@ -2,18 +2,19 @@
 //!
 //! Each completed edit, such as releasing a slider, is recorded as one action in the run.
 
-use raftworks_view::command::UiCommand;
-use raftworks_view::page::{MainView, UiChange};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{MainView, UiChange};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::browser::{self, Timeout};
-use crate::ui::UiContext;
+use crate::platform;
+use crate::platform::Timeout;
+use crate::components::UiContext;
 use raftworks_view::controls::{
     Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, slider_values,
 };
 use raftworks_view::t;
-use raftworks_view::words;
+use raftworks_view::describe;
 
 /// Debounce interval for sliders, so that repeated arrow keys produce one action.
 const DEBOUNCE_MS: u32 = 250;
@@ -51,7 +52,7 @@ pub(crate) fn groups(ui: &UiContext, groups: &[ControlGroup], open: bool) -> Htm
             None => html! { <div key={index}>{ body }</div> },
             Some(topic) => html! {
                 <details class="folded" key={index} {open} data-group={topic.key()}>
-                    <summary>{ words::topic(topic) }</summary>
+                    <summary>{ describe::topic(topic) }</summary>
                     { body }
                 </details>
             },
@@ -152,7 +153,7 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
 /// actions succeeded.
 fn apply_value(ui: &UiContext, control: &Control, value: &str, beside: bool) -> Result<(), String> {
     let effect = control.effect_of(value);
-    let effect = effect.map_err(|error| words::problem(&error))?;
+    let effect = effect.map_err(|error| describe::problem(&error))?;
     let change = match &effect {
         ControlEffect::Act(_) if !beside => None,
         effect => effect.as_setup_change(),
@@ -184,7 +185,7 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, beside: bool) -> 
 /// Reruns the same seed from the start with `change` applied, and opens the comparison view.
 fn rerun_and_compare(ui: &UiContext, change: SetupChange, name: String) -> Result<(), String> {
     let played = ui.player.rerun_with(change, name);
-    played.map_err(|error| words::problem(&error))?;
+    played.map_err(|error| describe::problem(&error))?;
     ui.run
         .emit(UiCommand::Ui(UiChange::SetMainView(MainView::Compare)));
     Ok(())
@@ -192,7 +193,7 @@ fn rerun_and_compare(ui: &UiContext, change: SetupChange, name: String) -> Resul
 
 fn button(control: &Control, act: &Callback<String>) -> Html {
     let onclick = act.reform(|()| String::new());
-    let button = crate::ui::button_if(
+    let button = crate::components::button_if(
         control.enabled,
         &control.label,
         &control.key,
@@ -215,7 +216,7 @@ fn consequence(control: &Control) -> Html {
             if warns {
                 <span aria-hidden="true">{ "⚠ " }</span>
             }
-            { words::consequence(consequence) }
+            { describe::consequence(consequence) }
         </p>
     }
 }
@@ -233,8 +234,8 @@ fn field(control: &Control, given: &str, act: &Callback<String>) -> Html {
     };
     html! {
         <div class="dial give">
-            { crate::ui::button(&control.label, &control.key, control.title, onclick) }
-            <input type="text" id={id.clone()} size="12" value={browser::value_unless_focused(&id, given)} aria-label={control.label.clone()}
+            { crate::components::button(&control.label, &control.key, control.title, onclick) }
+            <input type="text" id={id.clone()} size="12" value={platform::value_unless_focused(&id, given)} aria-label={control.label.clone()}
                 data-setting={control.key.clone()} autocomplete="off" spellcheck="false" />
             { consequence(control) }
         </div>
@@ -243,7 +244,7 @@ fn field(control: &Control, given: &str, act: &Callback<String>) -> Html {
 
 fn input_value(id: &str) -> String {
     use wasm_bindgen::JsCast;
-    let element = browser::document().and_then(|document| document.get_element_by_id(id));
+    let element = platform::document().and_then(|document| document.get_element_by_id(id));
     let input = element.and_then(|element: Element| element.dyn_into::<HtmlInputElement>().ok());
     input.map_or(String::new(), |input| input.value().trim().to_owned())
 }
@@ -334,7 +335,7 @@ fn slider(
     html! {
         <div class="dial turn">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
-            <input type="text" id={id.clone()} data-setting={control.key.clone()} value={browser::value_unless_focused(&id, &value)} size="12"
+            <input type="text" id={id.clone()} data-setting={control.key.clone()} value={platform::value_unless_focused(&id, &value)} size="12"
                 placeholder={t!("controls-differs")} autocomplete="off" spellcheck="false" {onchange} />
             <input type="range" data-dial={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
                 step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={onmoved} />

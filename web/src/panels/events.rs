@@ -9,18 +9,16 @@ use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::next::SelectablePanelProps;
-use super::rows::{ListHandle, use_list, use_scroll_sync};
-use crate::browser;
+use super::upcoming::SelectablePanelProps;
+use super::virtual_list::{ListHandle, use_list, use_scroll_sync};
+use crate::platform;
 use crate::player::{Player, SearchStatus, UpdateRate};
-use crate::ui::{button, button_if, use_view_model};
+use crate::components::{button, button_if, use_view_model};
 use raftworks_view::Selection;
-use raftworks_view::events::{CaptionCache, EventRow, EventsView, events};
-use raftworks_view::query::{
-    FILTER_KEYS, FilterKey, QueryError, classes, complete, decisions, reasons, value_of, with_value,
-};
+use raftworks_view::panels::events::{CaptionCache, EventRow, EventsView, events};
+use raftworks_view::panels::events::query::{FILTER_KEYS, FilterKey, QueryError, classes, complete, decisions, reasons, value_of, with_value};
 use raftworks_view::t;
-use raftworks_view::words;
+use raftworks_view::describe;
 
 /// Row height in CSS pixels, which must match the style sheet. It fits two lines and a touch
 /// target.
@@ -66,7 +64,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
             player.pause();
             player.seek(to.0 + 1);
             // On a phone, the selection's sheet would cover the list.
-            if to.1 != Selection::Nothing && !crate::browser::is_narrow() {
+            if to.1 != Selection::Nothing && !crate::platform::is_narrow() {
                 select.emit(to.1);
             }
         })
@@ -285,8 +283,8 @@ fn found_nothing(view: &SearchStatus) -> bool {
 
 fn status(view: &SearchStatus) -> String {
     match &view.error {
-        Some(error) => words::query_error(error),
-        None if view.active => words::found_events(view.match_count, view.percent),
+        Some(error) => describe::query_error(error),
+        None if view.active => describe::found_events(view.match_count, view.percent),
         None => t!("panel-all-events").to_owned(),
     }
 }
@@ -339,7 +337,7 @@ fn example_menu(write: &Callback<String>) -> Html {
         <details class="menu">
             <summary class="button" data-action="searches" title={t!("panel-examples-title")}>{ t!("panel-examples") }</summary>
             <div class="menu-body wide">
-                { for words::searches().into_iter().map(|(line, title)| html! {
+                { for describe::searches().into_iter().map(|(line, title)| html! {
                     <button type="button" key={line} class="bare search-example" data-search={line}
                         onclick={write.reform(|_: MouseEvent| line.to_owned())}>
                         <b>{ title }</b><br /><code>{ line }</code>
@@ -376,7 +374,7 @@ fn filter_form(view: &SearchStatus, write: &Callback<String>, player: &Player) -
             move |value: &str| write.emit(with_value(&line, name, value))
         };
         html! {
-            <label key={name}><span>{ words::query_key(key) }</span>{ filter_input(name, &value, values, set) }</label>
+            <label key={name}><span>{ describe::query_key(key) }</span>{ filter_input(name, &value, values, set) }</label>
         }
     };
     html! {
@@ -400,7 +398,7 @@ fn filter_input(
             }
         });
         let id = format!("event-{name}");
-        return html! { <input type="text" data-field={name} placeholder="3..5" value={browser::value_unless_focused(&id, value)} {id} {onchange} /> };
+        return html! { <input type="text" data-field={name} placeholder="3..5" value={platform::value_unless_focused(&id, value)} {id} {onchange} /> };
     }
     let onchange = Callback::from(move |event: Event| {
         if let Some(field) = event.target_dyn_into::<HtmlSelectElement>() {

@@ -7,16 +7,17 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::inspector::legend_entries;
-use crate::browser;
+use crate::platform;
 use crate::player::{Player, UpdateRate};
-use crate::ui::{button, button_if, use_size, use_view_model};
+use crate::components::{button, button_if, use_size, use_view_model};
 use raftworks_view::Selection;
-use raftworks_view::diagram::lane_of;
-use raftworks_view::journey::{EntryReplica, EntryReplicationView, entry_replication};
-use raftworks_view::logs::{self, LogCell, LogRow, LogsView};
-use raftworks_view::pointed::HoverTarget;
+use raftworks_view::sequence::lane_of;
+use raftworks_view::panels::entry_replication::{EntryReplica, EntryReplicationView, entry_replication};
+use raftworks_view::panels::logs;
+use raftworks_view::panels::logs::{LogCell, LogRow, LogsView};
+use raftworks_view::selection::hover::HoverTarget;
 use raftworks_view::t;
-use raftworks_view::words;
+use raftworks_view::describe;
 
 /// Row height in CSS pixels, which must match the style sheet.
 const ROW_PX: f64 = 30.0;
@@ -195,7 +196,7 @@ fn range(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<u64>>)
     });
     html! {
         <span class="range">
-            <input type="text" inputmode="numeric" data-part="log-from" id="log-from" aria-label={t!("log-first-shown")} value={browser::value_unless_focused("log-from", &view.first.to_string())} {onchange} />
+            <input type="text" inputmode="numeric" data-part="log-from" id="log-from" aria-label={t!("log-first-shown")} value={platform::value_unless_focused("log-from", &view.first.to_string())} {onchange} />
             { t!("cluster-range", first = "", last = last_shown, total = view.longest) }
         </span>
     }
@@ -317,7 +318,7 @@ fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> 
     let stop = |stop: &EntryReplica| {
         html! {
             <span key={stop.id.0.to_string()} class="journey-stop"><b>{ format!("S{} ", stop.id) }</b>
-                { stop.since.as_ref().map_or_else(|| html! { { words::stand(stop.status) } }, moment) }
+                { stop.since.as_ref().map_or_else(|| html! { { describe::stand(stop.status) } }, moment) }
             </span>
         }
     };

@@ -5,10 +5,10 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::player::{Player, UpdateRate};
-use crate::ui::{button, button_if, use_view_model};
-use raftworks_view::settings::{MEMBER_ROLES, MemberRole, members, parse_members};
+use crate::components::{button, button_if, use_view_model};
+use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
 use raftworks_view::t;
-use raftworks_view::words;
+use raftworks_view::describe;
 
 /// Properties of [`MembersForm`].
 #[derive(Properties, PartialEq)]
@@ -53,7 +53,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     };
     html! {
         <div class="members" data-part="members">
-            <p>{ words::governs(&view) }</p>
+            <p>{ describe::governs(&view) }</p>
             <table>
                 <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-is-to-be") }</th></tr></thead>
                 <tbody>
@@ -115,7 +115,7 @@ fn row(id: ServerId, part: MemberRole, set: &Callback<MemberRole>) -> Html {
             <th scope="row">{ format!("S{id}") }</th>
             <td><select aria-label={t!("members-server-is-to-be", server = id)} data-member={id.0.to_string()} {onchange}>
                 { for MEMBER_ROLES.iter().map(|&other| html! {
-                    <option key={words::part_name(other)} selected={other == part}>{ words::part_name(other) }</option>
+                    <option key={describe::part_name(other)} selected={other == part}>{ describe::part_name(other) }</option>
                 }) }
             </select></td>
         </tr>

@@ -3,54 +3,47 @@
 //! To add a panel, create its module and add a match arm to [`panel`]. Dialogs are registered in
 //! the `Dialogs` component in the same way.
 
-mod branches;
 mod canvas;
-mod compare;
-mod contents;
 mod controls;
-mod diagram;
-mod dialogs;
-mod editor;
-mod events;
-mod find;
-mod inspector;
+pub(crate) mod events;
+pub(crate) mod inspector;
 mod logs;
 mod members;
 mod metrics;
-mod next;
-mod observed;
 mod operations;
 mod properties;
-mod rows;
-mod save;
-mod settings;
 mod state;
-mod traces;
-mod tracing;
-mod verdicts;
-mod write;
+mod branch_menu;
+mod branch_comparison;
+mod sequence;
+mod upcoming;
+pub(crate) mod virtual_list;
+mod image_export;
+mod options;
+mod run_checks;
+mod request_form;
 
 use std::rc::Rc;
 
 use raftworks_sim::analysis::causes::CausalQuery;
-use raftworks_view::page::{MainView, Panel};
-use raftworks_view::tree::BranchTree;
-use raftworks_view::why::{WhyAnswer, answer};
+use raftworks_view::app::state::{MainView, Panel};
+use raftworks_view::app::branches::BranchTree;
+use raftworks_view::explain::why::{WhyAnswer, answer};
 use yew::prelude::*;
 
 use crate::player::Player;
-use crate::ui::UiContext;
-use compare::BranchComparison;
-use diagram::SequenceDiagram;
+use crate::components::UiContext;
+use branch_comparison::BranchComparison;
+use sequence::SequenceDiagram;
 use events::EventList;
 use inspector::Inspector;
 use logs::Logs;
 use members::MembersForm;
 use metrics::MetricsPanel;
-use next::UpcomingEvents;
+use upcoming::UpcomingEvents;
 use operations::OperationsPanel;
-pub(crate) use save::export_image;
-use settings::SettingsForm;
+pub(crate) use image_export::export_image;
+use options::SettingsForm;
 use state::StateMachinePanel;
 
 /// Number of log columns that fit next to the cluster view.
@@ -69,7 +62,7 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
         Panel::Next => html! { <UpcomingEvents {player} {selection} {select} /> },
         Panel::Metrics => html! { <MetricsPanel {player} /> },
         Panel::Controls => {
-            html! { <><write::RequestForm ..ui.clone() /><Inspector ..ui.clone() /></> }
+            html! { <><request_form::RequestForm ..ui.clone() /><Inspector ..ui.clone() /></> }
         }
         Panel::Members => html! { <MembersForm {player} /> },
         Panel::Options => html! { <SettingsForm ..ui.clone() /> },
@@ -89,19 +82,19 @@ pub(crate) fn projection(ui: &UiContext) -> Html {
     html! {
         <section class="picture drawn" data-part="picture">
             { inside }
-            { crate::ui::cluster::view_switcher(ui) }
+            { crate::components::cluster_pane::view_switcher(ui) }
         </section>
     }
 }
 
 /// Renders the branch menu, if there are at least two branches.
 pub(crate) fn branch_menu(ui: &UiContext) -> Html {
-    html! { <branches::BranchMenu ..ui.clone() /> }
+    html! { <branch_menu::BranchMenu ..ui.clone() /> }
 }
 
 /// Renders the open dialog, if any.
 pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>) -> Html {
-    html! { <dialogs::Dialogs ui={ui.clone()} {dropped} /> }
+    html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} /> }
 }
 
 /// Pauses playback and answers a "why" question about the current state.

@@ -12,18 +12,16 @@ use yew::prelude::*;
 use super::canvas::{
     self, DRAG_THRESHOLD_PX, PAN_STEP, PaletteCache, RedrawSubscriptions, ZOOM_STEP,
 };
-use super::next::SelectablePanelProps;
-use crate::browser;
+use super::upcoming::SelectablePanelProps;
+use crate::platform;
 use crate::player::Player;
-use crate::ui::button;
+use crate::components::button;
 use raftworks_view::Selection;
-use raftworks_view::diagram::window::ViewWindow;
+use raftworks_view::sequence::viewport::ViewWindow;
 use raftworks_view::i18n;
-use raftworks_view::operations::{
-    HistoryDiagram as View, HistoryHighlight, describe_operation, seek_target,
-};
+use raftworks_view::panels::operations::{HistoryDiagram as View, HistoryHighlight, describe_operation, seek_target};
 use raftworks_view::t;
-use raftworks_view::words;
+use raftworks_view::describe;
 
 /// Hit-test radius for a mouse, in CSS pixels.
 const HIT_RADIUS_PX: f64 = 4.0;
@@ -96,7 +94,7 @@ impl OperationsSurface {
         *self.view.borrow_mut() = view;
         let mut colours = self.colours.borrow_mut();
         canvas::refresh_palette(&canvas, &mut colours);
-        canvas::paint(&canvas, &picture, &colours.1, browser::pixel_ratio());
+        canvas::paint(&canvas, &picture, &colours.1, platform::pixel_ratio());
     }
 
     fn time_at(&self, x: f64) -> u64 {
@@ -303,7 +301,7 @@ impl OperationsPanel {
         let onclick = ctx.props().select.reform(move |_: MouseEvent| selection);
         html! {
             <button type="button" key={client} class="button" data-client-lane={client.to_string()} aria-pressed={pressed.to_string()} {onclick}>
-                { words::lane(client as usize, 0) }
+                { describe::lane(client as usize, 0) }
             </button>
         }
     }
@@ -347,7 +345,7 @@ impl OperationsPanel {
                     player.seek(moment);
                 }
                 // On a phone, the selection's sheet would cover the bars.
-                if !crate::browser::is_narrow() {
+                if !crate::platform::is_narrow() {
                     ctx.props().select.emit(Selection::Client(client));
                 }
             }

@@ -4,10 +4,10 @@ use raftworks_view::PropertyView;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::verdicts::Verdicts;
+use super::run_checks::Verdicts;
 use crate::player::{Player, UpdateRate};
-use crate::ui::icons::{Icon, icon};
-use crate::ui::{UiContext, use_view_model};
+use crate::components::icons::{Icon, icon};
+use crate::components::{UiContext, use_view_model};
 
 /// The properties panel.
 #[component]

@@ -3,15 +3,15 @@
 
 use yew::prelude::*;
 
-use super::next::SelectablePanelProps;
+use super::upcoming::SelectablePanelProps;
 use crate::player::UpdateRate;
-use crate::ui::use_view_model;
+use crate::components::use_view_model;
 use raftworks_view::Selection;
-use raftworks_view::diagram::lane_of;
-use raftworks_view::pointed::HoverTarget;
-use raftworks_view::state::{ServerHeading, StateCell, StateRow, state};
+use raftworks_view::sequence::lane_of;
+use raftworks_view::selection::hover::HoverTarget;
+use raftworks_view::panels::state::{ServerHeading, StateCell, StateRow, state};
 use raftworks_view::t;
-use raftworks_view::words;
+use raftworks_view::describe;
 
 /// Compares the state machines of all servers.
 #[component]
@@ -86,10 +86,10 @@ fn cell(cell: &StateCell) -> Html {
     let title = cell.differs.then_some(t!("panel-differs"));
     html! {
         <td {class} {title}>
-            <span>{ cell.value.as_deref().unwrap_or(words::NO_VALUE) }</span>
+            <span>{ cell.value.as_deref().unwrap_or(describe::NO_VALUE) }</span>
             if cell.differs { <span class="hidden">{ t!("panel-differs") }</span> }
             if let Some(pending) = &cell.pending {
-                <span class={classes!("pending", pending.committed.then_some("sure"))} title={words::pending_title(pending.index, pending.committed)}>
+                <span class={classes!("pending", pending.committed.then_some("sure"))} title={describe::pending_title(pending.index, pending.committed)}>
                     { "→ " }{ &pending.text }
                 </span>
             }

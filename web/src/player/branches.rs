@@ -10,11 +10,11 @@ use raftworks_sim::{Action, Run, Scenario, Time};
 
 use super::Player;
 use raftworks_view::controls::SetupChange;
-use raftworks_view::link::{ScenarioSource, ShareLink};
+use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 use raftworks_view::scenarios::ScenarioFile;
 use raftworks_view::t;
-use raftworks_view::tree::{Branch, BranchTree, SavedRun};
-use raftworks_view::verdicts::{RecoveryOutcome, RecoveryView, check_recovery};
+use raftworks_view::app::branches::{Branch, BranchTree, SavedRun};
+use raftworks_view::panels::run_checks::{RecoveryOutcome, RecoveryView, check_recovery};
 
 /// Maximum length of a branch name, in characters.
 const MAX_NAME_CHARS: usize = 40;
@@ -263,8 +263,8 @@ pub(super) mod tests {
     use super::*;
     use raftworks_sim::Setting;
     use raftworks_sim::scenario::parse_action;
-    use raftworks_view::compare::{CompareView, branches, compare};
-    use raftworks_view::link::encode;
+    use raftworks_view::app::branches::comparison::{CompareView, branches, compare};
+    use raftworks_view::app::share_link::encode;
 
     const TEXT: &str = "servers 3\nclient pause 10ms\nuntil 3s\n";
 

@@ -1,7 +1,7 @@
 //! Downloads of lazily loaded modules, retried until they succeed.
 
 use super::Player;
-use crate::browser;
+use crate::platform;
 
 /// Delay before the first retry. It doubles up to [`MAX_RETRY_DELAY_MS`].
 const FIRST_RETRY_DELAY_MS: u32 = 500;
@@ -37,7 +37,7 @@ impl Player {
             on_failure();
             let mut delay_ms = FIRST_RETRY_DELAY_MS;
             loop {
-                browser::TimeoutFuture::new(delay_ms).await;
+                platform::TimeoutFuture::new(delay_ms).await;
                 if let Some(module) = fetch().await {
                     self.count_downloads(|it| it.retrying -= 1);
                     break module;

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use raftworks_sim::Run;
 
 use super::{MAX_EVENTS, Player};
-use crate::browser;
+use crate::platform;
 
 /// Number of events replayed synchronously, however slow the machine is. Most links need fewer.
 const IMMEDIATE_EVENTS: u64 = 5_000;
@@ -129,9 +129,9 @@ impl Player {
         if position != self.position() || self.0.playing.get() {
             return self.cancel_replay();
         }
-        let started = browser::now_ms();
+        let started = platform::now_ms();
         let mut is_reached = false;
-        while !is_reached && browser::now_ms() - started < SLICE_MS {
+        while !is_reached && platform::now_ms() - started < SLICE_MS {
             is_reached = target.advance(&mut self.0.run.borrow_mut(), BATCH_EVENTS);
         }
         self.sync_playhead();

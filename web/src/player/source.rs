@@ -7,12 +7,13 @@ use raftworks_sim::{Action, EventKind, Run, Scenario, SkipReason, Time, World};
 
 use super::replay::ReplayTarget;
 use super::{Notice, Player};
-use crate::browser;
-use raftworks_view::embedding::EmbedControls;
-use raftworks_view::link::{self, EmbedSettings, LinkError, ScenarioSource, ShareLink};
+use crate::platform;
+use raftworks_view::app::embedding::EmbedControls;
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{EmbedSettings, LinkError, ScenarioSource, ShareLink};
 use raftworks_view::t;
-use raftworks_view::tree::BranchTree;
-use raftworks_view::{scenarios, words};
+use raftworks_view::app::branches::BranchTree;
+use raftworks_view::{scenarios, describe};
 
 /// Reason why a user's action was not performed.
 pub enum ActionError {
@@ -26,8 +27,8 @@ impl ActionError {
     /// Returns a localized error message.
     pub fn localize(&self) -> String {
         match self {
-            ActionError::Parse(error) => words::problem(error),
-            ActionError::Skipped(skipped) => words::why_skipped(skipped),
+            ActionError::Parse(error) => describe::problem(error),
+            ActionError::Skipped(skipped) => describe::why_skipped(skipped),
         }
     }
 }
@@ -74,7 +75,7 @@ impl Player {
     /// Opens a share link, paused at the linked position. If the link is invalid, the player is
     /// unchanged.
     pub fn open_link(&self, fragment: &str) -> Result<(), LinkError> {
-        self.open_decoded_link(link::decode(fragment)?)
+        self.open_decoded_link(share_link::decode(fragment)?)
     }
 
     fn open_decoded_link(&self, link: ShareLink) -> Result<(), LinkError> {
@@ -149,7 +150,7 @@ impl Player {
         self.set_interactive(embed.embedding.controls == EmbedControls::Full);
         self.set_speed(embed.speed);
         if let Some(theme) = &embed.theme {
-            browser::set_theme(Some(theme));
+            platform::set_theme(Some(theme));
         }
     }
 
@@ -223,7 +224,7 @@ impl Player {
             }
         }
         if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {
-            self.notify(move || words::why_skipped(&reason));
+            self.notify(move || describe::why_skipped(&reason));
         }
         // A user who acts has finished reading the caption.
         self.0.reading.start_watching();
@@ -275,12 +276,12 @@ impl Player {
     pub fn link(&self) -> String {
         let (run, source) = (self.0.run.borrow(), self.0.source.borrow().clone());
         let link = ShareLink::from_run(&run, source, self.0.time_us.get() as u64);
-        browser::playground_url(&link::encode(&link))
+        platform::playground_url(&share_link::encode(&link))
     }
 
     /// Opens the share link in a URL fragment. Returns a notice for the user if it is invalid.
     pub fn open_fragment(&self, fragment: &str) -> Result<(), Notice> {
         let opened = self.open_link(fragment);
-        opened.map_err(|error| Box::new(move || words::link_refused(&error)) as Notice)
+        opened.map_err(|error| Box::new(move || describe::link_refused(&error)) as Notice)
     }
 }

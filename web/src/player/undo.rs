@@ -1,7 +1,8 @@
 //! Undo and redo of the user's actions. Each branch has its own redo stack.
 
 use raftworks_sim::Action;
-use raftworks_view::link::{self, ShareLink};
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::ShareLink;
 use raftworks_view::t;
 
 use super::Player;
@@ -67,13 +68,13 @@ impl Player {
         let mut full_link =
             self.with(|run, _| ShareLink::from_run(run, self.0.source.borrow().clone(), 0));
         full_link.actions.extend(undone.iter().rev().cloned());
-        (!undone.is_empty()).then(|| link::encode(&full_link))
+        (!undone.is_empty()).then(|| share_link::encode(&full_link))
     }
 
     /// Restores a stack from [`Player::save_redo_stack`], provided that it belongs to the current
     /// run.
     pub fn restore_redo_stack(&self, saved: &str) {
-        let (Ok(full_link), run) = (link::decode(saved), self.0.run.borrow()) else {
+        let (Ok(full_link), run) = (share_link::decode(saved), self.0.run.borrow()) else {
             return;
         };
         if full_link.source == *self.0.source.borrow()

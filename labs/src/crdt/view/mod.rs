@@ -17,11 +17,12 @@ use raftworks_sim::{ClientId, Run, ServerId, Time};
 pub use picture::draw;
 pub use verdicts::conflicts;
 
-use crate::crdt::words::{self, AppWords};
+use crate::crdt::messages;
+use crate::crdt::messages::AppWords;
 use crate::t;
-use raftworks_view::narration::reading_ms;
-use raftworks_view::pace::APPLICATION_PLAYBACK_S;
-use raftworks_view::words::situations::{capital, number};
+use raftworks_view::explain::narration::reading_ms;
+use raftworks_view::timeline::playback_rate::APPLICATION_PLAYBACK_S;
+use raftworks_view::describe::situations::{capital, number};
 
 /// The applications in display order, starting with one that needs Raft and one that does not.
 pub const APP_ORDER: [ExampleApp; 6] = [
@@ -131,7 +132,7 @@ pub fn comparison(run: &Run) -> Option<CrdtComparison> {
 pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
     let index = app_index(comparison.app);
     let (app, next) = (
-        &words::app_words(comparison.app),
+        &messages::app_words(comparison.app),
         (index + 1) % APP_ORDER.len(),
     );
     let stage = stage(comparison, now);
@@ -204,7 +205,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         next: if headline == t!("crdt-in-time") {
             (comparison.app, t!("crdt-again"))
         } else {
-            (APP_ORDER[next], words::app_words(APP_ORDER[next]).go)
+            (APP_ORDER[next], messages::app_words(APP_ORDER[next]).go)
         },
     }
 }
@@ -212,7 +213,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
 /// Returns the headline and explanation for `stage`. Application-specific captions are used only if
 /// the run matches what they describe.
 fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, String) {
-    let (app, crdt) = (words::app_words(comparison.app), &comparison.reports[1]);
+    let (app, crdt) = (messages::app_words(comparison.app), &comparison.reports[1]);
     let clients: Vec<u32> = comparison.histories[1]
         .requests
         .iter()
@@ -327,7 +328,7 @@ fn decided_at(comparison: &CrdtComparison) -> Time {
     let [raft, crdt] = &comparison.histories;
     let caught_up = raft.caught_up_at.zip(crdt.caught_up_at);
     // If requests can conflict, the result is not known until the last response.
-    let may_conflict = words::app_words(comparison.app).gets.is_some();
+    let may_conflict = messages::app_words(comparison.app).gets.is_some();
     let done = crdt
         .requests
         .iter()
@@ -454,7 +455,7 @@ fn client_label(client: ClientId) -> String {
     let index = (client.0 as usize).checked_sub(1);
     let people = [t!("crdt-person-first"), t!("crdt-person-second")];
     let person = index.and_then(|index| people.get(index));
-    person.map_or_else(|| words::client_name(client.0), |name| (*name).to_owned())
+    person.map_or_else(|| messages::client_name(client.0), |name| (*name).to_owned())
 }
 
 fn format_value(value: &DisplayValue) -> String {

@@ -113,7 +113,7 @@ fn lessons_hold_on_every_built_in_cluster() {
             let view = at(&super::comparison(&run).expect(file.key), 3_600_000);
             assert_eq!(
                 view.explanation,
-                words::app_words(app).lesson,
+                messages::app_words(app).lesson,
                 "{}",
                 file.key
             );

@@ -3,7 +3,7 @@
 use crate::crdt::comparison::{CrdtComparison, SystemReport};
 
 use super::{ComparisonCell, ComparisonRow, client_label};
-use crate::crdt::words;
+use crate::crdt::messages;
 use crate::t;
 use raftworks_view::i18n;
 
@@ -19,7 +19,7 @@ pub(super) fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
             is_violation: false,
         }),
     };
-    let mut invariant = row(words::app_words(comparison.app).rule, |it| {
+    let mut invariant = row(messages::app_words(comparison.app).rule, |it| {
         yes_or_no(Some(it.invariant_holds))
     });
     for (cell, report) in invariant.cells.iter_mut().zip(&comparison.reports) {
@@ -59,7 +59,7 @@ pub fn conflicts(comparison: &CrdtComparison) -> Vec<String> {
     let describe = |request: &usize| {
         let request = &comparison.histories[1].requests[*request];
         let description =
-            words::app_words(comparison.app).conflict?(&client_label(request.input.client));
+            messages::app_words(comparison.app).conflict?(&client_label(request.input.client));
         Some(t!(
             "crdt-conflict-at",
             time = i18n::time(request.sent_at.0),

@@ -5,9 +5,9 @@ mod heatmap;
 mod scale;
 mod sweep;
 
-use raftworks_view::escape;
-use raftworks_view::picture::svg::{Anchor, Drawing};
-use raftworks_view::picture::{Point, style};
+use raftworks_view::markup::escape;
+use raftworks_view::markup::svg::{Anchor, Drawing};
+use raftworks_view::cluster::{Point, export_style};
 
 pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
 pub use heatmap::heatmap;
@@ -54,7 +54,7 @@ impl Chart {
              <rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>\n",
             escape::xml(&self.name),
             escape::xml(description),
-            style::chart_css(),
+            export_style::chart_css(),
             self.drawing
         )
     }

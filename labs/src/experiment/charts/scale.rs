@@ -1,7 +1,7 @@
 //! Linear and logarithmic axis scales, with ticks at round values.
 
 use crate::experiment::metric::Metric;
-use crate::experiment::words;
+use crate::experiment::messages;
 use raftworks_view::i18n;
 
 /// The ratio of the largest to the smallest value above which a scale is logarithmic.
@@ -31,7 +31,7 @@ impl AxisUnit {
     /// Formats a value in the current language.
     pub fn format(self, value: f64) -> String {
         match self {
-            _ if value.is_nan() => words::NO_VALUE.to_owned(),
+            _ if value.is_nan() => messages::NO_VALUE.to_owned(),
             _ if value == 0.0 => "0".to_owned(),
             _ if value.is_infinite() => "\u{221e}".to_owned(),
             AxisUnit::Milliseconds if value < 1_000.0 => {

@@ -7,12 +7,13 @@ use raftworks_sim::{Action, Host, Members, ServerId, World};
 
 use super::{LabButton, QuorumQuestion};
 use crate::parameters::LabParameters;
-use crate::quorum::words::{self, servers};
+use crate::quorum::messages;
+use crate::quorum::messages::servers;
 use crate::t;
-use raftworks_view::command::UiCommand;
+use raftworks_view::app::commands::UiCommand;
 use raftworks_view::i18n::decimal;
-use raftworks_view::settings::effective_configuration;
-use raftworks_view::words::situations::number;
+use raftworks_view::panels::members::effective_configuration;
+use raftworks_view::describe::situations::number;
 
 /// Cluster sizes in the downtime table.
 const CLUSTER_SIZES: std::ops::RangeInclusive<u64> = 3..=7;
@@ -48,7 +49,7 @@ pub fn annual_downtimes(failure_probability: f64) -> Vec<AnnualDowntime> {
         let before = index.checked_sub(1).and_then(|index| all.get(index));
         AnnualDowntime {
             servers,
-            duration: words::length(seconds),
+            duration: messages::length(seconds),
             log_fraction: (seconds.max(1.0).log10() / SECONDS_PER_YEAR.log10()).clamp(0.0, 1.0),
             worse_than: before.filter(|it| it.1 < seconds).map(|it| it.0),
         }

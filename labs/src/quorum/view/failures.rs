@@ -11,10 +11,10 @@ use super::{
     show_disjoint_quorums,
 };
 use crate::parameters::LabParameters;
-use crate::quorum::words;
+use crate::quorum::messages;
 use crate::t;
-use raftworks_view::command::UiCommand;
-use raftworks_view::picture::WhatIfOverlay;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::cluster::WhatIfOverlay;
 
 /// Returns the actions that would apply `what_if` to the cluster.
 fn actions(world: &World, what_if: &WhatIf) -> Vec<Action> {
@@ -94,7 +94,7 @@ pub(super) fn view(
     };
     if tolerance.is_available {
         let all = down_voters.len() + running_voters.len();
-        view.headline = words::may_fail(
+        view.headline = messages::may_fail(
             all,
             down_voters.len(),
             tolerance.remaining,

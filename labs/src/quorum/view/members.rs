@@ -9,12 +9,13 @@ use raftworks_sim::{
 
 use super::{LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion};
 use crate::parameters::LabParameters;
-use crate::quorum::words::{self, servers};
+use crate::quorum::messages;
+use crate::quorum::messages::servers;
 use crate::t;
-use raftworks_view::command::UiCommand;
-use raftworks_view::page::{Panel, UiChange};
-use raftworks_view::picture::WhatIfOverlay;
-use raftworks_view::words::situations::{capital, number};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Panel, UiChange};
+use raftworks_view::cluster::WhatIfOverlay;
+use raftworks_view::describe::situations::{capital, number};
 
 /// Fraction of the time that each server is assumed to be down when evaluating a step.
 const FAILURE_PROBABILITY: f64 = 0.01;
@@ -96,7 +97,7 @@ pub(super) fn view(
             view.explanation = match reason {
                 PlanError::InvalidConfiguration(error) => {
                     let refusal = AdminRefusal::Members(error.clone());
-                    words::why_skipped(&SkipReason::Refused(refusal))
+                    messages::why_skipped(&SkipReason::Refused(refusal))
                 }
                 PlanError::TooManyVoters(too_many) => t!("quorum-too-many", count = too_many.0),
             };
@@ -133,7 +134,7 @@ fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) 
 fn refusal_reason(world: &World, action: &Action) -> Option<String> {
     let mut dry_run = world.clone();
     match &dry_run.act(dry_run.now(), action.clone()).kind {
-        EventKind::Acted { skipped, .. } => skipped.as_ref().map(words::why_skipped),
+        EventKind::Acted { skipped, .. } => skipped.as_ref().map(messages::why_skipped),
         _ => None,
     }
 }

@@ -19,10 +19,10 @@ pub use question::{QuorumQuestion, WhatIf, lab_commands};
 use crate::quorum::overlap::{DisjointPair, SafetyRisk};
 use raftworks_sim::{Quorums, Rule, World};
 
-use crate::quorum::words;
+use crate::quorum::messages;
 use crate::t;
-use raftworks_view::command::UiCommand;
-use raftworks_view::picture::WhatIfOverlay;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::cluster::WhatIfOverlay;
 
 /// The quorum lab's answer to one question about a cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -105,7 +105,7 @@ pub fn quorum_lab_view(
     question: &QuorumQuestion,
     cache: &QuorumCache,
 ) -> QuorumLabView {
-    let Some(configuration) = raftworks_view::settings::effective_configuration(world) else {
+    let Some(configuration) = raftworks_view::panels::members::effective_configuration(world) else {
         return QuorumLabView {
             question: t!("quorum-title"),
             headline: t!("quorum-nobody").to_owned(),
@@ -129,7 +129,7 @@ pub fn quorum_lab_view(
 /// Highlights two disjoint quorums in `view`, and adds a button that demonstrates the resulting
 /// violation.
 fn show_disjoint_quorums(mut view: QuorumLabView, disjoint: &DisjointPair) -> QuorumLabView {
-    let [first, second] = disjoint.quorums.each_ref().map(|ids| words::servers(ids));
+    let [first, second] = disjoint.quorums.each_ref().map(|ids| messages::servers(ids));
     let (headline, explanation) = match disjoint.risk {
         SafetyRisk::TwoLeaders => (
             t!("quorum-two-leaders"),

@@ -4,12 +4,12 @@ use crate::quorum::placement::rank_leaders;
 use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
 
 use super::{LabButton, LabDetails, QuorumLabView};
-use crate::quorum::words::servers;
+use crate::quorum::messages::servers;
 use crate::t;
-use raftworks_view::command::{UiCommand, action_label};
+use raftworks_view::app::commands::{UiCommand, action_label};
 use raftworks_view::i18n::span;
-use raftworks_view::picture::WhatIfOverlay;
-use raftworks_view::words::situations::capital;
+use raftworks_view::cluster::WhatIfOverlay;
+use raftworks_view::describe::situations::capital;
 
 /// Minimum relative reduction in latency that justifies a leadership transfer.
 const MIN_IMPROVEMENT: f64 = 0.1;

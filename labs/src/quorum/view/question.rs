@@ -4,12 +4,12 @@ use crate::quorum::plan::ChangeStrategy;
 use raftworks_sim::{Members, Quorums, ServerId, World};
 
 use crate::parameters::LabParameters;
-use crate::quorum::words::Named;
+use crate::quorum::messages::Named;
 use crate::t;
 use raftworks_view::Selection;
-use raftworks_view::command::{CommandCategory, CommandItem, UiCommand};
-use raftworks_view::page::{Tab, UiChange, toggle_server};
-use raftworks_view::settings::effective_configuration;
+use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
+use raftworks_view::app::state::{Tab, UiChange, toggle_server};
+use raftworks_view::panels::members::effective_configuration;
 
 /// A question about the user's cluster, with its hypothetical inputs.
 #[derive(Clone, PartialEq, Eq, Debug)]

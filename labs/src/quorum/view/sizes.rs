@@ -5,9 +5,9 @@ use crate::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums as Sizes};
 
 use super::{LabButton, LabDetails, QuorumLabView, show_disjoint_quorums};
-use crate::quorum::words;
+use crate::quorum::messages;
 use crate::t;
-use raftworks_view::command::UiCommand;
+use raftworks_view::app::commands::UiCommand;
 
 /// Builds the view for `sizes`: two disjoint quorums if the sizes are unsafe, and otherwise their
 /// fault tolerance.
@@ -36,7 +36,7 @@ pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> QuorumLabView
         .members()
         .is_some_and(|members| members.quorums() != sizes);
     QuorumLabView {
-        headline: words::may_fail(voters.len(), 0, fault_tolerance, voters),
+        headline: messages::may_fail(voters.len(), 0, fault_tolerance, voters),
         explanation: t!("quorum-all-meet").to_owned(),
         primary: is_new.then(|| LabButton::new("use-these", t!("experiment-use-these"), apply)),
         ..view

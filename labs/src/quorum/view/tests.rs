@@ -3,7 +3,7 @@
 use super::*;
 use crate::run_of;
 use raftworks_sim::{Action, Run, Selector, ServerId};
-use raftworks_view::page::UiChange;
+use raftworks_view::app::state::UiChange;
 
 fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
     ids.into_iter().map(ServerId).collect()

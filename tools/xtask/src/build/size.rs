@@ -24,7 +24,7 @@ const CORE_TARGET: usize = 100_000;
 const SHELL: [&str; 5] = [
     "guard.js",
     "boot.js",
-    "picture.css",
+    "cluster.css",
     "style.css",
     "panels.css",
 ];

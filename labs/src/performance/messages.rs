@@ -1,0 +1,36 @@
+//! Messages of the performance lab.
+
+use raftworks_view::i18n::decimal;
+pub(crate) use raftworks_view::describe::problem;
+
+use crate::experiment::critical_path::{Bottleneck, DelaySource};
+use crate::experiment::metric::Metric;
+pub(crate) use crate::experiment::messages::measured;
+use crate::t;
+
+/// Returns the headline for a metric, with a placeholder for its median or mean.
+pub fn answers(metric: Metric, value: &str) -> String {
+    match metric {
+        Metric::Failover => t!("performance-answers-without-leader", value),
+        Metric::Latency => t!("performance-answers-latency", value),
+        Metric::Throughput => t!("performance-answers-throughput", value),
+        Metric::Elections => t!("performance-answers-elections", value),
+        Metric::Messages => t!("performance-answers-messages", value),
+    }
+}
+
+/// Describes a bottleneck.
+pub fn bottleneck(bottleneck: &Bottleneck) -> String {
+    let percent = decimal(bottleneck.share * 100.0, 0);
+    match bottleneck.source {
+        DelaySource::Clients => t!("performance-limits-clients", percent),
+        DelaySource::Network => t!("performance-limits-network", percent),
+        DelaySource::Bandwidth => t!("performance-limits-bandwidth", percent),
+        DelaySource::LeaderDisk => t!("performance-limits-leader-disk", percent),
+        DelaySource::Disks => t!("performance-limits-disks", percent),
+        DelaySource::StateMachine => t!("performance-limits-state-machine", percent),
+        DelaySource::Stalls => t!("performance-limits-turn", percent),
+        DelaySource::Timer => t!("performance-limits-timer", percent),
+        DelaySource::Idle => t!("performance-limits-pauses", percent),
+    }
+}

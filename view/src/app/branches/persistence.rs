@@ -1,0 +1,116 @@
+//! Serialization of the branch tree, so that it survives a page reload.
+//!
+//! The first line holds the ID of the current branch. Each further line holds one branch's metadata
+//! and a share link to its run.
+
+use form_urlencoded::Serializer;
+
+use super::{Branch, BranchTree, Fork, MAX_BRANCHES, SavedRun};
+use crate::app::share_link::{ShareLink, decode, encode, pairs, value};
+
+impl BranchTree<SavedRun> {
+    /// Serializes all branches. `current_run` is the state of the current branch.
+    pub fn save(&self, current_run: &SavedRun) -> String {
+        let lines = self.branches.iter().map(|branch| {
+            let mut metadata = Serializer::new(String::new());
+            metadata.append_pair("branch", &branch.id.to_string());
+            metadata.append_pair("name", &branch.name);
+            if let Some(fork) = branch.fork {
+                metadata.append_pair("of", &fork.parent.to_string());
+                metadata.append_pair("left", &fork.moment.to_string());
+            }
+            let SavedRun { run, source, .. } = branch.stored.as_ref().unwrap_or(current_run);
+            let link = ShareLink::from_run(run, source.clone(), run.world().now().0);
+            [metadata.finish(), encode(&link)].join("&")
+        });
+        let lines: Vec<String> = lines.collect();
+        format!("{}\n{}", self.current, lines.join("\n"))
+    }
+
+    /// Restores a tree written by [`save`](Self::save), replaying every branch except the current
+    /// one.
+    ///
+    /// Returns `None` if `text` is malformed, or if the saved current branch has a different
+    /// scenario or seed than `current_run`.
+    pub fn restore(text: &str, current_run: &SavedRun) -> Option<BranchTree<SavedRun>> {
+        let (current, lines) = text.split_once('\n')?;
+        let current = current.parse().ok()?;
+        let mut branches: Vec<Branch<SavedRun>> = Vec::new();
+        for line in lines.lines().take(MAX_BRANCHES) {
+            let (pairs, link) = (pairs(line).ok()?, decode(line).ok()?);
+            let number = |name| value(&pairs, name)?.parse::<u64>().ok();
+            let id = u32::try_from(number("branch")?).ok()?;
+            let stored = if id == current {
+                let is_same =
+                    link.source == current_run.source && link.seed == current_run.run.seed();
+                is_same.then_some(None)?
+            } else {
+                let run = link.run().ok()?;
+                Some(SavedRun::new(run, link.source))
+            };
+            let fork = number("of").zip(number("left")).map(|(of, moment)| Fork {
+                parent: of as u32,
+                moment,
+            });
+            branches.push(Branch {
+                id,
+                name: value(&pairs, "name")?.to_owned(),
+                fork,
+                stored,
+            });
+        }
+        let current_run = branches.iter().filter(|branch| branch.stored.is_none());
+        let next = branches.iter().map(|branch| branch.id).max()? + 1;
+        (current_run.count() == 1).then_some(BranchTree {
+            branches,
+            current,
+            next_id: next,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::app::share_link::ScenarioSource;
+    use crate::run_of;
+
+    #[test]
+    fn branches_round_trip_through_text() {
+        let stored = |text: &str, until_us| {
+            SavedRun::new(
+                run_of(text, until_us),
+                ScenarioSource::Text(text.to_owned()),
+            )
+        };
+        let (three, five) = ("servers 3\nclient pause 20ms\n", "servers 5\n");
+        let mut tree = BranchTree::new("");
+        tree.fork("crash 1 & more".to_owned(), 100, stored(three, 900_000));
+        tree.fork("other servers".to_owned(), 0, stored(three, 700_000));
+        let played = stored(five, 500_000);
+        let text = tree.save(&played);
+        let read = BranchTree::restore(&text, &played).unwrap();
+        assert_eq!((read.current, read.next_id), (tree.current, tree.next_id));
+        for (branch, before) in read.branches.iter().zip(&tree.branches) {
+            assert_eq!((branch.id, &branch.name), (before.id, &before.name));
+            assert_eq!(branch.fork, before.fork);
+            let digest = |stored: &SavedRun| stored.run.world().digest();
+            assert_eq!(
+                branch.stored.as_ref().map(digest),
+                before.stored.as_ref().map(digest)
+            );
+        }
+        assert!(
+            BranchTree::restore(&text, &stored(three, 0)).is_none(),
+            "another run"
+        );
+        for broken in [
+            "",
+            "2",
+            "9\nbranch=1",
+            &text.replace("branch=0", "branch=2"),
+        ] {
+            assert!(BranchTree::restore(broken, &played).is_none(), "{broken}");
+        }
+    }
+}

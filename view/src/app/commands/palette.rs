@@ -1,0 +1,181 @@
+//! The command palette (`/`): collects all available commands and filters them by a search query.
+
+use raftworks_sim::analysis::causes::CausalQuery;
+use raftworks_sim::scenario::parse_action;
+use raftworks_sim::{Action, Rule, Run, Setting, World};
+
+use super::{CommandCategory, CommandItem, UiCommand, context_commands, global_commands};
+use crate::controls::{ControlEffect, ControlInput, LinkScope, controls};
+use crate::i18n;
+use crate::app::state::{Tab, UiChange};
+use crate::t;
+use crate::{Selection, scenarios, describe};
+use crate::explain::why;
+
+/// Returns every command that the palette can offer for the current state of `run` and `selection`.
+pub fn all_commands(
+    run: &Run,
+    selection: Selection,
+    labs: fn(&World) -> Vec<CommandItem>,
+) -> Vec<CommandItem> {
+    let mut all_commands = localized_commands(run, selection, labs);
+    if i18n::language() != i18n::Language::English {
+        let english = i18n::with_language(i18n::Language::English, || {
+            localized_commands(run, selection, labs)
+        });
+        for (item, english) in all_commands.iter_mut().zip(english) {
+            item.english_keywords = [&english.name, " ", english.keywords].concat();
+        }
+    }
+    all_commands
+}
+
+fn localized_commands(
+    run: &Run,
+    selection: Selection,
+    labs: fn(&World) -> Vec<CommandItem>,
+) -> Vec<CommandItem> {
+    let world = run.world();
+    let mut all_commands: Vec<CommandItem> = context_commands(world, selection);
+    all_commands.retain(|item| matches!(item.command, UiCommand::Act(_)));
+    for host in world.hosts() {
+        let server_items = context_commands(world, Selection::Server(host.id())).into_iter();
+        all_commands.extend(server_items.map(|item| CommandItem {
+            name: describe::to_server(&item.name, host.id()),
+            shortcut: "",
+            ..item
+        }));
+    }
+    all_commands.extend(global_commands());
+    all_commands.extend(cluster_commands(run));
+    // The commands that open a lab follow the one that opens the Labs tab.
+    let opens_lab =
+        |item: &CommandItem| matches!(item.command, UiCommand::Ui(UiChange::SwitchTab(_)));
+    let (openers, others): (Vec<CommandItem>, Vec<CommandItem>) =
+        labs(world).into_iter().partition(opens_lab);
+    let labs_tab = UiCommand::Ui(UiChange::SwitchTab(Tab::Labs));
+    let index = all_commands
+        .iter()
+        .position(|item| item.command == labs_tab);
+    let index = index.map_or(all_commands.len(), |index| index + 1);
+    all_commands.splice(index..index, openers);
+    all_commands.extend(others);
+    all_commands.extend(
+        Rule::all()
+            .into_iter()
+            .map(|rule| rule_command(world, rule)),
+    );
+    let questions = why::questions(run, selection).into_iter();
+    all_commands.extend(questions.map(|question| CommandItem {
+        name: t!("why-asked", question = describe::question(question)),
+        keywords: if question == CausalQuery::NoProgress {
+            t!("why-no-progress")
+        } else {
+            ""
+        },
+        english_keywords: String::new(),
+        shortcut: "",
+        category: CommandCategory::View,
+        command: UiCommand::Ui(UiChange::AskWhy(Some(question))),
+    }));
+    // Chapters and scenarios inherit the keywords of their rule, so that a search for a symptom
+    // finds them.
+    let rule_of =
+        |key| scenarios::chapter(key).map_or(scenarios::related_rule(key), scenarios::chapter_rule);
+    all_commands.extend(scenarios::LIST.iter().map(|file| CommandItem {
+        name: file.title().to_owned(),
+        keywords: rule_of(file.key).map_or("", |rule| describe::rule_text(rule).also),
+        english_keywords: String::new(),
+        shortcut: "",
+        category: file.command_category(),
+        command: UiCommand::OpenScenario(file.key),
+    }));
+    all_commands
+}
+
+/// Returns the enabled buttons among the cluster-wide controls, such as preset partitions.
+fn cluster_commands(run: &Run) -> Vec<CommandItem> {
+    let groups = controls(run, Selection::Cluster, LinkScope::default()).into_iter();
+    let all_controls = groups.flat_map(|group| group.controls);
+    let buttons = all_controls.filter_map(|control| match control.input {
+        ControlInput::Button(ControlEffect::Act(actions)) if control.enabled => Some(CommandItem {
+            name: control.label,
+            keywords: control.keywords,
+            english_keywords: String::new(),
+            shortcut: "",
+            category: CommandCategory::Action,
+            command: UiCommand::Act(actions),
+        }),
+        _ => None,
+    });
+    // Healing is already a global command with a keyboard shortcut.
+    let heal = UiCommand::Act(vec![Action::Heal]);
+    buttons.filter(|item| item.command != heal).collect()
+}
+
+/// Returns the command that toggles `rule`. Its keywords are the symptoms of disabling the rule.
+fn rule_command(world: &World, rule: Rule) -> CommandItem {
+    let text = describe::rule_text(rule);
+    let is_enabled = world.settings().options.rules.is_enabled(rule);
+    CommandItem {
+        name: text.sentence.to_owned(),
+        keywords: text.also,
+        english_keywords: String::new(),
+        shortcut: "",
+        category: CommandCategory::Rule,
+        command: if is_enabled {
+            UiCommand::DisableRule(rule)
+        } else {
+            UiCommand::Act(vec![Action::Switch(Setting::Rule(rule, true))])
+        },
+    }
+}
+
+/// Maximum number of search results.
+const MAX_RESULTS: usize = 60;
+
+/// Returns the items whose label or keywords contain every word of `query`, ignoring case.
+///
+/// If `query` parses as an action of the scenario language, that action is the first result.
+pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem> {
+    let needle = i18n::fold_case(query.trim());
+    let is_match = |item: &CommandItem| {
+        let haystacks = [&*item.name, item.keywords, &*item.english_keywords].map(i18n::fold_case);
+        let mut parts = needle.split_whitespace();
+        parts.all(|word| haystacks.iter().any(|text| text.contains(word)))
+    };
+    // Rules are too numerous to list for an empty query.
+    let listed = |item: &CommandItem| !needle.is_empty() || item.category != CommandCategory::Rule;
+    let matches = items.iter().filter(|item| listed(item) && is_match(item));
+    let mut matching_commands: Vec<CommandItem> = matches.cloned().collect();
+    // If the query looks like a symptom, rank explanations above actions, so that pressing Enter
+    // does not inject the fault into the user's cluster.
+    let is_named = |item: &CommandItem| {
+        item.category == CommandCategory::Action && i18n::fold_case(&item.name).contains(&needle)
+    };
+    let is_scenario = |item: &CommandItem| matches!(item.command, UiCommand::OpenScenario(_));
+    let is_symptom =
+        matching_commands.iter().any(is_scenario) && !matching_commands.iter().any(is_named);
+    // Within each category, labels that start with the query come first.
+    matching_commands.sort_by_key(|item| {
+        let is_prefix = i18n::fold_case(&item.name).starts_with(&needle);
+        (
+            is_symptom && item.category == CommandCategory::Action,
+            item.category,
+            !is_prefix,
+        )
+    });
+    matching_commands.truncate(MAX_RESULTS);
+    if let Ok(action) = parse_action(query.trim()) {
+        let item = CommandItem {
+            name: query.trim().to_owned(),
+            keywords: "",
+            english_keywords: String::new(),
+            shortcut: "",
+            category: CommandCategory::Action,
+            command: UiCommand::Act(vec![action]),
+        };
+        matching_commands.insert(0, item);
+    }
+    matching_commands
+}

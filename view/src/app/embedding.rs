@@ -1,0 +1,124 @@
+//! Settings of the embedded player: its views, its controls and the part of the run it plays.
+
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+
+use raftworks_sim::{Run, Time};
+
+use crate::app::state::Panel;
+
+/// Maximum number of events that [`seek_caption`] simulates.
+const MAX_SEARCHED_EVENTS: u32 = 200_000;
+const EVENTS_PER_PAUSE: u32 = 64;
+
+/// A view shown next to the caption.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EmbedView {
+    /// The cluster view.
+    Picture,
+    /// The message sequence diagram.
+    Sequence,
+    /// The Raft vs. CRDTs comparison, the default for a scenario with an `application`.
+    Worlds,
+    /// One of the playground's panels.
+    Panel(Panel),
+}
+
+/// The values of the `views` attribute.
+pub const VIEWS: [(&str, EmbedView); 4] = [
+    ("picture", EmbedView::Picture),
+    ("logs", EmbedView::Panel(Panel::Logs)),
+    ("sequence", EmbedView::Sequence),
+    ("requests", EmbedView::Panel(Panel::Requests)),
+];
+
+/// The controls offered to the user.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum EmbedControls {
+    /// Playback controls and fault injection. Playback waits at `invite` and `bet`.
+    #[default]
+    Full,
+    /// Playback controls only.
+    Basic,
+    /// No controls. The host page drives the player.
+    None,
+}
+
+/// The values of the `controls` attribute.
+pub const CONTROLS: [(&str, EmbedControls); 3] = [
+    ("full", EmbedControls::Full),
+    ("basic", EmbedControls::Basic),
+    ("none", EmbedControls::None),
+];
+
+/// The layout of an embedded player.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Embedding {
+    /// The views, from top to bottom.
+    pub views: Vec<EmbedView>,
+    /// The controls offered to the user.
+    pub controls: EmbedControls,
+}
+
+impl Default for Embedding {
+    fn default() -> Embedding {
+        Embedding {
+            views: vec![EmbedView::Picture],
+            controls: EmbedControls::default(),
+        }
+    }
+}
+
+/// The time range to which playback and the timeline are limited. The default is unlimited.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Clip {
+    /// Start time, in microseconds.
+    pub start_us: u64,
+    /// End time, in microseconds.
+    pub end_us: Option<u64>,
+    /// Whether playback starts over at the end.
+    pub looping: bool,
+}
+
+/// Looks up a name in [`VIEWS`] or [`CONTROLS`].
+pub fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
+    let found = all.iter().find(|(known, _)| *known == name);
+    found.map(|(_, one)| *one)
+}
+
+/// Advances the run to the first caption that starts with `prefix` and returns its time.
+///
+/// Returns `None` if the scenario ends first.
+pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
+    without_pauses(seek_caption_with_pauses(run, prefix, &mut async || {}))
+}
+
+/// Like [`seek_caption`], but awaits `pause` every few events so that a browser stays responsive.
+pub(crate) async fn seek_caption_with_pauses(
+    run: &mut Run,
+    prefix: &str,
+    pause: &mut impl AsyncFnMut(),
+) -> Option<Time> {
+    for searched in 1..=MAX_SEARCHED_EVENTS {
+        let world = run.world();
+        if world
+            .caption()
+            .is_some_and(|it| it.text.starts_with(prefix))
+        {
+            return Some(world.now());
+        }
+        run.next_event_by(run.scenario().until)?;
+        if searched % EVENTS_PER_PAUSE == 0 {
+            pause().await;
+        }
+    }
+    None
+}
+
+/// Runs a future whose pauses all complete at once.
+pub(crate) fn without_pauses<T>(future: impl Future<Output = T>) -> T {
+    match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(value) => value,
+        Poll::Pending => unreachable!("the future has nothing to wait for"),
+    }
+}

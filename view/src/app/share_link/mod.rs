@@ -1,0 +1,524 @@
+//! Share links: a scenario, a seed, the user's actions and a playhead position, encoded in a URL
+//! fragment.
+//!
+//! Runs are deterministic, so this is enough to reproduce one. The format is human-readable:
+//! `#v=2&scenario=leader-crash&seed=11&at=812&do=…`.
+//!
+//! Links are untrusted input. Their size is checked before decoding, errors name the bad parameter
+//! and the expected value, and decoding never affects the current run.
+//!
+//! ```
+//! use raftworks_view::app::share_link::{decode, encode};
+//!
+//! let link = decode("#v=2&scenario=leader-crash&seed=11&at=812").unwrap();
+//! assert_eq!((link.seed, link.moment), (11, 812));
+//! assert_eq!(decode(&encode(&link)), Ok(link));
+//! ```
+
+mod embed;
+
+use std::fmt;
+use std::sync::Arc;
+
+use form_urlencoded::{Serializer, parse};
+use raftworks_sim::scenario::{ParseError, parse_run_action};
+use raftworks_sim::{Run, RunAction, Scenario};
+
+use crate::i18n;
+use crate::app::state::Tab;
+use crate::{scenarios, describe};
+
+pub use embed::{EmbedSettings, decode_embed, decode_embed_with_pauses};
+
+/// The format version that [`encode`] writes.
+pub const VERSION: &str = "2";
+/// Name of the query parameter that selects the language, as in `?lang=de`.
+pub const LANGUAGE_PARAMETER: &str = "lang";
+/// Maximum length of a fragment, in bytes.
+pub const MAX_BYTES: usize = 256 * 1024;
+/// Maximum number of actions in a link.
+pub const MAX_ACTIONS: usize = 1_000;
+/// Maximum playhead position in a link, in events.
+const MAX_MOMENT: u64 = 2_000_000;
+/// Length of a digest in hexadecimal digits.
+const DIGEST_LEN: usize = 16;
+const MAX_TIME_US: u64 = 36_000_000_000;
+
+/// The origin of a scenario.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ScenarioSource {
+    /// A built-in scenario, identified by its key.
+    BuiltIn(&'static str),
+    /// Source text that the user wrote or opened.
+    Text(String),
+}
+
+/// The contents of a share link.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ShareLink {
+    /// The scenario to run.
+    pub source: ScenarioSource,
+    /// The run's seed.
+    pub seed: u64,
+    /// Number of events before the playhead.
+    pub moment: u64,
+    /// Time of the playhead, in microseconds.
+    pub time_us: u64,
+    /// The user's actions, including those after the playhead.
+    pub actions: Vec<RunAction>,
+    /// Version and digest of the original run, used to detect a replay that diverges.
+    pub provenance: Option<Provenance>,
+}
+
+/// Identifies the run that a link's author saw.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Provenance {
+    /// The Raftworks version that created the link.
+    pub engine: String,
+    /// Digest of all events before the playhead.
+    pub digest: String,
+}
+
+impl ScenarioSource {
+    /// Returns the built-in scenario whose source equals `text`, or otherwise wraps the text.
+    pub fn from_text(text: String) -> ScenarioSource {
+        let built_in = scenarios::LIST.iter().find(|file| file.text() == text);
+        built_in.map_or(ScenarioSource::Text(text), |file| {
+            ScenarioSource::BuiltIn(file.key)
+        })
+    }
+}
+
+impl ShareLink {
+    /// Creates a link to the current position of `run`. It includes later actions, so playback
+    /// continues identically.
+    pub fn from_run(run: &Run, source: ScenarioSource, time_us: u64) -> ShareLink {
+        ShareLink {
+            source,
+            seed: run.seed(),
+            moment: run.moment(),
+            time_us,
+            actions: run.actions().to_vec(),
+            provenance: Some(Provenance {
+                engine: env!("CARGO_PKG_VERSION").to_owned(),
+                digest: run.world().digest().to_string(),
+            }),
+        }
+    }
+
+    /// Returns the Raftworks version that created the link if the recorded digest differs from that
+    /// of `run`, which must be at the linked position.
+    pub fn mismatched_version(&self, run: &Run) -> Option<&str> {
+        let digest = run.world().digest().to_string();
+        let provenance = self
+            .provenance
+            .as_ref()
+            .filter(|provenance| provenance.digest != digest);
+        provenance.map(|provenance| provenance.engine.as_str())
+    }
+
+    /// Replays the run up to the linked event, which can take seconds.
+    pub fn run(&self) -> Result<Run, LinkError> {
+        let mut run = self.unplayed_run()?;
+        run.seek(self.moment);
+        Ok(run)
+    }
+
+    /// Returns the run before its first event.
+    pub fn unplayed_run(&self) -> Result<Run, LinkError> {
+        let text = match &self.source {
+            ScenarioSource::BuiltIn(key) => scenarios::find(key).map_or("", |file| file.text()),
+            ScenarioSource::Text(text) => text,
+        };
+        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
+        let run = Run::replay(Arc::new(scenario), self.seed, self.actions.clone());
+        Ok(run.with_event_index())
+    }
+}
+
+/// An error from decoding a link.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum LinkError {
+    /// The link is truncated: it names an engine version but lacks a complete digest.
+    Truncated,
+    /// The link is longer than [`MAX_BYTES`].
+    TooLong {
+        /// Actual length, in bytes.
+        bytes: usize,
+    },
+    /// The link uses an unsupported format version.
+    UnknownVersion {
+        /// The version in the link.
+        version: String,
+    },
+    /// A required parameter is missing.
+    Missing {
+        /// Name of the parameter.
+        name: &'static str,
+    },
+    /// A parameter has an invalid value.
+    BadParameter {
+        /// Name of the parameter.
+        name: String,
+        /// The invalid value, truncated for display.
+        found: String,
+        /// Description of the valid values.
+        expected: ExpectedValue,
+    },
+    /// The scenario text does not parse.
+    BadScenario(ParseError),
+    /// An action does not parse.
+    BadAction {
+        /// One-based position of the action in the link.
+        number: usize,
+        /// The parse error.
+        error: ParseError,
+    },
+    /// The link has more than [`MAX_ACTIONS`] actions.
+    TooManyActions,
+}
+
+/// The values that a link parameter accepts, for error messages.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ExpectedValue {
+    /// The key of a built-in scenario.
+    Scenario,
+    /// A number in this inclusive range.
+    NumberBetween(u64, u64),
+    /// A number formatted like this example.
+    NumberLike(&'static str),
+    /// A time in this inclusive range, in microseconds.
+    TimeBetween(u64, u64),
+    /// A time later than this one, in microseconds.
+    TimeAfter(u64),
+    /// A time, or the first words of a caption.
+    TimeOrCaption,
+    /// One of the values in this comma-separated list.
+    OneOf(&'static str),
+    /// Actions in increasing order of event index.
+    ActionsInOrder,
+}
+
+impl fmt::Display for LinkError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&describe::link_error(self))
+    }
+}
+
+impl std::error::Error for LinkError {}
+
+/// Encodes a link as a URL fragment, without the leading `#`.
+pub fn encode(link: &ShareLink) -> String {
+    let mut pairs = Serializer::new(String::new());
+    pairs.append_pair("v", VERSION);
+    // The engine version comes early and the digest last, so that `decode` can detect truncation.
+    if let Some(provenance) = &link.provenance {
+        pairs.append_pair("engine", &provenance.engine);
+    }
+    match &link.source {
+        ScenarioSource::BuiltIn(key) => pairs.append_pair("scenario", key),
+        ScenarioSource::Text(text) => pairs.append_pair("text", text),
+    };
+    pairs.append_pair("seed", &link.seed.to_string());
+    pairs.append_pair("at", &link.moment.to_string());
+    pairs.append_pair("time", &link.time_us.to_string());
+    for action in &link.actions {
+        pairs.append_pair("do", &action.to_string());
+    }
+    if let Some(provenance) = &link.provenance {
+        pairs.append_pair("digest", &provenance.digest);
+    }
+    pairs.finish()
+}
+
+/// Decodes a URL fragment, with or without the leading `#`. Version 1 links are converted to the
+/// current event numbering.
+///
+/// # Errors
+///
+/// Returns a [`LinkError`] if the link is too long, truncated, malformed or of an unknown version.
+pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
+    let pairs = pairs(fragment.trim_start_matches('#'))?;
+    match value(&pairs, "v") {
+        Some(VERSION) => {}
+        Some(version) => {
+            return Err(LinkError::UnknownVersion {
+                version: shorten(version),
+            });
+        }
+        None => return Err(LinkError::Missing { name: "v" }),
+    }
+    let (source, scenario) = source(&pairs)?;
+    let seed = number(&pairs, "seed", u64::MAX)?.unwrap_or(scenario.seed);
+    let moment = number(&pairs, "at", MAX_MOMENT)?.unwrap_or(0);
+    let time_us = number(&pairs, "time", MAX_TIME_US)?.unwrap_or(0);
+    let texts = pairs.iter().filter(|(name, _)| name == "do");
+    let mut actions: Vec<RunAction> = Vec::new();
+    for (index, (_, text)) in texts.enumerate() {
+        if index >= MAX_ACTIONS {
+            return Err(LinkError::TooManyActions);
+        }
+        let number = index + 1;
+        let action = parse_run_action(text);
+        let action = action.map_err(|error| LinkError::BadAction { number, error })?;
+        if actions
+            .last()
+            .is_some_and(|last| last.number >= action.number)
+        {
+            return Err(LinkError::BadParameter {
+                name: "do".to_owned(),
+                found: shorten(text),
+                expected: ExpectedValue::ActionsInOrder,
+            });
+        }
+        actions.push(action);
+    }
+    let digest = value(&pairs, "digest").filter(|digest| digest.len() == DIGEST_LEN);
+    let provenance = match (value(&pairs, "engine"), digest) {
+        (Some(_), None) => return Err(LinkError::Truncated),
+        (engine, digest) => engine.zip(digest).map(|(engine, digest)| Provenance {
+            engine: shorten(engine),
+            digest: digest.to_owned(),
+        }),
+    };
+    Ok(ShareLink {
+        source,
+        seed,
+        moment,
+        time_us,
+        actions,
+        provenance,
+    })
+}
+
+/// Returns the tab that the fragment's `room` parameter names, if any.
+pub fn tab(fragment: &str, labs: &[Tab]) -> Option<Tab> {
+    let pairs = pairs(fragment).ok()?;
+    Tab::from_key(value(&pairs, "room")?, labs)
+}
+
+/// Returns the language that a URL's query string requests, if any.
+pub fn language(query: &str) -> Option<i18n::Language> {
+    i18n::Language::from_tag(value(&pairs(query).ok()?, LANGUAGE_PARAMETER)?)
+}
+
+/// Returns whether the fragment requests that playback start immediately.
+pub fn requests_autoplay(fragment: &str) -> bool {
+    pairs(fragment).is_ok_and(|pairs| value(&pairs, "play").is_some())
+}
+
+/// Fragment suffix that enables presentation mode.
+pub const PRESENTATION_SUFFIX: &str = "&lecture=1";
+
+/// Returns whether the fragment enables presentation mode.
+pub fn is_presentation(fragment: &str) -> bool {
+    pairs(fragment).is_ok_and(|pairs| value(&pairs, "lecture") == Some("1"))
+}
+
+/// Returns a fragment that plays the linked run from the start in `tab`.
+///
+/// In the *Learn* tab the recorded actions are dropped, because the chapter asks the user to
+/// perform them.
+pub fn from_start(tab: Tab, link: ShareLink) -> String {
+    let is_course = tab == Tab::Learn;
+    let from_start = ShareLink {
+        moment: 0,
+        time_us: 0,
+        actions: if is_course { Vec::new() } else { link.actions },
+        provenance: None,
+        ..link
+    };
+    with_tab(tab, "play=1", &encode(&from_start))
+}
+
+/// Returns whether the fragment names a tab but no run. Such a link switches tabs and keeps the
+/// current run.
+pub fn names_only_a_tab(fragment: &str, labs: &[Tab]) -> bool {
+    let names_run = |(name, _): &(String, String)| matches!(&**name, "v" | "scenario" | "text");
+    let is_alone = |pairs: Pairs| !pairs.iter().any(names_run);
+    tab(fragment, labs).is_some() && pairs(fragment).is_ok_and(is_alone)
+}
+
+/// Builds a fragment from a tab, a lab's query parameters and an encoded link. Empty parts are
+/// omitted.
+pub fn with_tab(tab: Tab, lab_query: &str, encoded_link: &str) -> String {
+    let parts = [&["room=", tab.key()].concat(), lab_query, encoded_link];
+    let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
+    parts.join("&")
+}
+
+/// The decoded parameters of a URL, as names and values.
+pub type Pairs = Vec<(String, String)>;
+
+/// Decodes a query string or a fragment of at most [`MAX_BYTES`].
+pub fn pairs(text: &str) -> Result<Pairs, LinkError> {
+    if text.len() > MAX_BYTES {
+        return Err(LinkError::TooLong { bytes: text.len() });
+    }
+    let pairs = parse(text.as_bytes()).into_owned();
+    Ok(pairs.collect())
+}
+
+/// Returns the value of the first parameter with this name.
+pub fn value<'a>(pairs: &'a Pairs, name: &str) -> Option<&'a str> {
+    let pair = pairs.iter().find(|(other, _)| other == name);
+    pair.map(|(_, value)| value.as_str())
+}
+
+fn number(pairs: &Pairs, name: &str, max: u64) -> Result<Option<u64>, LinkError> {
+    let Some(text) = value(pairs, name) else {
+        return Ok(None);
+    };
+    let number = text.parse().ok().filter(|&number: &u64| number <= max);
+    number.map(Some).ok_or_else(|| LinkError::BadParameter {
+        name: name.to_owned(),
+        found: shorten(text),
+        expected: ExpectedValue::NumberBetween(0, max),
+    })
+}
+
+fn source(pairs: &Pairs) -> Result<(ScenarioSource, Scenario), LinkError> {
+    if let Some(text) = value(pairs, "text") {
+        let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
+        return Ok((ScenarioSource::Text(text.to_owned()), scenario));
+    }
+    let key = value(pairs, "scenario").ok_or(LinkError::Missing { name: "scenario" })?;
+    let file = scenarios::find(key).ok_or_else(|| LinkError::BadParameter {
+        name: "scenario".to_owned(),
+        found: shorten(key),
+        expected: ExpectedValue::Scenario,
+    })?;
+    let scenario = Scenario::parse(file.text()).map_err(LinkError::BadScenario)?;
+    Ok((ScenarioSource::BuiltIn(file.key), scenario))
+}
+
+/// Encodes parameters as a query string.
+pub fn query(pairs: &[(&str, String)]) -> String {
+    Serializer::new(String::new()).extend_pairs(pairs).finish()
+}
+
+/// Truncates the part of a link that an error message quotes.
+pub fn shorten(text: &str) -> String {
+    text.chars().take(60).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use raftworks_sim::Time;
+    use raftworks_sim::scenario::parse_action;
+
+    fn error_message(fragment: &str) -> String {
+        decode(fragment).expect_err(fragment).to_string()
+    }
+
+    #[test]
+    fn link_is_readable_and_round_trips() {
+        let link = ShareLink {
+            source: ScenarioSource::BuiltIn("leader-crash"),
+            seed: 11,
+            moment: 813,
+            time_us: 1_204_600,
+            actions: vec![RunAction {
+                number: 812,
+                time: Time(1_204_511),
+                action: parse_action("drop append 3 from 2 to 5 in term 4").unwrap(),
+            }],
+            provenance: None,
+        };
+        let text = encode(&link);
+        assert_eq!(
+            text,
+            "v=2&scenario=leader-crash&seed=11&at=813&time=1204600\
+             &do=812+at+1204511us+drop+append+3+from+2+to+5+in+term+4"
+        );
+        assert_eq!(decode(&format!("#{text}")), Ok(link));
+    }
+
+    #[test]
+    fn digest_detects_a_diverging_replay() {
+        let text = "servers 3\nclient pause 20ms\n".to_owned();
+        let run = crate::run_of(&text, 600_000);
+        let link = decode(&encode(&ShareLink::from_run(
+            &run,
+            ScenarioSource::from_text(text),
+            600_000,
+        )))
+        .unwrap();
+        let again = link.run().unwrap();
+        assert_eq!(
+            (again.moment(), link.mismatched_version(&again)),
+            (run.moment(), None)
+        );
+        let provenance = Provenance {
+            engine: "0.0.1".to_owned(),
+            digest: "0".repeat(16),
+        };
+        let older = ShareLink {
+            provenance: Some(provenance),
+            ..link
+        };
+        assert_eq!(older.mismatched_version(&again), Some("0.0.1"));
+    }
+
+    #[test]
+    fn invalid_links_are_rejected_with_a_reason() {
+        assert!(error_message(&"x".repeat(300_000)).contains("300000 bytes"));
+        assert!(error_message("v=1&scenario=welcome").contains("version \u{201c}1\u{201d}"));
+        assert!(error_message("v=3&scenario=welcome").contains("version \u{201c}3\u{201d}"));
+        assert!(error_message("scenario=welcome").contains("does not say \u{201c}v\u{201d}"));
+        assert!(error_message("v=2").contains("does not say \u{201c}scenario\u{201d}"));
+        assert!(error_message("v=2&scenario=nothing").contains("one of one-leader, votes"));
+        assert!(error_message("v=2&scenario=welcome&at=soon").contains("expected a number"));
+        assert!(error_message("v=2&scenario=welcome&at=99999999999").contains("to 2000000"));
+        assert!(
+            error_message("v=2&scenario=welcome&do=1+at+5ms+crsh+3").contains("action 1, line 1")
+        );
+        let reversed = "v=2&scenario=welcome&do=5+at+5ms+heal&do=4+at+4ms+heal";
+        assert!(error_message(reversed).contains("in the order of their events"));
+        assert!(error_message("v=2&text=servers+many").contains("line 1, column 9"));
+        let many = "&do=1+at+1s+heal".repeat(1_000);
+        assert!(error_message(&format!("v=2&scenario=welcome{many}")).len() > 10);
+    }
+
+    #[test]
+    fn fragment_may_name_only_a_tab() {
+        let names_only_a_tab = |fragment| names_only_a_tab(fragment, &[Tab::Lab("speed")]);
+        assert!(names_only_a_tab("room=labs") && names_only_a_tab("room=speed&ask=speed+latency"));
+        for other in [
+            "",
+            "room=cellar",
+            "room=labs&v=2&scenario=welcome",
+            "v=2&scenario=welcome",
+        ] {
+            assert!(!names_only_a_tab(other), "{other}");
+        }
+    }
+
+    #[test]
+    fn presentation_parameter_is_found_in_any_position() {
+        assert!(
+            is_presentation("lecture=1&room=learn")
+                && is_presentation(&format!("v=2{PRESENTATION_SUFFIX}"))
+        );
+        assert!(!is_presentation("v=2&lecture=10") && !is_presentation("v=2"));
+    }
+
+    proptest! {
+        #[test]
+        fn anything_is_read_or_refused(text in "\\PC{0,200}") {
+            let _ = decode(&text);
+            let _ = decode_embed(&text, &text);
+        }
+
+        #[test]
+        fn texts_and_seeds_read_back(seed in any::<u64>(), moment in 0..=MAX_MOMENT, word in "[a-zA-Z0-9 +&=%#;]{0,40}") {
+            let text = format!("title \"{word}\"\nservers 3\n");
+            let link = ShareLink {
+                source: ScenarioSource::Text(text), seed, moment, time_us: moment, actions: Vec::new(), provenance: None,
+            };
+            prop_assert_eq!(decode(&encode(&link)), Ok(link));
+        }
+    }
+}

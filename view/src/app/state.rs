@@ -1,0 +1,449 @@
+//! The playground's UI state and its reducer.
+//!
+//! [`AppState`] holds everything on screen that is not part of the run: the active tab, panels,
+//! dialogs, the selection and the lab inputs. It changes only through [`AppState::with_change`], a
+//! pure function of the old state and a [`UiChange`].
+
+use std::any::Any;
+use std::rc::Rc;
+
+use raftworks_sim::ServerId;
+use raftworks_sim::analysis::causes::CausalQuery;
+
+use crate::Selection;
+use crate::app::embedding::{EmbedControls, Embedding};
+use crate::explain::preflight::PreflightWarning;
+
+/// A tab of the playground, or one of the labs within the *Labs* tab. Switching tabs keeps the run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Tab {
+    /// The ten-chapter course.
+    #[default]
+    Learn,
+    /// The sandbox, with all controls and panels.
+    Explore,
+    /// Experiments that disable a Raft rule to show why it is needed.
+    BreakIt,
+    /// The quorum lab, which answers what-if questions. It also represents all labs in the header.
+    Labs,
+    /// A lab that replaces the cluster view with its own, identified by its name in URLs.
+    Lab(&'static str),
+}
+
+/// The tabs shown in the header, in order.
+pub const HEADER_TABS: [Tab; 4] = [Tab::Learn, Tab::Explore, Tab::BreakIt, Tab::Labs];
+
+impl Tab {
+    /// Returns the identifier used in links and tests.
+    pub fn key(self) -> &'static str {
+        match self {
+            Tab::Learn => "learn",
+            Tab::Explore => "explore",
+            Tab::BreakIt => "break-it",
+            Tab::Labs => "labs",
+            Tab::Lab(key) => key,
+        }
+    }
+
+    /// Returns the tab, or the one of `labs`, that has this name in URLs.
+    pub fn from_key(key: &str, labs: &[Tab]) -> Option<Tab> {
+        let mut all = HEADER_TABS.iter().chain(labs).copied();
+        all.find(|tab| tab.key() == key)
+    }
+
+    /// Returns whether the header highlights `tab` while `self` is active.
+    pub fn belongs_to(self, tab: Tab) -> bool {
+        self == tab || (self.is_standalone_lab() && tab == Tab::Labs)
+    }
+
+    /// Returns whether this is a lab that replaces the cluster view.
+    pub fn is_standalone_lab(self) -> bool {
+        matches!(self, Tab::Lab(_))
+    }
+}
+
+/// A panel shown below the caption in the *Explore* tab.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Panel {
+    /// The servers' logs, aligned by index.
+    #[default]
+    Logs,
+    /// A searchable list of all events.
+    Events,
+    /// Each server's state machine and client sessions.
+    Values,
+    /// Client requests and their responses.
+    Requests,
+    /// Upcoming events.
+    Next,
+    /// Cluster metrics.
+    Metrics,
+    /// All controls for the current selection.
+    Controls,
+    /// Cluster membership.
+    Members,
+    /// Raft options.
+    Options,
+    /// The checked properties and their status.
+    Properties,
+}
+
+/// The panels listed in the panel's tab bar. The others open from the elements they relate to.
+pub const TABBED_PANELS: [Panel; 6] = [
+    Panel::Logs,
+    Panel::Events,
+    Panel::Values,
+    Panel::Requests,
+    Panel::Next,
+    Panel::Metrics,
+];
+
+impl Panel {
+    /// Returns the identifier used in tests and in the style sheet.
+    pub fn key(self) -> &'static str {
+        match self {
+            Panel::Logs => "logs",
+            Panel::Events => "events",
+            Panel::Values => "values",
+            Panel::Requests => "requests",
+            Panel::Next => "next",
+            Panel::Metrics => "metrics",
+            Panel::Controls => "controls",
+            Panel::Members => "members",
+            Panel::Options => "options",
+            Panel::Properties => "properties",
+        }
+    }
+}
+
+/// The main visualization of the cluster.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum MainView {
+    /// The cluster view: servers arranged in a ring, at the playhead.
+    #[default]
+    Ring,
+    /// The sequence diagram.
+    Sequence,
+    /// Two branches side by side.
+    Compare,
+}
+
+/// A modal dialog.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Dialog {
+    /// The command palette.
+    Palette,
+    /// The table of contents: chapters, scenarios and rules.
+    Contents,
+    /// The scenario editor.
+    Edit,
+    /// Sharing options for the current position.
+    Share,
+    /// Keyboard shortcuts and the legend.
+    Help,
+    /// Trace import and export.
+    Traces,
+}
+
+/// The parameters of one lab. They are opaque to this crate, which only puts them into URLs.
+#[derive(Clone, Debug)]
+pub struct LabState {
+    /// The lab.
+    pub tab: Tab,
+    /// The parameters as a URL query string, which is empty for the defaults.
+    pub query: String,
+    /// The same parameters in the lab's own type, so that it need not parse `query`.
+    pub parameters: Rc<dyn Any>,
+}
+
+impl PartialEq for LabState {
+    fn eq(&self, other: &LabState) -> bool {
+        self.tab == other.tab && self.query == other.query
+    }
+}
+
+impl Eq for LabState {}
+
+/// The state of the playground's user interface.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct AppState {
+    /// The active tab.
+    pub tab: Tab,
+    /// The panel below the caption.
+    pub panel: Panel,
+    /// The main visualization.
+    pub main_view: MainView,
+    /// The selection, shared by all views.
+    pub selection: Selection,
+    /// Whether an action was just applied to the selection. This hides the context menu so that it
+    /// does not cover the effect.
+    pub is_menu_dismissed: bool,
+    /// Actions that await the user's confirmation, with the warning to show.
+    pub confirmation: Option<Rc<PreflightWarning>>,
+    /// The open dialog, if any.
+    pub dialog: Option<Dialog>,
+    /// While the user is defining a partition, the servers on one side of it, sorted by ID.
+    pub partition_side: Option<Vec<ServerId>>,
+    /// The state of each lab whose parameters differ from their defaults.
+    pub lab_states: Vec<LabState>,
+    /// The most recently visited lab.
+    pub last_lab: Tab,
+    /// Query parameters of a link to a lab, kept until the lab has parsed them.
+    pub pending_lab_query: Option<Rc<str>>,
+    /// The "why" question whose answer is on display.
+    pub question: Option<CausalQuery>,
+    /// Whether presentation mode is on. It shows only the cluster view, the caption and the
+    /// timeline.
+    pub is_presenting: bool,
+    /// The layout, if the player is embedded in another page.
+    pub embedding: Option<Embedding>,
+    /// Whether the panel is open as a bottom sheet, on screens too narrow to show it beside the
+    /// cluster view.
+    pub is_sheet_open: bool,
+}
+
+/// An update to the [`AppState`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum UiChange {
+    /// Switches to a tab.
+    SwitchTab(Tab),
+    /// Shows a panel.
+    ShowPanel(Panel),
+    /// Switches the main visualization.
+    SetMainView(MainView),
+    /// Selects an element. While a partition is being defined, moves a server to the other side
+    /// instead.
+    Select(Selection),
+    /// Records that an action was applied to the selection.
+    ActionApplied,
+    /// Shows or dismisses the confirmation prompt for risky actions.
+    SetConfirmation(Option<Rc<PreflightWarning>>),
+    /// Selects an element and shows all of its controls.
+    ShowControls(Selection),
+    /// Opens a dialog.
+    OpenDialog(Dialog),
+    /// Closes the dialog.
+    CloseDialog,
+    /// Starts defining a partition.
+    StartPartition,
+    /// Stops defining a partition.
+    EndPartition,
+    /// Set the parameters of a lab.
+    OpenQuorumLab(LabState),
+    /// Stores a link's query parameters until the lab can parse them, or clears them.
+    SetPendingLabQuery(Option<Rc<str>>),
+    /// Closes the bottom sheet.
+    CloseSheet,
+    /// Shows or dismisses the answer to a "why" question.
+    AskWhy(Option<CausalQuery>),
+    /// Toggles presentation mode.
+    TogglePresentation,
+    /// Dismisses the topmost prompt, dialog, mode, panel or selection, as the Escape key does.
+    Back,
+}
+
+impl AppState {
+    /// Returns whether the player is embedded in another page.
+    pub fn is_embed(&self) -> bool {
+        self.embedding.is_some()
+    }
+
+    /// Returns whether the selection's context menu should be shown.
+    pub fn shows_context_menu(&self) -> bool {
+        let embedding = self.embedding.as_ref();
+        let may_act = embedding.is_none_or(|it| it.controls == EmbedControls::Full);
+        may_act && !self.is_presenting && !self.is_menu_dismissed
+    }
+
+    /// Returns whether a click in the cluster view goes to the open lab instead of selecting.
+    pub fn lab_handles_clicks(&self) -> bool {
+        self.tab == Tab::Labs && self.panel == Panel::default()
+    }
+
+    /// Returns the state of a lab, or `None` if it has its default parameters.
+    pub fn lab_state(&self, tab: Tab) -> Option<&LabState> {
+        self.lab_states.iter().find(|state| state.tab == tab)
+    }
+
+    /// Replaces the state of a lab.
+    pub fn set_lab_state(&mut self, state: LabState) {
+        self.lab_states.retain(|other| other.tab != state.tab);
+        if !state.query.is_empty() {
+            self.lab_states.push(state);
+        }
+    }
+
+    /// Returns the query string of the open lab, which is empty outside the labs.
+    pub fn lab_query(&self) -> &str {
+        self.lab_state(self.tab).map_or("", |state| &state.query)
+    }
+
+    /// Returns the state that results from applying `change`.
+    #[must_use]
+    pub fn with_change(&self, change: &UiChange) -> AppState {
+        let mut page = self.clone();
+        // Any other interaction dismisses a pending confirmation.
+        page.confirmation = None;
+        page.pending_lab_query = None;
+        match *change {
+            UiChange::SwitchTab(tab) => {
+                // Returning to *Labs* reopens the lab that the user last visited.
+                let returns = tab == Tab::Labs && !self.tab.belongs_to(Tab::Labs);
+                let tab = if returns && self.last_lab.is_standalone_lab() {
+                    self.last_lab
+                } else {
+                    tab
+                };
+                if tab.belongs_to(Tab::Labs) {
+                    page.last_lab = tab;
+                }
+                page.tab = tab;
+                page.dialog = None;
+                page.question = None;
+                page.is_sheet_open = false;
+                if tab == Tab::Labs {
+                    // The quorum lab takes its input from clicks on the servers in the ring.
+                    page.main_view = MainView::Ring;
+                }
+                if tab != Tab::Explore {
+                    page.selection = Selection::Nothing;
+                    page.panel = Panel::default();
+                }
+            }
+            UiChange::ShowPanel(panel) => {
+                page.panel = panel;
+                page.dialog = None;
+                page.is_sheet_open = true;
+            }
+            UiChange::SetMainView(main_view) => page.main_view = main_view,
+            UiChange::Select(selection) => page.select(selection),
+            UiChange::ActionApplied => page.is_menu_dismissed = true,
+            UiChange::SetConfirmation(ref confirmation) => {
+                page.confirmation.clone_from(confirmation)
+            }
+            UiChange::ShowControls(selection) => {
+                page.selection = selection;
+                page.panel = Panel::Controls;
+                page.is_sheet_open = true;
+            }
+            UiChange::OpenDialog(dialog) => page.dialog = Some(dialog),
+            UiChange::CloseDialog => page.dialog = None,
+            UiChange::StartPartition => {
+                page.partition_side = Some(Vec::new());
+                page.selection = Selection::Nothing;
+                page.main_view = MainView::Ring;
+            }
+            UiChange::EndPartition => page.partition_side = None,
+            UiChange::OpenQuorumLab(ref state) => page.set_lab_state(state.clone()),
+            UiChange::SetPendingLabQuery(ref link) => page.pending_lab_query.clone_from(link),
+            UiChange::CloseSheet => {
+                page.is_sheet_open = false;
+                page.panel = Panel::default();
+            }
+            UiChange::AskWhy(ref question) => page.question.clone_from(question),
+            UiChange::TogglePresentation => page.is_presenting = !page.is_presenting,
+            UiChange::Back if self.confirmation.is_some() => {}
+            UiChange::Back => page.go_back(),
+        }
+        page
+    }
+
+    fn select(&mut self, selection: Selection) {
+        if let (Some(partition_side), Selection::Server(id)) = (&mut self.partition_side, selection)
+        {
+            return toggle_server(partition_side, id);
+        }
+        if self.lab_handles_clicks() {
+            return;
+        }
+        self.selection = selection;
+        self.is_menu_dismissed = false;
+        self.question = None;
+        if self.panel == Panel::Controls {
+            self.panel = Panel::default();
+        }
+    }
+
+    fn go_back(&mut self) {
+        if self.dialog.take().is_some() || self.partition_side.take().is_some() {
+            return;
+        }
+        self.is_sheet_open = false;
+        if self.is_presenting {
+            self.is_presenting = false;
+        } else if self.question.is_some() {
+            self.question = None;
+        } else if !crate::app::state::TABBED_PANELS.contains(&self.panel) {
+            self.panel = Panel::default();
+        } else {
+            self.selection = Selection::Nothing;
+        }
+    }
+}
+
+/// Inserts `id` into the sorted list, or removes it if it is already present.
+pub fn toggle_server(partition_side: &mut Vec<ServerId>, id: ServerId) {
+    match partition_side.binary_search(&id) {
+        Ok(index) => {
+            partition_side.remove(index);
+        }
+        Err(index) => partition_side.insert(index, id),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn after(changes: impl IntoIterator<Item = UiChange>) -> AppState {
+        let start = AppState::default();
+        changes
+            .into_iter()
+            .fold(start, |state, change| state.with_change(&change))
+    }
+
+    #[test]
+    fn selecting_a_server_toggles_its_side_while_partitioning() {
+        let server = |id| UiChange::Select(Selection::Server(ServerId(id)));
+        let state = after([UiChange::StartPartition, server(3), server(1), server(3)]);
+        assert_eq!(state.partition_side, Some(vec![ServerId(1)]));
+        assert_eq!(state.selection, Selection::Nothing);
+        let state = state
+            .with_change(&UiChange::EndPartition)
+            .with_change(&server(3));
+        assert_eq!(state.selection, Selection::Server(ServerId(3)));
+    }
+
+    #[test]
+    fn back_dismisses_one_layer_at_a_time() {
+        let server = Selection::Server(ServerId(2));
+        let mut state = after([
+            UiChange::SwitchTab(Tab::Explore),
+            UiChange::ShowControls(server),
+            UiChange::AskWhy(Some(CausalQuery::NoProgress)),
+            UiChange::OpenDialog(Dialog::Help),
+        ]);
+        let mut steps = 0;
+        while state != after([UiChange::SwitchTab(Tab::Explore)]) {
+            state = state.with_change(&UiChange::Back);
+            steps += 1;
+        }
+        assert_eq!(steps, 4);
+    }
+
+    #[test]
+    fn switching_tabs_clears_selection_and_keeps_main_view() {
+        let server = Selection::Server(ServerId(2));
+        let state = after([
+            UiChange::SwitchTab(Tab::Explore),
+            UiChange::Select(server),
+            UiChange::SetMainView(MainView::Sequence),
+            UiChange::SwitchTab(Tab::BreakIt),
+        ]);
+        assert_eq!(state.selection, Selection::Nothing);
+        assert_eq!(state.main_view, MainView::Sequence);
+        for tab in HEADER_TABS {
+            assert_eq!(Tab::from_key(tab.key(), &[]), Some(tab));
+        }
+    }
+}

@@ -1,0 +1,185 @@
+//! The views that can be recorded as an animated SVG: the cluster, its logs, or the sequence
+//! diagram.
+
+use std::sync::Arc;
+
+use raftworks_sim::{Run, Time, World};
+
+use crate::cluster::logs::LogTable;
+use crate::cluster::{AnimationFrame, ClusterLayout, DrawOptions, Point, SvgPart, Viewport, draw_cluster, position_of, visible_clients};
+use crate::sequence::display_list::{LabelBackground, PAINTS, Paint, TextLabel};
+use crate::sequence::viewport::ViewWindow;
+use crate::sequence::{DiagramFilter, DiagramPlayhead, Highlight, Plot, draw};
+use crate::describe;
+
+/// Width reserved for the lane names, in CSS pixels.
+const LANE_NAMES_WIDTH: f64 = 64.0;
+/// Height of the time axis and of the margin above it, in CSS pixels.
+const AXIS_HEIGHT: f64 = 22.0;
+const TOP_MARGIN: f64 = 12.0;
+/// Time simulated past the end of the range, in microseconds, so that messages sent within it have
+/// a complete arrow.
+const LOOKAHEAD_US: u64 = 200_000;
+
+/// The view to render as an image.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum ImageSubject {
+    /// The cluster view: servers in a ring, and the messages between them.
+    #[default]
+    Cluster,
+    /// The servers' logs, aligned by index.
+    Logs,
+    /// The sequence diagram.
+    Sequence,
+}
+
+/// An [`ImageSubject`] together with its precomputed layout.
+pub(super) enum Scene {
+    Cluster(ClusterLayout),
+    Logs(LogTable),
+    Sequence(Box<Sequence>),
+}
+
+impl Scene {
+    /// Lays out `subject` for the given viewport and time range.
+    pub(super) fn new(
+        subject: ImageSubject,
+        viewport: Viewport,
+        run: &Run,
+        (from, until): (Time, Time),
+    ) -> Scene {
+        let world = run.world();
+        let servers = world.hosts().len();
+        match subject {
+            ImageSubject::Cluster => Scene::Cluster(ClusterLayout::new(
+                viewport,
+                servers,
+                visible_clients(world, false),
+            )),
+            ImageSubject::Logs => {
+                let mut end = run.fork();
+                end.seek_time(until);
+                Scene::Logs(LogTable::new(viewport, end.world()))
+            }
+            ImageSubject::Sequence => {
+                Scene::Sequence(Box::new(Sequence::new(viewport, run, (from, until))))
+            }
+        }
+    }
+
+    pub(super) fn parts(&self, world: &World, options: &DrawOptions<'_>) -> Vec<SvgPart> {
+        match self {
+            Scene::Cluster(layout) => draw_cluster(world, layout, options),
+            Scene::Logs(table) => table.parts(world),
+            Scene::Sequence(sequence) => vec![sequence.drawing.clone(), sequence.overlay.clone()],
+        }
+    }
+
+    /// Returns the translation of `part` at `time`, or `None` if it has none.
+    pub(super) fn position_of(&self, world: &World, part: &SvgPart, time: Time) -> Option<Point> {
+        match self {
+            Scene::Cluster(layout) => position_of(world, layout, part, AnimationFrame::at(time)),
+            Scene::Sequence(sequence) if part.key == sequence.overlay.key => {
+                Some(sequence.playhead_at(time))
+            }
+            Scene::Sequence(_) => Some(Point {
+                x: LANE_NAMES_WIDTH,
+                y: TOP_MARGIN,
+            }),
+            Scene::Logs(_) => None,
+        }
+    }
+}
+
+/// The sequence diagram of a time range. It is drawn once, and a moving overlay dims the part after
+/// the playhead.
+pub(super) struct Sequence {
+    window: ViewWindow,
+    width: f64,
+    drawing: SvgPart,
+    overlay: SvgPart,
+}
+
+impl Sequence {
+    fn new(viewport: Viewport, run: &Run, (from, until): (Time, Time)) -> Sequence {
+        let mut window = ViewWindow::default();
+        if from < until {
+            window.from = from.0 as f64;
+            window.span = (until.0 - from.0) as f64;
+        } else {
+            window.reveal(until.0 as f64);
+        }
+        let actions = run.actions().to_vec();
+        let mut whole =
+            Run::replay(Arc::clone(run.scenario()), run.seed(), actions).with_event_index();
+        whole.seek_time(Time(until.0 + LOOKAHEAD_US));
+        let (width, height) = (
+            viewport.width - LANE_NAMES_WIDTH,
+            viewport.height - TOP_MARGIN,
+        );
+        let mut sequence = Sequence {
+            window,
+            width,
+            drawing: SvgPart::decorative("sequence", "sequence", String::new()),
+            overlay: SvgPart::decorative("later", "later", overlay_markup(width, height)),
+        };
+        sequence.drawing.markup = sequence.draw(&whole, height);
+        sequence
+    }
+
+    fn draw(&self, run: &Run, height: f64) -> String {
+        let world = run.world();
+        let servers = world.hosts().len();
+        let lanes = servers + world.clients().len();
+        let Some(outline) = run.event_index() else {
+            return String::new();
+        };
+        let filter = DiagramFilter::default();
+        let plot = Plot::new(
+            outline,
+            self.window,
+            &filter,
+            lanes,
+            (self.width, height, AXIS_HEIGHT),
+        );
+        // Put the diagram's own playhead out of view; the animated overlay replaces it.
+        let now = DiagramPlayhead {
+            moment: run.moment(),
+            time_us: u64::MAX,
+        };
+        let mut picture = draw(&plot, Highlight::default(), now, &[]);
+        for (lane, y) in plot.lanes() {
+            picture.labels.push(TextLabel {
+                x: 12.0 - LANE_NAMES_WIDTH,
+                y: y + 4.0,
+                text: describe::lane(lane, servers),
+                paint: Paint::Ink,
+                centred: false,
+                background: LabelBackground::Transparent,
+            });
+        }
+        let colour = |name: &str| match name {
+            "--page" => "var(--stage)".to_owned(),
+            name => format!("var({name})"),
+        };
+        picture.to_svg_fragment(&PAINTS.map(colour))
+    }
+
+    /// Returns the position of the playhead at `time`.
+    fn playhead_at(&self, time: Time) -> Point {
+        let fraction = (time.0 as f64 - self.window.from) / self.window.span;
+        Point {
+            x: LANE_NAMES_WIDTH + fraction.clamp(0.0, 1.0) * self.width,
+            y: TOP_MARGIN,
+        }
+    }
+}
+
+/// Renders the playhead and the overlay that dims everything to its right.
+fn overlay_markup(width: f64, height: f64) -> String {
+    let height = crate::markup::number::tenths(height);
+    format!(
+        "<rect class=\"behind\" width=\"{}\" height=\"{height}\" opacity=\".7\"/><path class=\"needle\" d=\"M0 0V{height}\" stroke=\"var(--ink)\" stroke-width=\"2\"/>",
+        crate::markup::number::tenths(width)
+    )
+}

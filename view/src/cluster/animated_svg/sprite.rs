@@ -1,0 +1,271 @@
+//! Sprites of an animated SVG, and the CSS keyframes that show, hide and move them.
+
+use std::fmt::Write as _;
+
+use crate::cluster::{Point, translate};
+use crate::markup::number::{Fixed, tenths};
+
+/// Tolerance for dropping a keyframe that interpolation would reproduce, in CSS pixels.
+const TOLERANCE_PX: f64 = 0.3;
+const VISIBLE: &str = "visibility:visible";
+const HIDDEN: &str = "visibility:hidden";
+
+/// A piece of markup with its visibility intervals and its motion.
+pub(super) struct Sprite {
+    /// Identifies the appearance. Parts with the same key can reuse this sprite.
+    key: String,
+    /// Key of the part that last used this sprite.
+    pub(super) owner: String,
+    /// The element's markup, or the opening tags for a group.
+    markup: String,
+    /// Intervals during which the sprite is visible, in milliseconds.
+    visible_ms: Vec<(f64, f64)>,
+    /// Keyframes with their times in milliseconds. Empty if the sprite has no position of its own.
+    keyframes: Vec<(f64, Keyframe)>,
+    /// Child sprites, if this is a group.
+    pub(super) children: Vec<Sprite>,
+}
+
+/// The animated properties of a sprite at one keyframe.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Keyframe {
+    /// Position and opacity.
+    At(Point, f64),
+    /// Elapsed fraction of the election timeout ring.
+    Ring(f64),
+}
+
+impl Sprite {
+    /// Returns a free sprite with this key, or inserts a new one at `cursor`. Moves `cursor` past
+    /// the result, so that new sprites keep their drawing order.
+    pub(super) fn find_or_insert<'a>(
+        all: &'a mut Vec<Sprite>,
+        cursor: &mut usize,
+        key: &str,
+        markup: &str,
+        is_free: impl Fn(&Sprite) -> bool,
+    ) -> &'a mut Sprite {
+        let found = all.iter().position(|one| one.key == key && is_free(one));
+        let at = found.unwrap_or_else(|| {
+            let new = Sprite {
+                key: key.to_owned(),
+                owner: String::new(),
+                markup: markup.to_owned(),
+                visible_ms: Vec::new(),
+                keyframes: Vec::new(),
+                children: Vec::new(),
+            };
+            all.insert(*cursor, new);
+            *cursor
+        });
+        *cursor = at + 1;
+        &mut all[at]
+    }
+
+    /// Returns the end of the last visible interval, in milliseconds.
+    pub(super) fn visible_until_ms(&self) -> f64 {
+        self.visible_ms.last().map_or(0.0, |(_, until)| *until)
+    }
+
+    pub(super) fn show(&mut self, (from, until): (f64, f64)) {
+        match self.visible_ms.last_mut() {
+            Some((_, end)) if *end >= from => *end = until,
+            _ => self.visible_ms.push((from, until)),
+        }
+    }
+
+    /// Adds a keyframe, and drops the previous one if linear interpolation reproduces it.
+    pub(super) fn add_keyframe(&mut self, at_ms: f64, keyframe: Keyframe) {
+        let begun = self.visible_ms.last().map_or(0.0, |(from, _)| *from);
+        if let [.., (before_ms, before), (last_ms, last)] = self.keyframes.as_slice()
+            && *before_ms >= begun
+            && last_ms > before_ms
+        {
+            let fraction = (last_ms - before_ms) / (at_ms - before_ms);
+            if before.lerp(keyframe, fraction).is_close_to(*last) {
+                self.keyframes.pop();
+            }
+        }
+        if self.keyframes.last() != Some(&(at_ms, keyframe)) {
+            self.keyframes.push((at_ms, keyframe));
+        }
+    }
+
+    /// Appends the sprite's SVG to `to` and its animation to `sheet`. A stationary sprite needs no
+    /// animation if it is visible exactly when its parent is.
+    pub(super) fn write(
+        &self,
+        parent_visible_ms: &[(f64, f64)],
+        sheet: &mut AnimationSheet,
+        to: &mut String,
+    ) {
+        let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
+        to.push_str(tag);
+        let is_initially_visible = self.visible_ms.first().is_some_and(|it| it.0 == 0.0);
+        let is_moving = self
+            .keyframes
+            .iter()
+            .any(|(_, keyframe)| *keyframe != self.keyframes[0].1);
+        let rest = if is_moving || self.visible_ms != parent_visible_ms {
+            if !is_initially_visible {
+                to.push_str(" visibility=\"hidden\"");
+            }
+            let rule = sheet.rule(
+                self.frames(sheet.duration_ms, is_initially_visible),
+                !self.keyframes.is_empty(),
+            );
+            rest.replacen("class=\"", &format!("class=\"{}{rule} ", sheet.name), 1)
+        } else {
+            rest.to_owned()
+        };
+        // Static attributes for renderers that do not animate, and for still images.
+        match self.keyframes.first() {
+            Some((_, Keyframe::At(at, _))) => {
+                let _ = write!(to, " transform=\"{}\"", translate(*at));
+            }
+            Some((_, Keyframe::Ring(elapsed))) => {
+                let elapsed = Fixed(*elapsed, 3);
+                let _ = write!(
+                    to,
+                    " pathLength=\"1\" stroke-dasharray=\"1\" stroke-dashoffset=\"{elapsed}\""
+                );
+            }
+            None => {}
+        }
+        let _ = write!(to, " {rest}");
+        for inner in &self.children {
+            inner.write(&self.visible_ms, sheet, to);
+        }
+        for _ in self.markup.matches("<g ") {
+            to.push_str("</g>");
+        }
+    }
+
+    /// Returns the body of the `@keyframes` rule for the sprite's visibility and motion.
+    fn frames(&self, duration_ms: f64, is_initially_visible: bool) -> String {
+        let (mut frames, mut last) = (String::new(), -1.0);
+        let mut frame = |at_ms: f64, declaration: &[&str]| {
+            // Keyframe offsets must be distinct, so a jump takes 0.01% of the animation.
+            last = (at_ms / duration_ms * 100.0).max(last + 0.01).min(100.0);
+            let _ = write!(frames, "{}%{{{}}}", Fixed(last, 2), declaration.join(";"));
+        };
+        for &(from, until) in &self.visible_ms {
+            let final_visibility = if until < duration_ms { HIDDEN } else { VISIBLE };
+            let keyframes = self.keyframes.iter();
+            let keyframes = keyframes.filter(|(at_ms, _)| (from..=until).contains(at_ms));
+            let keyframes: Vec<(f64, String)> = keyframes
+                .map(|(at_ms, at)| (*at_ms, at.declaration()))
+                .collect();
+            let [(_, first), between @ .., (_, end)] = keyframes.as_slice() else {
+                frame(from, &[VISIBLE]);
+                frame(until, &[final_visibility]);
+                continue;
+            };
+            // Moving sprites use linear timing, so an explicit keyframe must keep them hidden until
+            // now.
+            if from > 0.0 {
+                frame(from, &[HIDDEN]);
+            }
+            frame(from, &[VISIBLE, first]);
+            for (at_ms, declarations) in between {
+                frame(*at_ms, &[declarations]);
+            }
+            frame(until, &[final_visibility, end]);
+        }
+        if is_initially_visible && self.visible_until_ms() < duration_ms {
+            frame(duration_ms, &[HIDDEN]);
+        }
+        frames
+    }
+}
+
+impl Keyframe {
+    fn lerp(self, target: Keyframe, fraction: f64) -> Keyframe {
+        let between = |a: f64, b: f64| a + (b - a) * fraction;
+        match (self, target) {
+            (Keyframe::At(from, opacity), Keyframe::At(to, target_opacity)) => {
+                Keyframe::At(from.lerp(to, fraction), between(opacity, target_opacity))
+            }
+            (Keyframe::Ring(from), Keyframe::Ring(to)) => Keyframe::Ring(between(from, to)),
+            _ => target,
+        }
+    }
+
+    fn is_close_to(self, other: Keyframe) -> bool {
+        match (self, other) {
+            (Keyframe::At(a, opacity), Keyframe::At(b, other_opacity)) => {
+                a.distance(b) < TOLERANCE_PX && (opacity - other_opacity).abs() < 0.02
+            }
+            (Keyframe::Ring(a), Keyframe::Ring(b)) => (a - b).abs() < 0.002,
+            _ => false,
+        }
+    }
+
+    /// Formats the keyframe as CSS declarations.
+    fn declaration(self) -> String {
+        match self {
+            Keyframe::At(at, opacity) => {
+                let mut declaration =
+                    format!("transform:translate({}px,{}px)", tenths(at.x), tenths(at.y));
+                if opacity < 1.0 {
+                    let _ = write!(declaration, ";opacity:{}", Fixed(opacity, 2));
+                }
+                declaration
+            }
+            Keyframe::Ring(elapsed) => format!("stroke-dashoffset:{}", Fixed(elapsed, 3)),
+        }
+    }
+}
+
+/// The CSS animation rules of a recording. Sprites with identical keyframes share a rule.
+pub(super) struct AnimationSheet {
+    name: &'static str,
+    duration_ms: f64,
+    /// The keyframes and timing-function declaration of each rule.
+    rules: Vec<(String, &'static str)>,
+}
+
+impl AnimationSheet {
+    pub(super) fn new(name: &'static str, duration_ms: f64) -> AnimationSheet {
+        AnimationSheet {
+            name,
+            duration_ms,
+            rules: Vec::new(),
+        }
+    }
+
+    fn rule(&mut self, frames: String, is_interpolated: bool) -> usize {
+        let timing = if is_interpolated {
+            ";animation-timing-function:linear"
+        } else {
+            ""
+        };
+        let known = self.rules.iter().position(|(it, _)| *it == frames);
+        known.unwrap_or_else(|| {
+            self.rules.push((frames, timing));
+            self.rules.len() - 1
+        })
+    }
+
+    /// Renders the style sheet. Under `prefers-reduced-motion`, the animation is paused at
+    /// `still_frame_ms`.
+    pub(super) fn into_css(self, still_frame_ms: f64) -> String {
+        if self.rules.is_empty() {
+            return String::new();
+        }
+        let (name, seconds) = (self.name, Fixed(self.duration_ms / 1_000.0, 2));
+        let mut text = format!(":where(.film *){{animation:{seconds}s step-end infinite}}\n");
+        for (rule, (frames, timing)) in self.rules.iter().enumerate() {
+            let _ = writeln!(
+                text,
+                "@keyframes {name}{rule}{{{frames}}}.{name}{rule}{{animation-name:{name}{rule}{timing}}}"
+            );
+        }
+        let _ = writeln!(
+            text,
+            "@media (prefers-reduced-motion:reduce){{.film *{{animation-play-state:paused;animation-delay:-{}s}}}}",
+            Fixed(still_frame_ms / 1_000.0, 2)
+        );
+        text
+    }
+}

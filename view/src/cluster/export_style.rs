@@ -1,0 +1,33 @@
+//! Extracts the parts of the playground's style sheet that exported SVG files embed.
+
+/// The CSS comment that starts the section for charts.
+const CHARTS_MARKER: &str = "/* Charts.";
+
+fn split_sheet() -> (&'static str, &'static str) {
+    let whole = include_str!("cluster.css");
+    whole.split_once(CHARTS_MARKER).unwrap_or((whole, ""))
+}
+
+/// Strips comments, indentation and blank lines from CSS.
+fn minify(mut rest: &str) -> String {
+    let mut style = String::new();
+    while let Some((before, after)) = rest.split_once("/*") {
+        style.push_str(before);
+        rest = after.split_once("*/").map_or("", |(_, after)| after);
+    }
+    style.push_str(rest);
+    let lines = style.lines().map(str::trim).filter(|line| !line.is_empty());
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the CSS for the cluster view.
+pub(crate) fn cluster_css() -> String {
+    minify(split_sheet().0)
+}
+
+/// Returns the CSS for charts: the colour definitions and the chart rules.
+pub fn chart_css() -> String {
+    let (before, charts) = split_sheet();
+    let colours = before.split("@layer picture {").next().unwrap_or_default();
+    minify(&[colours, "/*", charts].concat())
+}

@@ -1,0 +1,494 @@
+//! Layout of the cluster view.
+//!
+//! Servers form a ring, with server 1 at the top and the rest following clockwise. Each has a label
+//! with its role and the tail of its log, placed beside it or, in a narrow viewport, above or below
+//! it.
+//!
+//! The layout is computed in CSS pixels for the actual viewport, rather than scaled from a fixed
+//! size, so that text never shrinks below a legible size.
+
+use std::f64::consts::{PI, TAU};
+use std::ops::Range;
+
+use raftworks_sim::{Address, ServerId};
+
+use crate::markup::svg::Point;
+
+/// Viewport width below which labels go above and below the servers.
+const NARROW_WIDTH: f64 = 400.0;
+/// Viewport height below which fewer log entries are shown.
+const SHORT_HEIGHT: f64 = 380.0;
+/// Viewport height below which clients are omitted.
+const MIN_HEIGHT_FOR_CLIENTS: f64 = 280.0;
+/// Height of the row above the servers that holds the client in a narrow viewport.
+const CLIENT_ROW_HEIGHT: f64 = 48.0;
+/// Maximum cluster size in which every server is labelled.
+const MAX_LABELLED_SERVERS: usize = 9;
+/// Minimum server radius for showing the term.
+const MIN_RADIUS_FOR_TERM: f64 = 23.0;
+/// Minimum server radius with labels. Below it, the labels are dropped to free up space.
+const MIN_RADIUS_FOR_LABELS: f64 = 15.0;
+/// Viewport height below which labels are always dropped.
+const MIN_HEIGHT_FOR_LABELS: f64 = 180.0;
+
+/// The area available for a drawing.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Viewport {
+    /// Width, in CSS pixels.
+    pub width: f64,
+    /// Height, in CSS pixels.
+    pub height: f64,
+    /// Whether to draw everything larger, for presentation mode.
+    pub is_presentation: bool,
+    /// Whether to leave space for buttons in the bottom corners.
+    pub has_corner_buttons: bool,
+}
+
+/// Position of a label relative to its server.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LabelSide {
+    /// To the right of the server.
+    Right,
+    /// To the left of the server.
+    Left,
+    /// Above the server.
+    Above,
+    /// Below the server.
+    Below,
+}
+
+/// Positions and sizes of the elements of the cluster view, in CSS pixels.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ClusterLayout {
+    /// The area that the layout fills.
+    pub viewport: Viewport,
+    /// Scale factor for all sizes; 1 in a viewport of 800 × 600.
+    pub scale: f64,
+    /// Radius of a server.
+    pub radius: f64,
+    /// Width of a log cell.
+    pub cell_width: f64,
+    /// Number of log cells shown per server.
+    pub columns: u64,
+    /// Whether the viewport is so narrow that labels go above and below the servers.
+    pub narrow: bool,
+    /// Whether labels are drawn at all.
+    pub has_labels: bool,
+    /// Centre of the ring.
+    pub centre: Point,
+    servers: Vec<(Point, LabelSide)>,
+    clients: Range<u32>,
+}
+
+impl ClusterLayout {
+    /// Lays out `servers` servers and the clients with the given IDs, dropping the labels if they
+    /// do not fit.
+    pub fn new(viewport: Viewport, servers: usize, clients: Range<u32>) -> ClusterLayout {
+        let layout = ClusterLayout::fitted(viewport, servers, clients.clone(), true);
+        let is_tight = layout.radius < MIN_RADIUS_FOR_LABELS && layout.labels_all();
+        if is_tight || viewport.height < MIN_HEIGHT_FOR_LABELS || layout.has_label_on_a_server() {
+            return ClusterLayout::fitted(viewport, servers, clients, false);
+        }
+        layout
+    }
+
+    fn fitted(
+        viewport: Viewport,
+        servers: usize,
+        clients: Range<u32>,
+        has_labels: bool,
+    ) -> ClusterLayout {
+        let (width, height) = (viewport.width.max(1.0), viewport.height.max(1.0));
+        let narrow = width < NARROW_WIDTH;
+        let mut scale = match (narrow, viewport.is_presentation) {
+            (true, _) => (width / 440.0).clamp(0.72, 0.9),
+            (_, true) => (width / 610.0).min(height / 430.0).clamp(0.66, 3.0),
+            _ => (width / 800.0).min(height / 600.0).clamp(0.66, 3.0),
+        };
+        let cell_width = if narrow {
+            13.0
+        } else {
+            (17.5 * scale).max(13.0)
+        };
+        let columns = match viewport {
+            Viewport {
+                is_presentation: true,
+                ..
+            } => 4,
+            _ if narrow || height < SHORT_HEIGHT => 5,
+            _ => 6,
+        };
+        let mut layout = ClusterLayout {
+            viewport,
+            scale,
+            radius: 37.0 * scale,
+            cell_width,
+            columns,
+            narrow,
+            has_labels,
+            centre: Point::default(),
+            servers: Vec::new(),
+            clients,
+        };
+        layout.place_servers(servers);
+        // Shrink the servers until they are far enough apart.
+        while layout.is_crowded() && scale > 0.1 {
+            scale *= 0.94;
+            layout.radius = 37.0 * scale;
+            layout.place_servers(servers);
+        }
+        layout.fit_clients();
+        layout
+    }
+
+    /// Limits the column of clients in the top left corner so that it ends above the first server
+    /// in its way. At least two clients are kept.
+    fn fit_clients(&mut self) {
+        let k = self.scale;
+        let reach = self.client(0).x + self.client_half_size() + (125.0 * k).max(115.0);
+        let is_in_the_way = |(at, side): &&(Point, LabelSide)| match side {
+            LabelSide::Left if self.has_labels => {
+                at.x - self.label_offset() - self.log_tail_width() < reach
+            }
+            _ => at.x - self.log_tail_width().max(2.0 * self.radius) < reach,
+        };
+        let tops = self
+            .servers
+            .iter()
+            .filter(is_in_the_way)
+            .map(|(at, _)| at.y);
+        let free = tops.fold(self.viewport.height, f64::min) - self.radius.max(24.0) - 16.0 * k;
+        let max_clients = ((free / (62.0 * k)) as u32).max(2);
+        self.clients.end = self.clients.end.min(self.clients.start + max_clients);
+    }
+
+    fn place_servers(&mut self, count: usize) {
+        let angle = |index: usize| index as f64 * TAU / count.max(1) as f64;
+        let sides: Vec<LabelSide> = (0..count)
+            .map(|index| self.side(angle(index), count))
+            .collect();
+        let (k, r) = (self.scale, self.radius);
+        let Viewport { width, height, .. } = self.viewport;
+        // Extent of the ring, in radii.
+        let furthest = (0..count).map(|index| angle(index).sin().abs());
+        let width_in_radii = 2.0 * furthest.fold(0.5, f64::max);
+        let lowest = (0..count).map(|index| angle(index).cos());
+        let height_in_radii = 1.0 - lowest.fold(0.0, f64::min);
+        let label = self.cell_width + 27.0;
+        let (above, below) = (
+            if self.has_labels && sides.contains(&LabelSide::Above) {
+                label
+            } else {
+                0.0
+            },
+            if self.has_labels && sides.contains(&LabelSide::Below) {
+                label
+            } else {
+                0.0
+            },
+        );
+        let above = above + self.client_row_height();
+        let beside = if !self.has_labels {
+            2.0 * r + 32.0 * k
+        } else if self.narrow {
+            self.log_tail_width().max(2.0 * r + 28.0 * k) + 16.0
+        } else {
+            let labels = 2.0 * (self.log_tail_width() + self.label_offset()) + 48.0 * k;
+            // If only a few servers are labelled, the ring can take more of the width.
+            let max_fraction = if count > MAX_LABELLED_SERVERS {
+                0.35
+            } else {
+                1.0
+            };
+            labels.min(max_fraction * width)
+        };
+        let bottom_margin = if self.viewport.has_corner_buttons && !self.narrow && height < 600.0 {
+            34.0
+        } else {
+            0.0
+        };
+        let padding = if self.narrow { 28.0 } else { 84.0 * k };
+        let across = (width - beside).max(20.0) / width_in_radii;
+        let down = (height - 2.0 * r - padding - above - below - bottom_margin).max(20.0)
+            / height_in_radii;
+        // Stretch the ring into a slight ellipse if there is space. Labels above and below the
+        // servers need a wider one.
+        let max_aspect = if self.narrow { 2.0 } else { 1.3 };
+        let (rx, ry) = (across.min(max_aspect * down), down.min(1.16 * across));
+        let spare = height - bottom_margin - above - below - height_in_radii * ry;
+        self.centre = Point {
+            x: width / 2.0,
+            y: above + spare / 2.0 + ry,
+        };
+        let at = |index: usize| Point {
+            x: self.centre.x + rx * angle(index).sin(),
+            y: self.centre.y - ry * angle(index).cos(),
+        };
+        self.servers = (0..count).map(at).zip(sides).collect();
+    }
+
+    fn side(&self, angle: f64, count: usize) -> LabelSide {
+        let (across, up) = (angle.sin(), angle.cos());
+        if self.narrow || (count > 5 && across.abs() < 0.5) {
+            return if up > 0.0 {
+                LabelSide::Above
+            } else {
+                LabelSide::Below
+            };
+        }
+        if across < -0.01 {
+            LabelSide::Left
+        } else {
+            LabelSide::Right
+        }
+    }
+
+    fn is_crowded(&self) -> bool {
+        let mut centres = self.servers.iter().map(|(at, _)| *at).enumerate();
+        centres.any(|(index, at)| {
+            let mut others = self.servers[index + 1..].iter();
+            others.any(|(other, _)| at.distance(*other) < 2.7 * self.radius)
+        })
+    }
+
+    /// Returns whether a label overlaps a server. This can happen only in a narrow viewport with
+    /// more than five servers.
+    fn has_label_on_a_server(&self) -> bool {
+        let covers = |(at, side): &(Point, LabelSide)| {
+            let offset = self.radius + 14.0 + self.cell_height() / 2.0;
+            let middle = at.offset(
+                0.0,
+                if *side == LabelSide::Above {
+                    -offset
+                } else {
+                    offset
+                },
+            );
+            self.servers.iter().any(|(other, _)| {
+                let dx = ((other.x - middle.x).abs() - self.log_tail_width() / 2.0).max(0.0);
+                let dy = ((other.y - middle.y).abs() - self.cell_height() / 2.0).max(0.0);
+                dx * dx + dy * dy < (self.radius + 8.0 * self.scale).powi(2)
+            })
+        };
+        self.narrow && self.servers.len() > 5 && self.servers.iter().any(covers)
+    }
+
+    /// Returns the distance from a server's centre to a label beside it.
+    pub fn label_offset(&self) -> f64 {
+        // In a large cluster, the label must also clear the neighbouring server.
+        let radii = if self.labels_all() { 1.0 } else { 3.0 };
+        radii * self.radius + 20.0 * self.scale
+    }
+
+    /// Returns the horizontal shift of a label above or below the server at `at`. In a large
+    /// cluster, labels shift outwards to avoid the neighbouring server.
+    pub fn label_shift(&self, at: Point) -> f64 {
+        if self.labels_all() || self.narrow {
+            return 0.0;
+        }
+        (at.x - self.centre.x) / at.distance(self.centre).max(1.0) * self.log_tail_width()
+    }
+
+    /// Returns the width of the log tail shown in a label.
+    pub fn log_tail_width(&self) -> f64 {
+        self.columns as f64 * (self.cell_width + 2.0) - 2.0
+    }
+
+    /// Returns the height of a log cell.
+    pub fn cell_height(&self) -> f64 {
+        self.cell_width + 3.0
+    }
+
+    /// Returns a server's centre and the side of its label. Unknown IDs map to the centre of the
+    /// ring.
+    pub fn server(&self, id: ServerId) -> (Point, LabelSide) {
+        let index = (id.0 as usize).wrapping_sub(1);
+        let known = self.servers.get(index).copied();
+        known.unwrap_or((self.centre, LabelSide::Right))
+    }
+
+    /// Returns whether the cluster is small enough to label every server.
+    pub fn labels_all(&self) -> bool {
+        self.servers.len() <= MAX_LABELLED_SERVERS
+    }
+
+    /// Returns whether servers are large enough to show their term.
+    pub fn has_terms(&self) -> bool {
+        self.radius >= MIN_RADIUS_FOR_TERM
+    }
+
+    fn client_row_height(&self) -> f64 {
+        if self.narrow && !self.clients().is_empty() {
+            CLIENT_ROW_HEIGHT
+        } else {
+            0.0
+        }
+    }
+
+    /// Returns the IDs of the clients that fit in the viewport.
+    pub fn clients(&self) -> Range<u32> {
+        let first = self.clients.start;
+        if self.viewport.height < MIN_HEIGHT_FOR_CLIENTS {
+            return first..first;
+        }
+        if self.narrow {
+            return first..self.clients.end.min(first + 1);
+        }
+        let fit = (self.viewport.height * 0.42 / (62.0 * self.scale)) as u32;
+        first..self.clients.end.min(first + fit.max(1))
+    }
+
+    /// Returns a client's centre. A client that is not drawn gets the position of the nearest one
+    /// that is.
+    pub fn client(&self, id: u32) -> Point {
+        let (k, drawn) = (self.scale, self.clients());
+        let last = drawn.end.saturating_sub(1).max(drawn.start);
+        let row = id.clamp(drawn.start, last) - drawn.start;
+        Point {
+            x: 40.0 * k + 8.0,
+            y: 40.0 * k + 8.0 + 62.0 * k * f64::from(row),
+        }
+    }
+
+    /// Returns half the side length of a client's icon.
+    pub fn client_half_size(&self) -> f64 {
+        19.0 * self.scale
+    }
+
+    /// Returns the centre of a server or client, and the distance from it at which messages start
+    /// and end.
+    pub fn endpoint(&self, address: Address) -> (Point, f64) {
+        match address {
+            Address::Server(id) => (self.server(id).0, self.radius + 20.0 * self.scale),
+            Address::Client(id) => (
+                self.client(id.0),
+                // Leave space for the request text beside the client.
+                self.client_half_size() + 96.0 * self.scale,
+            ),
+        }
+    }
+
+    /// Returns the vertices of a regular hexagon centred on `at`, clockwise from the top.
+    pub fn hexagon(at: Point, radius: f64) -> impl Iterator<Item = Point> {
+        (0..6).map(move |corner| {
+            let angle = f64::from(corner) * PI / 3.0;
+            at.offset(radius * angle.sin(), -radius * angle.cos())
+        })
+    }
+
+    /// Returns the start, control point and end of a quadratic Bézier curve that divides the ring.
+    /// The curve crosses the ring just after the servers at the zero-based indexes `first` and
+    /// `second`.
+    pub fn partition_curve(&self, first: usize, second: usize) -> [Point; 3] {
+        let count = self.servers.len().max(1);
+        let between = |index: usize| {
+            let (a, b) = (
+                self.servers[index % count].0,
+                self.servers[(index + 1) % count].0,
+            );
+            self.centre.lerp(a.lerp(b, 0.5), 1.42)
+        };
+        let (from, to) = (between(first), between(second));
+        let middle = from.lerp(to, 0.5).lerp(self.centre, 0.6);
+        [from, middle, to]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SIZES: [(f64, f64); 10] = [
+        (816.0, 656.0),
+        (928.0, 756.0),
+        (1_500.0, 900.0),
+        (736.0, 560.0),
+        (416.0, 330.0),
+        (358.0, 430.0),
+        (288.0, 300.0),
+        (600.0, 900.0),
+        (500.0, 260.0),
+        (300.0, 120.0),
+    ];
+
+    fn layouts() -> impl Iterator<Item = ClusterLayout> {
+        let viewports = SIZES.into_iter().map(|(width, height)| Viewport {
+            width,
+            height,
+            is_presentation: false,
+            has_corner_buttons: true,
+        });
+        viewports.flat_map(|viewport| {
+            (1..=25).map(move |count| ClusterLayout::new(viewport, count, 0..2))
+        })
+    }
+
+    #[test]
+    fn servers_do_not_overlap_or_leave_the_viewport() {
+        for layout in layouts() {
+            let (viewport, r, count) = (layout.viewport, layout.radius, layout.servers.len());
+            for (index, (at, _)) in layout.servers.iter().enumerate() {
+                let inside = at.x >= r && at.x <= viewport.width - r;
+                assert!(inside, "{count} servers in {viewport:?}: {at:?}");
+                assert!(
+                    at.y >= r && at.y <= viewport.height - r,
+                    "{count} in {viewport:?}: {at:?}, r {r}"
+                );
+                for (other, _) in &layout.servers[index + 1..] {
+                    assert!(
+                        at.distance(*other) > 2.0 * r,
+                        "{count} servers in {viewport:?}"
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn clients_do_not_overlap_servers_or_labels() {
+        let viewport = Viewport {
+            width: 816.0,
+            height: 656.0,
+            ..Viewport::default()
+        };
+        let drawn = |servers| ClusterLayout::new(viewport, servers, 0..6).clients().len();
+        assert_eq!([3, 5, 9, 25].map(drawn), [4, 3, 2, 2]);
+    }
+
+    #[test]
+    fn small_viewport_drops_labels_to_keep_servers_legible() {
+        let layout = |width, height| {
+            let viewport = Viewport {
+                width,
+                height,
+                ..Viewport::default()
+            };
+            ClusterLayout::new(viewport, 5, 0..2)
+        };
+        assert!(layout(288.0, 300.0).has_labels);
+        let on_a_phone = |servers| {
+            let viewport = layout(358.0, 450.0).viewport;
+            ClusterLayout::new(viewport, servers, 0..2).has_labels
+        };
+        assert_eq!([5, 6, 9, 25].map(on_a_phone), [true, true, false, false]);
+        let small = layout(300.0, 120.0);
+        assert!(!small.has_labels && small.radius > 11.0, "{small:?}");
+    }
+
+    #[test]
+    fn server_one_is_on_top_and_the_others_follow_clockwise() {
+        let viewport = Viewport {
+            width: 816.0,
+            height: 656.0,
+            is_presentation: false,
+            has_corner_buttons: true,
+        };
+        let layout = ClusterLayout::new(viewport, 5, 0..1);
+        let at = |id| layout.server(ServerId(id)).0;
+        assert!((at(1).x - 408.0).abs() < 1e-9);
+        assert!(at(2).x > at(1).x && at(3).y > at(2).y && at(5).x < at(1).x);
+        assert_eq!(layout.server(ServerId(2)).1, LabelSide::Right);
+        assert_eq!(layout.server(ServerId(4)).1, LabelSide::Left);
+        assert!(layout.labels_all() && layout.has_terms());
+    }
+}

@@ -1,0 +1,132 @@
+//! Aggregation of in-flight messages in the cluster view.
+//!
+//! When there are too many messages to draw individually, all messages with the same sender and
+//! receiver are drawn as one marker with a count.
+
+use raftworks_sim::{Address, InFlightMessage, MessageId, Term, World};
+
+use crate::markup::svg::{Anchor, Drawing};
+use super::{ClusterLayout, Motion, Point, SvgPart};
+use crate::selection::hover::{HoverTarget, lane_of_address};
+use crate::{Selection, term_class, describe};
+
+/// Maximum number of in-flight messages that are drawn individually.
+pub(super) const MAX_INDIVIDUAL_MESSAGES: usize = 250;
+
+/// A sender and a receiver, in that order.
+pub(super) type Endpoints = (Address, Address);
+
+/// All in-flight messages from one sender to one receiver.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct MessageGroup {
+    endpoints: Endpoints,
+    count: usize,
+    /// Highest term among the messages.
+    term: Term,
+    hover_target: HoverTarget,
+}
+
+/// Returns whether there are too many in-flight messages to draw individually.
+pub(super) fn has_too_many_messages(world: &World) -> bool {
+    world
+        .in_flight_messages()
+        .nth(MAX_INDIVIDUAL_MESSAGES)
+        .is_some()
+}
+
+/// Groups the in-flight messages by sender and receiver, in lane order. Empty groups are omitted.
+pub(super) fn by_direction(
+    world: &World,
+) -> impl Iterator<Item = (Endpoints, Vec<&InFlightMessage>)> {
+    let servers = world.hosts().len();
+    let lanes = servers + world.clients().len();
+    let lane = |end| lane_of_address(end, servers);
+    let mut all = vec![Vec::new(); lanes * lanes];
+    for flight in world.in_flight_messages() {
+        let MessageId { from, to, .. } = flight.id;
+        if let Some(direction) = all.get_mut(lane(from) * lanes + lane(to)) {
+            direction.push(flight);
+        }
+    }
+    all.into_iter().filter_map(|flights| {
+        let MessageId { from, to, .. } = flights.first()?.id;
+        Some(((from, to), flights))
+    })
+}
+
+/// Returns one group for each direction that has messages in flight.
+pub(super) fn message_groups(world: &World) -> Vec<MessageGroup> {
+    let group = |(endpoints, flights): (Endpoints, Vec<&InFlightMessage>)| {
+        let latest = flights.iter().max_by_key(|flight| flight.id.term)?.id;
+        Some(MessageGroup {
+            endpoints,
+            count: flights.len(),
+            term: latest.term,
+            hover_target: HoverTarget::from_selection(
+                Selection::Message(latest),
+                world.hosts().len(),
+            )?,
+        })
+    };
+    by_direction(world).filter_map(group).collect()
+}
+
+impl MessageGroup {
+    pub(super) fn draw(&self, layout: &ClusterLayout) -> SvgPart {
+        let (selection, colour) = match self.endpoints {
+            (Address::Server(a), Address::Server(b)) => {
+                (Selection::Link(a.min(b), a.max(b)), term_class(self.term))
+            }
+            (Address::Client(id), _) | (_, Address::Client(id)) => {
+                (Selection::Client(id.0), "of-client".to_owned())
+            }
+        };
+        let mut drawing = Drawing::default();
+        let size = 13.0 * layout.scale.max(0.85);
+        drawing.circle("body", Point::default(), size, None);
+        let below = Point::default().offset(0.0, size * 0.36);
+        drawing.text("sign", below, 12.0, Anchor::Middle, self.count);
+        SvgPart {
+            key: describe::crowd(0, self.endpoints),
+            class: ["message crowd ", &colour].concat(),
+            accessible_name: describe::crowd(self.count, self.endpoints),
+            selection,
+            hover_target: self.hover_target.to_string(),
+            markup: drawing.into_markup(),
+            motion: Motion::MessageGroup(self.endpoints),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::ServerId;
+
+    use super::*;
+    use crate::run_of;
+
+    #[test]
+    fn messages_are_grouped_only_above_the_limit() {
+        // High latency and frequent heartbeats keep many messages in flight.
+        let text = "servers 25\nlatency 900ms\nheartbeat 20ms\nelection-timeout 3s..6s\n";
+        let mut run = run_of(text, 1);
+        let (mut few, mut many) = (0, 0);
+        while run.world().now().0 < 12_000_000 && many < 50 {
+            if run.step_forward().is_none() {
+                break;
+            }
+            let world = run.world();
+            if !has_too_many_messages(world) {
+                few += 1;
+                continue;
+            }
+            many += 1;
+            let message_groups = message_groups(world);
+            let count: usize = message_groups.iter().map(|group| group.count).sum();
+            assert_eq!(count, world.in_flight_messages().count());
+            assert!(message_groups.len() <= 25 * 24);
+        }
+        assert!(few > 10 && many == 50, "{few} and {many}");
+        assert!(run.world().host(ServerId(25)).is_some());
+    }
+}

@@ -1,0 +1,109 @@
+//! Assembles the cluster view, caching parts from one event to the next.
+//!
+//! A cluster of 25 servers can have hundreds of links and messages, of which an event changes only
+//! a few. Unchanged parts are reused rather than drawn again.
+
+use std::rc::Rc;
+
+use raftworks_sim::World;
+
+use super::message_groups::{MessageGroup, has_too_many_messages, message_groups};
+use super::what_if_overlay::quorum_outlines;
+use super::links::{LinkView, links, partition_line, violation_arrows};
+use super::message::{MessageMarker, messages};
+use super::{ClusterLayout, DrawOptions, SvgPart, client, server};
+use crate::i18n::{self, Language};
+
+/// Draws the cluster view and caches its links and messages between calls.
+#[derive(Default)]
+pub struct Painter {
+    cached_for: Option<(ClusterLayout, Language)>,
+    links: PartCache,
+    messages: PartCache,
+}
+
+/// All inputs of a cached part, apart from the layout and the language.
+#[derive(PartialEq)]
+enum PartKey {
+    Link(LinkView),
+    Message(MessageMarker),
+    MessageGroup(MessageGroup),
+}
+
+/// The parts from the previous call, in order, each with its cache key.
+#[derive(Default)]
+struct PartCache(Vec<(PartKey, Rc<SvgPart>)>);
+
+impl Painter {
+    /// Draws the cluster and returns the parts from back to front. Parts that persist between calls
+    /// keep their relative order.
+    pub fn paint(
+        &mut self,
+        world: &World,
+        layout: &ClusterLayout,
+        options: &DrawOptions<'_>,
+    ) -> Vec<Rc<SvgPart>> {
+        let cached_for = Some((layout.clone(), i18n::language()));
+        if self.cached_for != cached_for {
+            *self = Painter {
+                cached_for,
+                ..Painter::default()
+            };
+        }
+        let mut parts = Vec::new();
+        let add = |parts: &mut Vec<Rc<SvgPart>>, more: Vec<SvgPart>| {
+            parts.extend(more.into_iter().map(Rc::new));
+        };
+        add(&mut parts, quorum_outlines(world, layout, options));
+        let links = links(world, layout, options).into_iter().map(PartKey::Link);
+        self.links.redraw(links.collect(), layout, &mut parts);
+        parts.extend(partition_line(world, layout).map(Rc::new));
+        let in_flight_keys = in_flight_keys(world, layout, options);
+        self.messages.redraw(in_flight_keys, layout, &mut parts);
+        add(&mut parts, violation_arrows(world, layout, options));
+        add(&mut parts, server::servers(world, layout, options));
+        add(&mut parts, client::clients(world, layout, options));
+        parts
+    }
+}
+
+fn in_flight_keys(
+    world: &World,
+    layout: &ClusterLayout,
+    options: &DrawOptions<'_>,
+) -> Vec<PartKey> {
+    if !options.violation_arrows.is_empty() || options.what_if.is_some() {
+        Vec::new()
+    } else if has_too_many_messages(world) {
+        message_groups(world)
+            .into_iter()
+            .map(PartKey::MessageGroup)
+            .collect()
+    } else {
+        let messages = messages(world, layout, options).into_iter();
+        messages.map(PartKey::Message).collect()
+    }
+}
+
+impl PartCache {
+    /// Appends a part for each key to `parts`, and draws only those that are not cached.
+    fn redraw(&mut self, keys: Vec<PartKey>, layout: &ClusterLayout, parts: &mut Vec<Rc<SvgPart>>) {
+        let before = std::mem::take(&mut self.0);
+        let mut rest = &before[..];
+        for key in keys {
+            let part = if let Some(index) = rest.iter().position(|(old, _)| *old == key) {
+                let part = Rc::clone(&rest[index].1);
+                rest = &rest[index + 1..];
+                part
+            } else {
+                Rc::new(match &key {
+                    PartKey::Link(link) => link.draw(layout),
+                    PartKey::Message(message) => message.draw(layout),
+                    PartKey::MessageGroup(group) => group.draw(layout),
+                })
+            };
+            parts.push(Rc::clone(&part));
+            self.0.push((key, part));
+        }
+    }
+}

@@ -1,0 +1,371 @@
+//! Tests of the cluster view and of its export as still and animated SVG.
+
+use super::*;
+use crate::run_of;
+use raftworks_sim::{Role, Time};
+
+fn viewport(width: f64, height: f64) -> Viewport {
+    Viewport {
+        width,
+        height,
+        is_presentation: false,
+        has_corner_buttons: true,
+    }
+}
+
+fn draw_scenario(text: &str, until_us: u64, options: &DrawOptions<'_>) -> Vec<SvgPart> {
+    let run = run_of(text, until_us);
+    let world = run.world();
+    let layout = ClusterLayout::new(
+        viewport(816.0, 656.0),
+        world.hosts().len(),
+        visible_clients(world, true),
+    );
+    draw_cluster(world, &layout, options)
+}
+
+/// Covers an election, a partition, individual and grouped messages, and seeking in both
+/// directions.
+#[test]
+fn cached_parts_match_a_fresh_drawing() {
+    let text = "servers 9\nlatency 100ms\nheartbeat 5ms\nelection-timeout 1s..2s\n\
+                client pause 5ms\nat 2500ms partition 1 2 | rest\n";
+    let (mut run, mut painter) = (run_of(text, 1), Painter::default());
+    let (mut before, mut kept, mut crowds) = (Vec::<Rc<SvgPart>>::new(), 0, 0);
+    for (step, ms) in (1_000..3_000).step_by(20).chain([1_500, 0]).enumerate() {
+        run.seek_time(Time(ms * 1_000));
+        let world = run.world();
+        let width = if step < 70 { 816.0 } else { 390.0 };
+        let layout = ClusterLayout::new(viewport(width, 656.0), 9, visible_clients(world, true));
+        let first = world.in_flight_messages().next().filter(|_| step % 3 == 0);
+        let options = DrawOptions {
+            selection: first.map_or(Selection::Nothing, |it| Selection::Message(it.id)),
+            ..DrawOptions::default()
+        };
+        let parts = painter.paint(world, &layout, &options);
+        let uncached = draw_cluster(world, &layout, &options);
+        assert!(parts.iter().map(|part| &**part).eq(&uncached), "at {ms} ms");
+        let old_index = |part: &Rc<SvgPart>| before.iter().position(|old| old.key == part.key);
+        assert!(parts.iter().filter_map(old_index).is_sorted(), "at {ms} ms");
+        let moves = uncached.iter().map(|part| part.motion);
+        let poses = poses(world, &layout, AnimationFrame::at(world.now()));
+        let posed = poses.iter().map(|(moves, _)| *moves);
+        assert!(posed.eq(moves.filter(|moves| *moves != Motion::Static)));
+        let is_kept = |part: &&Rc<SvgPart>| before.iter().any(|old| Rc::ptr_eq(old, part));
+        kept += parts.iter().filter(is_kept).count();
+        crowds += usize::from(uncached.iter().any(|part| part.class.contains("crowd")));
+        before = parts;
+    }
+    assert!(kept > 3_000 && (1..90).contains(&crowds), "{kept} {crowds}");
+}
+
+#[test]
+fn large_cluster_draws_only_active_cut_or_selected_links() {
+    let links = |text: &str, selection| {
+        let options = DrawOptions {
+            selection,
+            ..DrawOptions::default()
+        };
+        let parts = draw_scenario(text, 900_000, &options);
+        parts.iter().filter(|it| it.key.starts_with("link")).count()
+    };
+    let many = "servers 25\nat 10ms campaign 1\n";
+    assert_eq!(links("servers 9\n", Selection::Nothing), 36);
+    assert_eq!(links(many, Selection::Nothing), 24);
+    assert_eq!(links(many, Selection::Link(ServerId(2), ServerId(3))), 25);
+    assert_eq!(
+        links(&format!("{many}at 1ms cut 2 -> 3\n"), Selection::Nothing),
+        25
+    );
+}
+
+#[test]
+fn parts_have_unique_keys_and_accessible_names() {
+    let parts = draw_scenario(
+        "servers 5\nclient pause 5ms\n",
+        1_000_000,
+        &DrawOptions::default(),
+    );
+    let mut keys: Vec<&str> = parts.iter().map(|part| part.key.as_str()).collect();
+    let count = keys.len();
+    keys.sort_unstable();
+    keys.dedup();
+    assert_eq!(keys.len(), count);
+    let servers = parts
+        .iter()
+        .filter(|part| part.class.starts_with("server "));
+    let leaders = servers.filter(|part| part.markup.contains(">leader<"));
+    let leaders: Vec<_> = leaders.collect();
+    assert_eq!(leaders.len(), 1);
+    assert!(
+        leaders[0].accessible_name.contains("leader of term 1"),
+        "{}",
+        leaders[0].accessible_name
+    );
+    for part in parts
+        .iter()
+        .filter(|part| part.selection != Selection::Nothing)
+    {
+        assert!(
+            !part.accessible_name.is_empty() && !part.hover_target.is_empty(),
+            "{part:?}"
+        );
+    }
+}
+
+#[test]
+fn crashed_server_still_shows_its_log() {
+    let text = "servers 3\nclient pause 20ms\nat 1s crash follower\n";
+    let parts = draw_scenario(text, 1_000_000, &DrawOptions::default());
+    let down = parts
+        .iter()
+        .find(|part| part.class.contains(" down"))
+        .unwrap();
+    let cells = down.markup.matches("\"cell t1\"").count();
+    assert!(cells >= 4, "{}", down.markup);
+    assert!(down.markup.contains(">crashed<"));
+}
+
+#[test]
+fn server_labels_follow_the_caption_topic() {
+    let text = "servers 5\nclient pause 20ms\nat 1s crash leader\n";
+    let with = |topic| {
+        let options = DrawOptions {
+            topic: Some(topic),
+            ..DrawOptions::default()
+        };
+        let parts = draw_scenario(text, 1_000_000, &options);
+        let servers = parts
+            .iter()
+            .filter(|part| part.class.starts_with("server "));
+        servers.map(|part| part.markup.clone()).collect::<String>()
+    };
+    // Log indexes appear only if the caption is about logs.
+    let (logs, terms) = (with(CaptionTopic::Logs), with(CaptionTopic::Terms));
+    assert!(logs.contains("cell") && logs.contains("note"));
+    assert!(terms.contains("cell") && !terms.contains("note"));
+    let rings = with(CaptionTopic::ElectionTimer);
+    assert!(!rings.contains("cell") && !rings.contains(">follower<"));
+    assert!(rings.contains(">crashed<"));
+    assert!(with(CaptionTopic::Values).contains("class=\"value\""));
+}
+
+#[test]
+fn what_if_overlay_draws_no_empty_labels() {
+    let overlay = WhatIfOverlay {
+        labels: vec![(ServerId(2), "needed".to_owned())],
+        ..WhatIfOverlay::default()
+    };
+    let options = DrawOptions {
+        what_if: Some(&overlay),
+        ..DrawOptions::default()
+    };
+    let parts = draw_scenario("servers 3\n", 1_000_000, &options);
+    let servers = parts
+        .iter()
+        .filter(|part| part.class.starts_with("server "));
+    let all: String = servers.map(|part| &*part.markup).collect();
+    assert!(
+        all.contains(">needed<") && !all.contains("></text>"),
+        "{all}"
+    );
+}
+
+#[test]
+fn votes_are_received_in_flight_or_pending() {
+    let mut run = run_of("servers 3\n", 0);
+    let mut seen = Vec::new();
+    while run.moment() < 60 && run.world().leader().is_none() {
+        run.step_forward();
+        for host in run.world().hosts() {
+            seen.extend(votes(run.world(), host));
+        }
+    }
+    for vote in [
+        VoteStatus::Received,
+        VoteStatus::InFlight,
+        VoteStatus::Pending,
+    ] {
+        assert!(seen.contains(&vote), "{vote:?} was never seen");
+    }
+}
+
+#[test]
+fn partition_line_requires_two_contiguous_sides() {
+    let has_line = |text: &str| {
+        let parts = draw_scenario(text, 1_100_000, &DrawOptions::default());
+        parts.iter().any(|part| part.key == "partition")
+    };
+    assert!(has_line("servers 5\nat 1s partition 1 2 | rest\n"));
+    assert!(!has_line("servers 5\nat 1s partition 1 3 | rest\n"));
+    let parts = draw_scenario(
+        "servers 3\nat 1s cut 2 -> 1\n",
+        1_100_000,
+        &DrawOptions::default(),
+    );
+    let link = parts.iter().find(|part| part.key == "link-1-2").unwrap();
+    assert!(link.class.contains("one-way") && link.accessible_name.ends_with("cut from 2 to 1"));
+}
+
+#[test]
+fn messages_move_towards_receiver_and_lost_ones_fade() {
+    let mut run = run_of("servers 3\nloss 100%\n", 0);
+    while run.world().in_flight_messages().next().is_none() {
+        run.step_forward();
+    }
+    let world = run.world();
+    let layout = ClusterLayout::new(viewport(816.0, 656.0), 3, 0..1);
+    let flight = world.in_flight_messages().next().unwrap();
+    let early = message_opacity(flight, flight.sent_at.0);
+    let late = message_opacity(flight, flight.ends_at.0);
+    assert!(early > 0.99 && late < 0.2, "{early} to {late}");
+    let at = |now_us| {
+        let frame = AnimationFrame {
+            now_us,
+            reduced_motion: false,
+        };
+        message_position(&layout, flight, frame)
+    };
+    let to = layout.endpoint(flight.id.to).0;
+    assert!(at(flight.arrives_at.0).distance(to) < at(flight.sent_at.0).distance(to));
+    // A click that narrowly misses a message still selects it.
+    let frame = AnimationFrame {
+        now_us: flight.sent_at.0,
+        reduced_motion: false,
+    };
+    let near = at(flight.sent_at.0).offset(0.0, 14.0);
+    let hit = nearest(world, &layout, frame, near, 22.0);
+    assert_eq!(hit, Some(Selection::Message(flight.id)));
+    let corner = Point { x: 800.0, y: 5.0 };
+    assert_eq!(nearest(world, &layout, frame, corner, 22.0), None);
+}
+
+#[test]
+fn election_timeout_ring_drains_and_is_empty_for_leader() {
+    let run = run_of("servers 3\n", 0);
+    let host = &run.world().hosts()[0];
+    let full = election_timeout_left(run.world(), host, 0);
+    assert!(full > 0.45 && election_timeout_left(run.world(), host, 100_000) < full - 0.3);
+    let run = run_of("servers 3\n", 1_000_000);
+    let hosts = run.world().hosts().iter();
+    let leader = hosts
+        .clone()
+        .find(|host| host.node().role() == Role::Leader);
+    let left = election_timeout_left(run.world(), leader.unwrap(), 1_000_000);
+    assert!(left < 1e-9);
+}
+
+/// Records the cluster view over a time range, in a small viewport.
+fn record_cluster(text: &str, from_us: u64, until_us: u64) -> animated_svg::Animation {
+    record_subject(animated_svg::ImageSubject::Cluster, text, (from_us, until_us))
+}
+
+fn record_subject(
+    subject: animated_svg::ImageSubject,
+    text: &str,
+    (from_us, until_us): (u64, u64),
+) -> animated_svg::Animation {
+    let options = animated_svg::RecordOptions {
+        subject,
+        viewport: viewport(640.0, 420.0),
+        from: Time(from_us),
+        until: Time(until_us),
+        has_captions: true,
+        css_prefix: "f",
+    };
+    animated_svg::record(run_of(text, from_us), &options)
+}
+
+/// Asserts that all tags are balanced and that every referenced animation is defined.
+fn assert_well_formed(svg: &str) {
+    assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
+    assert_eq!(svg.matches("<g ").count(), svg.matches("</g>").count());
+    assert_eq!(
+        svg.matches("<text ").count(),
+        svg.matches("</text>").count()
+    );
+    let used = svg.split("class=\"f").skip(1);
+    for rule in used.filter_map(|rest| rest.split([' ', '"']).next()) {
+        if rule.chars().all(|letter| letter.is_ascii_digit()) {
+            assert!(svg.contains(&format!("@keyframes f{rule}{{")), "f{rule}");
+        }
+    }
+}
+
+#[test]
+fn still_image_has_no_animation() {
+    let still = record_cluster("servers 5\nclient pause 20ms\n", 1_003_000, 1_003_000);
+    assert_eq!((still.css.as_str(), still.duration_ms), ("", 0.0));
+    let svg = still.to_svg(Some("dark"));
+    assert_well_formed(&svg);
+    assert!(svg.contains("stroke-dashoffset") && svg.contains("data-theme=\"dark\""));
+    assert!(!svg.contains("visibility=\"hidden\""));
+}
+
+#[test]
+fn animation_shows_captions_long_enough_to_read() {
+    let text = "servers 3\nwhen election say \"One asks for votes. So it begins.\"\n\
+                then when leader say \"It leads.\"\n";
+    let film = record_cluster(text, 0, 600_000);
+    assert_eq!(
+        film.alt_text(),
+        "One asks for votes. So it begins. It leads."
+    );
+    let needed: f64 = film
+        .captions
+        .iter()
+        .map(|said| crate::explain::narration::reading_ms(said))
+        .sum();
+    assert!(film.duration_ms > needed, "{} ms", film.duration_ms);
+    let svg = film.to_svg(None);
+    assert_well_formed(&svg);
+    assert!(svg.contains(">So it begins.</text>"));
+    // Vote messages move, and are visible only while in flight.
+    assert!(svg.contains("transform:translate(") && svg.contains("visibility=\"hidden\""));
+    assert!(film.css.contains("prefers-reduced-motion"));
+}
+
+#[test]
+fn heartbeats_reuse_sprites() {
+    let film = |until_us| record_cluster("servers 3\n", 1_000_000, until_us).markup;
+    let messages = |picture: &str| picture.matches("message t").count();
+    let (short, long) = (film(1_200_000), film(1_900_000));
+    assert!(messages(&short) > 0);
+    assert!(
+        messages(&long) <= messages(&short) + 2,
+        "{}",
+        messages(&long)
+    );
+}
+
+#[test]
+fn log_cells_appear_without_moving() {
+    let text = "servers 3\nclient pause 20ms\n";
+    let still = |at| record_subject(animated_svg::ImageSubject::Logs, text, (at, at)).to_svg(None);
+    let (early, late) = (still(400_000), still(900_000));
+    assert_well_formed(&late);
+    let entries = |svg: &str| svg.matches("class=\"cell t1\"").count();
+    assert!(entries(&early) < entries(&late), "{}", entries(&late));
+    let film = record_subject(animated_svg::ImageSubject::Logs, text, (400_000, 900_000));
+    let svg = film.to_svg(None);
+    assert_well_formed(&svg);
+    // Cells appear and disappear, but nothing moves.
+    assert!(svg.contains("visibility=\"hidden\"") && !svg.contains("transform:translate("));
+    assert!(svg.contains(">S3</text>") && svg.contains(">leader</text>"));
+}
+
+#[test]
+fn sequence_animation_moves_only_the_playhead() {
+    let text = "servers 3\nclient pause 20ms\n";
+    let film = record_subject(animated_svg::ImageSubject::Sequence, text, (400_000, 500_000));
+    let svg = film.to_svg(None);
+    assert_well_formed(&svg);
+    assert!(svg.contains(">S3</text>") && svg.contains("class=\"needle\""));
+    assert_eq!(
+        svg.matches("@keyframes").count(),
+        1,
+        "only the playhead moves"
+    );
+    let still = record_subject(animated_svg::ImageSubject::Sequence, text, (500_000, 500_000)).to_svg(None);
+    assert!(!still.contains("@keyframes") && still.contains("var(--t1)"));
+}

@@ -1,0 +1,60 @@
+//! The what-if overlay, with which a lab shows hypothetical failures and quorums in the cluster
+//! view.
+
+use raftworks_sim::{ServerId, World};
+
+use super::layout::ClusterLayout;
+use crate::markup::svg::{Drawing, polyline};
+use super::{DrawOptions, SvgPart};
+
+/// A hypothetical cluster state, drawn in place of the actual one.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct WhatIfOverlay {
+    /// Servers to draw as down. All others are drawn as up.
+    pub down: Vec<ServerId>,
+    /// Labels that replace the servers' roles.
+    pub labels: Vec<(ServerId, String)>,
+    /// Sets of servers to outline as quorums.
+    pub quorums: Vec<Vec<ServerId>>,
+    /// Whether the quorums are unsafe and should be drawn as an error.
+    pub is_unsafe: bool,
+    /// Directed links whose state is inverted: cut if they actually work, and vice versa.
+    pub toggled_links: Vec<(ServerId, ServerId)>,
+}
+
+impl DrawOptions<'_> {
+    /// Returns whether the link from `from` to `to` is cut, taking the overlay into account.
+    pub(super) fn is_cut(&self, world: &World, from: ServerId, to: ServerId) -> bool {
+        let is_cut = world.link(from, to).is_some_and(|link| link.cut);
+        let is_toggled = |overlay: &WhatIfOverlay| overlay.toggled_links.contains(&(from, to));
+        is_cut != self.what_if.is_some_and(is_toggled)
+    }
+}
+
+/// Draws an outline around each quorum of the overlay.
+pub(super) fn quorum_outlines(
+    world: &World,
+    layout: &ClusterLayout,
+    options: &DrawOptions<'_>,
+) -> Vec<SvgPart> {
+    let Some(overlay) = options.what_if else {
+        return Vec::new();
+    };
+    let term = world.leader().and_then(|id| world.host(id));
+    let term = term.map_or(raftworks_sim::Term(0), |host| host.node().term());
+    let wrong = if overlay.is_unsafe { " is-wrong" } else { "" };
+    let class = ["needed ", &crate::term_class(term), wrong].concat();
+    let outline = |(index, servers): (usize, &Vec<ServerId>)| {
+        let centres = servers.iter().map(|id| layout.server(*id).0);
+        let stroke_width = 2.0 * (layout.radius + 14.0 * layout.scale);
+        let mut drawing = Drawing::default();
+        drawing.path("around", &polyline(centres, true), Some(stroke_width));
+        let key = match index {
+            0 => "needed".to_owned(),
+            _ => format!("needed-{index}"),
+        };
+        SvgPart::decorative(&key, &class, drawing.into_markup())
+    };
+    let sets = overlay.quorums.iter().filter(|set| !set.is_empty());
+    sets.enumerate().map(outline).collect()
+}

@@ -1,0 +1,85 @@
+//! View model of the Raft rules that the user can disable, and the badge that marks a run with
+//! disabled rules.
+
+
+pub use crate::scenarios::rule_examples::example;
+
+use raftworks_sim::{Rule, World};
+
+use crate::scenarios::{chapter_count, chapter_rule};
+use crate::describe;
+use crate::describe::RuleText;
+
+/// A rule and its current state.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RuleView {
+    /// The rule.
+    pub rule: Rule,
+    /// Whether the rule is enabled.
+    pub on: bool,
+    /// The localized description of the rule.
+    pub text: RuleText,
+}
+
+/// Returns all rules, grouped under headings. The first group holds the rules that the tutorial
+/// demonstrates.
+pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
+    let enabled = world.settings().options.rules;
+    let view = |rule: Rule| RuleView {
+        rule,
+        on: enabled.is_enabled(rule),
+        text: describe::rule_text(rule),
+    };
+    let tutorial_rules: Vec<Rule> = (1..=chapter_count()).filter_map(chapter_rule).collect();
+    let first = tutorial_rules.iter().copied().map(view).collect();
+    let mut groups: Vec<(&'static str, Vec<RuleView>)> = vec![(describe::first_rules(), first)];
+    let others = Rule::all()
+        .into_iter()
+        .filter(|rule| !tutorial_rules.contains(rule));
+    for rule in others {
+        let view = view(rule);
+        let heading = describe::rule_group(rule.group());
+        match groups.last_mut().filter(|(other, _)| *other == heading) {
+            Some((_, group)) => group.push(view),
+            None => groups.push((heading, vec![view])),
+        }
+    }
+    groups
+}
+
+/// Returns the badge text for a run in which a rule is or was disabled, or `None` for unmodified
+/// Raft.
+pub fn modified_badge(world: &World) -> Option<String> {
+    describe::modified(&world.disabled_rules(), &world.ever_disabled_rules())
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::run_of;
+    use super::*;
+    use raftworks_sim::scenario::parse_action;
+
+    #[test]
+    fn every_rule_is_in_one_group_and_can_be_switched() {
+        let run = run_of("servers 3\nrule one-vote off\n", 0);
+        let groups = rules(run.world());
+        assert_eq!(groups.len(), 6);
+        let all: Vec<RuleView> = groups.into_iter().flat_map(|(_, group)| group).collect();
+        assert_eq!(all.len(), Rule::all().len());
+        for view in &all {
+            assert_eq!(view.on, view.rule.name() != "one-vote");
+            let text = format!("switch rule {} off", view.rule.name());
+            parse_action(&text).unwrap_or_else(|error| panic!("{text}: {error}"));
+        }
+    }
+
+    #[test]
+    fn badge_remains_after_the_rule_is_enabled_again() {
+        let text = "servers 3\nat 10ms switch rule noop off\nat 20ms switch rule noop on\n";
+        let mark = |until_us: u64| modified_badge(run_of(text, until_us).world());
+        assert_eq!(mark(5_000), None);
+        assert_eq!(mark(15_000).as_deref(), Some("Raft without a rule"));
+        let after = mark(25_000);
+        assert_eq!(after.as_deref(), Some("Raft, for a while without a rule"));
+    }
+}

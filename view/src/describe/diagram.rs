@@ -1,0 +1,140 @@
+//! The space-time diagram.
+
+use raftworks_sim::{Event, EventFlags, EventSummary, MessageKind};
+
+use super::event_sentence;
+use crate::sequence::EventCategory;
+use crate::i18n::{decimal, time};
+use crate::t;
+
+/// The shapes of the diagram, and what each means.
+pub fn shapes() -> [(&'static str, &'static str); 14] {
+    [
+        ("━", t!("sequence-legend-leads")),
+        ("┅", t!("sequence-legend-down")),
+        ("◇", t!("sequence-legend-election")),
+        ("⬢", t!("sequence-legend-elected")),
+        ("●", t!("sequence-legend-vote")),
+        ("▽", t!("sequence-legend-steps-down")),
+        ("▼", t!("sequence-legend-commits")),
+        ("‾", t!("sequence-legend-refused")),
+        ("□", t!("sequence-legend-removed")),
+        ("▪", t!("sequence-legend-written")),
+        ("✕", t!("sequence-legend-crash")),
+        ("▶", t!("sequence-legend-restart")),
+        ("○", t!("sequence-legend-request")),
+        ("✓7", t!("sequence-legend-acknowledged")),
+    ]
+}
+
+/// A leader's stretch: `leads term 3`.
+pub fn leads(term: u64) -> String {
+    t!("sequence-leads", term)
+}
+
+/// A mark of an axis that counts events.
+pub fn event_number(number: u64) -> String {
+    format!("#{number}")
+}
+
+/// A mark of an axis of time, in seconds, as exact as the step asks for.
+pub fn axis_time(time_us: u64, step_us: u64) -> String {
+    let digits = match step_us {
+        0..1_000 => 4,
+        1_000..10_000 => 3,
+        10_000..1_000_000 => 2,
+        _ => 0,
+    };
+    decimal(time_us as f64 / 1e6, digits) + " s"
+}
+
+/// What a message carries, along its arrow. Heartbeats carry nothing.
+pub fn carries(brief: &EventSummary) -> String {
+    let (index, count) = (brief.index(), u64::from(brief.count()));
+    let no = brief.flags.intersects(EventFlags::NEGATIVE);
+    let Some(kind) = brief.message() else {
+        return String::new();
+    };
+    let word = match kind {
+        MessageKind::AppendEntries if count == 0 => "",
+        MessageKind::AppendEntries if count == 1 => return index.to_string(),
+        MessageKind::AppendEntries => return format!("{}–{index}", index + 1 - count),
+        MessageKind::AppendEntriesReply if no => return format!("−{index}"),
+        MessageKind::AppendEntriesReply => return format!("✓{index}"),
+        MessageKind::RequestVote => t!("sequence-vote"),
+        MessageKind::RequestPreVote => t!("sequence-pre-vote"),
+        MessageKind::RequestVoteReply
+        | MessageKind::RequestPreVoteReply
+        | MessageKind::Response
+            if no =>
+        {
+            t!("sequence-no")
+        }
+        MessageKind::RequestVoteReply | MessageKind::RequestPreVoteReply => t!("sequence-yes"),
+        MessageKind::InstallSnapshot => return format!("S{index}"),
+        MessageKind::InstallSnapshotReply => "S✓",
+        MessageKind::TimeoutNow => t!("sequence-timeout-now"),
+        MessageKind::ReadIndex => t!("sequence-read-index"),
+        MessageKind::ReadIndexReply => return t!("sequence-see", index),
+        MessageKind::Request if count > 0 => t!("sequence-read"),
+        MessageKind::Request => t!("sequence-write"),
+        MessageKind::Response => t!("sequence-done"),
+        MessageKind::KeyRequest => t!("sequence-key"),
+        MessageKind::KeyReply => return format!("{}✓", t!("sequence-key")),
+    };
+    word.to_owned()
+}
+
+/// Beside the line where links were cut or restored.
+pub fn cut_or_healed(cut: bool) -> &'static str {
+    if cut {
+        t!("sequence-cut")
+    } else {
+        t!("sequence-healed")
+    }
+}
+
+/// What can be left out.
+pub fn kind(kind: EventCategory) -> &'static str {
+    match kind {
+        EventCategory::Votes => t!("sequence-votes"),
+        EventCategory::Entries => t!("sequence-entries"),
+        EventCategory::Heartbeats => t!("sequence-heartbeats"),
+        EventCategory::Snapshots => t!("sequence-snapshots"),
+        EventCategory::Reads => t!("sequence-reads"),
+        EventCategory::Clients => t!("sequence-clients"),
+        EventCategory::Disks => t!("sequence-disks"),
+    }
+}
+
+/// The name of a lane.
+pub fn lane(lane: usize, servers: usize) -> String {
+    match lane.checked_sub(servers) {
+        None => format!("S{}", lane + 1),
+        Some(client) => client_lane(client as u32),
+    }
+}
+
+/// What a client is called where there is little room.
+pub fn client_lane(client: u32) -> String {
+    match client {
+        0 => t!("sequence-you").to_owned(),
+        client => t!("sequence-client", client),
+    }
+}
+
+/// For those who hear the page.
+pub fn diagram_name(lanes: usize, events: u64) -> String {
+    t!("sequence-spoken", events, lanes)
+}
+
+/// An event with its number and time.
+pub fn at_event(event: &Event) -> String {
+    let sentence = event_sentence(event);
+    format!(
+        "#{} · {} · {}",
+        event.number,
+        time(event.time.0),
+        sentence.text
+    )
+}

@@ -1,0 +1,251 @@
+//! What happened, in one plain sentence, and the paper's words for it.
+
+use raftworks_sim::{
+    Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,
+    Packet, ResponseBody, ServerId, World,
+};
+
+use super::Sentence;
+use super::actions::acted;
+use super::names::{command, message_name, read_of, value_or_nothing};
+use super::decisions::{note_sentence, weight};
+use super::refusals::denial;
+use super::sentence::sentence;
+use crate::t;
+
+/// The sentence before anything has happened.
+pub fn nothing_yet() -> Sentence {
+    sentence!("event-nothing-yet")
+}
+
+/// The sentence of a moment's latest event.
+pub fn event_sentence_or_none(world: &World) -> String {
+    let last = world.last_event();
+    last.map_or_else(nothing_yet, event_sentence).text
+}
+
+/// What happened in an event. Of several decisions the weightiest is told.
+pub fn event_sentence(event: &Event) -> Sentence {
+    let weightiest = event.notes.iter().max_by_key(|(_, note)| weight(note));
+    if let Some((server, note)) = weightiest
+        && weight(note) > 0
+    {
+        return note_sentence(*server, note);
+    }
+    match &event.kind {
+        // Every world of the page tells its packets.
+        EventKind::Delivered { message, packet } => packet
+            .as_ref()
+            .map_or_else(nothing_yet, |packet| delivered(event, *message, packet)),
+        EventKind::Lost {
+            message, reason, ..
+        } => lost(*message, *reason),
+        EventKind::DeadlinePassed { server } => sentence!("event-sends-heartbeats", server),
+        EventKind::Written { server, .. } => sentence!("event-written", server),
+        EventKind::WriteFailed { server, .. } => sentence!("event-write-failed", server),
+        EventKind::Applied { server } => sentence!("event-applied", server),
+        EventKind::ClientActed { .. } => client_acted(event),
+        EventKind::Narrated => sentence!("event-narrated"),
+        EventKind::Acted {
+            action,
+            groups,
+            skipped,
+            ..
+        } => acted(action, groups, skipped.as_ref()),
+    }
+}
+
+fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
+    let to = id.to;
+    match packet {
+        Packet::Raft(message) => {
+            let (from, to) = (message.from, message.to);
+            match &message.body {
+                Body::AppendEntries { entries, .. } if entries.is_empty() => {
+                    sentence!("event-heartbeat", follower = to, leader = from)
+                }
+                Body::AppendEntries { .. } => {
+                    sentence!("event-has-all", follower = to, leader = from)
+                }
+                Body::AppendEntriesAccepted { match_index, .. } => {
+                    sentence!("event-confirms", follower = from, leader = to, match_index)
+                }
+                Body::InstallSnapshot {
+                    offset,
+                    data,
+                    snapshot,
+                    ..
+                } => {
+                    let end = offset + data.len() as u64;
+                    sentence!(
+                        "event-snapshot-part",
+                        server = to,
+                        offset,
+                        end,
+                        size_bytes = snapshot.size_bytes
+                    )
+                }
+                Body::InstallSnapshotReply { received, .. } => {
+                    sentence!("event-snapshot-received", server = from, received)
+                }
+                Body::ReadIndex { .. } => sentence!("event-asks-leader", server = from),
+                _ => {
+                    let name = with_article(message_name(id.kind));
+                    let (from, to) = (address(id.from), address(id.to));
+                    sentence!("event-changes-nothing", message = name, from, to)
+                }
+            }
+        }
+        Packet::Request(request) => {
+            let what = match &request.invocation {
+                Invocation::Command(command) => self::command(command),
+                Invocation::Read { key, .. } => read_of(key),
+            };
+            let refused = event.effects.iter().find_map(|effect| match effect {
+                Effect::Refused {
+                    by, reason: why, ..
+                } => Some((by, why)),
+                _ => None,
+            });
+            if let Some((by, why)) = refused {
+                return sentence!(
+                    "event-refuses",
+                    server = by,
+                    request = what,
+                    reason = denial(why)
+                );
+            }
+            let redirected = event.effects.iter().find_map(|effect| match effect {
+                Effect::Redirected { by, leader, .. } => Some((by, *leader)),
+                _ => None,
+            });
+            match redirected {
+                Some((by, Some(leader))) => {
+                    sentence!("event-redirects", server = by, request = what, leader)
+                }
+                Some((by, None)) => sentence!("event-knows-no-leader", server = by, request = what),
+                None => sentence!("event-takes", server = subject(to), request = what),
+            }
+        }
+        Packet::Response(response) => answered(&subject(to), &response.body),
+        Packet::Key { .. } => sentence!(
+            "event-agree-on-key",
+            from = address(id.from),
+            to = address(to)
+        ),
+    }
+}
+
+/// What a client hears.
+fn answered(who: &str, answer: &ResponseBody) -> Sentence {
+    match answer {
+        ResponseBody::Value { value, applied } => {
+            let value = value_or_nothing(value.as_deref());
+            sentence!("event-reads", client = who, value, applied)
+        }
+        ResponseBody::Done {
+            outcome: CommandResult::Mismatch { current },
+            ..
+        } => {
+            let current = value_or_nothing(current.as_deref());
+            sentence!("event-not-set", client = who, current)
+        }
+        ResponseBody::Done { .. } => sentence!("event-write-done", client = who),
+        ResponseBody::NotLeader {
+            leader: Some(leader),
+        } => sentence!("event-sent-on", client = who, leader),
+        ResponseBody::NotLeader { leader: None } | ResponseBody::Busy => {
+            sentence!("event-try-later", client = who)
+        }
+        ResponseBody::Overwritten => sentence!("event-overwritten", client = who),
+        ResponseBody::Failed => sentence!("event-failed", client = who),
+    }
+}
+
+/// `An AppendEntries`, `A RequestVote`; a language without articles there keeps the name.
+fn with_article(name: &str) -> String {
+    let article = if name.starts_with(['A', 'I']) {
+        t!("event-article-before-vowel")
+    } else {
+        t!("event-article")
+    };
+    article.to_owned() + name
+}
+
+fn lost(id: MessageId, reason: LossReason) -> Sentence {
+    let name = with_article(message_name(id.kind));
+    let (from, to) = (address(id.from), address(id.to));
+    let what = t!("event-a-message", message = name, from, to);
+    let became = match reason {
+        LossReason::Lost => t!("event-lost-in-network", message = what),
+        LossReason::Cut => t!("event-cut", message = what),
+        LossReason::Dropped => t!("event-dropped", message = what),
+        LossReason::ReceiverDown => t!("event-receiver-down", message = what),
+        LossReason::LinkFull => t!("event-link-full", message = what),
+        LossReason::Corrupt => t!("event-corrupt", message = what),
+        LossReason::Forged => t!("event-forged", message = what),
+        LossReason::Replayed => t!("event-repeated", message = what),
+        LossReason::TooOld => t!("event-too-old", message = what),
+        LossReason::RateLimited => t!("event-too-many", message = what),
+    };
+    sentence!("event-lost", description = became)
+}
+
+fn client_acted(event: &Event) -> Sentence {
+    for effect in &event.effects {
+        match effect {
+            Effect::Invoked { client, to, .. } => {
+                return sentence!("event-asks", client = client_name(client.0), server = to);
+            }
+            Effect::Retried { client, to, .. } => {
+                return sentence!(
+                    "event-asks-again",
+                    client = client_name(client.0),
+                    server = to
+                );
+            }
+            Effect::Abandoned { client, .. } => {
+                return sentence!("event-gives-up", client = client_name(client.0));
+            }
+            _ => {}
+        }
+    }
+    sentence!("event-client-waits")
+}
+
+/// An end of a link at the beginning of a sentence.
+fn subject(address: Address) -> String {
+    match address {
+        Address::Server(id) => t!("event-server", server = id),
+        Address::Client(id) => client_name(id.0),
+    }
+}
+
+/// An end of a link within a sentence.
+pub fn address(address: Address) -> String {
+    match address {
+        Address::Server(id) => t!("event-one-server", server = id),
+        Address::Client(id) => t!("event-one-client", client = id.0),
+    }
+}
+
+/// What a client is called at the beginning of a sentence.
+pub fn client_name(client: u32) -> String {
+    if client == 0 {
+        t!("event-your-client").to_owned()
+    } else {
+        t!("event-client", client)
+    }
+}
+
+/// Several servers: `servers 1, 2 and 3`.
+pub fn servers(ids: &[ServerId]) -> String {
+    match ids {
+        [] => t!("event-nobody").to_owned(),
+        [one] => t!("event-one-server", server = one),
+        [most @ .., last] => {
+            let most: Vec<String> = most.iter().map(ToString::to_string).collect();
+            t!("event-many-servers", others = most.join(", "), last)
+        }
+    }
+}

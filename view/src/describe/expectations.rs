@@ -1,0 +1,242 @@
+//! Messages for unmet scenario expectations and failed liveness checks.
+
+use raftworks_sim::check::liveness::LivenessFailure;
+use raftworks_sim::scenario::{
+    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
+};
+use raftworks_sim::{DelayDistribution, ServerId};
+
+use super::{role_name, servers, violation};
+use crate::i18n::{join, span, time};
+use crate::t;
+
+/// Describes when an expectation failed, and the actual state.
+pub fn seen(seen: &ExpectationFailure) -> String {
+    match seen {
+        ExpectationFailure::At(at, actual) => t!(
+            "outcome-at",
+            time = format_time(at.0),
+            actual = describe_actual(actual)
+        ),
+        ExpectationFailure::AtEnd(actual) => t!("outcome-at-end", actual = describe_actual(actual)),
+        ExpectationFailure::RunTooShort(end) => t!("outcome-too-short", time = format_time(end.0)),
+    }
+}
+
+/// Describes what a healed cluster failed to achieve in time.
+pub fn missing(missing: &LivenessFailure) -> String {
+    match missing {
+        LivenessFailure::Leader {
+            within_us,
+            returns,
+            roles,
+        } => {
+            let mut problem = t!(
+                "outcome-missing-leader",
+                duration = format_duration(*within_us)
+            );
+            if let Some(count) = returns {
+                problem = t!("outcome-livelock", problem, count);
+            }
+            if roles.is_empty() {
+                return problem;
+            }
+            let roles = roles.iter().map(|(server, role, term)| {
+                let (identifier, role) = (format!("{role:?}"), role_name(*role));
+                t!("outcome-role", server, identifier, role, term)
+            });
+            format!("{problem}; {}", join(roles, t!("outcome-separator")))
+        }
+        LivenessFailure::Responses { asked, within_us } => {
+            t!(
+                "outcome-missing-answers",
+                time = format_time(asked.0),
+                duration = format_duration(*within_us)
+            )
+        }
+        LivenessFailure::Convergence { last, applied } => {
+            let problem = t!("outcome-missing-convergence", index = last);
+            if applied.is_empty() {
+                return problem;
+            }
+            let applied = applied
+                .iter()
+                .map(|(server, index)| t!("outcome-applied", server, index));
+            let servers = join(applied, t!("outcome-separator"));
+            t!("outcome-applied-list", problem, servers)
+        }
+        LivenessFailure::LeavesJoint(leader) => t!("outcome-still-joint", leader),
+    }
+}
+
+fn format_time(us: u64) -> String {
+    t!(
+        "outcome-time",
+        literal = DelayDistribution::exactly(us),
+        localized = time(us)
+    )
+}
+
+fn format_duration(us: u64) -> String {
+    t!(
+        "outcome-time",
+        literal = DelayDistribution::exactly(us),
+        localized = span(us)
+    )
+}
+
+fn describe_actual(actual: &ActualState) -> String {
+    match actual {
+        ActualState::Leader(Some(leader)) => t!("outcome-leader", leader),
+        ActualState::Leader(None) => t!("outcome-no-leader").to_owned(),
+        ActualState::Servers(states) => describe_servers(states),
+        ActualState::Leaderless(states) => {
+            format!("{}; {}", t!("outcome-no-leader"), describe_servers(states))
+        }
+        ActualState::Wrote(write) => t!("outcome-wrote", write),
+        ActualState::Answer(Some(answer)) => answer.clone(),
+        ActualState::Answer(None) => t!("outcome-no-answer").to_owned(),
+        ActualState::Violations(all) if all.is_empty() => t!("outcome-no-violation").to_owned(),
+        ActualState::Violations(all) => join(all.iter().map(violation), "; "),
+        ActualState::EventCount(count) => t!("outcome-happened", count),
+    }
+}
+
+fn describe_servers(states: &[(ServerId, Option<ActualServerState>)]) -> String {
+    let each = states.iter().map(|(server, state)| match state {
+        Some(state) => t!("outcome-server", server, state = describe_state(state)),
+        None => t!("outcome-server", server, state = t!("outcome-down")),
+    });
+    join(each, "; ")
+}
+
+fn describe_state(state: &ActualServerState) -> String {
+    match state {
+        ActualServerState::Committed(index) => t!("outcome-committed", index),
+        ActualServerState::Value(value) => value.clone(),
+        ActualServerState::Log(last, applied) => t!(
+            "outcome-log-end",
+            index = last.index,
+            term = last.term,
+            applied
+        ),
+        ActualServerState::Terms(terms) if terms.is_empty() => t!("outcome-empty-log").to_owned(),
+        ActualServerState::Terms(terms) => t!("outcome-log", terms = join(terms, " ")),
+        ActualServerState::Term(term) => t!("outcome-term", term),
+        ActualServerState::Voters(voters, stage) => {
+            let ids = join(voters.iter().map(|id| format!(" {id}")), "");
+            let voters = t!("outcome-voters", ids, servers = servers(voters));
+            match stage {
+                ConfigurationStatus::Committed => voters,
+                ConfigurationStatus::Uncommitted => t!("outcome-uncommitted", voters),
+                ConfigurationStatus::Joint => t!("outcome-joint", voters),
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::{Index, Position, Role, ServerId, Term, Time};
+
+    use super::*;
+    use crate::describe::tests::in_german;
+
+    /// What was seen with servers of which one is down.
+    fn with_states(state: ActualServerState) -> ExpectationFailure {
+        let servers = vec![(ServerId(1), Some(state)), (ServerId(2), None)];
+        ExpectationFailure::AtEnd(ActualState::Servers(servers))
+    }
+
+    #[test]
+    fn what_was_seen_is_said_in_both_languages() {
+        let position = Position {
+            index: Index(7),
+            term: Term(3),
+        };
+        for (what, english, german) in [
+            (
+                ExpectationFailure::At(Time(1_500_000), ActualState::Leader(None)),
+                "at 1500ms: there is no leader",
+                "bei 1,500 s: niemand führt",
+            ),
+            (
+                ExpectationFailure::RunTooShort(Time(1_500_000)),
+                "the run ended at 1500ms, before the result was known",
+                "der Lauf endete nach 1,500 s, bevor dies sicher war",
+            ),
+            (
+                ExpectationFailure::AtEnd(ActualState::EventCount(1)),
+                "at the end: it happened once",
+                "bis zum Ende: es geschah 1-mal",
+            ),
+            (
+                ExpectationFailure::AtEnd(ActualState::Violations(Vec::new())),
+                "at the end: no violation",
+                "bis zum Ende: keine Verletzung",
+            ),
+            (
+                ExpectationFailure::AtEnd(ActualState::Answer(None)),
+                "at the end: no answer",
+                "bis zum Ende: keine Antwort",
+            ),
+            (
+                with_states(ActualServerState::Committed(Index(4))),
+                "at the end: server 1: committed 4; server 2: down",
+                "bis zum Ende: Server 1: committet bis 4; Server 2: aus",
+            ),
+            (
+                with_states(ActualServerState::Log(position, Index(6))),
+                "at the end: server 1: log to 7 of term 3, applied 6; server 2: down",
+                "bis zum Ende: Server 1: Log bis 7 aus Term 3, angewendet bis 6; Server 2: aus",
+            ),
+            (
+                with_states(ActualServerState::Terms(vec![Term(1), Term(3)])),
+                "at the end: server 1: log 1 3; server 2: down",
+                "bis zum Ende: Server 1: Log 1 3; Server 2: aus",
+            ),
+            (
+                with_states(ActualServerState::Voters(
+                    vec![ServerId(1), ServerId(3)],
+                    ConfigurationStatus::Joint,
+                )),
+                "at the end: server 1: voters 1 3, joint; server 2: down",
+                "bis zum Ende: Server 1: Wähler: Server 1 und 3, gemeinsam; Server 2: aus",
+            ),
+        ] {
+            assert_eq!(seen(&what), english);
+            assert_eq!(in_german(|| seen(&what)), german);
+        }
+    }
+
+    #[test]
+    fn what_is_missing_is_said_in_both_languages() {
+        for (what, english, german) in [
+            (
+                LivenessFailure::Leader {
+                    within_us: 500_000,
+                    returns: Some(4),
+                    roles: vec![(ServerId(2), Role::Candidate, Term(9))],
+                },
+                "no leader within 500ms, and a livelock: the cluster came back 4 times to one state; 2 Candidate in term 9",
+                "kein Leader innerhalb von 500 ms, und ein Livelock: der Cluster kam 4-mal in einen Zustand zurück; Server 2: Kandidat in Term 9",
+            ),
+            (
+                LivenessFailure::Convergence {
+                    last: Index(8),
+                    applied: vec![(ServerId(1), Index(8)), (ServerId(2), Index(5))],
+                },
+                "entry 8 is not applied everywhere, or state machines differ: server 1 8, server 2 5",
+                "Eintrag 8 ist nicht überall angewendet, oder Zustandsmaschinen sind verschieden; Server 1: bis 8; Server 2: bis 5",
+            ),
+            (
+                LivenessFailure::LeavesJoint(ServerId(3)),
+                "server 3 is still joint",
+                "die Konfiguration von Server 3 ist noch gemeinsam",
+            ),
+        ] {
+            assert_eq!(missing(&what), english);
+            assert_eq!(in_german(|| missing(&what)), german);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! Why a link or the address of an embed cannot be read.
+
+use super::mistake;
+use crate::i18n::span;
+use crate::app::share_link::{ExpectedValue, LinkError, MAX_ACTIONS, MAX_BYTES, VERSION};
+use crate::scenarios;
+use crate::t;
+
+/// Why a link cannot be read.
+pub fn link_error(error: &LinkError) -> String {
+    match error {
+        LinkError::TooLong { bytes } => t!("link-too-long", bytes, limit = MAX_BYTES),
+        LinkError::UnknownVersion { version } => {
+            t!("link-unknown-version", version, supported = VERSION)
+        }
+        LinkError::Truncated => t!("link-cut-off").to_owned(),
+        LinkError::Missing { name } => t!("link-missing", name),
+        LinkError::BadParameter {
+            name,
+            found,
+            expected,
+        } => t!("link-bad-part", name, found, expected = wanted(*expected)),
+        LinkError::BadScenario(error) => t!("link-bad-text", error = mistake(error)),
+        LinkError::BadAction { number, error } => {
+            t!("link-bad-action", number, error = mistake(error))
+        }
+        LinkError::TooManyActions => t!("link-too-many-actions", limit = MAX_ACTIONS),
+    }
+}
+
+/// What a part of it should have said.
+fn wanted(expected: ExpectedValue) -> String {
+    match expected {
+        ExpectedValue::Scenario => {
+            let keys: Vec<&str> = scenarios::LIST.iter().map(|file| file.key).collect();
+            t!("link-one-of", choices = keys.join(", "))
+        }
+        ExpectedValue::NumberBetween(least, most) => {
+            t!("link-number-between", min = least, max = most)
+        }
+        ExpectedValue::TimeBetween(least, most) => {
+            t!("link-time-between", min = span(least), max = span(most))
+        }
+        ExpectedValue::TimeAfter(time_us) => t!("link-time-after", duration = span(time_us)),
+        ExpectedValue::TimeOrCaption => t!("link-time-or-caption").to_owned(),
+        ExpectedValue::OneOf(known) => t!("link-one-of", choices = known),
+        ExpectedValue::NumberLike(example) => t!("link-number-like", example),
+        ExpectedValue::ActionsInOrder => t!("link-in-order").to_owned(),
+    }
+}

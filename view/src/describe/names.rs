@@ -1,0 +1,199 @@
+//! Names and labels: roles, messages, answers, members, times.
+
+use raftworks_sim::{
+    Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, FollowerProgress,
+    MessageKind, Mode, Payload, ReadMode, ResponseBody, Role, ServerId,
+};
+
+use super::link_error;
+use crate::i18n;
+use crate::app::share_link::LinkError;
+use crate::t;
+
+/// The product.
+pub const NAME: &str = "Raftworks";
+
+/// The word for a role.
+pub fn role_name(role: Role) -> &'static str {
+    match role {
+        Role::Follower => t!("label-follower"),
+        Role::Candidate => t!("label-candidate"),
+        Role::PreCandidate => t!("label-pre-candidate"),
+        Role::Leader => t!("label-leader"),
+    }
+}
+
+/// The letter for a role: shape and letter say it twice.
+pub fn role_letter(role: Role) -> &'static str {
+    match role {
+        Role::Follower => t!("label-letter-follower"),
+        Role::Candidate => t!("label-letter-candidate"),
+        Role::PreCandidate => t!("label-letter-pre-candidate"),
+        Role::Leader => t!("label-letter-leader"),
+    }
+}
+
+/// The paper's name for a message.
+pub fn message_name(kind: MessageKind) -> &'static str {
+    match kind {
+        MessageKind::RequestVote => "RequestVote",
+        MessageKind::RequestVoteReply => t!("label-request-vote-reply"),
+        MessageKind::AppendEntries => "AppendEntries",
+        MessageKind::AppendEntriesReply => t!("label-append-entries-reply"),
+        MessageKind::RequestPreVote => "RequestPreVote",
+        MessageKind::RequestPreVoteReply => t!("label-pre-vote-reply"),
+        MessageKind::InstallSnapshot => "InstallSnapshot",
+        MessageKind::InstallSnapshotReply => t!("label-install-snapshot-reply"),
+        MessageKind::TimeoutNow => "TimeoutNow",
+        MessageKind::ReadIndex => "ReadIndex",
+        MessageKind::ReadIndexReply => t!("label-read-index-reply"),
+        MessageKind::Request => t!("label-client-request"),
+        MessageKind::Response => t!("label-client-reply"),
+        MessageKind::KeyRequest => t!("label-key-request"),
+        MessageKind::KeyReply => t!("label-key-reply"),
+    }
+}
+
+/// Returns the English name of a message kind, for the JavaScript API and the DOM.
+pub fn message_kind(kind: MessageKind) -> &'static str {
+    i18n::with_language(i18n::Language::English, || message_name(kind))
+}
+
+/// A value, or the word for none.
+pub fn value_or_nothing(value: Option<&str>) -> &str {
+    value.unwrap_or(t!("label-nothing"))
+}
+
+/// What a server answers.
+pub fn answer_name(answer: &ResponseBody) -> String {
+    match answer {
+        ResponseBody::Done { index, outcome } => match outcome {
+            CommandResult::Mismatch { current } => {
+                let current = value_or_nothing(current.as_deref());
+                t!("label-unequal", index, current)
+            }
+            CommandResult::Expired => t!("label-forgotten", index),
+            CommandResult::Done | CommandResult::Value { .. } => t!("label-done", index),
+        },
+        ResponseBody::Value {
+            value: Some(value), ..
+        } => t!("label-value-is", value),
+        ResponseBody::Value { value: None, .. } => t!("label-no-value").to_owned(),
+        ResponseBody::NotLeader {
+            leader: Some(leader),
+        } => t!("label-ask-server", leader),
+        ResponseBody::NotLeader { leader: None } => t!("label-ask-nobody").to_owned(),
+        ResponseBody::Overwritten => t!("label-overwritten").to_owned(),
+        ResponseBody::Busy => t!("label-busy").to_owned(),
+        ResponseBody::Failed => t!("label-failed").to_owned(),
+    }
+}
+
+/// What a client wants done.
+pub fn command(command: &Command) -> String {
+    let key = command.key();
+    match command.kind() {
+        CommandKind::Set { value } => format!("{key} = {value}"),
+        CommandKind::CompareAndSet { expected, value } => {
+            let expected = value_or_nothing(expected.as_deref());
+            t!("label-set-if", key, value, expected)
+        }
+        CommandKind::Get => read_of(key),
+    }
+}
+
+/// A read of a key.
+pub fn read_of(key: &str) -> String {
+    t!("label-read-of", key)
+}
+
+/// What makes the answer to a read current.
+pub fn read_mode(mode: ReadMode) -> &'static str {
+    match mode {
+        ReadMode::Index => t!("label-by-index"),
+        ReadMode::Lease => t!("label-by-lease"),
+        ReadMode::Stale => t!("label-stale"),
+        ReadMode::Log => t!("label-by-log"),
+    }
+}
+
+/// What an entry carries.
+pub fn payload(payload: &Payload<Command>) -> String {
+    match payload {
+        Payload::Noop => t!("label-noop").to_owned(),
+        Payload::Command(command) => self::command(command),
+        Payload::Configuration(next) => t!("label-voters", configuration = configuration(next)),
+        Payload::Omitted => t!("label-omitted").to_owned(),
+    }
+}
+
+/// Who takes part: `1, 2 and 3; learner 4`.
+pub fn configuration(configuration: &Configuration) -> String {
+    let list = |ids: &[ServerId]| {
+        let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+        ids.join(" ")
+    };
+    let Some(members) = configuration.members() else {
+        return t!("label-nobody-yet").to_owned();
+    };
+    let mut parts = vec![list(members.voters())];
+    if let Some(outgoing) = configuration.outgoing() {
+        parts.push(t!("label-until-agreed", voters = list(outgoing.voters())));
+    }
+    for (word, ids) in [
+        (t!("label-witness"), members.witnesses()),
+        (t!("label-learner"), members.learners()),
+    ] {
+        if !ids.is_empty() {
+            parts.push(format!("{word} {}", list(ids)));
+        }
+    }
+    let (quorums, voters) = (members.quorums(), members.voters().len());
+    if quorums != raftworks_sim::Quorums::majority(voters) {
+        let sizes = t!(
+            "label-quorums",
+            election = quorums.election,
+            commit = quorums.commit
+        );
+        parts.push(sizes);
+    }
+    parts.join("; ")
+}
+
+/// How a leader sends to a follower, where that is not as usual.
+pub fn mode(progress: &FollowerProgress) -> String {
+    match (progress.mode, progress.snapshot) {
+        (Mode::Replicate, _) => String::new(),
+        (Mode::Probe, _) => t!("label-probing").to_owned(),
+        (Mode::Snapshot, Some(snapshot)) => {
+            t!(
+                "label-gets-snapshot",
+                received = snapshot.received_bytes,
+                size_bytes = snapshot.size_bytes
+            )
+        }
+        (Mode::Snapshot, None) => t!("label-needs-snapshot").to_owned(),
+        (Mode::Regressed, _) => t!("label-lost-entries").to_owned(),
+    }
+}
+
+/// What will become of a message.
+pub fn fate_name(fate: DeliveryOutcome) -> &'static str {
+    match fate {
+        DeliveryOutcome::Arrives => t!("label-arrives"),
+        DeliveryOutcome::Lost => t!("label-lost"),
+        DeliveryOutcome::Cut => t!("label-cut"),
+        DeliveryOutcome::Corrupt => t!("label-corrupt"),
+        DeliveryOutcome::Evicted => t!("label-crowded"),
+    }
+}
+
+/// A link that was refused.
+pub fn link_refused(error: &LinkError) -> String {
+    t!("label-link-refused", error = link_error(error))
+}
+
+/// An embed whose address cannot be read.
+pub fn embed_refused(error: &LinkError) -> String {
+    t!("label-embed-refused", error = link_error(error))
+}

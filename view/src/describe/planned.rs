@@ -1,0 +1,156 @@
+//! What is going to be done to the cluster, as long as nobody knows whom it will meet.
+
+use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
+use raftworks_sim::{Action, Selector};
+
+use super::actions::{done, meant};
+use crate::t;
+
+/// What the reader did in the future of the playhead.
+pub fn your_action(action: &Action) -> String {
+    t!("planned-yours", description = said(action))
+}
+
+/// A line of the scenario; what it tells the reader is `told` in their language.
+pub fn planned_step(step: &ScenarioStep, told: impl Fn(&str) -> std::sync::Arc<str>) -> String {
+    match &step.directive {
+        Directive::Act(action) => {
+            let said = said(action);
+            // A time stands before the line.
+            if matches!(step.when, Schedule::At(_)) {
+                return t!("planned-scenario", description = said);
+            }
+            let (line, what) = (step.to_string(), action.to_string());
+            let when = line.strip_suffix(&what).unwrap_or_default().trim();
+            t!("planned-scenario-when", trigger = when, description = said)
+        }
+        Directive::Say { text, .. } | Directive::Remember(text) => {
+            t!("planned-scenario-says", text = told(text))
+        }
+        Directive::Ask(question) => t!("planned-scenario-asks", text = told(&question.text)),
+        Directive::Invite(_) | Directive::Name { .. } => t!("planned-scenario-line", step),
+    }
+}
+
+fn said(action: &Action) -> String {
+    let [mut first, second] = meant(action).map(|who| who.map_or(String::new(), whom));
+    if *action == Action::Settle {
+        t!("planned-core").clone_into(&mut first);
+    }
+    let sides: Vec<String> = match action {
+        Action::Partition(sides) => sides.iter().map(|side| all_of(side)).collect(),
+        _ => Vec::new(),
+    };
+    done(action, [&first, &second], &sides)
+}
+
+/// One side of a partition.
+fn all_of(side: &[Selector]) -> String {
+    let ids = side.iter().map(|who| match who {
+        Selector::Server(id) => Some(*id),
+        _ => None,
+    });
+    if let Some(ids) = ids.collect::<Option<Vec<_>>>() {
+        return super::servers(&ids);
+    }
+    let each: Vec<String> = side.iter().map(whom).collect();
+    each.join(", ")
+}
+
+/// Whom a selector means, in words.
+fn whom(who: &Selector) -> String {
+    let name = match who {
+        Selector::Server(id) => return t!("event-one-server", server = id),
+        Selector::With(index) => return t!("planned-with-entry", index),
+        Selector::Without(index) => return t!("planned-without-entry", index),
+        Selector::Named(name) => return t!("planned-named", name),
+        Selector::Several(all) => return all_of(all),
+        Selector::All => t!("action-all-servers"),
+        Selector::Leader => t!("planned-leader"),
+        Selector::Follower => t!("planned-follower"),
+        Selector::Followers => t!("planned-followers"),
+        Selector::Down => t!("planned-down"),
+        Selector::Up => t!("planned-up"),
+        Selector::Paused => t!("planned-paused"),
+        Selector::Candidates => t!("planned-candidates"),
+        Selector::Voters => t!("planned-voters"),
+        Selector::Learners => t!("planned-learners"),
+        Selector::Witnesses => t!("planned-witnesses"),
+        Selector::Majority => t!("planned-majority"),
+        Selector::Minority => t!("planned-minority"),
+        Selector::Newest => t!("planned-newest"),
+        Selector::Oldest => t!("planned-oldest"),
+        Selector::Rest => t!("planned-rest"),
+    };
+    name.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::scenario::parse_action;
+
+    use crate::describe::tests::in_german;
+    use super::*;
+    use crate::run_of;
+
+    #[test]
+    fn what_scenarios_plan_is_said_in_all_languages() {
+        for file in crate::scenarios::LIST {
+            let run = run_of(file.text(), 0);
+            for step in &run.scenario().steps {
+                let say = || planned_step(step, |text| crate::localize(run.world(), text));
+                let (english, german) = (say(), in_german(say));
+                assert_ne!(english, german, "{}", file.key);
+                for said in [english, german] {
+                    assert!(said.ends_with('.') && !said.contains("  "), "{said}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn whom_it_will_meet_is_said_in_words() {
+        let says = |text: &str| {
+            t!(
+                "planned-scenario",
+                description = said(&parse_action(text).unwrap())
+            )
+        };
+        for (text, english, german) in [
+            (
+                "pause leader",
+                "Pause of the leader:",
+                "Pause von dem Leader:",
+            ),
+            (
+                "crash all",
+                "Crash of all servers:",
+                "Absturz von allen Servern:",
+            ),
+            (
+                "cut leader -> followers",
+                "No message gets from the leader to all followers any more.",
+                "Keine Nachricht gelangt mehr von dem Leader zu allen Followern.",
+            ),
+            (
+                "settle",
+                "No fault reaches a core of servers any more;",
+                "Kein Fehler trifft mehr einen Kern von Servern;",
+            ),
+            (
+                "partition 1 2 | rest",
+                "A partition between servers 1 and 2 and the rest.",
+                "Eine Partition zwischen Server 1 und 2 und dem Rest.",
+            ),
+            (
+                "set all -> all latency 5ms",
+                "All links: latency 5ms.",
+                "Alle Verbindungen: „latency 5ms“.",
+            ),
+        ] {
+            assert!(says(text).contains(english), "{}", says(text));
+            let said = in_german(|| says(text));
+            assert!(said.contains(german), "{said}");
+        }
+    }
+}

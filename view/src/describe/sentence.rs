@@ -1,0 +1,24 @@
+//! Sentences that cite the Raft paper.
+
+/// A sentence about the run, with the passage of the paper that explains it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Sentence {
+    /// The sentence itself.
+    pub text: String,
+    /// The same in the paper's terminology.
+    pub paper: &'static str,
+    /// The section or figure of the paper.
+    pub section: &'static str,
+}
+
+/// Like [`t!`](crate::t), for a message with the attributes `.paper` and `.section`.
+macro_rules! sentence {
+    ($id:literal $($arguments:tt)*) => {
+        $crate::describe::Sentence {
+            text: $crate::t!($id $($arguments)*).into(),
+            paper: $crate::t!(concat!($id, ".paper")),
+            section: $crate::t!(concat!($id, ".section")),
+        }
+    };
+}
+pub(super) use sentence;

@@ -1,0 +1,180 @@
+//! Error highlighting and autocompletion for the scenario editor.
+//!
+//! The parser reports positions as lines and characters, whereas browsers count UTF-16 code units.
+//! This module converts between the two.
+
+pub mod seed_check;
+
+use raftworks_sim::Scenario;
+use raftworks_sim::scenario::{Completion, ParseError, complete};
+
+/// Maximum number of completions.
+const MAX_COMPLETIONS: usize = 24;
+
+/// The error highlighting for a scenario text.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct EditorView {
+    /// All parse errors.
+    pub errors: Vec<ParseError>,
+    /// The text as `(segment, is_error)` pairs. Concatenated, they give the text plus a final
+    /// newline. An error at the end of a line is represented by an extra space.
+    pub segments: Vec<(String, bool)>,
+    /// The line number gutter as `(segment, is_error)` pairs, with one number per line.
+    pub line_numbers: Vec<(String, bool)>,
+}
+
+/// Parses `text` and returns its error highlighting.
+///
+/// ```
+/// use raftworks_view::editor::editor;
+///
+/// let view = editor("servers 3\nat 1s crsh leader\n");
+/// assert_eq!(view.errors[0].line, 2);
+/// ```
+pub fn editor(text: &str) -> EditorView {
+    let errors = Scenario::check(text);
+    let mut segments: Vec<(String, bool)> = vec![(String::new(), false)];
+    let mut line_numbers = segments.clone();
+    let append = |to: &mut Vec<(String, bool)>, part: &str, wrong: bool| match to.last_mut() {
+        Some((last, kind)) if *kind == wrong => last.push_str(part),
+        _ => to.push((part.to_owned(), wrong)),
+    };
+    for (line, number) in text.split('\n').zip(1_u32..) {
+        let error = errors.iter().find(|error| error.line == number);
+        append(&mut line_numbers, &format!("{number}\n"), error.is_some());
+        if let Some(error) = error {
+            let start = byte_offset(line, error.column);
+            let end = start + token_len(&line[start..]);
+            append(&mut segments, &line[..start], false);
+            let wrong = if start == end { " " } else { &line[start..end] };
+            append(&mut segments, wrong, true);
+            append(&mut segments, &line[end..], false);
+        } else {
+            append(&mut segments, line, false);
+        }
+        append(&mut segments, "\n", false);
+    }
+    EditorView {
+        errors,
+        segments,
+        line_numbers,
+    }
+}
+
+/// Converts a 1-based character column to a byte offset in `line`.
+fn byte_offset(line: &str, column: u32) -> usize {
+    let mut characters = line.char_indices();
+    let found = characters.nth(column.saturating_sub(1) as usize);
+    found.map_or(line.len(), |(at, _)| at)
+}
+
+/// Returns the length in bytes of the token at the start of `rest`: a quoted string, or everything
+/// up to the next whitespace.
+fn token_len(rest: &str) -> usize {
+    let end = match rest.strip_prefix('"') {
+        Some(inside) => inside.find('"').map(|at| at + 2),
+        None => rest.find(char::is_whitespace),
+    };
+    end.unwrap_or(rest.len())
+}
+
+/// Returns the start and end of the token that `error` refers to, in UTF-16 code units.
+pub fn error_range_utf16(text: &str, error: &ParseError) -> (u32, u32) {
+    let mut lines = text.split_inclusive('\n');
+    let text_before: String = lines.by_ref().take(error.line as usize - 1).collect();
+    let line = lines.next().unwrap_or_default().trim_end_matches('\n');
+    let start = byte_offset(line, error.column);
+    let end = start + token_len(&line[start..]);
+    let units = |text: &str| text.encode_utf16().count() as u32;
+    let from = units(&text_before) + units(&line[..start]);
+    (from, from + units(&line[start..end]))
+}
+
+/// Returns the text before `cursor`, which is an offset in UTF-16 code units.
+pub fn text_before(text: &str, cursor: u32) -> &str {
+    let mut units = 0;
+    let after = text.char_indices().find(|(_, c)| {
+        let here = units >= cursor;
+        units += c.len_utf16() as u32;
+        here
+    });
+    &text[..after.map_or(text.len(), |(at, _)| at)]
+}
+
+/// Returns the completions at `cursor`, which is an offset in UTF-16 code units.
+pub fn completions(text: &str, cursor: u32) -> Completion {
+    let mut completions = complete(text_before(text, cursor));
+    completions.words.truncate(MAX_COMPLETIONS);
+    completions
+}
+
+/// Returns the text to insert to complete the current prefix to `word`, including a trailing space.
+pub fn completion_suffix(completions: &Completion, word: &str) -> String {
+    let rest = word.strip_prefix(completions.prefix.as_str());
+    format!("{} ", rest.unwrap_or(word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn wrong(text: &str) -> Vec<String> {
+        let view = editor(text);
+        let together: String = view
+            .segments
+            .iter()
+            .map(|(segment, _)| &**segment)
+            .collect();
+        assert_eq!(
+            together.replace(' ', ""),
+            format!("{text}\n").replace(' ', "")
+        );
+        let wrong = view.segments.into_iter().filter(|(_, wrong)| *wrong);
+        wrong.map(|(segment, _)| segment).collect()
+    }
+
+    #[test]
+    fn only_the_offending_tokens_are_highlighted() {
+        assert_eq!(wrong("servers 3\n"), Vec::<String>::new());
+        assert_eq!(wrong("at 1s crsh leader\nseed"), ["crsh", " "]);
+        assert_eq!(wrong("at 1s say \"\u{e9}\" \"b c\" d"), ["\"b c\""]);
+        assert_eq!(wrong("title \"half"), [" "]);
+        assert_eq!(wrong(""), Vec::<String>::new());
+    }
+
+    #[test]
+    fn error_line_numbers_get_their_own_segment() {
+        let view = editor("servers 3\nx\nseed 1\n");
+        let line_numbers: Vec<(&str, bool)> = view
+            .line_numbers
+            .iter()
+            .map(|(text, wrong)| (&**text, *wrong))
+            .collect();
+        assert_eq!(
+            line_numbers,
+            [("1\n", false), ("2\n", true), ("3\n4\n", false)]
+        );
+    }
+
+    /// An emoji counts as two UTF-16 code units.
+    #[test]
+    fn offsets_are_in_utf16_code_units() {
+        let text = "title \"\u{1f600}\"\nabout \"\u{1f600}\" x\n";
+        let errors = Scenario::check(text);
+        assert_eq!(error_range_utf16(text, &errors[0]), (22, 23));
+        assert_eq!(text_before(text, 9), "title \"\u{1f600}");
+        assert_eq!(text_before(text, 0), "");
+        assert_eq!(text_before(text, 99), text);
+        assert_eq!(text_before("ab", 1), "a");
+    }
+
+    #[test]
+    fn completes_the_word_at_the_cursor() {
+        let text = "servers 3\nat 1s cr\n";
+        let completions = completions(text, 18);
+        assert_eq!(completions.words, ["crash"]);
+        assert_eq!(completion_suffix(&completions, "crash"), "ash ");
+        let all = super::completions(text, 16).words;
+        assert!(all.len() == MAX_COMPLETIONS, "{all:?}");
+    }
+}

@@ -1,0 +1,111 @@
+//! Selects the violation at which playback stops. This is the first harmful violation, which is
+//! often later than the first violation of any kind.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use raftworks_sim::{Property, Rule, Run, Scenario, Time, Violation, World};
+
+use crate::controls::rule_switches::example;
+
+/// How far to simulate past the first violation in search of a harmful one, in virtual
+/// microseconds.
+const LOOK_AHEAD_US: u64 = 5_000_000;
+/// Maximum number of events to simulate ahead, to keep the UI responsive.
+const MAX_LOOK_AHEAD_EVENTS: usize = 20_000;
+
+/// The impact of violating a property, from least to most serious.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Impact {
+    /// A server broke the protocol, with no consequences so far.
+    Precursor,
+    /// Replicated state is damaged, but clients have not been affected yet.
+    Damage,
+    /// A core guarantee is broken: two leaders in a term, a lost write or a wrong response.
+    Harm,
+}
+
+fn impact(property: Property) -> Impact {
+    match property {
+        Property::ElectionSafety
+        | Property::LeaderCompleteness
+        | Property::StateMachineSafety
+        | Property::ExactlyOnce
+        | Property::RealTimeOrder
+        | Property::Linearizability
+        | Property::RunsOn => Impact::Harm,
+        Property::LeaderAppendOnly
+        | Property::LogMatching
+        | Property::CommitJustified
+        | Property::CommitConsistent
+        | Property::NoCommittedTruncation
+        | Property::AckTruthful
+        | Property::MatchTruthful => Impact::Damage,
+        Property::OneVotePerTerm
+        | Property::VoteDurable
+        | Property::UpToDateVote
+        | Property::LeadershipQuorum
+        | Property::TermMonotonicity
+        | Property::IndexOrder
+        | Property::AppendsFromLeaders
+        | Property::ConfigurationRules
+        | Property::OverlapHazard
+        | Property::SnapshotConsistency => Impact::Precursor,
+    }
+}
+
+/// Returns the earliest of the most serious violations in `world`.
+pub fn worst_violation(world: &World) -> Option<&Violation> {
+    let all = world.violations().iter().enumerate();
+    let worst_violation =
+        all.max_by_key(|(index, violation)| (impact(violation.property), Reverse(*index)));
+    worst_violation.map(|(_, violation)| violation)
+}
+
+/// Returns the first harmful violation, simulating ahead if necessary.
+///
+/// If there is none, falls back to the first known violation. Precursors are ignored if a rule has
+/// been disabled.
+pub(super) fn failing_violation(run: &Run) -> Option<Violation> {
+    let known = run.latest().violations();
+    let first = known.first()?;
+    let harmful = |all: &[Violation]| {
+        let mut all = all.iter();
+        all.find(|violation| impact(violation.property) == Impact::Harm)
+            .cloned()
+    };
+    if let Some(violation) = harmful(known) {
+        return Some(violation);
+    }
+    let until = Time(first.time.0.saturating_add(LOOK_AHEAD_US));
+    let mut ahead = run.fork();
+    ahead.seek(run.frontier());
+    for _ in 0..MAX_LOOK_AHEAD_EVENTS {
+        if ahead.next_event_by(until).is_none() {
+            break;
+        }
+        if let Some(violation) = harmful(ahead.world().violations()) {
+            return Some(violation);
+        }
+    }
+    let modified = !run.latest().ever_disabled_rules().is_empty();
+    let min_impact = if modified {
+        Impact::Damage
+    } else {
+        Impact::Precursor
+    };
+    let mut known = known.iter();
+    known
+        .find(|violation| impact(violation.property) >= min_impact)
+        .cloned()
+}
+
+/// Returns the property that fails in the example scenario of `rule`, or `None` if the rule only
+/// ensures liveness.
+pub fn property_violated_without(rule: Rule) -> Option<Property> {
+    let scenario = Arc::new(Scenario::parse(example(rule)).ok()?);
+    let (seed, until) = (scenario.seed, scenario.until);
+    let mut run = Run::new(scenario, seed);
+    run.seek_time(until);
+    failing_violation(&run).map(|violation| violation.property)
+}

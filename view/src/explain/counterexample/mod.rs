@@ -1,0 +1,313 @@
+//! Explains a failed run as a short counterexample: the few events that led to the failure, and the
+//! servers and messages to highlight. One step is marked as decisive, because a disabled rule would
+//! have changed its outcome.
+//!
+//! The first violated property is often only a precursor. For example, a server votes twice before
+//! a term has two leaders. The counterexample explains the harmful violation, not the precursor.
+
+mod decisive;
+mod failure;
+mod steps;
+mod stall;
+
+pub use failure::{property_violated_without, worst_violation};
+
+use raftworks_sim::{
+    Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
+};
+
+use crate::t;
+use crate::{localize, describe};
+use steps::{KeyEvent, ViolationFocus};
+
+/// An explanation of a failed run, ready for display.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Counterexample {
+    /// One-sentence description of the failure.
+    pub headline: String,
+    /// The consequence of the failure, followed by the rule that prevents it or the meaning of the
+    /// violated property.
+    pub details: String,
+    /// Text that names the violated property, or reports that the cluster makes no progress.
+    pub property: String,
+    /// The events that led to the failure, in order. The failure itself is last.
+    pub steps: Vec<CounterexampleStep>,
+    /// Servers to highlight, each with its label.
+    pub highlighted_servers: Vec<(ServerId, String)>,
+    /// Messages to draw, as `(from, to, label, is_faulty)`.
+    pub arrows: Vec<(ServerId, ServerId, String, bool)>,
+}
+
+impl Counterexample {
+    /// Returns the number of the failing event, at which playback stops.
+    pub fn failed_at(&self) -> u64 {
+        self.steps.last().map_or(0, |step| step.event)
+    }
+}
+
+/// One event in a [`Counterexample`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CounterexampleStep {
+    /// The event number.
+    pub event: u64,
+    /// Virtual time of the event, in microseconds.
+    pub time_us: u64,
+    /// Description of the event.
+    pub sentence: String,
+    /// Explanation of which rule forbids this step. Set only on the decisive step.
+    pub objection: Option<String>,
+}
+
+/// Returns the number of the event at which the run fails and playback should stop, if any.
+///
+/// If only precursors have been violated so far, this simulates ahead on a fork, so the event may
+/// lie beyond the part of the run simulated so far. With a rule disabled, a precursor that leads to
+/// no harm does not count as a failure.
+///
+/// This can take milliseconds. Call it after a new violation, not on every frame.
+pub fn failure_event(run: &Run) -> Option<u64> {
+    match failure::failing_violation(run) {
+        Some(violation) => Some(violation.event),
+        None => stall::find_stall(run).and_then(|_| last_scenario_event(run)),
+    }
+}
+
+/// Builds the counterexample for `run`, or returns `None` if the run has not failed.
+///
+/// ```
+/// use std::sync::Arc;
+///
+/// use raftworks_sim::{Rule, Run, Scenario};
+/// use raftworks_view::explain::counterexample::broken;
+/// use raftworks_view::controls::rule_switches::example;
+///
+/// // In this scenario, a server may vote twice in one term.
+/// let rule = Rule::find("one-vote").unwrap();
+/// let scenario = Scenario::parse(example(rule)).unwrap();
+/// let (seed, until) = (scenario.seed, scenario.until);
+/// let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
+/// run.seek_time(until);
+///
+/// let counterexample = broken(&run).unwrap();
+/// assert!(counterexample.steps.len() >= 2);
+/// ```
+pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
+    match failure::failing_violation(run) {
+        Some(found) => {
+            let mut run = run.fork();
+            run.seek(found.event + 1);
+            Some(explain_violation(&run, &found))
+        }
+        None => explain_stall(run),
+    }
+}
+
+fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
+    let disabled_rule = decisive::find_decisive_event(run, violation);
+    let first = run.latest().violations().first().unwrap_or(violation);
+    let lie = disabled_rule
+        .is_none()
+        .then(|| steps::last_lie(run, violation.event))
+        .flatten();
+    let decisive_event = disabled_rule.map_or(lie.unwrap_or(first.event), |(_, event)| event);
+    let events = steps::key_events(
+        run,
+        &ViolationFocus::new(&violation.detail),
+        decisive_event,
+        violation.event,
+    );
+    let (headline, consequence) = describe::failure(&violation.detail);
+    let mut highlighted_servers = servers_to_highlight(&violation.detail);
+    let lied = events
+        .iter()
+        .find(|moment| lie == Some(moment.event.number));
+    let meaning = describe::property_text(violation.property).meaning;
+    let (more, fault, objection) = match (disabled_rule, lied) {
+        (Some((rule, _)), _) => {
+            let (server, fault, mark) = fault(&events, decisive_event, rule);
+            if highlighted_servers
+                .iter()
+                .all(|(other, _)| *other != server)
+            {
+                highlighted_servers.push((server, mark));
+            }
+            (describe::prevents(rule), fault, describe::rule_says_no(rule))
+        }
+        (None, Some(lied)) => (
+            meaning.to_owned(),
+            describe::event_sentence(&lied.event).text,
+            match run.world().proofs().first() {
+                Some(proof) => t!("counterexample-proven", culprit = proof.culprit),
+                None => t!("counterexample-believed").to_owned(),
+            },
+        ),
+        (None, None) => (
+            meaning.to_owned(),
+            describe::sentence(&describe::detail(&first.detail)),
+            describe::raft_says_no(first.property),
+        ),
+    };
+    let mut steps = steps(&events, decisive_event, &fault, &objection);
+    if let Some(last) = events.last() {
+        describe_failure(&mut steps, &last.event, &violation.detail);
+    }
+    Counterexample {
+        headline,
+        details: format!("{consequence} {more}").trim_start().to_owned(),
+        property: t!(
+            "counterexample-is-violated",
+            property = violation.property.name()
+        ),
+        arrows: arrows(&events, decisive_event),
+        steps,
+        highlighted_servers,
+    }
+}
+
+/// Builds the counterexample for a run that violates no property but makes no progress.
+fn explain_stall(run: &Run) -> Option<Counterexample> {
+    let (rule, decisive_event) = stall::find_stall(run)?;
+    let events = steps::key_events(
+        run,
+        &ViolationFocus::default(),
+        decisive_event,
+        last_scenario_event(run)?,
+    );
+    let (server, fault, mark) = fault(&events, decisive_event, rule);
+    let mut steps = steps(&events, decisive_event, &fault, &describe::rule_says_no(rule));
+    if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
+        t!("counterexample-stays-so").clone_into(&mut last.sentence);
+    }
+    let scenario = run.scenario();
+    let about = localize(run.world(), &scenario.description);
+    Some(Counterexample {
+        headline: format!("{}.", localize(run.world(), &scenario.title)),
+        details: format!("{about} {}", describe::prevents(rule)),
+        property: t!("counterexample-stands-still").to_owned(),
+        arrows: arrows(&events, decisive_event),
+        steps,
+        highlighted_servers: vec![(server, mark)],
+    })
+}
+
+/// Returns the number of the last event before the scenario's end time.
+fn last_scenario_event(run: &Run) -> Option<u64> {
+    let events = run.event_index()?.moment_at(run.scenario().until);
+    events.checked_sub(1)
+}
+
+/// Converts events to steps. The decisive step is described by `fault` and `objection` instead of
+/// its usual caption.
+fn steps(
+    events: &[KeyEvent],
+    decisive_event: u64,
+    fault: &str,
+    objection: &str,
+) -> Vec<CounterexampleStep> {
+    let all = events.iter().map(|moment| {
+        let is_decisive = moment.event.number == decisive_event;
+        CounterexampleStep {
+            event: moment.event.number,
+            time_us: moment.event.time.0,
+            sentence: if is_decisive {
+                fault.to_owned()
+            } else {
+                describe::event_sentence(&moment.event).text
+            },
+            objection: is_decisive.then(|| objection.to_owned()),
+        }
+    });
+    all.collect()
+}
+
+/// Describes the failure in the last step, for failures that the event's own caption does not
+/// reveal. If the last step is the decisive one, appends a separate step for the same event.
+fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: &ViolationDetail) {
+    let description = match detail {
+        ViolationDetail::TwoLeaders { second, term, .. } => {
+            t!("counterexample-leads-too", server = second, term)
+        }
+        ViolationDetail::AppliedDifferently { server, index }
+        | ViolationDetail::StatesDiffer { server, index } => {
+            t!("counterexample-applies-other", server, index)
+        }
+        ViolationDetail::AppliedTwice { index, .. } => t!("counterexample-applies-again", index),
+        _ => return,
+    };
+    match steps.last_mut() {
+        Some(last) if last.objection.is_none() => last.sentence = description,
+        _ => steps.push(CounterexampleStep {
+            event: event.number,
+            time_us: event.time.0,
+            sentence: description,
+            objection: None,
+        }),
+    }
+}
+
+/// Returns the server that broke `rule` in the decisive event, a description of what it did, and
+/// its label.
+fn fault(events: &[KeyEvent], decisive_event: u64, rule: Rule) -> (ServerId, String, String) {
+    let moment = events
+        .iter()
+        .find(|moment| moment.event.number == decisive_event);
+    let server = moment.and_then(KeyEvent::server).unwrap_or(ServerId(1));
+    let (sentence, label) = describe::fault_text(rule, server);
+    (server, sentence, label.to_owned())
+}
+
+/// Returns the servers on which the violation is visible, each with its label.
+fn servers_to_highlight(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
+    match *detail {
+        ViolationDetail::TwoLeaders { first, second, .. } => [first, second]
+            .map(|leader| (leader, t!("counterexample-leader").to_owned()))
+            .to_vec(),
+        ViolationDetail::LeaderLacks { leader, index, .. } => {
+            vec![(leader, t!("counterexample-lacks", index))]
+        }
+        ViolationDetail::AppliedDifferently { server, index }
+        | ViolationDetail::StatesDiffer { server, index } => {
+            vec![(server, t!("counterexample-other-entry", index))]
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Returns arrows for the votes granted in `events` and for the message delivered in the decisive
+/// event.
+fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, String, bool)> {
+    let mut votes: Vec<(ServerId, Term)> = Vec::new();
+    let mut arrows: Vec<(ServerId, ServerId, String, bool)> = Vec::new();
+    for moment in events {
+        let is_decisive = moment.event.number == decisive_event;
+        let mut notes = moment.event.notes.iter();
+        let vote = notes.find_map(|(voter, note)| match *note {
+            Note::VoteGranted { candidate, term } => Some((*voter, candidate, term)),
+            _ => None,
+        });
+        if let Some((voter, candidate, term)) = vote {
+            let again = votes.contains(&(voter, term));
+            let label = if again {
+                t!("counterexample-another-vote")
+            } else {
+                t!("counterexample-a-vote")
+            };
+            votes.push((voter, term));
+            arrows.push((voter, candidate, label.to_owned(), is_decisive || again));
+        } else if is_decisive
+            && let EventKind::Delivered { message, .. } = &moment.event.kind
+            && let Some((from, to)) = message.servers()
+        {
+            let label = match message.kind {
+                MessageKind::RequestVoteReply => t!("counterexample-a-vote"),
+                other => describe::message_name(other),
+            };
+            arrows.retain(|(other, then, ..)| (*other, *then) != (from, to));
+            arrows.push((from, to, label.to_owned(), true));
+        }
+    }
+    arrows
+}
+
+#[cfg(test)]
+mod tests;

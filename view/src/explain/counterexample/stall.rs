@@ -1,0 +1,67 @@
+//! Detects stalls caused by disabling a liveness rule.
+//!
+//! Without such a rule no safety property fails, but the cluster stops making progress. Stalls are
+//! detected only in the rule's example scenario, whose expectations define what should have
+//! happened.
+
+use std::sync::Arc;
+
+use raftworks_sim::scenario::ExpectationChecker;
+use raftworks_sim::{Action, Rule, Run, Scenario, Setting, World};
+
+use crate::controls::rule_switches::example;
+
+/// Returns the disabled rule that stalls the run, and the last event at which re-enabling it would
+/// have helped.
+///
+/// Returns `None` unless the run is that rule's example scenario, has reached its end and has no
+/// violations.
+pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
+    let scenario = run.scenario();
+    let is_over =
+        run.latest().next_time()? > scenario.until || run.latest().now() >= scenario.until;
+    if !is_over || !run.latest().violations().is_empty() {
+        return None;
+    }
+    let is_example = |rule: &Rule| {
+        let example = Scenario::parse(example(*rule));
+        example.is_ok_and(|example| example.title == scenario.title)
+    };
+    let rule = run
+        .latest()
+        .ever_disabled_rules()
+        .into_iter()
+        .find(is_example)?;
+    let end = run.event_index()?.moment_at(scenario.until);
+    if makes_progress(run, rule, end) || !makes_progress(run, rule, 0) {
+        return None;
+    }
+    let (mut early_enough, mut too_late) = (0, end);
+    while too_late - early_enough > 1 {
+        let middle = early_enough + (too_late - early_enough) / 2;
+        if makes_progress(run, rule, middle) {
+            early_enough = middle;
+        } else {
+            too_late = middle;
+        }
+    }
+    Some((rule, early_enough))
+}
+
+/// Returns whether all of the scenario's expectations are met if `rule` is enabled from event index
+/// `moment` onwards.
+fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
+    let scenario = run.scenario();
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
+    let mut world = World::new(Arc::clone(scenario), run.seed());
+    checker.observe(&world);
+    while world.next_time().is_some_and(|time| time <= scenario.until) {
+        if world.events() == moment {
+            world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
+        } else if world.step().is_none() {
+            break;
+        }
+        checker.observe(&world);
+    }
+    checker.finish(&world).iter().all(|verdict| verdict.holds)
+}

@@ -1,0 +1,135 @@
+//! Tests that the example scenario of each rule yields a correct counterexample.
+
+use std::sync::Arc;
+
+use super::*;
+use crate::i18n::{self, LANGUAGES, Language};
+use crate::controls::rule_switches::example;
+use crate::run_of;
+use raftworks_sim::{Action, Scenario, Setting, Time};
+
+/// Runs the example scenario of `rule` to its end.
+fn run_example(rule: Rule) -> Run {
+    let scenario = Arc::new(Scenario::parse(example(rule)).unwrap());
+    let (seed, until) = (scenario.seed, scenario.until);
+    let mut run = Run::new(scenario, seed).with_event_index();
+    run.seek_time(until);
+    run
+}
+
+#[test]
+fn every_rule_example_has_a_counterexample_in_every_language() {
+    for rule in Rule::all() {
+        let run = run_example(rule);
+        let name = rule.name();
+        for language in LANGUAGES {
+            i18n::set_language(language);
+            let counterexample =
+                find_counterexample(&run).unwrap_or_else(|| panic!("{name}: no story"));
+            let count = counterexample.steps.len();
+            assert!((2..=7).contains(&count), "{name}: {count} steps");
+            assert!(
+                counterexample.steps.is_sorted_by_key(|step| step.event),
+                "{name}"
+            );
+            let decisive_step = counterexample
+                .steps
+                .iter()
+                .filter(|step| step.objection.is_some());
+            assert_eq!(decisive_step.count(), 1, "{name}");
+            assert_eq!(
+                counterexample.steps.last().map(|step| step.event),
+                failure_event(&run)
+            );
+            assert!(
+                !counterexample.highlighted_servers.is_empty(),
+                "{name}: nobody is marked"
+            );
+            let sentences = counterexample.steps.iter().map(|step| &step.sentence);
+            for text in sentences.chain([&counterexample.headline, &counterexample.details]) {
+                assert!(text.ends_with('.') && !text.contains(['{', '}']), "{text}");
+            }
+        }
+        i18n::set_language(Language::English);
+    }
+}
+
+/// Enabling the rule just before the decisive step prevents the failure. Enabling it just after
+/// does not.
+#[test]
+fn decisive_step_is_the_last_chance_to_enable_the_rule() {
+    let mut tried = 0;
+    for rule in Rule::all() {
+        let run = run_example(rule);
+        let Some(found) = failure::failing_violation(&run) else {
+            continue;
+        };
+        let counterexample = find_counterexample(&run).unwrap();
+        let decisive_step = counterexample
+            .steps
+            .iter()
+            .find(|step| step.objection.is_some());
+        let decisive_step = decisive_step.unwrap().event;
+        let is_harmed = |enable_at: u64| {
+            let mut run = run.fork();
+            run.seek(enable_at);
+            let now = run.world().now();
+            run.act(now, Action::Switch(Setting::Rule(rule, true)));
+            run.seek_time(Time(found.time.0 + 500_000));
+            let mut all = run.world().violations().iter();
+            all.any(|violation| violation.property == found.property)
+        };
+        assert!(
+            !is_harmed(decisive_step),
+            "{}: {decisive_step} is too late",
+            rule.name()
+        );
+        assert!(
+            is_harmed(decisive_step + 1),
+            "{}: {decisive_step} is early",
+            rule.name()
+        );
+        tried += 1;
+    }
+    assert!(tried >= 50, "{tried} rules");
+}
+
+#[test]
+fn failure_is_the_harmful_violation_not_the_first_one() {
+    let rule = Rule::find("one-vote").unwrap();
+    let run = run_example(rule);
+    let first = run.world().violations()[0].event;
+    let failure = failure_event(&run).unwrap();
+    assert!(first < failure, "two votes come before two leaders");
+    // The failure is found before the run has been simulated that far.
+    let mut early = Run::new(Arc::clone(run.scenario()), run.seed()).with_event_index();
+    early.seek(first + 1);
+    assert_eq!(super::failure_event(&early), Some(failure));
+    assert_eq!(find_counterexample(&early), find_counterexample(&run));
+}
+
+#[test]
+fn harmless_violations_are_not_failures() {
+    assert_eq!(find_counterexample(&run_of("servers 3\n", 1_000_000)), None);
+    // Votes are not persisted, but no server crashes.
+    let run = run_of("servers 3\nrule save-vote off\n", 1_000_000);
+    assert!(!run.world().violations().is_empty());
+    assert_eq!(failure_event(&run), None);
+}
+
+#[test]
+fn violation_with_all_rules_enabled_has_a_counterexample() {
+    // Initial logs that no correct Raft execution can produce.
+    let run = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
+    let counterexample = find_counterexample(&run).unwrap();
+    assert_eq!(
+        counterexample.headline,
+        "Two servers disagree about entry 1."
+    );
+    let first = &counterexample.steps[0];
+    assert!(
+        first.sentence.contains("earlier entries differ"),
+        "{first:?}"
+    );
+    assert!(first.objection.is_some(), "{first:?}");
+}

@@ -1,0 +1,345 @@
+//! Chooses the caption shown next to the cluster view.
+//!
+//! During playback this is the scenario's own caption or, failing that, a summary of the cluster's
+//! status. While paused it is usually a description of the last event, together with the Raft
+//! paper's terms for it. The [`Audience`] determines when the scenario's caption takes precedence.
+
+use raftworks_sim::{Action, EventKind, Run, Term, World};
+
+use crate::cluster::CaptionTopic;
+use crate::describe;
+use crate::describe::Shape;
+use crate::{Playhead, localize, term_class};
+
+/// A piece of a caption: either text or an inline icon.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum CaptionPiece {
+    /// Plain text.
+    Text(String),
+    /// An icon that shows how the preceding word is drawn in the cluster view.
+    Shape(Shape),
+}
+
+/// The origin of a caption.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CaptionSource {
+    /// The scenario's script.
+    Scenario,
+    /// A description of the last event.
+    Event,
+    /// A summary of the cluster's status.
+    Status,
+}
+
+/// The caption for the current playhead position.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Narration {
+    /// The origin of the caption.
+    pub source: CaptionSource,
+    /// The first sentence, shown in large type.
+    pub headline: String,
+    /// The rest of the caption.
+    pub details: Vec<CaptionPiece>,
+    /// Footnote with the paper's terms for the last event, the section number and the event number.
+    pub paper: String,
+    /// The number of the last event, if any.
+    pub event: Option<u64>,
+    /// The aspect that the cluster view should emphasize.
+    pub emphasis: Option<CaptionTopic>,
+    /// A button label and an action that would repair the cluster.
+    pub remedy: Option<(String, Action)>,
+    /// CSS class for the color of the leader's term, used for inline icons.
+    pub term_class: String,
+}
+
+/// The kind of user, which determines when the scenario's captions take precedence.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Audience {
+    /// A user following the tutorial. The scenario's caption always takes precedence.
+    Learner,
+    /// A user exploring freely, who sees the last event while paused.
+    Explorer,
+    /// A visitor to a page that embeds the player. The scenario's caption takes precedence until
+    /// the visitor acts.
+    Guest,
+}
+
+/// Returns the caption for the current playhead position.
+pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
+    let world = run.world();
+    let last = world.last_event();
+    let event = last.map_or_else(describe::nothing_yet, describe::event_sentence);
+    let mut paper: Vec<String> = vec![event.paper.to_owned(), event.section.to_owned()];
+    paper.extend(last.map(|event| describe::numbered_event(event.number)));
+    paper.retain(|part| !part.is_empty());
+    let leader = world.leader().and_then(|id| world.host(id));
+    let term = leader.map_or(Term(0), |host| host.node().term());
+    let mut narration = Narration {
+        source: CaptionSource::Event,
+        headline: event.text,
+        details: Vec::new(),
+        paper: paper.join(" \u{b7} "),
+        event: last.map(|event| event.number),
+        emphasis: None,
+        remedy: None,
+        term_class: term_class(term),
+    };
+    let is_new_caption = last.is_some_and(|event| matches!(event.kind, EventKind::Narrated));
+    let is_undisturbed = !user_has_acted(run);
+    // After a user action, show its effect on the cluster rather than repeating the action.
+    let is_user_action = last.is_some_and(|event| {
+        let mut own = run.actions().iter().rev();
+        own.any(|it| it.number == event.number && !it.action.is_request())
+    });
+    let prefers_scenario = match audience {
+        Audience::Learner => true,
+        // An invited action is part of the script, so its caption stays.
+        Audience::Guest => is_undisturbed || (world.has_script() && world.caption().is_some()),
+        Audience::Explorer => false,
+    };
+    match world.caption() {
+        Some(caption)
+            if prefers_scenario
+                || is_new_caption
+                || (head.playing && !caption.remember && is_undisturbed) =>
+        {
+            let text = localize(world, &caption.text);
+            let (headline, more) = split_first_sentence(&text);
+            narration.source = CaptionSource::Scenario;
+            headline.clone_into(&mut narration.headline);
+            narration.details = with_shapes(world, &caption.text, more);
+        }
+        None if audience == Audience::Guest && !head.playing && is_undisturbed => {
+            let scenario = world.scenario();
+            if !scenario.title.is_empty() {
+                narration.source = CaptionSource::Scenario;
+                narration.headline = localize(world, &scenario.title).to_string();
+                narration.details = vec![CaptionPiece::Text(
+                    localize(world, &scenario.description).to_string(),
+                )];
+            }
+        }
+        _ if head.playing || is_user_action => {
+            let situation = crate::explain::status::cluster_status(run);
+            narration.source = CaptionSource::Status;
+            narration.headline = situation.headline;
+            if !situation.details.is_empty() {
+                narration.details = vec![CaptionPiece::Text(situation.details)];
+            }
+            narration.remedy = situation.remedies.into_iter().next();
+        }
+        _ => {}
+    }
+    narration
+}
+
+/// Returns whether the user has acted since the scenario's latest caption.
+fn user_has_acted(run: &Run) -> bool {
+    let said = run.world().caption().map(|caption| caption.time);
+    let done = run.actions().iter().rev();
+    let mut done = done.skip_while(|action| action.number >= run.moment());
+    done.next().is_some_and(|action| Some(action.time) >= said)
+}
+
+/// Splits `text` into its first sentence and the remainder.
+pub fn split_first_sentence(text: &str) -> (&str, &str) {
+    let ends = text
+        .char_indices()
+        .filter(|(_, letter)| matches!(letter, '.' | '?' | '!' | ':'));
+    for (offset, letter) in ends {
+        let after = offset + letter.len_utf8();
+        let rest = &text[after..];
+        let begins = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
+        if letter != ':' && begins.is_some_and(|letter| !letter.is_lowercase()) {
+            return (&text[..after], rest.trim_start());
+        }
+    }
+    (text, "")
+}
+
+/// Splits `rest_of_caption` into pieces, adding an icon after each term that the scenario uses for
+/// the first time. `original` is the whole untranslated caption.
+fn with_shapes(world: &World, original: &str, rest_of_caption: &str) -> Vec<CaptionPiece> {
+    let earlier: Vec<String> = {
+        // Skip the scenario's title and description.
+        let texts = world.scenario().texts().skip(2);
+        let texts = texts.take_while(|text| *text != original);
+        texts
+            .map(|text| localize(world, text).to_string())
+            .collect()
+    };
+    // The leader icon has the color of one term, which would mislead if there are several leaders.
+    let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
+    let mut pieces = Vec::new();
+    let mut rest = rest_of_caption;
+    let mut found: Vec<(usize, Shape)> = describe::words_with_shapes()
+        .into_iter()
+        .filter(|(_, shape)| !(several_leaders && *shape == Shape::Leader))
+        .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
+        .filter_map(|(word, shape)| Some((find_word(rest_of_caption, word)? + word.len(), shape)))
+        .collect();
+    found.sort_by_key(|(offset, _)| *offset);
+    let mut before = 0;
+    for (offset, shape) in found {
+        let (words, after) = rest.split_at(offset - before);
+        pieces.push(CaptionPiece::Text(words.to_owned()));
+        pieces.push(CaptionPiece::Shape(shape));
+        (rest, before) = (after, offset);
+    }
+    if !rest.is_empty() {
+        pieces.push(CaptionPiece::Text(rest.to_owned()));
+    }
+    pieces
+}
+
+/// Returns the byte offset of the first whole-word occurrence of `word`.
+fn find_word(text: &str, word: &str) -> Option<usize> {
+    let mut offsets = text.match_indices(word).map(|(offset, _)| offset);
+    offsets.find(|&offset| {
+        let before = text[..offset].chars().next_back();
+        let after = text[offset + word.len()..].chars().next();
+        // Skip words followed by punctuation, where an icon would look misplaced.
+        let is_letter = |letter: Option<char>| letter.is_some_and(char::is_alphabetic);
+        !is_letter(before) && after.is_none_or(|letter| letter == ' ')
+    })
+}
+
+/// Estimates the reading time of `text` in milliseconds: one second, plus 250 ms per word.
+pub fn reading_ms(text: &str) -> f64 {
+    1_000.0 + 250.0 * text.split_whitespace().count() as f64
+}
+
+/// Maximum number of events to simulate ahead in search of the next caption.
+const MAX_LOOK_AHEAD_EVENTS: u32 = 20_000;
+/// The look-ahead limit once the script has ended and only a violation can change the caption.
+const UNSCRIPTED_LOOK_AHEAD_EVENTS: u32 = 500;
+
+/// Returns the event number of the scenario's next caption and the virtual time until then, in
+/// microseconds. Returns `None` if there is none within the look-ahead limit.
+pub fn until_next_caption(run: &Run) -> Option<(u64, u64)> {
+    let has_script = run.world().has_script();
+    let sentence = |world: &World| world.caption().map(|caption| caption.number);
+    has_script.then(|| until_change(run, MAX_LOOK_AHEAD_EVENTS, sentence))?
+}
+
+/// Like [`until_next_caption`], but also stops at the first violation, whose explanation replaces
+/// the caption.
+pub fn until_next_caption_or_violation(run: &Run) -> Option<(u64, u64)> {
+    let text = |world: &World| {
+        let said = world.caption().map(|caption| caption.number);
+        (said, world.violations().is_empty())
+    };
+    let has_script = run.world().has_script();
+    until_change(
+        run,
+        if has_script {
+            MAX_LOOK_AHEAD_EVENTS
+        } else {
+            UNSCRIPTED_LOOK_AHEAD_EVENTS
+        },
+        text,
+    )
+}
+
+fn until_change<T: PartialEq>(
+    run: &Run,
+    max_events: u32,
+    key: impl Fn(&World) -> T,
+) -> Option<(u64, u64)> {
+    let (mut ahead, from, now) = (run.fork(), run.world().now().0, key(run.world()));
+    for _ in 0..max_events {
+        let number = ahead.step_forward()?.number;
+        if key(ahead.world()) != now {
+            return Some((number, ahead.world().now().0.saturating_sub(from)));
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+
+    fn at(run: &Run, playing: bool) -> Narration {
+        let head = Playhead {
+            time_us: run.world().now().0,
+            playing,
+            speed: 1.0,
+        };
+        narration(run, head, Audience::Explorer)
+    }
+
+    #[test]
+    fn splits_after_the_first_sentence() {
+        let table = [
+            ("One. Two.", ("One.", "Two.")),
+            ("Is it 1.5 s? Yes.", ("Is it 1.5 s?", "Yes.")),
+            ("Section 5.3 says so", ("Section 5.3 says so", "")),
+            (
+                "E.g. this is one. „Und zwei.“",
+                ("E.g. this is one.", "„Und zwei.“"),
+            ),
+            ("x = 9. 7 follow.", ("x = 9.", "7 follow.")),
+        ];
+        for (text, parts) in table {
+            assert_eq!(split_first_sentence(text), parts);
+        }
+    }
+
+    #[test]
+    fn playing_shows_the_scenario_caption_and_pausing_the_event() {
+        let text = "servers 3\nclient pause 20ms\nwhen leader say \"Somebody leads. The leader writes.\"\n";
+        let run = run_of(text, 1_000_000);
+        let story = at(&run, true);
+        assert_eq!(
+            (story.source, story.headline.as_str()),
+            (CaptionSource::Scenario, "Somebody leads.")
+        );
+        let shapes = story
+            .details
+            .iter()
+            .filter(|piece| matches!(piece, CaptionPiece::Shape(_)));
+        assert_eq!(shapes.count(), 1, "{:?}", story.details);
+        let event = at(&run, false);
+        assert_eq!(event.source, CaptionSource::Event);
+        assert!(event.paper.contains("event "), "{}", event.paper);
+    }
+
+    #[test]
+    fn embed_shows_the_scenario_caption_until_the_user_acts() {
+        let text = "title \"Our database\"\nservers 3\nwhen leader say \"Somebody leads.\"\n";
+        let paused = |run: &Run| {
+            let head = Playhead {
+                time_us: run.world().now().0,
+                playing: false,
+                speed: 1.0,
+            };
+            narration(run, head, Audience::Guest).headline
+        };
+        assert_eq!(paused(&run_of(text, 0)), "Our database");
+        let mut run = run_of(text, 1_000_000);
+        assert_eq!(paused(&run), "Somebody leads.");
+        let crash = raftworks_sim::scenario::parse_action("crash leader").unwrap();
+        run.act(raftworks_sim::Time(1_000_000), crash);
+        assert!(paused(&run).contains(" is down."), "{}", paused(&run));
+    }
+
+    #[test]
+    fn user_action_shows_the_cluster_status() {
+        let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
+        let mut run = run_of(text, 1_000_000);
+        let crash = raftworks_sim::scenario::parse_action("crash leader").unwrap();
+        run.act(raftworks_sim::Time(1_000_000), crash);
+        for playing in [true, false] {
+            assert_eq!(at(&run, playing).source, CaptionSource::Status);
+        }
+        run.step_forward();
+        assert_eq!(at(&run, false).source, CaptionSource::Event);
+    }
+
+    #[test]
+    fn reading_time_depends_on_word_count() {
+        assert!((reading_ms("Three small words") - 1_750.0).abs() < 1e-9);
+    }
+}

@@ -1,0 +1,5 @@
+//! TODO-DOC
+
+pub mod escape;
+pub mod number;
+pub mod svg;

@@ -1,0 +1,286 @@
+//! A minimal SVG writer, and a diff of its output.
+//!
+//! The playground and exported files use the same markup. [`edits`] compares two drawings with the
+//! same structure, so that the front end can update DOM nodes in place.
+
+use std::fmt::{Display, Write as _};
+
+use crate::markup::escape;
+use crate::markup::number::{Fixed, tenths};
+
+/// A point, in CSS pixels.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Point {
+    /// Distance from the left edge.
+    pub x: f64,
+    /// Distance from the top edge.
+    pub y: f64,
+}
+
+impl Point {
+    /// Interpolates linearly from `self` (at `fraction` 0) to `target` (at 1).
+    #[must_use]
+    pub fn lerp(self, target: Point, fraction: f64) -> Point {
+        Point {
+            x: self.x + (target.x - self.x) * fraction,
+            y: self.y + (target.y - self.y) * fraction,
+        }
+    }
+
+    /// Returns the Euclidean distance to `other`.
+    pub fn distance(self, other: Point) -> f64 {
+        let (dx, dy) = (self.x - other.x, self.y - other.y);
+        (dx * dx + dy * dy).sqrt()
+    }
+
+    /// Returns this point translated by (`dx`, `dy`).
+    #[must_use]
+    pub fn offset(self, dx: f64, dy: f64) -> Point {
+        Point {
+            x: self.x + dx,
+            y: self.y + dy,
+        }
+    }
+}
+
+/// Horizontal alignment of text relative to its position, as in SVG's `text-anchor`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Anchor {
+    /// The text starts at the position.
+    Start,
+    /// The text is centred on the position.
+    Middle,
+    /// The text ends at the position.
+    End,
+}
+
+impl Anchor {
+    fn name(self) -> &'static str {
+        match self {
+            Anchor::Start => "start",
+            Anchor::Middle => "middle",
+            Anchor::End => "end",
+        }
+    }
+}
+
+/// A builder for SVG markup.
+///
+/// Elements carry CSS classes, and the style sheet determines their appearance. Text content is
+/// escaped, but classes and path data are not.
+#[derive(Default)]
+pub struct Drawing(String);
+
+impl Drawing {
+    /// Returns the markup.
+    pub fn into_markup(self) -> String {
+        self.0
+    }
+
+    fn begin(&mut self, tag: &str, class: &str) {
+        let _ = write!(self.0, "<{tag} class=\"{class}\"");
+    }
+
+    fn number(&mut self, name: &str, value: f64) {
+        let _ = write!(self.0, " {name}=\"{}\"", tenths(value));
+    }
+
+    /// Adds a circle. `stroke_width` is for outlines whose width the style sheet does not set.
+    pub fn circle(&mut self, class: &str, at: Point, radius: f64, stroke_width: Option<f64>) {
+        self.begin("circle", class);
+        for (name, value) in [("cx", at.x), ("cy", at.y), ("r", radius)] {
+            self.number(name, value);
+        }
+        self.end_shape(stroke_width);
+    }
+
+    /// Adds a line segment.
+    pub fn line(&mut self, class: &str, from: Point, to: Point) {
+        self.begin("line", class);
+        let ends = [("x1", from.x), ("y1", from.y), ("x2", to.x), ("y2", to.y)];
+        for (name, value) in ends {
+            self.number(name, value);
+        }
+        self.end_shape(None);
+    }
+
+    fn begin_rectangle(&mut self, class: &str, at: Point, (width, height): (f64, f64)) {
+        self.begin("rect", class);
+        let sizes = [
+            ("x", at.x),
+            ("y", at.y),
+            ("width", width),
+            ("height", height),
+        ];
+        for (name, value) in sizes {
+            self.number(name, value);
+        }
+    }
+
+    /// Adds a rounded rectangle with its top left corner at `at`.
+    pub fn rectangle(&mut self, class: &str, at: Point, size: (f64, f64), corner_radius: f64) {
+        self.begin_rectangle(class, at, size);
+        self.number("rx", corner_radius);
+        self.end_shape(None);
+    }
+
+    /// Adds a rectangle with a fill opacity from 0 to 1.
+    pub fn translucent_rectangle(
+        &mut self,
+        class: &str,
+        at: Point,
+        size: (f64, f64),
+        opacity: f64,
+    ) {
+        self.begin_rectangle(class, at, size);
+        let _ = write!(self.0, " fill-opacity=\"{}\"/>", Fixed(opacity, 2));
+    }
+
+    /// Adds a path from SVG path data.
+    pub fn path(&mut self, class: &str, path: &str, stroke_width: Option<f64>) {
+        self.begin("path", class);
+        let _ = write!(self.0, " d=\"{path}\"");
+        self.end_shape(stroke_width);
+    }
+
+    /// Adds a path with a `transform` attribute.
+    pub fn transformed_path(&mut self, class: &str, path: &str, transform: &str) {
+        self.begin("path", class);
+        let _ = write!(self.0, " d=\"{path}\" transform=\"{transform}\"/>");
+    }
+
+    fn end_shape(&mut self, stroke_width: Option<f64>) {
+        if let Some(stroke_width) = stroke_width {
+            self.number("stroke-width", stroke_width);
+        }
+        self.0.push_str("/>");
+    }
+
+    /// Adds a line of text with font size `size`, escaping its content.
+    pub fn text(
+        &mut self,
+        class: &str,
+        at: Point,
+        size: f64,
+        anchor: Anchor,
+        content: impl Display,
+    ) {
+        self.begin("text", class);
+        for (name, value) in [("x", at.x), ("y", at.y), ("font-size", size)] {
+            self.number(name, value);
+        }
+        let _ = write!(self.0, " text-anchor=\"{}\">", anchor.name());
+        self.0.push_str(&escape::xml(&content.to_string()));
+        self.0.push_str("</text>");
+    }
+
+    /// Adds a group that contains the elements drawn by `children`.
+    pub fn group(&mut self, class: &str, children: impl FnOnce(&mut Drawing)) {
+        self.begin("g", class);
+        self.0.push('>');
+        children(self);
+        self.0.push_str("</g>");
+    }
+}
+
+/// A change to one element of a drawing.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SvgEdit<'a> {
+    /// Sets the attribute with this name to this value.
+    Attribute(&'a str, &'a str),
+    /// Replaces the text content. The new text is still XML-escaped.
+    Text(&'a str),
+}
+
+/// Returns the edits that turn one [`Drawing`]'s markup into another's, each with the index of its
+/// element in document order.
+///
+/// Returns `None` unless both have the same elements with the same attribute names.
+pub fn edits<'a>(before: &str, after: &'a str) -> Option<Vec<(u32, SvgEdit<'a>)>> {
+    let (mut before, mut edits, mut index) = (before.split('<').skip(1), Vec::new(), 0);
+    for new in after.split('<').skip(1) {
+        let old = before.next()?;
+        if old != new {
+            let ((old, old_text), (new, new_text)) = (old.split_once('>')?, new.split_once('>')?);
+            // Splitting at quotation marks yields attribute names and values alternately.
+            let (mut old, mut new) = (old.split('"'), new.split('"'));
+            while let Some(name) = new.next() {
+                (old.next()? == name).then_some(())?;
+                if let Some(value) = new.next()
+                    && old.next()? != value
+                {
+                    let name = name.rsplit(' ').next()?.strip_suffix('=')?;
+                    edits.push((index, SvgEdit::Attribute(name, value)));
+                }
+            }
+            edits.extend((old_text != new_text).then_some((index, SvgEdit::Text(new_text))));
+        }
+        index += u32::from(!new.starts_with('/'));
+    }
+    before.next().is_none().then_some(edits)
+}
+
+/// Splits `text` into two lines at the space nearest to its middle, or returns `None` if it has no
+/// space.
+pub fn split_in_half(text: &str) -> Option<(&str, &str)> {
+    let middle = text.chars().count() / 2;
+    let middle = text.char_indices().nth(middle).map_or(0, |(at, _)| at);
+    let spaces = text.match_indices(' ').map(|(at, _)| at);
+    let split_at = spaces.min_by_key(|at| at.abs_diff(middle));
+    split_at.map(|at| (&text[..at], &text[at + 1..]))
+}
+
+/// Returns SVG path data for a polyline through `points`, or for a polygon if `closed` is set.
+pub fn polyline(points: impl IntoIterator<Item = Point>, closed: bool) -> String {
+    let mut path = String::new();
+    for (index, at) in points.into_iter().enumerate() {
+        let command = if index == 0 { 'M' } else { 'L' };
+        let _ = write!(path, "{command}{} {}", tenths(at.x), tenths(at.y));
+    }
+    if closed {
+        path.push('Z');
+    }
+    path
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn edits_require_identical_structure() {
+        let drawn = |class, line, words| {
+            let mut drawing = Drawing::default();
+            drawing.group("tail", |drawing| {
+                drawing.text("n", Point::default(), 11.0, Anchor::End, words);
+            });
+            drawing.circle(class, Point::default(), 3.0, line);
+            drawing.into_markup()
+        };
+        let (before, after) = (drawn("a", None, "1"), drawn("a b", None, "<\"2>"));
+        let expected = vec![
+            (1, SvgEdit::Text("&lt;&quot;2&gt;")),
+            (2, SvgEdit::Attribute("class", "a b")),
+        ];
+        assert_eq!(edits(&before, &after), Some(expected));
+        assert_eq!(edits(&before, &before), Some(Vec::new()));
+        for other in [drawn("a", Some(2.0), "1"), before.repeat(2), String::new()] {
+            assert_eq!(
+                (edits(&before, &other), edits(&other, &before)),
+                (None, None)
+            );
+        }
+    }
+
+    #[test]
+    fn text_content_is_escaped() {
+        let mut drawing = Drawing::default();
+        let at = Point { x: 1.25, y: 2.0 };
+        drawing.text("note", at, 13.0, Anchor::End, "<b>\"x\" & y</b>");
+        let text = drawing.into_markup();
+        assert_eq!(
+            text,
+            "<text class=\"note\" x=\"1.3\" y=\"2\" font-size=\"13\" text-anchor=\"end\">&lt;b&gt;&quot;x&quot; &amp; y&lt;/b&gt;</text>"
+        );
+    }
+}

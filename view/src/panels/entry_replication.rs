@@ -1,0 +1,176 @@
+//! Replication status of a single log entry: which servers have persisted it, since when, and when
+//! it was committed.
+
+use raftworks_sim::{Index, Run, ServerId, Term, World};
+
+use crate::i18n;
+use crate::describe;
+
+/// The status of a log entry on one server.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EntryStatus {
+    /// The entry is persisted, in the log or in a snapshot.
+    Durable,
+    /// The entry is in the log but not yet persisted.
+    InMemory,
+    /// The log has a conflicting entry, from this term, at the same index.
+    Conflicting(Term),
+    /// The log has no entry at that index.
+    Absent,
+}
+
+/// One server's copy of a log entry.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct EntryReplica {
+    /// The server's id.
+    pub id: ServerId,
+    /// The status of the entry on this server.
+    pub status: EntryStatus,
+    /// Number and formatted time of the event that persisted the entry. `None` if the entry is not
+    /// durable or was there from the start.
+    pub since: Option<(u64, String)>,
+}
+
+/// The replication status of a log entry across the cluster.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct EntryReplicationView {
+    /// Description of the entry.
+    pub title: String,
+    /// The entry's status on each server.
+    pub replicas: Vec<EntryReplica>,
+    /// Number and formatted time of the event in which a server first knew that the entry was
+    /// committed.
+    pub committed: Option<(u64, String)>,
+}
+
+fn status(world: &World, id: ServerId, index: Index, term: Term) -> EntryStatus {
+    let Some(server) = world.host(id).map(raftworks_sim::Host::node) else {
+        return EntryStatus::Absent;
+    };
+    if index < server.log().base().index {
+        return EntryStatus::Durable;
+    }
+    match server.log().term_at(index) {
+        Some(own) if own == term && index <= server.stable_index() => EntryStatus::Durable,
+        Some(own) if own == term => EntryStatus::InMemory,
+        Some(own) => EntryStatus::Conflicting(own),
+        None => EntryStatus::Absent,
+    }
+}
+
+/// Returns the replication status of the entry at `index` in the log of server `id`, or `None` if
+/// there is no such entry.
+pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryReplicationView> {
+    let world = run.world();
+    let index = Index(index);
+    let entry = world.host(id)?.node().log().get(index)?;
+    let term = entry.term;
+    let ids: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
+    let is_committed = |world: &World| {
+        let hosts = world.hosts().iter();
+        let mut knowing = hosts.filter(|host| host.node().commit_index() >= index);
+        knowing.any(|host| {
+            let log = host.node().log();
+            log.term_at(index).is_none_or(|own| own == term)
+        })
+    };
+    // Find when each of these became true: one condition per server that has persisted the entry,
+    // plus one if it is committed.
+    let durable = |id: &&ServerId| status(world, **id, index, term) == EntryStatus::Durable;
+    let holders: Vec<ServerId> = ids.iter().filter(durable).copied().collect();
+    let conditions = holders.len() + usize::from(is_committed(world));
+    let since = run.holds_since(conditions, |world, position| match holders.get(position) {
+        Some(id) => status(world, *id, index, term) == EntryStatus::Durable,
+        None => is_committed(world),
+    });
+    let with_time = |number: u64| {
+        let summary = run
+            .event_index()
+            .and_then(|it| it.summaries().get(number as usize));
+        (
+            number,
+            i18n::time(summary.map_or(0, |summary| summary.time.0)),
+        )
+    };
+    let replicas = ids.iter().map(|&id| {
+        let position = holders.iter().position(|it| *it == id);
+        EntryReplica {
+            id,
+            status: status(world, id, index, term),
+            since: position.and_then(|position| since[position]).map(with_time),
+        }
+    });
+    Some(EntryReplicationView {
+        title: describe::entry_title(index.0, term.0, &describe::payload(&entry.payload)),
+        replicas: replicas.collect(),
+        committed: since.get(holders.len()).copied().flatten().map(with_time),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::run_of;
+    use super::*;
+    use raftworks_sim::Time;
+
+    #[test]
+    fn reports_when_each_server_persisted_the_entry() {
+        let text = "servers 5\nclient pause 10ms\nat 900ms crash leader\nat 950ms isolate 2\n";
+        let mut run = run_of(text, 3_000_000);
+        run.seek_time(Time(2_600_000));
+        let leader = run.world().leader().unwrap();
+        let server = run.world().host(leader).unwrap().node();
+        let last = server.commit_index().0;
+        assert!(last > 8, "{last}");
+        for index in [1, last / 2, last] {
+            let view = entry_replication(&run, leader, index).unwrap();
+            let term = run
+                .world()
+                .host(leader)
+                .unwrap()
+                .node()
+                .log()
+                .term_at(Index(index));
+            let holds = |world: &World, id| status(world, id, Index(index), term.unwrap());
+            assert_eq!(view.replicas.len(), 5);
+            for replica in &view.replicas {
+                assert_eq!(
+                    replica.since.is_some(),
+                    replica.status == EntryStatus::Durable,
+                    "{replica:?}"
+                );
+                if let Some((number, _)) = replica.since {
+                    assert_eq!(
+                        holds(&run.world_at(number + 1), replica.id),
+                        EntryStatus::Durable
+                    );
+                    assert_ne!(
+                        holds(&run.world_at(number), replica.id),
+                        EntryStatus::Durable
+                    );
+                }
+            }
+            let (committed, _) = view.committed.unwrap();
+            let before = view.replicas.iter().filter_map(|it| it.since.as_ref());
+            assert!(before.filter(|(number, _)| *number <= committed).count() >= 3);
+        }
+        assert_eq!(entry_replication(&run, leader, 999_999), None);
+    }
+
+    #[test]
+    fn conflicting_entry_is_distinguished_from_absent_entry() {
+        let run = run_of("servers 3\nlog 1: 1 1 2\nlog 2: 1 1\nlog 3: 1 1 3\n", 0);
+        let view = entry_replication(&run, ServerId(1), 3).unwrap();
+        let statuses: Vec<EntryStatus> =
+            view.replicas.iter().map(|replica| replica.status).collect();
+        assert_eq!(
+            statuses,
+            [
+                EntryStatus::Durable,
+                EntryStatus::Absent,
+                EntryStatus::Conflicting(Term(3))
+            ]
+        );
+        assert_eq!(view.committed, None);
+    }
+}

@@ -1,0 +1,240 @@
+//! View model of the event list, which shows either all events or the matches of a search.
+//!
+//! The list is virtualized. Only the visible rows are built, and only their events are replayed to
+//! obtain captions.
+
+pub mod query;
+pub mod search;
+
+use std::collections::BTreeMap;
+
+use raftworks_sim::Run;
+
+use crate::Selection;
+use crate::selection::hover::HoverTarget;
+use query::class_of;
+use super::virtual_list::VirtualList;
+use crate::i18n::{self, Language};
+use crate::describe;
+
+/// The caption cache is cleared when it grows beyond this size.
+const MAX_CACHED_CAPTIONS: usize = 400;
+
+/// Cache of the captions of recently displayed events, by event number.
+#[derive(Clone, Debug, Default)]
+pub struct CaptionCache {
+    generation: (u64, Language),
+    by_event: BTreeMap<u64, String>,
+}
+
+/// One row of the event list.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct EventRow {
+    /// The row's index in the list.
+    pub row: u64,
+    /// The event number.
+    pub number: u64,
+    /// The formatted virtual time.
+    pub time: String,
+    /// The name of the event's class, such as `commit`.
+    pub class: &'static str,
+    /// The name of the server or client on which the event happened.
+    pub lane: String,
+    /// The event's caption.
+    pub text: String,
+    /// Whether the event comes after the playhead.
+    pub is_future: bool,
+    /// Whether this is the last event before the playhead.
+    pub is_current: bool,
+    /// The servers and log entries to highlight on hover.
+    pub hover_target: HoverTarget,
+    /// The selection to make when the user jumps to this event.
+    pub selection: Selection,
+}
+
+/// The visible part of the event list.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct EventsView {
+    /// Total number of rows in the list.
+    pub total: u64,
+    /// Index of the first visible row.
+    pub first: u64,
+    /// Index of the last row before the playhead.
+    pub current: Option<u64>,
+    /// The visible rows.
+    pub rows: Vec<EventRow>,
+}
+
+impl CaptionCache {
+    /// Replays the run to cache any missing captions. `numbers` must be in ascending order.
+    fn fill(&mut self, run: &Run, generation: u64, numbers: &[u64]) {
+        let generation = (generation, i18n::language());
+        if self.generation != generation || self.by_event.len() > MAX_CACHED_CAPTIONS {
+            self.by_event.clear();
+            self.generation = generation;
+        }
+        let missing = numbers
+            .iter()
+            .filter(|number| !self.by_event.contains_key(number));
+        let missing: Vec<u64> = missing.copied().collect();
+        let Some(&first) = missing.first() else {
+            return;
+        };
+        let mut walk = run.cursor_at(first);
+        for number in missing {
+            walk.skip_to_checkpoint(run, number);
+            while walk.moment() <= number && walk.step(run).is_some() {}
+            if let Some(event) = walk.world().last_event() {
+                self.by_event
+                    .insert(number, describe::event_sentence(event).text);
+            }
+        }
+    }
+}
+
+/// Returns up to `count` rows starting at row `first`, or around the playhead if `first` is `None`.
+///
+/// `matches` holds the event numbers to list, or `None` to list every event. `generation` must
+/// change whenever the run's events change, to invalidate `captions`.
+pub fn events(
+    run: &Run,
+    matches: Option<&[u32]>,
+    (first, count, row_px): (Option<u64>, u64, f64),
+    captions: &mut CaptionCache,
+    generation: u64,
+) -> EventsView {
+    let Some(outline) = run.event_index() else {
+        return EventsView::default();
+    };
+    let total = matches.map_or(run.frontier(), |matches| matches.len() as u64);
+    let before = match matches {
+        None => run.moment(),
+        Some(all) => all.partition_point(|&it| u64::from(it) < run.moment()) as u64,
+    };
+    let current = before.checked_sub(1);
+    let rows = VirtualList {
+        total,
+        visible: count,
+        row_px,
+    };
+    let first = first.unwrap_or_else(|| rows.centre_on(current.unwrap_or(0)));
+    let first = first.min(rows.max_first_row());
+    let row_range = first..(first + count).min(total);
+    let number_of = |row: u64| match matches {
+        None => row,
+        Some(all) => all.get(row as usize).map_or(0, |&number| number.into()),
+    };
+    let numbers: Vec<u64> = row_range.clone().map(number_of).collect();
+    captions.fill(run, generation, &numbers);
+    let servers = run.world().hosts().len();
+    let rows = row_range.zip(numbers).filter_map(|(row, number)| {
+        let summary = outline.summaries().get(number as usize)?;
+        let lane = summary.lane().map(|lane| describe::lane(lane, servers));
+        Some(EventRow {
+            row,
+            number,
+            time: i18n::time(summary.time.0),
+            class: class_of(summary),
+            lane: lane.unwrap_or_default(),
+            text: captions.by_event.get(&number).cloned().unwrap_or_default(),
+            is_future: number >= run.moment(),
+            is_current: number + 1 == run.moment(),
+            hover_target: HoverTarget::from_event(summary),
+            selection: summary.lane().map_or(Selection::Nothing, |lane| {
+                Selection::from_lane(lane, servers)
+            }),
+        })
+    });
+    EventsView {
+        total,
+        first,
+        current,
+        rows: rows.collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::query::parse_query;
+    use crate::run_of;
+    use super::search::EventSearch;
+    use super::*;
+
+    const WINDOW: (Option<u64>, u64, f64) = (None, 12, 28.0);
+
+    #[test]
+    fn list_follows_the_playhead_and_matches_event_captions() {
+        let mut run = run_of("servers 3\nclient pause 5ms\n", 3_000_000);
+        let mut captions = CaptionCache::default();
+        for moment in [0, 1, 2_500, 2_501, run.frontier()] {
+            run.seek(moment);
+            let view = events(&run, None, WINDOW, &mut captions, 0);
+            assert_eq!(view.total, run.frontier());
+            // At the end of the list, one row fewer may be shown so that the last is fully visible.
+            assert!((11..=12).contains(&view.rows.len()));
+            let now: Vec<&EventRow> = view.rows.iter().filter(|row| row.is_current).collect();
+            assert_eq!(now.len(), usize::from(moment > 0));
+            for row in now {
+                let event = run.world().last_event().unwrap();
+                assert_eq!(row.text, describe::event_sentence(event).text);
+                assert_eq!((row.number + 1, Some(row.row)), (moment, view.current));
+            }
+            for row in &view.rows {
+                assert_eq!(row.is_future, row.number >= moment);
+                let event = run.event_at(row.number).unwrap();
+                assert_eq!(row.text, describe::event_sentence(&event).text);
+            }
+        }
+    }
+
+    #[test]
+    fn lists_only_matches_and_new_generation_clears_the_cache() {
+        let mut run = run_of("servers 3\nclient pause 5ms\n", 3_000_000);
+        let mut scan = EventSearch::new(parse_query("kind:commit").unwrap());
+        while !scan.advance(&run, u64::MAX) {}
+        let mut captions = CaptionCache::default();
+        let list = |run: &Run, captions: &mut CaptionCache, generation| {
+            events(
+                run,
+                Some(scan.matches()),
+                (Some(3), 5, 28.0),
+                captions,
+                generation,
+            )
+        };
+        let view = list(&run, &mut captions, 0);
+        assert_eq!(view.total, scan.matches().len() as u64);
+        let numbers: Vec<u64> = view.rows.iter().map(|row| row.number).collect();
+        let expected: Vec<u64> = scan.matches()[3..8].iter().map(|&it| it.into()).collect();
+        assert_eq!(numbers, expected);
+        assert!(
+            view.rows
+                .iter()
+                .all(|row| row.class == "commit" && row.text.contains("ommit"))
+        );
+        // With another seed, the same numbers refer to different events.
+        run = Run::new(std::sync::Arc::clone(run.scenario()), 99).with_event_index();
+        run.seek(3_000);
+        let other = list(&run, &mut captions, 1);
+        for row in &other.rows {
+            let event = run.event_at(row.number).unwrap();
+            assert_eq!(row.text, describe::event_sentence(&event).text);
+        }
+    }
+
+    /// The cost of one screenful is independent of the length of the run.
+    #[test]
+    fn long_run_builds_only_the_visible_rows() {
+        let mut run = run_of("servers 5\nclient pause 0ms\n", 0);
+        run.seek(100_000);
+        assert!(run.frontier() >= 100_000);
+        let mut captions = CaptionCache::default();
+        for first in [0, 40_000, 99_000] {
+            let view = events(&run, None, (Some(first), 20, 28.0), &mut captions, 0);
+            assert_eq!(view.rows.len(), 20);
+            assert_eq!(view.rows[0].number, first);
+            assert!(view.rows.iter().all(|row| !row.text.is_empty()));
+        }
+        assert!(captions.by_event.len() <= 60);
+    }
+}

@@ -1,0 +1,225 @@
+//! View model of the cluster's membership, and a check for timer settings that make elections
+//! unstable.
+
+use raftworks_sim::scenario::parse_action;
+use raftworks_sim::{
+    Action, AdminRefusal, Configuration, Host, MemberChange, MemberSettings, Members, Mode,
+    Quorums, ServerId, SkipReason, World,
+};
+
+use crate::describe;
+
+/// A server's role in a configuration.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MemberRole {
+    /// Votes and stores the full log.
+    Voter,
+    /// Votes, but stores entries without their commands.
+    Witness,
+    /// Receives the log but does not vote.
+    Learner,
+    /// Is not in the configuration.
+    NonMember,
+}
+
+impl MemberRole {
+    /// Returns the CSS class for this role.
+    pub fn class(self) -> &'static str {
+        match self {
+            MemberRole::Voter => "voter",
+            MemberRole::Witness => "witness",
+            MemberRole::Learner => "learner",
+            MemberRole::NonMember => "outside",
+        }
+    }
+}
+
+/// All membership roles.
+pub const MEMBER_ROLES: [MemberRole; 4] = [
+    MemberRole::Voter,
+    MemberRole::Witness,
+    MemberRole::Learner,
+    MemberRole::NonMember,
+];
+
+/// Returns the role of server `id` in `configuration`.
+pub fn member_role(configuration: &Configuration, id: ServerId) -> MemberRole {
+    if configuration.is_witness(id) {
+        MemberRole::Witness
+    } else if configuration.is_voter(id) {
+        MemberRole::Voter
+    } else if configuration.contains(id) {
+        MemberRole::Learner
+    } else {
+        MemberRole::NonMember
+    }
+}
+
+/// Returns the leader's configuration or, if there is no leader, that of the server with the most
+/// advanced log.
+pub fn effective_configuration(world: &World) -> Option<&Configuration> {
+    let leader = world.leader().and_then(|id| world.host(id));
+    let most_advanced = || {
+        let has_configuration = |host: &&Host| host.node().configuration().members().is_some();
+        let hosts = world.hosts().iter().filter(has_configuration);
+        hosts.max_by_key(|host| host.node().log().last())
+    };
+    let host = leader.or_else(most_advanced)?;
+    Some(host.node().configuration())
+}
+
+/// Returns whether the leader has stopped counting server `id` because it lost acknowledged
+/// entries.
+pub fn is_regressed(world: &World, id: ServerId) -> bool {
+    let leader = world.leader().and_then(|leader| world.host(leader));
+    let progress = leader.and_then(|leader| leader.node().follower(id));
+    progress.is_some_and(|progress| progress.mode == Mode::Regressed)
+}
+
+/// The cluster's current membership.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MembersView {
+    /// Each server's role. During joint consensus, this is its role in the new configuration.
+    pub roles: Vec<(ServerId, MemberRole)>,
+    /// The voters of the old configuration during joint consensus. Empty otherwise.
+    pub outgoing: Vec<ServerId>,
+    /// The election and commit quorum sizes.
+    pub quorums: Quorums,
+    /// Whether both quorums are simple majorities.
+    pub majority: bool,
+    /// The leader, to which membership changes are submitted.
+    pub leader: Option<ServerId>,
+}
+
+/// Returns the cluster's current membership.
+pub fn members(world: &World) -> MembersView {
+    let configuration = effective_configuration(world);
+    let members = configuration.and_then(Configuration::members);
+    let of = |id: ServerId| match members {
+        Some(members) if members.witnesses().contains(&id) => MemberRole::Witness,
+        Some(members) if members.voters().contains(&id) => MemberRole::Voter,
+        Some(members) if members.learners().contains(&id) => MemberRole::Learner,
+        _ => MemberRole::NonMember,
+    };
+    let hosts = world.hosts().iter();
+    let majority = Quorums::majority(members.map_or(0, |members| members.voters().len()));
+    let quorums = members.map_or(majority, Members::quorums);
+    MembersView {
+        roles: hosts.map(|host| (host.id(), of(host.id()))).collect(),
+        outgoing: configuration
+            .and_then(Configuration::outgoing)
+            .map_or(Vec::new(), |outgoing| outgoing.voters().to_vec()),
+        quorums,
+        majority: quorums == majority,
+        leader: world.leader(),
+    }
+}
+
+/// Builds a configuration from the roles that the user chose and the quorum sizes as typed. If both
+/// sizes are empty, majorities are used.
+///
+/// # Errors
+///
+/// Returns a localized message if the sizes do not parse or the configuration is invalid.
+pub fn parse_members(
+    roles: &[(ServerId, MemberRole)],
+    (election, commit): (&str, &str),
+) -> Result<MemberSettings, String> {
+    let list = |wanted: &[MemberRole]| -> Vec<ServerId> {
+        let them = roles
+            .iter()
+            .filter(|(_, member_role)| wanted.contains(member_role));
+        them.map(|(id, _)| *id).collect()
+    };
+    let typed = !(election.is_empty() && commit.is_empty());
+    let quorums = typed.then(|| parse_action(&format!("quorums {election} {commit}")));
+    let quorums = match quorums.transpose() {
+        Ok(Some(Action::Change {
+            change: MemberChange::Quorums(quorums),
+            ..
+        })) => Some(quorums),
+        Ok(_) => None,
+        Err(error) => return Err(describe::problem(&error)),
+    };
+    let members = MemberSettings {
+        voters: list(&[MemberRole::Voter, MemberRole::Witness]),
+        learners: list(&[MemberRole::Learner]),
+        witnesses: list(&[MemberRole::Witness]),
+        quorums,
+    };
+    match members.build() {
+        Ok(_) => Ok(members),
+        Err(error) => Err(describe::why_skipped(&SkipReason::Refused(
+            AdminRefusal::Members(error),
+        ))),
+    }
+}
+
+/// Returns a warning if the timer settings are likely to cause repeated elections.
+pub fn timer_warning(world: &World) -> Option<TimerWarning> {
+    let cluster = world.settings();
+    let min_timeout = cluster.election_timeout.min_us;
+    if cluster.heartbeat_us * 2 > min_timeout {
+        return Some(TimerWarning::Heartbeat);
+    }
+    let links = world.hosts().iter().flat_map(|from| {
+        let to = world.hosts().iter();
+        to.filter_map(move |to| world.link(from.id(), to.id()))
+    });
+    let slowest = links.map(|link| link.settings.latency.max_us).max()?;
+    let round_trip_us = 2 * slowest + 2 * cluster.disk.max_us;
+    (round_trip_us * 2 > min_timeout).then_some(TimerWarning::RoundTrip {
+        round_trip_us,
+        min_timeout_us: min_timeout,
+    })
+}
+
+/// A reason why the timer settings may cause repeated elections.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TimerWarning {
+    /// The heartbeat interval is so long that a single lost heartbeat can trigger an election.
+    Heartbeat,
+    /// The round-trip time is so long that votes may arrive after the election timeout.
+    RoundTrip {
+        /// The longest round trip, including a disk write on each side.
+        round_trip_us: u64,
+        /// The minimum election timeout.
+        min_timeout_us: u64,
+    },
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::run_of;
+    use super::*;
+
+    #[test]
+    fn membership_round_trips_through_the_form() {
+        let line = "1 2 3 learners 4 witnesses 3 quorums 2 2";
+        let run = run_of(&format!("servers 5\nmembers {line}\n"), 0);
+        let view = members(run.world());
+        assert_eq!(view.roles[2], (ServerId(3), MemberRole::Witness));
+        assert_eq!(view.roles[4], (ServerId(5), MemberRole::NonMember));
+        let chosen = |quorums| parse_members(&view.roles, quorums);
+        assert_eq!(chosen(("2", "2")).unwrap().to_string(), line);
+        let majorities = chosen(("", "")).unwrap();
+        assert_eq!(majorities.quorums, None);
+        let refused = chosen(("1", "1")).unwrap_err();
+        assert!(refused.contains("quorum"), "{refused}");
+        assert!(chosen(("two", "2")).is_err());
+    }
+
+    #[test]
+    fn unstable_timer_settings_produce_a_warning() {
+        let warning = |text: &str| timer_warning(run_of(text, 0).world());
+        assert_eq!(warning("servers 3\n"), None);
+        assert_eq!(
+            warning("servers 3\nheartbeat 100ms\n"),
+            Some(TimerWarning::Heartbeat)
+        );
+        assert!(matches!(
+            warning("servers 3\nlatency 60ms\n"),
+            Some(TimerWarning::RoundTrip { round_trip_us, .. }) if round_trip_us >= 120_000
+        ));
+    }
+}

@@ -1,0 +1,448 @@
+//! Diagram of the client history.
+//!
+//! Each client has a lane, and each operation is a bar from its invocation to its response. A dot
+//! on the bar marks the linearization point, at which the operation took effect.
+
+use raftworks_sim::check::history::{OperationRecord, OperationStatus};
+use raftworks_sim::{CommandResult, Index, Invocation, LinearizabilityResult, Run, World};
+
+use crate::sequence::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
+use crate::sequence::viewport::{ViewWindow, axis_step};
+use crate::describe;
+
+/// Height of the time axis above the lanes, in pixels.
+pub const AXIS_HEIGHT: f64 = 22.0;
+/// Height of a bar, and of the line that contains it, in pixels.
+const BAR_HEIGHT: f64 = 20.0;
+const LINE_HEIGHT: f64 = 27.0;
+/// Space for a lane's label, and padding below its last line, in pixels.
+const LANE_HEADER_HEIGHT: f64 = 17.0;
+const LANE_PADDING: f64 = 5.0;
+/// Maximum number of lines in a lane. Further concurrent operations share the last line.
+const MAX_LINES: usize = 8;
+/// Approximate width of a character, in pixels.
+const CHAR_WIDTH: f64 = 6.6;
+
+/// The status of an operation, which determines how its bar is drawn.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum BarStatus {
+    /// The operation succeeded.
+    Succeeded,
+    /// The operation had no effect, because it failed or its compare-and-set did not match.
+    NoEffect,
+    /// The client gave up, so the outcome is unknown.
+    Unknown,
+    /// The client is still waiting for a response.
+    Pending,
+}
+
+/// The bar that represents one operation.
+#[derive(Clone, PartialEq, Debug)]
+pub struct OperationBar {
+    /// The operation's number in the history.
+    pub number: u64,
+    /// The id of the client that invoked it.
+    pub client: u32,
+    /// The line within the client's lane.
+    line: usize,
+    /// Virtual time of the invocation.
+    pub from_us: u64,
+    /// Virtual time at which the response arrived or the client gave up.
+    pub to_us: Option<u64>,
+    /// Virtual time of the linearization point, if known.
+    pub linearized_at_us: Option<u64>,
+    /// The operation's status.
+    pub status: BarStatus,
+    /// Whether the operation is a read.
+    pub is_read: bool,
+    /// Whether the operation is implicated in a linearizability violation.
+    pub violating: bool,
+    /// Short description, such as `x=5`.
+    label: String,
+}
+
+/// The layout of the operations in a time window.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct HistoryDiagram {
+    /// The bars, in order of invocation.
+    pub bars: Vec<OperationBar>,
+    /// Number of lines in each client's lane.
+    lines: Vec<usize>,
+}
+
+/// The parts of the diagram to highlight.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct HistoryHighlight {
+    /// The id of the selected client.
+    pub client: Option<u32>,
+    /// The number of the selected operation.
+    pub operation: Option<u64>,
+}
+
+fn status(record: &OperationRecord) -> BarStatus {
+    match &record.status {
+        OperationStatus::Pending => BarStatus::Pending,
+        OperationStatus::Abandoned { .. } => BarStatus::Unknown,
+        OperationStatus::Failed { .. } => BarStatus::NoEffect,
+        OperationStatus::Completed { outcome, .. } => match outcome {
+            CommandResult::Mismatch { .. } => BarStatus::NoEffect,
+            _ => BarStatus::Succeeded,
+        },
+    }
+}
+
+/// Returns the log index and time of each command that took effect, in log order.
+fn effects<'a>(records: impl Iterator<Item = &'a OperationRecord>) -> Vec<(Index, u64)> {
+    let effects = records.filter_map(|record| record.effect.as_ref());
+    let mut effects: Vec<_> = effects.map(|it| (it.index, it.at.time.0)).collect();
+    effects.sort_unstable();
+    effects
+}
+
+/// Returns the time of an operation's linearization point.
+///
+/// For a command, this is when its entry was first applied. For a read that bypasses the log, it is
+/// the earliest time during the read at which the returned value was current.
+fn linearization_point(effects: &[(Index, u64)], record: &OperationRecord) -> Option<u64> {
+    if let Some(effect) = &record.effect {
+        return Some(effect.at.time.0);
+    }
+    let OperationStatus::Completed { at, index, .. } = &record.status else {
+        return None;
+    };
+    if !matches!(record.invocation, Invocation::Read { .. }) {
+        return None;
+    }
+    // Find the last command that the server had applied when it served the read.
+    let before = effects.partition_point(|(applied, _)| applied <= index);
+    let applied = before
+        .checked_sub(1)
+        .map_or(0, |position| effects[position].1);
+    Some(applied.max(record.invoked.time.0).min(at.time.0))
+}
+
+impl HistoryDiagram {
+    /// Lays out the operations that overlap `from_us..=to_us` on a diagram `width` pixels wide.
+    ///
+    /// Uses the whole simulated history, regardless of the playhead. An operation that ends in the
+    /// same pixel column as the previous one on its line is omitted, unless it is part of a
+    /// violation.
+    pub fn new(run: &Run, from_us: u64, to_us: u64, width: f64) -> HistoryDiagram {
+        let world = run.latest();
+        let clients = world.clients().len();
+        let mut all = HistoryDiagram {
+            bars: Vec::new(),
+            lines: vec![1; clients],
+        };
+        // For each line of each lane: the time until which it is occupied, and the last pixel
+        // column drawn.
+        let mut taken: Vec<Vec<(u64, i64)>> = vec![Vec::new(); clients];
+        let per_px = (to_us.saturating_sub(from_us)).max(1) as f64 / width.max(1.0);
+        let violating = violating(world);
+        for record in world.history().records() {
+            let began = record.invoked.time.0;
+            if began > to_us {
+                break;
+            }
+            let ended_us = record.ended().map(|at| at.time.0);
+            let client = record.client.0 as usize;
+            // An abandoned operation can take effect at any later time, but counts as ended here.
+            if ended_us.is_some_and(|at| at < from_us) || client >= clients {
+                continue;
+            }
+            let lines = &mut taken[client];
+            let free = lines.iter().position(|(until, _)| *until <= began);
+            let line = free.unwrap_or(lines.len()).min(MAX_LINES - 1);
+            if line == lines.len() {
+                lines.push((0, -1));
+            }
+            lines[line].0 = ended_us.unwrap_or(u64::MAX);
+            let column = (ended_us.unwrap_or(to_us) as f64 / per_px) as i64;
+            let is_violating = violating.contains(&record.number);
+            if column <= lines[line].1 && !is_violating {
+                continue;
+            }
+            lines[line].1 = column;
+            all.lines[client] = all.lines[client].max(line + 1);
+            all.bars.push(OperationBar {
+                number: record.number,
+                client: record.client.0,
+                line,
+                from_us: began,
+                to_us: ended_us,
+                linearized_at_us: None,
+                status: status(record),
+                is_read: is_read(&record.invocation),
+                violating: is_violating,
+                label: record.invocation.to_string(),
+            });
+        }
+        // Skip linearization points if the bars are too dense to show them.
+        if (all.bars.len() as f64) < width {
+            all.find_linearization_points(world, to_us);
+        }
+        all
+    }
+
+    fn find_linearization_points(&mut self, world: &World, to_us: u64) {
+        let history = world.history();
+        let known = history.records();
+        let effects = effects(known.take_while(|record| record.invoked.time.0 <= to_us));
+        for bar in &mut self.bars {
+            let record = history.get(bar.number);
+            bar.linearized_at_us = record.and_then(|record| linearization_point(&effects, record));
+        }
+    }
+
+    /// Returns the height of the diagram in pixels.
+    pub fn height(&self) -> f64 {
+        AXIS_HEIGHT
+            + self
+                .lines
+                .iter()
+                .map(|lines| LANE_HEADER_HEIGHT + *lines as f64 * LINE_HEIGHT + LANE_PADDING)
+                .sum::<f64>()
+    }
+
+    /// Returns `(client, top, height)` for each lane.
+    pub fn lanes(&self) -> impl Iterator<Item = (u32, f64, f64)> + '_ {
+        let mut top = AXIS_HEIGHT;
+        self.lines.iter().zip(0_u32..).map(move |(lines, client)| {
+            let height = LANE_HEADER_HEIGHT + *lines as f64 * LINE_HEIGHT + LANE_PADDING;
+            top += height;
+            (client, top - height, height)
+        })
+    }
+
+    fn y_of(&self, bar: &OperationBar) -> f64 {
+        let lane = self.lanes().find(|(client, ..)| *client == bar.client);
+        lane.map_or(0.0, |(_, top, _)| {
+            top + LANE_HEADER_HEIGHT + (bar.line as f64 + 0.5) * LINE_HEIGHT
+        })
+    }
+
+    /// Returns the bar nearest to `(x, y)`, if one is within `tolerance` pixels.
+    pub fn hit_test(
+        &self,
+        window: &ViewWindow,
+        width: f64,
+        (x, y): (f64, f64),
+        tolerance: f64,
+    ) -> Option<&OperationBar> {
+        let x_of = |us: u64| (us as f64 - window.from) / window.span * width;
+        let near = |bar: &&OperationBar| {
+            let right = bar.to_us.map_or(width, x_of);
+            let inside = x_of(bar.from_us) - tolerance <= x && x <= right + tolerance;
+            inside && (self.y_of(bar) - y).abs() <= LINE_HEIGHT / 2.0 + tolerance / 2.0
+        };
+        let distance = |bar: &&OperationBar| {
+            let right = bar.to_us.map_or(width, x_of);
+            let outside = (x_of(bar.from_us) - x).max(x - right).max(0.0);
+            (outside + (self.y_of(bar) - y).abs() * 4.0) as u64
+        };
+        self.bars.iter().filter(near).min_by_key(distance)
+    }
+
+    /// Draws the diagram with the playhead at `now_us`.
+    pub fn draw(
+        &self,
+        window: &ViewWindow,
+        (width, height): (f64, f64),
+        highlight: HistoryHighlight,
+        now_us: u64,
+    ) -> DisplayList {
+        let mut picture = DisplayList::new(width, height);
+        let x_of = |us: u64| (us as f64 - window.from) / window.span * width;
+        draw_axis(&mut picture, window, height);
+        for (client, top, lane_height) in self.lanes() {
+            if highlight.client == Some(client) {
+                picture.rect(
+                    ShapeStyle::fill(0, Paint::Soft, 100),
+                    [0.0, top, width, lane_height],
+                );
+            }
+            picture.line(
+                ShapeStyle::stroke(1, Paint::Line, 10, 100),
+                [0.0, top, width, top],
+            );
+        }
+        for (client, top, _) in self.lanes() {
+            picture.labels.push(TextLabel {
+                x: 6.0,
+                y: top + 13.0,
+                text: describe::lane(client as usize, 0),
+                paint: Paint::Muted,
+                centred: false,
+                background: LabelBackground::Halo,
+            });
+        }
+        for bar in &self.bars {
+            self.draw_bar(
+                &mut picture,
+                bar,
+                &x_of,
+                highlight.operation == Some(bar.number),
+            );
+        }
+        let x = x_of(now_us);
+        if x < width {
+            let left = x.max(0.0);
+            let veil = ShapeStyle::fill(7, Paint::Surface, 60);
+            picture.rect(
+                veil,
+                [left, AXIS_HEIGHT, width - left, height - AXIS_HEIGHT],
+            );
+        }
+        if (-1.0..=width + 1.0).contains(&x) {
+            picture.line(
+                ShapeStyle::stroke(8, Paint::Ink, 20, 100),
+                [x, 0.0, x, height],
+            );
+            picture.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
+        }
+        picture.finish();
+        picture
+    }
+
+    /// Draws one bar: filled for a write, hollow for a read, dashed if it had no effect, and open
+    /// on the right if it is pending or its outcome is unknown.
+    fn draw_bar(
+        &self,
+        picture: &mut DisplayList,
+        bar: &OperationBar,
+        x_of: &impl Fn(u64) -> f64,
+        is_highlighted: bool,
+    ) {
+        let y = self.y_of(bar) - BAR_HEIGHT / 2.0;
+        let left = x_of(bar.from_us).max(-20.0);
+        let right = bar.to_us.map_or(picture.width + 20.0, x_of);
+        let right = right.clamp(left + 2.0, picture.width + 20.0);
+        let paint = match (bar.violating, is_highlighted) {
+            (true, _) => Paint::Bad,
+            (false, true) => Paint::Accent,
+            (false, false) => Paint::Ink,
+        };
+        let stroke_width = if is_highlighted || bar.violating {
+            26
+        } else {
+            13
+        };
+        let mut stroke =
+            ShapeStyle::stroke(if is_highlighted { 5 } else { 3 }, paint, stroke_width, 100);
+        if bar.status == BarStatus::NoEffect {
+            stroke = stroke.dashed();
+        }
+        if !bar.is_read {
+            picture.rect(
+                ShapeStyle::fill(2, paint, 16),
+                [left, y, right - left, BAR_HEIGHT],
+            );
+        }
+        match bar.status {
+            BarStatus::Succeeded | BarStatus::NoEffect => {
+                picture.rect(stroke, [left, y, right - left, BAR_HEIGHT])
+            }
+            BarStatus::Pending | BarStatus::Unknown => {
+                // An abandoned operation may still take effect, so extend its bar with dashes.
+                let open = if bar.status == BarStatus::Unknown {
+                    picture.line(stroke, [right, y, right, y + BAR_HEIGHT]);
+                    picture.width + 20.0
+                } else {
+                    right
+                };
+                picture.line(stroke, [left, y, left, y + BAR_HEIGHT]);
+                for edge in [y, y + BAR_HEIGHT] {
+                    picture.line(stroke, [left, edge, right, edge]);
+                    picture.line(stroke.dashed(), [right, edge, open.min(right + 60.0), edge]);
+                }
+            }
+        }
+        if let Some(linearization_point) = bar.linearized_at_us {
+            let x = x_of(linearization_point);
+            picture.line(
+                ShapeStyle::stroke(4, Paint::Ok, 16, 100),
+                [x, y - 3.0, x, y + BAR_HEIGHT + 3.0],
+            );
+            picture.dot(
+                ShapeStyle::fill(5, Paint::Ok, 100),
+                x,
+                y + BAR_HEIGHT / 2.0,
+                4.2,
+            );
+        }
+        if (right - left) > bar.label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
+            picture.labels.push(TextLabel {
+                x: left.max(0.0) + 6.0,
+                y: y + BAR_HEIGHT / 2.0 + 4.0,
+                text: bar.label.clone(),
+                paint,
+                centred: false,
+                background: LabelBackground::Halo,
+            });
+        }
+    }
+}
+
+fn is_read(invocation: &Invocation) -> bool {
+    match invocation {
+        Invocation::Command(command) => matches!(command.kind(), raftworks_sim::CommandKind::Get),
+        Invocation::Read { .. } => true,
+    }
+}
+
+/// Returns the numbers of the operations implicated in a linearizability violation.
+fn violating(world: &World) -> Vec<u64> {
+    let suspicions = world.suspicions().iter();
+    let proven =
+        suspicions.filter(|it| it.analysis.result == LinearizabilityResult::NotLinearizable);
+    let both = proven.flat_map(|it| [it.analysis.stuck, it.analysis.conflict]);
+    both.flatten().collect()
+}
+
+/// Draws the time axis and its grid lines.
+fn draw_axis(picture: &mut DisplayList, window: &ViewWindow, height: f64) {
+    let step = axis_step(window.span, picture.width / 90.0);
+    let mut at = (window.from / step).ceil() * step;
+    while at < window.from + window.span {
+        let x = (at - window.from) / window.span * picture.width;
+        picture.line(
+            ShapeStyle::stroke(0, Paint::Line, 10, 100),
+            [x, AXIS_HEIGHT - 5.0, x, height],
+        );
+        picture.labels.push(TextLabel {
+            x: x + 4.0,
+            y: 14.0,
+            text: describe::axis_time(at.max(0.0) as u64, step as u64),
+            paint: Paint::Muted,
+            centred: false,
+            background: LabelBackground::Transparent,
+        });
+        at += step;
+    }
+}
+
+/// Returns the position to seek to when operation `number` is clicked: just after its invocation,
+/// its effect or its end, whichever is nearest to `near_us`.
+pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
+    let record = run.latest().history().get(number)?;
+    let mut moments = vec![record.invoked];
+    moments.extend(record.effect.as_ref().map(|effect| effect.at));
+    moments.extend(record.ended());
+    let nearest = moments
+        .into_iter()
+        .min_by_key(|moment| moment.time.0.abs_diff(near_us))?;
+    Some(nearest.event + 1)
+}
+
+/// Describes operation `number` in one sentence, for tooltips and screen readers.
+pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
+    let record = run.latest().history().get(number)?;
+    let effects = effects(run.latest().history().records());
+    Some(describe::operation(
+        record,
+        linearization_point(&effects, record),
+    ))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,158 @@
+//! Tests for the layout and hit testing of the client history diagram.
+
+use crate::run_of;
+use super::*;
+use raftworks_sim::Time;
+use raftworks_sim::scenario::parse_action;
+
+const TEXT: &str = "servers 3\nclient pause 10ms reads 40% cas 20% keys 2\nclient every 12ms outstanding 4\n\
+                    client pause 30ms timeout 60ms retry off abandon 50%\nat 1s crash leader\nuntil 3s\n";
+
+#[test]
+fn bars_match_the_history_and_contain_their_linearization_points() {
+    let run = run_of(TEXT, 3_000_000);
+    let all = HistoryDiagram::new(&run, 0, 3_000_000, 1e7);
+    let history = run.world().history();
+    assert_eq!(all.bars.len() as u64, history.len());
+    let (mut points, mut kinds) = (0, std::collections::BTreeSet::new());
+    for bar in &all.bars {
+        let record = history.get(bar.number).unwrap();
+        assert_eq!(bar.from_us, record.invoked.time.0);
+        assert_eq!(
+            bar.to_us.is_none(),
+            matches!(record.status, OperationStatus::Pending)
+        );
+        kinds.insert(format!("{:?} {}", bar.status, bar.is_read));
+        if let Some(point) = bar.linearized_at_us {
+            points += 1;
+            assert!(bar.from_us <= point, "{bar:?}");
+            let answered = record.returned().map(|at| at.time.0);
+            assert!(answered.is_none_or(|at| point <= at), "{bar:?}");
+        } else {
+            assert!(
+                record.returned().is_none(),
+                "whatever was answered took effect: {bar:?}"
+            );
+        }
+    }
+    assert!(points > 100 && kinds.len() >= 5, "{points} {kinds:?}");
+}
+
+/// Replaying the operations in linearization order on a single register must reproduce every read.
+#[test]
+fn linearization_order_reproduces_every_read() {
+    let text = "servers 3\nclient pause 5ms keys 1 reads 50%\nclient pause 7ms keys 1 reads 50%\nat 800ms crash leader\n";
+    let run = run_of(text, 2_000_000);
+    let all = HistoryDiagram::new(&run, 0, 2_000_000, 1e7);
+    let history = run.world().history();
+    let mut order: Vec<_> = all
+        .bars
+        .iter()
+        .filter(|bar| bar.linearized_at_us.is_some())
+        .collect();
+    // At equal times, writes are ordered before reads.
+    order.sort_by_key(|bar| {
+        let record = history.get(bar.number).unwrap();
+        (
+            bar.linearized_at_us,
+            record.effect.is_none(),
+            record.effect.as_ref().map(|e| e.index),
+        )
+    });
+    let (mut value, mut reads) = (None, 0);
+    for bar in order {
+        let record = history.get(bar.number).unwrap();
+        match (&record.invocation, &record.status) {
+            (Invocation::Command(command), _) => {
+                if let raftworks_sim::CommandKind::Set { value: set } = command.kind() {
+                    value = Some(set.clone());
+                }
+            }
+            (
+                Invocation::Read { .. },
+                OperationStatus::Completed {
+                    outcome: CommandResult::Value { value: read_value },
+                    ..
+                },
+            ) => {
+                assert_eq!(*read_value, value, "{bar:?}");
+                reads += 1;
+            }
+            _ => {}
+        }
+    }
+    assert!(reads > 15, "{reads}");
+}
+
+#[test]
+fn concurrent_operations_get_separate_lines() {
+    let run = run_of(TEXT, 3_000_000);
+    let all = HistoryDiagram::new(&run, 900_000, 1_400_000, 1e7);
+    for (index, one) in all.bars.iter().enumerate() {
+        for other in &all.bars[index + 1..] {
+            let same = one.client == other.client && one.line == other.line;
+            let apart = one.to_us.is_some_and(|to| to <= other.from_us);
+            assert!(
+                !same || apart || one.line == MAX_LINES - 1,
+                "{one:?} {other:?}"
+            );
+        }
+    }
+    assert!(all.lines[2] > 1 && all.lines[1] == 1, "{:?}", all.lines);
+}
+
+#[test]
+fn bars_can_be_hit_and_seek_to_their_events() {
+    let mut run = run_of(TEXT, 3_000_000);
+    let window = ViewWindow {
+        from: 0.0,
+        span: 3e6,
+        ..ViewWindow::default()
+    };
+    let all = HistoryDiagram::new(&run, 0, 3_000_000, 900.0);
+    assert!(all.bars.len() <= 900 * all.lines.iter().sum::<usize>());
+    let bar = all
+        .bars
+        .iter()
+        .find(|bar| bar.status == BarStatus::Succeeded && !bar.is_read)
+        .unwrap()
+        .clone();
+    let x = bar.from_us as f64 / 3e6 * 900.0 + 1.0;
+    let found = all
+        .hit_test(&window, 900.0, (x, all.y_of(&bar)), 4.0)
+        .unwrap();
+    assert_eq!((found.client, found.line), (bar.client, bar.line));
+    assert_eq!(all.hit_test(&window, 900.0, (x, 2.0), 4.0), None);
+    let record = run.world().history().get(bar.number).unwrap().clone();
+    assert_eq!(
+        seek_target(&run, bar.number, 0),
+        Some(record.invoked.event + 1)
+    );
+    let end = record.returned().unwrap();
+    assert_eq!(seek_target(&run, bar.number, u64::MAX), Some(end.event + 1));
+    // The diagram does not depend on the playhead.
+    let picture = all.draw(
+        &window,
+        (900.0, all.height()),
+        HistoryHighlight::default(),
+        3_000_000,
+    );
+    run.seek(100);
+    assert_eq!(HistoryDiagram::new(&run, 0, 3_000_000, 900.0), all);
+    assert!(picture.shape_count() > 50);
+    assert!(describe_operation(&run, bar.number).unwrap().ends_with('.'));
+}
+
+#[test]
+fn waiting_operation_is_pending_and_abandoned_one_is_unknown() {
+    let mut run = run_of("servers 3\nat 10ms crash all\n", 100_000);
+    run.act(Time(100_000), parse_action("write x = 1").unwrap());
+    let kind = |run: &Run| {
+        let end = run.frontier_time().0 + 1_000;
+        HistoryDiagram::new(run, 0, end, 500.0).bars[0].status
+    };
+    run.seek_time(Time(200_000));
+    assert_eq!(kind(&run), BarStatus::Pending);
+    run.act(run.world().now(), parse_action("abandon").unwrap());
+    assert_eq!(kind(&run), BarStatus::Unknown);
+}

@@ -1,0 +1,362 @@
+//! What can be said of a whole run beside its safety properties: whether clients could
+//! tell that something is wrong, whether the cluster recovers when faults end, and
+//! what was exercised at all.
+
+use std::sync::Arc;
+
+use raftworks_sim::check::liveness::{
+    LivenessBounds, LivenessChecker, LivenessFailure, LivenessRequirement,
+};
+use raftworks_sim::{
+    Action, CoverageItem, EventKind, KeyAnalysis, LinearizabilityResult, OperationRecord,
+    ResponseBody, ServerId, Time, World,
+};
+
+/// Step limit of the linearizability search, per key.
+const MAX_SEARCH_STEPS: u64 = 200_000;
+/// Number of operations to show from the end of a linearization.
+const MAX_SHOWN_OPERATIONS: usize = 6;
+/// Maximum number of events to simulate in the recovery check.
+const MAX_RECOVERY_EVENTS: u64 = 300_000;
+
+/// The result of checking the client history for linearizability.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LinearizabilityView {
+    /// The result for the whole history.
+    pub result: LinearizabilityResult,
+    /// Number of operations in the history.
+    pub operations: u64,
+    /// The keys that needed a search, because log order is not a valid linearization for them.
+    pub keys: Vec<KeyLinearization>,
+}
+
+/// The result of the linearizability search for one key.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct KeyLinearization {
+    /// The key.
+    pub key: Arc<str>,
+    /// The result for this key.
+    pub result: LinearizabilityResult,
+    /// Number of steps that the search took.
+    pub steps: u64,
+    /// The last operations of the longest valid linearization found.
+    pub order: Vec<ObservedOperation>,
+    /// Number of earlier operations omitted from `order`.
+    pub omitted: usize,
+    /// The operation whose response cannot be explained after `order`.
+    pub stuck: Option<ObservedOperation>,
+    /// The last write in the linearization, which conflicts with that response.
+    pub conflict: Option<ObservedOperation>,
+}
+
+/// An operation as observed by its client.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ObservedOperation {
+    /// The client's id.
+    pub client: u32,
+    /// The formatted request, such as `x=5`.
+    pub invocation: String,
+    /// The formatted response, if one arrived.
+    pub response: Option<String>,
+    /// The number of the event in which the operation was invoked.
+    pub event: u64,
+    /// Virtual time of the invocation, in microseconds.
+    pub from_us: u64,
+    /// Virtual time of the response, in microseconds.
+    pub to_us: Option<u64>,
+}
+
+/// Checks the client history of `world` for linearizability.
+pub fn check_linearizability(world: &World) -> LinearizabilityView {
+    let found = world.linearizability(MAX_SEARCH_STEPS);
+    let keys = found.searched.into_iter();
+    LinearizabilityView {
+        result: found.result,
+        operations: world.history().len(),
+        keys: keys
+            .map(|(key, one)| key_linearization(world, key, &one))
+            .collect(),
+    }
+}
+
+fn key_linearization(world: &World, key: Arc<str>, one: &KeyAnalysis) -> KeyLinearization {
+    let operation = |number: &u64| world.history().get(*number).map(observed_operation);
+    let omitted = one.order.len().saturating_sub(MAX_SHOWN_OPERATIONS);
+    KeyLinearization {
+        key,
+        result: one.result,
+        steps: one.steps,
+        order: one.order[omitted..].iter().filter_map(operation).collect(),
+        omitted,
+        stuck: one.stuck.as_ref().and_then(operation),
+        conflict: one.conflict.as_ref().and_then(operation),
+    }
+}
+
+fn observed_operation(record: &OperationRecord) -> ObservedOperation {
+    use raftworks_sim::check::history::OperationStatus;
+    let response = match &record.status {
+        OperationStatus::Completed { outcome, .. } => Some(crate::describe::outcome(outcome)),
+        OperationStatus::Failed { .. } => Some(crate::describe::answer_name(&ResponseBody::Failed)),
+        OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
+    };
+    ObservedOperation {
+        client: record.client.0,
+        invocation: record.invocation.to_string(),
+        response,
+        event: record.invoked.event,
+        from_us: record.invoked.time.0,
+        to_us: record.returned().map(|at| at.time.0),
+    }
+}
+
+/// The result of checking that the cluster recovers once a quorum is healed permanently.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RecoveryView {
+    /// The servers in the healed quorum.
+    pub healed: Vec<ServerId>,
+    /// The overall outcome.
+    pub end: RecoveryOutcome,
+    /// Each liveness requirement with its deadline and, if it was met, the time it took. Both are
+    /// in microseconds since healing.
+    pub requirements: Vec<(LivenessRequirement, u64, Option<u64>)>,
+}
+
+/// The outcome of the recovery phase.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum RecoveryOutcome {
+    /// Every requirement was met in time.
+    Recovered,
+    /// A requirement was not met. Holds the state observed instead.
+    Failed(LivenessFailure),
+    /// Liveness is not guaranteed with these settings.
+    NotGuaranteed,
+    /// No quorum could be healed.
+    NoQuorum,
+    /// The simulation ended without a result.
+    Unknown,
+}
+
+/// Heals a quorum in a copy of `world` at time `at`, and simulates until the liveness check has a
+/// result or the event limit is reached.
+pub fn check_recovery(world: &World, at: Time) -> RecoveryView {
+    let mut world = world.clone();
+    world.act(at, Action::Settle);
+    let done = matches!(
+        world.last_event().map(|event| &event.kind),
+        Some(EventKind::Acted { skipped: None, .. })
+    );
+    let Some(mut liveness) = LivenessChecker::new(&world).filter(|_| done) else {
+        return RecoveryView {
+            healed: Vec::new(),
+            end: RecoveryOutcome::NoQuorum,
+            requirements: Vec::new(),
+        };
+    };
+    let bounds = liveness.bounds();
+    let last = world.events() + MAX_RECOVERY_EVENTS;
+    while liveness.verdict().is_none() && world.events() < last && world.step().is_some() {
+        liveness.observe(&world);
+    }
+    let healed = world
+        .healed_quorum()
+        .map_or(Vec::new(), |calm| calm.servers.clone());
+    let Some(verdict) = liveness.verdict() else {
+        return RecoveryView {
+            healed,
+            end: RecoveryOutcome::Unknown,
+            requirements: Vec::new(),
+        };
+    };
+    let mut missing = verdict
+        .results
+        .iter()
+        .filter_map(|outcome| outcome.failure.clone());
+    let end = match missing.next() {
+        Some(missing) => RecoveryOutcome::Failed(missing),
+        None if verdict.guaranteed => RecoveryOutcome::Recovered,
+        None => RecoveryOutcome::NotGuaranteed,
+    };
+    let since = verdict.since.0;
+    let requirements = verdict.results.iter().zip(bounds.iter().cycle());
+    let requirements = requirements.map(|(outcome, bounds)| {
+        let took = outcome.met_at.map(|at| at.0 - since);
+        (
+            outcome.requirement,
+            deadline_us(outcome.requirement, bounds),
+            took,
+        )
+    });
+    RecoveryView {
+        healed,
+        end,
+        requirements: requirements.collect(),
+    }
+}
+
+/// Returns the deadline of a liveness requirement, in microseconds since healing.
+fn deadline_us(demand: LivenessRequirement, bounds: &LivenessBounds) -> u64 {
+    let after_leader = match demand {
+        LivenessRequirement::Leader => 0,
+        LivenessRequirement::StableLeader => bounds.stable_leader_us,
+        LivenessRequirement::Responses => bounds.response_us,
+        LivenessRequirement::Convergence => bounds.convergence_us,
+        LivenessRequirement::LeavesJoint => bounds.convergence_us + bounds.response_us,
+    };
+    bounds.leader_us + after_leader
+}
+
+/// The names of the coverage groups.
+pub const COVERAGE_GROUPS: [&str; 8] = [
+    "message", "decision", "role", "action", "event", "effect", "property", "danger",
+];
+
+/// The coverage of one group of items.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CoverageGroupView {
+    /// The group's name, one of [`COVERAGE_GROUPS`].
+    pub group: &'static str,
+    /// The items that occurred, with their counts.
+    pub seen: Vec<(String, u64)>,
+    /// The items that never occurred.
+    pub missing: Vec<String>,
+}
+
+/// Returns the coverage of the run so far, by group.
+pub fn coverage_groups(world: &World) -> Vec<CoverageGroupView> {
+    let mut groups: Vec<CoverageGroupView> = Vec::new();
+    for item in world.coverage().items().filter(can_happen) {
+        if groups.last().is_none_or(|last| last.group != item.group) {
+            groups.push(CoverageGroupView {
+                group: item.group,
+                seen: Vec::new(),
+                missing: Vec::new(),
+            });
+        }
+        let Some(group) = groups.last_mut() else {
+            continue;
+        };
+        let name = format!("{} {}", item.name, item.qualifier)
+            .trim_end()
+            .to_owned();
+        match item.count {
+            0 => group.missing.push(name),
+            count => group.seen.push((name, count)),
+        }
+    }
+    groups
+}
+
+/// Excludes transitions from a role to itself, which cannot occur.
+fn can_happen(item: &CoverageItem) -> bool {
+    item.group != "role" || item.name != item.qualifier
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::run_of;
+    use super::*;
+
+    #[test]
+    fn log_order_linearizes_a_correct_history() {
+        let run = run_of(
+            "servers 3\nclient pause 10ms reads 30%\nclient pause 10ms\n",
+            2_000_000,
+        );
+        let view = check_linearizability(run.world());
+        assert_eq!(
+            (view.result, view.keys.len()),
+            (LinearizabilityResult::Linearizable, 0)
+        );
+        assert!(view.operations > 50);
+    }
+
+    /// A stale lease read is reported together with the write that it conflicts with.
+    #[test]
+    fn non_linearizable_history_reports_the_conflicting_operations() {
+        let file = crate::scenarios::find("clock-out-of-bounds").unwrap();
+        let run = run_of(file.text(), 10_000_000);
+        let view = check_linearizability(run.world());
+        assert_eq!(view.result, LinearizabilityResult::NotLinearizable);
+        let key = view
+            .keys
+            .iter()
+            .find(|key| key.result == view.result)
+            .unwrap();
+        let (stuck, conflict) = (key.stuck.clone().unwrap(), key.conflict.clone().unwrap());
+        assert!(
+            stuck.invocation.ends_with('?') && stuck.response.is_some(),
+            "{stuck:?}"
+        );
+        assert!(conflict.invocation.contains('='), "{conflict:?}");
+        assert!(!key.order.is_empty() && key.order.len() <= MAX_SHOWN_OPERATIONS);
+        let text = crate::describe::key_order(key);
+        assert!(
+            text.contains(&stuck.invocation) && text.contains(&conflict.invocation),
+            "{text}"
+        );
+    }
+
+    fn recovers(text: &str, until_us: u64) -> RecoveryView {
+        let run = run_of(text, until_us);
+        check_recovery(run.world(), Time(until_us))
+    }
+
+    #[test]
+    fn a_cluster_whose_faults_end_recovers_within_its_bounds() {
+        let view = recovers(
+            "servers 5\nclient pause 20ms\nat 1s partition 1 2 | 3 4 | 5\nat 1s crash 3\n",
+            2_000_000,
+        );
+        assert_eq!(view.end, RecoveryOutcome::Recovered);
+        assert!(
+            view.healed.len() >= 3 && view.requirements.len() == 5,
+            "{view:?}"
+        );
+        for (demand, bound, took) in view.requirements {
+            assert!(took.unwrap() <= bound, "{demand:?}");
+        }
+    }
+
+    #[test]
+    fn recovery_is_not_guaranteed_with_a_fixed_election_timeout() {
+        let none = recovers(
+            "servers 3\nmembers 1 2 3\nelection-timeout 150ms\n",
+            100_000,
+        );
+        assert_eq!(none.end, RecoveryOutcome::NotGuaranteed);
+        let view = recovers(
+            "servers 3\nrule random-timeouts off\nelection-timeout 150ms..300ms\n",
+            100_000,
+        );
+        assert!(
+            matches!(
+                view.end,
+                RecoveryOutcome::Failed(_)
+                    | RecoveryOutcome::NotGuaranteed
+                    | RecoveryOutcome::Recovered
+            ),
+            "{view:?}"
+        );
+    }
+
+    #[test]
+    fn every_coverage_item_is_either_seen_or_missing() {
+        let run = run_of(
+            "servers 3\nclient pause 20ms\nat 600ms crash leader\n",
+            2_000_000,
+        );
+        let groups = coverage_groups(run.world());
+        let names: Vec<_> = groups.iter().map(|group| group.group).collect();
+        assert_eq!(names, COVERAGE_GROUPS);
+        let all: usize = groups
+            .iter()
+            .map(|group| group.seen.len() + group.missing.len())
+            .sum();
+        let there_are = run.world().coverage().items().filter(can_happen).count();
+        assert_eq!(all, there_are);
+        let actions = &groups[3];
+        assert_eq!(actions.seen, [("crash done".to_owned(), 1)]);
+        assert!(actions.missing.contains(&"wipe done".to_owned()));
+    }
+}

@@ -1,0 +1,192 @@
+//! Rows of the state panel that show the leader's replication progress and how accurately followers
+//! detect leader failures.
+
+use raftworks_sim::{
+    EventTag, FollowerProgress, Host, Role, RoleChange, Run, ServerId, Time, World,
+};
+
+use super::{StateCell, StateRow};
+use crate::i18n;
+use crate::t;
+use crate::describe;
+
+/// Builds a row of plain values, with no comparison between servers.
+fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> StateRow {
+    let cell = |value| StateCell {
+        value,
+        ..StateCell::default()
+    };
+    StateRow {
+        name: name.to_owned(),
+        cells: cells.map(cell).collect(),
+    }
+}
+
+/// Returns a short label for the leader's replication mode for a follower.
+fn mode_label(progress: &FollowerProgress) -> String {
+    match describe::mode(progress).trim_start_matches([',', ' ']) {
+        "" => t!("panel-replicates").to_owned(),
+        other => other.to_owned(),
+    }
+}
+
+/// Returns the leader's replication progress for each follower, or no rows if there is no leader.
+pub(super) fn replication_rows(world: &World) -> Vec<StateRow> {
+    let hosts = world.hosts();
+    let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
+        return Vec::new();
+    };
+    let (server, last) = (leader.node(), leader.node().log().last().index.0);
+    let progress = |host: &Host| server.follower(host.id());
+    let of = |value: &dyn Fn(&FollowerProgress) -> String| {
+        let cells = hosts.iter().map(|host| progress(host).as_ref().map(value));
+        cells.collect::<Vec<Option<String>>>().into_iter()
+    };
+    vec![
+        row("matchIndex", of(&|it| it.match_index.to_string())),
+        row("nextIndex", of(&|it| it.next_index.to_string())),
+        row(
+            t!("panel-behind"),
+            of(&|it| last.saturating_sub(it.match_index.0).to_string()),
+        ),
+        row(
+            t!("panel-on-the-way"),
+            of(&|it| it.messages_in_flight.to_string()),
+        ),
+        row(t!("panel-sending"), of(&mode_label)),
+    ]
+}
+
+/// A follower's election timeout, viewed as a suspicion that the leader has failed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct Suspicion {
+    by: ServerId,
+    leader: ServerId,
+    since: Time,
+    /// Time since the leader failed or stepped down, or `None` if it was still leading.
+    detection_delay_us: Option<u64>,
+}
+
+/// Returns all suspicions up to the playhead, and for each server whether it is still campaigning.
+fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
+    let hosts = run.world().hosts().len();
+    let mut latest: Vec<Option<RoleChange>> = vec![None; hosts];
+    let (mut all, mut last_leader, mut failed_at) = (Vec::new(), None, None);
+    let Some(outline) = run.event_index() else {
+        return (all, vec![false; hosts]);
+    };
+    let is_campaigning = |role| matches!(role, Some(Role::Candidate | Role::PreCandidate));
+    // The first record for each server holds its initial role and belongs to no event.
+    let turns = outline.role_changes().iter().enumerate();
+    let known =
+        turns.take_while(|(position, turn)| *position < hosts || turn.number < run.moment());
+    for (_, turn) in known {
+        let Some(latest) = latest.get_mut(turn.server.0 as usize - 1) else {
+            continue;
+        };
+        let before = latest.replace(*turn).and_then(|turn| turn.role);
+        let leads = turn.role == Some(Role::Leader) && !turn.paused;
+        if leads {
+            (last_leader, failed_at) = (Some(turn.server), None);
+        } else if last_leader == Some(turn.server) && failed_at.is_none() {
+            failed_at = Some(turn.time);
+        }
+        // An election started by an action or a leadership transfer is not a suspicion.
+        let summary = outline.summaries().get(turn.number as usize);
+        let timed_out = summary.is_some_and(|summary| summary.tag == EventTag::Deadline);
+        let begins = is_campaigning(turn.role) && before == Some(Role::Follower) && timed_out;
+        if let Some(leader) = last_leader.filter(|leader| begins && *leader != turn.server) {
+            all.push(Suspicion {
+                by: turn.server,
+                leader,
+                since: turn.time,
+                detection_delay_us: failed_at.map(|since| turn.time.0 - since.0),
+            });
+        }
+    }
+    let campaigning = latest
+        .iter()
+        .map(|turn| is_campaigning(turn.and_then(|turn| turn.role)));
+    (all, campaigning.collect())
+}
+
+/// Returns rows for each server's current suspicion, false alarms and latest detection time.
+/// Returns no rows until some server has suspected a leader.
+pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
+    let (all, campaigning) = suspicions(run);
+    if all.is_empty() {
+        return Vec::new();
+    }
+    let ids = || run.world().hosts().iter().map(Host::id);
+    let own = |id: ServerId| all.iter().filter(move |it| it.by == id);
+    let now = ids().zip(&campaigning).map(|(id, campaigning)| {
+        let last = own(id).next_back().filter(|_| *campaigning)?;
+        let leader = format!("S{}", last.leader);
+        Some(t!("panel-suspect", leader, time = i18n::time(last.since.0)))
+    });
+    let wrong = ids().map(|id| {
+        let count = own(id).count();
+        let wrong = own(id).filter(|it| it.detection_delay_us.is_none()).count();
+        (count > 0).then(|| t!("panel-of-them", wrong, count))
+    });
+    let took = ids().map(|id| {
+        let last = own(id).filter_map(|it| it.detection_delay_us).next_back();
+        last.map(i18n::span)
+    });
+    vec![
+        row(t!("panel-suspects"), now),
+        row(t!("panel-false-alarms"), wrong),
+        row(t!("panel-noticed-after"), took),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+
+    fn value(rows: &[StateRow], name: &str, position: usize) -> Option<String> {
+        let row = rows.iter().find(|row| row.name == name).unwrap();
+        row.cells[position].value.clone()
+    }
+
+    #[test]
+    fn rows_show_how_far_each_follower_lags() {
+        let text = "servers 3\nclient pause 20ms\nserver 3 campaign off\nat 1s crash 3\n";
+        let run = run_of(text, 2_000_000);
+        let rows = replication_rows(run.world());
+        let leader = run.world().leader().unwrap().0 as usize - 1;
+        assert_eq!(value(&rows, "matchIndex", leader), None);
+        let behind = |position| value(&rows, t!("panel-behind"), position).unwrap();
+        assert!(behind(2).parse::<u32>().unwrap() > 10, "{rows:?}");
+        assert!(behind(1 - leader).parse::<u32>().unwrap() < 3, "{rows:?}");
+        assert!(replication_rows(run_of("servers 3\n", 0).world()).is_empty());
+    }
+
+    #[test]
+    fn distinguishes_detected_failures_from_false_alarms() {
+        let quiet = run_of("servers 3\n", 2_000_000);
+        assert_eq!(
+            failure_detection_rows(&quiet),
+            [],
+            "nobody led before the first election"
+        );
+        let crash = "servers 3\nat 1s crash leader\n";
+        let (all, campaigning) = suspicions(&run_of(crash, 3_000_000));
+        assert!(!all.is_empty() && !campaigning.contains(&true), "{all:?}");
+        let took = all[0].detection_delay_us.unwrap();
+        assert!((90_000..310_000).contains(&took), "{all:?}");
+        // An isolated follower keeps suspecting a healthy leader.
+        let cut = "servers 3\nserver 1 election-timeout 100ms..120ms\nat 1s partition 2 | rest\n";
+        let run = run_of(cut, 1_900_000);
+        let (all, campaigning) = suspicions(&run);
+        assert!(
+            all.iter()
+                .all(|it| it.by == ServerId(2) && it.detection_delay_us.is_none()),
+            "{all:?}"
+        );
+        assert_eq!(campaigning, [false, true, false]);
+        let text = value(&failure_detection_rows(&run), t!("panel-suspects"), 1).unwrap();
+        assert!(text.starts_with("S1, since 1."), "{text}");
+    }
+}

@@ -1,0 +1,284 @@
+//! View model of the list of upcoming events, for users who step through a run: in-flight messages,
+//! pending disk writes, timers and scheduled actions.
+
+use raftworks_sim::{
+    Action, Address, DeliveryOutcome, Fault, MessageId, Run, Selector, ServerId, UpcomingEvent,
+    UpcomingKind,
+};
+
+use crate::selection::hover::HoverTarget;
+use crate::{Selection, term_class};
+use crate::i18n;
+use crate::t;
+use crate::describe;
+
+/// Maximum number of upcoming simulator events to list.
+const MAX_ROWS: usize = 80;
+
+/// An event that will happen unless the user intervenes.
+#[derive(Clone, PartialEq, Debug)]
+pub struct UpcomingRow {
+    /// Unique key of the row.
+    pub key: String,
+    /// Virtual microseconds until the event, or `None` if it has no scheduled time, like a held
+    /// message.
+    pub in_us: Option<u64>,
+    /// The formatted time of the event, or empty if it has none.
+    pub time: String,
+    /// CSS class for the kind of event: `message`, `write`, `timer`, `client` or `plan`.
+    pub class: &'static str,
+    /// CSS class for the color of a message.
+    pub term_class: String,
+    /// Description of the event.
+    pub text: String,
+    /// The selection to make when the row is clicked.
+    pub selection: Selection,
+    /// The servers and log entries to highlight on hover.
+    pub hover_target: Option<HoverTarget>,
+    /// The row's buttons, each with its action.
+    pub buttons: Vec<(UpcomingButton, Action)>,
+}
+
+/// A button on an upcoming event.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum UpcomingButton {
+    /// Triggers the event now.
+    Now,
+    /// Holds the message in flight.
+    Hold,
+    /// Releases a held message.
+    Release,
+    /// Drops the message.
+    Drop,
+}
+
+/// The list of upcoming events.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct UpcomingView {
+    /// The rows in time order. Events without a scheduled time come last.
+    pub rows: Vec<UpcomingRow>,
+    /// Number of further events that are not listed.
+    pub omitted: usize,
+}
+
+/// Returns the events that are pending at the playhead, with delays measured from `now_us`.
+pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
+    let mut upcoming = run.world().upcoming();
+    let omitted = upcoming.len().saturating_sub(MAX_ROWS);
+    upcoming.truncate(MAX_ROWS);
+    let mut rows: Vec<UpcomingRow> = upcoming
+        .iter()
+        .map(|upcoming| row(run, now_us, upcoming))
+        .collect();
+    // After a rewind, the user's recorded actions will be replayed, so list them too.
+    let moment = run.moment();
+    for action in run
+        .actions()
+        .iter()
+        .filter(|action| action.number >= moment)
+    {
+        let before = |row: &UpcomingRow| row.in_us.is_some_and(|us| now_us + us < action.time.0);
+        let index = if action.number == moment {
+            0
+        } else {
+            rows.iter()
+                .position(|row| !before(row))
+                .unwrap_or(rows.len())
+        };
+        let mut user_row = empty_row(format!("own-{}", action.number), "plan");
+        user_row.in_us = Some(action.time.0.saturating_sub(now_us));
+        user_row.time = i18n::time(action.time.0);
+        user_row.text = describe::your_action(&action.action);
+        rows.insert(index, user_row);
+    }
+    UpcomingView { rows, omitted }
+}
+
+fn empty_row(key: String, class: &'static str) -> UpcomingRow {
+    UpcomingRow {
+        key,
+        in_us: None,
+        time: String::new(),
+        class,
+        term_class: String::new(),
+        text: String::new(),
+        selection: Selection::Nothing,
+        hover_target: None,
+        buttons: Vec::new(),
+    }
+}
+
+fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
+    let mut row = match &upcoming.kind {
+        UpcomingKind::Step(step) => {
+            let mut row = empty_row(format!("step-{}", step.line), "plan");
+            row.text = describe::planned_step(step, |text| crate::localize(run.world(), text));
+            row
+        }
+        UpcomingKind::Write(server, write) => {
+            let mut row = empty_row(format!("write-{server}-{}", write.0), "write");
+            row.text = t!("panel-coming-write", server);
+            row.selection = Selection::Server(*server);
+            row
+        }
+        UpcomingKind::Applied(server) => {
+            let mut row = empty_row(format!("applied-{server}"), "write");
+            row.text = t!("panel-coming-applied", server);
+            row.selection = Selection::Server(*server);
+            row
+        }
+        UpcomingKind::Deadline(server) => deadline(run, *server),
+        UpcomingKind::Message(id) => message(run, *id),
+        UpcomingKind::Client(client) => {
+            let mut row = empty_row(format!("client-{}", client.0), "client");
+            let waits = run.world().clients().get(client.0 as usize);
+            let waits = waits.is_some_and(|client| client.current().is_some());
+            row.text = describe::coming_client(client.0, waits);
+            row.selection = Selection::Client(client.0);
+            row
+        }
+    };
+    let servers = run.world().hosts().len();
+    row.hover_target = match &upcoming.kind {
+        UpcomingKind::Message(id) => {
+            let flight = run.world().in_flight_message(*id);
+            flight.map(|flight| HoverTarget::from_message(flight, servers))
+        }
+        _ => HoverTarget::from_selection(row.selection, servers),
+    };
+    row.in_us = upcoming.at.map(|at| at.0.saturating_sub(now_us));
+    row.time = upcoming.at.map(|at| i18n::time(at.0)).unwrap_or_default();
+    row
+}
+
+fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
+    let mut row = empty_row(format!("deadline-{server}"), "timer");
+    let leads = run
+        .world()
+        .host(server)
+        .is_some_and(raftworks_sim::Host::is_leader);
+    row.text = describe::coming_deadline(server, leads);
+    row.selection = Selection::Server(server);
+    if !leads {
+        let now = Action::TimeOut(Selector::Server(server));
+        row.buttons.push((UpcomingButton::Now, now));
+    }
+    row
+}
+
+fn message(run: &Run, id: MessageId) -> UpcomingRow {
+    let mut row = empty_row(id.to_string(), "message");
+    row.selection = Selection::Message(id);
+    let Some(flight) = run.world().in_flight_message(id) else {
+        return row;
+    };
+    row.text = describe::coming_message(flight);
+    row.term_class = match (id.from, id.to) {
+        (Address::Server(_), Address::Server(_)) => term_class(id.term),
+        _ => "of-client".to_owned(),
+    };
+    row.buttons
+        .push((UpcomingButton::Now, Action::Fault(Fault::Deliver(id))));
+    row.buttons.push(match flight.held_at {
+        Some(_) => (UpcomingButton::Release, Action::Release(id)),
+        None => (UpcomingButton::Hold, Action::Hold(id)),
+    });
+    if flight.outcome == DeliveryOutcome::Arrives {
+        row.buttons.push((UpcomingButton::Drop, Action::Drop(id)));
+    }
+    row
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::run_of;
+    use super::*;
+    use raftworks_sim::EventKind;
+    use raftworks_sim::scenario::parse_action;
+
+    const TEXT: &str = "servers 3\nclient pause 20ms\nat 600ms crash leader\n";
+
+    #[test]
+    fn first_row_is_the_next_event_and_every_button_works() {
+        let mut run = run_of(TEXT, 0);
+        let mut done = [0; 3];
+        while run.world().now().0 < 900_000 {
+            let now = run.world().now().0;
+            let view = upcoming_events(&run, now);
+            assert!(
+                view.rows
+                    .windows(2)
+                    .all(|pair| match (pair[0].in_us, pair[1].in_us) {
+                        (Some(a), Some(b)) => a <= b,
+                        (None, Some(_)) => false,
+                        _ => true,
+                    })
+            );
+            let keys: std::collections::BTreeSet<_> = view.rows.iter().map(|r| &r.key).collect();
+            assert_eq!(keys.len(), view.rows.len());
+            assert!(
+                view.rows.iter().all(|row| row.text.ends_with('.')),
+                "{:?}",
+                view.rows
+            );
+            for row in view.rows.iter().filter(|_| run.moment() % 50 == 7) {
+                for (act, action) in &row.buttons {
+                    let mut other = run.clone();
+                    let event = other.act(run.world().now(), action.clone()).unwrap();
+                    let EventKind::Acted { skipped, .. } = &event.kind else {
+                        panic!("an action is an event");
+                    };
+                    assert_eq!(*skipped, None, "{action}");
+                    done[*act as usize / 2] += 1;
+                }
+            }
+            let first = view.rows[0].clone();
+            let event = run.step_forward().unwrap();
+            assert_eq!(first.in_us, Some(event.time.0 - now));
+        }
+        assert!(done[0] > 10 && done[1] > 3, "{done:?}");
+    }
+
+    #[test]
+    fn delivering_now_makes_a_message_the_next_one() {
+        let mut run = run_of(TEXT, 400_000);
+        let late = |run: &Run| {
+            let rows = upcoming_events(run, run.world().now().0).rows;
+            let mut messages = rows.into_iter().filter(|row| row.class == "message");
+            messages.next_back().unwrap()
+        };
+        while fewer_than_two_messages(&run) {
+            run.step_forward();
+        }
+        let row = late(&run);
+        run.act(run.world().now(), row.buttons[0].1.clone());
+        assert_eq!(
+            upcoming_events(&run, run.world().now().0).rows[0].key,
+            row.key
+        );
+    }
+
+    fn fewer_than_two_messages(run: &Run) -> bool {
+        let rows = upcoming_events(run, run.world().now().0).rows;
+        rows.iter().filter(|row| row.class == "message").count() < 2
+    }
+
+    #[test]
+    fn recorded_user_actions_are_listed_after_a_rewind() {
+        let mut run = run_of(TEXT, 300_000);
+        let at = run.moment();
+        run.act(run.world().now(), parse_action("crash 2").unwrap());
+        run.seek(at);
+        let first = &upcoming_events(&run, run.world().now().0).rows[0];
+        assert!(
+            first.class == "plan" && first.text.contains("Crash of server 2"),
+            "{first:?}"
+        );
+        run.seek(at - 5);
+        let rows = upcoming_events(&run, run.world().now().0).rows;
+        assert!(
+            rows.iter()
+                .any(|row| row.text.contains("Crash of server 2"))
+        );
+    }
+}

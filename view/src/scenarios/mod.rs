@@ -1,0 +1,235 @@
+//! The built-in scenarios that the playground offers, grouped by subject.
+
+pub mod rule_examples;
+
+use raftworks_core::Rule as RaftRule;
+use raftworks_scenarios::{CHAPTERS, EXAMPLES};
+use raftworks_sim::Rule;
+
+use crate::app::commands::CommandCategory;
+use crate::i18n;
+
+/// A built-in scenario.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ScenarioFile {
+    /// Identifier used in links.
+    pub key: &'static str,
+    /// The category under which the scenario is listed.
+    pub category: ScenarioCategory,
+    /// File name, without folder and extension.
+    file: &'static str,
+}
+
+macro_rules! scenarios {
+    ($($category:ident: $($key:literal $(in $file:literal)?),* ;)*) => {
+        /// All built-in scenarios: the course first, then each subject from easy to hard.
+        pub const LIST: &[ScenarioFile] = &[$($(ScenarioFile {
+            key: $key,
+            category: ScenarioCategory::$category,
+            file: [$($file,)? $key][0],
+        }),*),*];
+    };
+}
+
+scenarios! {
+    Course:
+        "one-leader" in "1-one-leader",
+        "votes" in "2-votes",
+        "the-log" in "3-the-log",
+        "committed" in "4-committed",
+        "logs-that-differ" in "5-logs-that-differ",
+        "who-may-lead" in "6-who-may-lead",
+        "old-terms" in "7-old-terms",
+        "cut-in-two" in "8-cut-in-two",
+        "new-members" in "9-new-members",
+        "honest-reads" in "10-honest-reads";
+    Elections:
+        "clean-election",
+        "predict",
+        "split-vote",
+        "leadership-transfer",
+        "pre-vote",
+        "disruptive-server",
+        "check-quorum",
+        "narrow-timeouts",
+        "constrained-election";
+    Logs:
+        "welcome",
+        "leader-crash",
+        "snapshot",
+        "quorum-loss",
+        "figure-7";
+    Members:
+        "grow-the-cluster",
+        "replace-the-servers",
+        "witness",
+        "flexible-quorums";
+    Clients:
+        "read-index",
+        "lease-read",
+        "slow-clock",
+        "clock-out-of-bounds";
+    Faults:
+        "minority-partition",
+        "partial-connectivity",
+        "chained",
+        "wiped-disk",
+        "quorum-gone";
+}
+
+/// A section of the list of built-in scenarios.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ScenarioCategory {
+    /// The chapters of the course, in order.
+    Course,
+    /// Leader election.
+    Elections,
+    /// Log replication and commitment.
+    Logs,
+    /// Membership changes and quorums.
+    Members,
+    /// Client reads and their consistency.
+    Clients,
+    /// Network and disk faults.
+    Faults,
+}
+
+/// All categories, in the order of the table of contents.
+pub const SCENARIO_CATEGORIES: [ScenarioCategory; 6] = [
+    ScenarioCategory::Course,
+    ScenarioCategory::Elections,
+    ScenarioCategory::Logs,
+    ScenarioCategory::Members,
+    ScenarioCategory::Clients,
+    ScenarioCategory::Faults,
+];
+
+/// Iterates over the scenarios in a category.
+pub fn in_category(category: ScenarioCategory) -> impl Iterator<Item = &'static ScenarioFile> {
+    LIST.iter().filter(move |file| file.category == category)
+}
+
+/// Returns the number of chapters in the course.
+pub fn chapter_count() -> usize {
+    in_category(ScenarioCategory::Course).count()
+}
+
+/// Returns a scenario's one-based chapter number, or `None` if it is not part of the course.
+pub fn chapter(key: &str) -> Option<usize> {
+    let index = in_category(ScenarioCategory::Course).position(|file| file.key == key);
+    index.map(|index| index + 1)
+}
+
+/// The Raft rule that each chapter teaches.
+const CHAPTER_RULES: [RaftRule; 10] = [
+    RaftRule::TimerAfterAppend,
+    RaftRule::OneVote,
+    RaftRule::MatchPrevious,
+    RaftRule::CommitMajority,
+    RaftRule::RemoveTail,
+    RaftRule::VoteUpToDate,
+    RaftRule::CommitOwnTerm,
+    RaftRule::RefuseOldTerms,
+    RaftRule::OneChange,
+    RaftRule::ConfirmReads,
+];
+
+/// Returns the rule that a chapter teaches. Chapters are numbered from 1.
+pub fn chapter_rule(chapter: usize) -> Option<Rule> {
+    CHAPTER_RULES
+        .get(chapter.checked_sub(1)?)
+        .copied()
+        .map(Rule::Raft)
+}
+
+/// Returns a rule whose absence causes symptoms similar to those in this example scenario.
+pub fn related_rule(key: &str) -> Option<Rule> {
+    Rule::find(match key {
+        "wiped-disk" => "vote-after-write",
+        "minority-partition" | "quorum-gone" => "commit-majority",
+        "read-index" | "lease-read" | "clock-out-of-bounds" => "confirm-reads",
+        "split-vote" | "narrow-timeouts" | "quorum-loss" => "random-timeouts",
+        _ => return None,
+    })
+}
+
+/// Returns the scenario for a one-based chapter number.
+pub fn chapter_file(number: usize) -> Option<&'static ScenarioFile> {
+    in_category(ScenarioCategory::Course).nth(number.checked_sub(1)?)
+}
+
+impl ScenarioFile {
+    /// Returns the category under which the command palette lists this scenario.
+    pub fn command_category(&self) -> CommandCategory {
+        match self.category {
+            ScenarioCategory::Course => CommandCategory::Chapter,
+            _ => CommandCategory::Scenario,
+        }
+    }
+
+    /// Returns the scenario's source text.
+    pub fn text(&self) -> &'static str {
+        let folder = match self.category {
+            ScenarioCategory::Course => CHAPTERS,
+            _ => EXAMPLES,
+        };
+        folder.get(self.file).unwrap_or_default()
+    }
+
+    /// Returns the title in the current language, without parsing the scenario.
+    pub fn title(&self) -> &'static str {
+        let translation = format!("in {} ", i18n::language().code());
+        let mut lines = self
+            .text()
+            .lines()
+            .skip_while(|it| !it.starts_with("title "));
+        let title = lines.next();
+        let mut translations = lines.take_while(|line| line.starts_with("in "));
+        let line = translations.find(|line| line.starts_with(&translation));
+        let quoted = line.or(title).and_then(|line| line.split('"').nth(1));
+        quoted.unwrap_or(self.key)
+    }
+}
+
+/// Looks up a built-in scenario by its key.
+pub fn find(key: &str) -> Option<&'static ScenarioFile> {
+    LIST.iter().find(|file| file.key == key)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raftworks_sim::Scenario;
+
+    #[test]
+    fn every_scenario_file_is_listed_and_parses() {
+        assert_eq!(
+            EXAMPLES.names().len() + CHAPTERS.names().len(),
+            LIST.len(),
+            "a file is not in the list"
+        );
+        for file in LIST {
+            let scenario = Scenario::parse(file.text()).unwrap();
+            assert_eq!(scenario.title, file.title());
+            assert_eq!(find(file.key), Some(file));
+        }
+    }
+
+    #[test]
+    fn every_scenario_text_is_translated_into_every_language() {
+        for file in LIST {
+            let scenario = Scenario::parse(file.text()).unwrap();
+            for language in i18n::LANGUAGES.into_iter().skip(1) {
+                for text in scenario.texts() {
+                    let translation = scenario.translation(language.code(), text);
+                    let other = translation.is_some_and(|other| other != text);
+                    assert!(other, "{}: {text}", file.key);
+                }
+                i18n::set_language(language);
+                let translated = scenario.localize(language.code(), &scenario.title);
+                assert_eq!(translated, file.title());
+                i18n::set_language(i18n::Language::English);
+            }
+        }
+    }
+}

@@ -1,0 +1,268 @@
+//! Linked hover highlighting across views.
+//!
+//! Each hoverable element is described by a [`HoverTarget`]: the servers and clients that it
+//! involves, and a range of log indexes. Hovering over one element highlights the related ones in
+//! all views. A server highlights its messages, a message highlights its endpoints and entries, and
+//! an entry highlights its server and the messages that carry it.
+
+use std::fmt;
+use std::str::FromStr;
+
+use raftworks_sim::{
+    Address, Body, EventFlags, EventSummary, InFlightMessage, MessageKind, Packet,
+};
+
+use crate::Selection;
+use crate::sequence::lane_of;
+
+/// Returns the lane of a server or client. Servers come first, then clients.
+pub(crate) fn lane_of_address(address: Address, servers: usize) -> usize {
+    match address {
+        Address::Server(id) => lane_of(id),
+        Address::Client(id) => servers + id.0 as usize,
+    }
+}
+
+/// The lanes and log entries that a UI element represents.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct HoverTarget {
+    /// Bit set of lanes: servers first, then clients.
+    lanes: u64,
+    /// Inclusive range of log indexes, if the element shows entries.
+    entries: Option<(u64, u64)>,
+}
+
+impl HoverTarget {
+    /// Creates a target for one server or client. Lanes from 64 up yield an empty target.
+    pub fn lane(lane: usize) -> HoverTarget {
+        let bit = u32::try_from(lane)
+            .ok()
+            .and_then(|lane| 1_u64.checked_shl(lane));
+        HoverTarget {
+            lanes: bit.unwrap_or(0),
+            entries: None,
+        }
+    }
+
+    /// Creates a target for a link or message between two lanes.
+    pub fn between(a: usize, b: usize) -> HoverTarget {
+        HoverTarget {
+            lanes: HoverTarget::lane(a).lanes | HoverTarget::lane(b).lanes,
+            entries: None,
+        }
+    }
+
+    /// Creates a target for a log index on all servers.
+    pub fn index(index: u64) -> HoverTarget {
+        HoverTarget {
+            lanes: 0,
+            entries: Some((index, index)),
+        }
+    }
+
+    /// Returns this target with the entries `first..=last`, or with none if that range is empty.
+    #[must_use]
+    pub fn with_entries(self, first: u64, last: u64) -> HoverTarget {
+        HoverTarget {
+            entries: (first <= last).then_some((first, last)),
+            ..self
+        }
+    }
+
+    /// Creates a target for `selection`, or returns `None` if nothing or the whole cluster is
+    /// selected.
+    pub fn from_selection(selection: Selection, servers: usize) -> Option<HoverTarget> {
+        let lane = |address| lane_of_address(address, servers);
+        match selection {
+            Selection::Server(id) => Some(HoverTarget::lane(lane_of(id))),
+            Selection::Client(id) => Some(HoverTarget::lane(servers + id as usize)),
+            Selection::Link(a, b) => Some(HoverTarget::between(lane_of(a), lane_of(b))),
+            Selection::Message(id) => Some(HoverTarget::between(lane(id.from), lane(id.to))),
+            Selection::Cluster | Selection::Nothing => None,
+        }
+    }
+
+    /// Creates a target for an in-flight message and the entries that it carries.
+    pub fn from_message(flight: &InFlightMessage, servers: usize) -> HoverTarget {
+        let message = Selection::Message(flight.id);
+        let ends = HoverTarget::from_selection(message, servers).unwrap_or_default();
+        let Packet::Raft(message) = &flight.packet else {
+            return ends;
+        };
+        match &message.body {
+            Body::AppendEntries { entries, .. } => match (entries.first(), entries.last()) {
+                (Some(first), Some(last)) => ends.with_entries(first.index.0, last.index.0),
+                _ => ends,
+            },
+            _ => ends,
+        }
+    }
+
+    /// Creates a target for the lanes that an event involves and the entries that its message
+    /// carried.
+    pub fn from_event(summary: &EventSummary) -> HoverTarget {
+        let mut target = HoverTarget {
+            lanes: u64::from(summary.target_mask()),
+            entries: None,
+        };
+        for lane in [summary.lane(), summary.sender_lane()]
+            .into_iter()
+            .flatten()
+        {
+            target.lanes |= HoverTarget::lane(lane).lanes;
+        }
+        let carried = u64::from(summary.count());
+        if summary.message() == Some(MessageKind::AppendEntries)
+            && carried > 0
+            && !summary.flags.intersects(EventFlags::ACTION)
+        {
+            target = target.with_entries(
+                summary.index() + 1 - carried.min(summary.index()),
+                summary.index(),
+            );
+        }
+        target
+    }
+
+    /// Returns whether hovering over `self` highlights `other`.
+    ///
+    /// In general, an element highlights the elements that contain it and those that it contains.
+    /// As an exception, a server does not highlight every entry in its log.
+    pub fn highlights(self, other: HoverTarget) -> bool {
+        let is_single_lane = |it: HoverTarget| it.lanes.is_power_of_two();
+        let lanes = if self.lanes == 0 || other.lanes == 0 {
+            self.entries.is_some() && other.entries.is_some()
+        } else {
+            let both = self.lanes & other.lanes;
+            both == self.lanes || both == other.lanes
+        };
+        lanes
+            && match (self.entries, other.entries) {
+                (Some(ours), Some(theirs)) => ours.0 <= theirs.1 && theirs.0 <= ours.1,
+                (None, None) => true,
+                (None, Some(_)) => is_single_lane(self) && !is_single_lane(other),
+                (Some(_), None) => is_single_lane(other),
+            }
+    }
+}
+
+/// Formats the target as a DOM attribute value: the lane bit set, then the first and last index, if
+/// any.
+impl fmt::Display for HoverTarget {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.lanes.fmt(f)?;
+        match self.entries {
+            Some((first, last)) => write!(f, " {first} {last}"),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Parses the attribute value that `Display` writes.
+impl FromStr for HoverTarget {
+    type Err = ();
+
+    fn from_str(text: &str) -> Result<HoverTarget, ()> {
+        let mut numbers = text.split(' ').map(|word| word.parse().map_err(drop));
+        let lanes = numbers.next().ok_or(())??;
+        let first = numbers.next().transpose()?;
+        let last = numbers.next().transpose()?;
+        Ok(HoverTarget {
+            lanes,
+            entries: first.zip(last),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn highlighted(target: HoverTarget, others: &[HoverTarget]) -> Vec<bool> {
+        others
+            .iter()
+            .map(|&other| target.highlights(other))
+            .collect()
+    }
+
+    #[test]
+    fn server_highlights_itself_and_its_messages() {
+        let server = HoverTarget::lane(2);
+        let message = HoverTarget::between(0, 2);
+        let others = [server, message, message.with_entries(6, 8)];
+        assert_eq!(highlighted(server, &others), [true; 3]);
+        let unrelated = [
+            HoverTarget::lane(0),
+            HoverTarget::between(0, 1),
+            HoverTarget::index(6),
+            server.with_entries(6, 6),
+        ];
+        assert_eq!(highlighted(server, &unrelated), [false; 4]);
+    }
+
+    #[test]
+    fn message_highlights_its_endpoints_and_entries() {
+        let message = HoverTarget::between(0, 2).with_entries(6, 8);
+        let related = [
+            HoverTarget::lane(0),
+            HoverTarget::lane(2),
+            HoverTarget::lane(2).with_entries(7, 7),
+            HoverTarget::index(8),
+        ];
+        assert_eq!(highlighted(message, &related), [true; 4]);
+        let unrelated = [
+            HoverTarget::lane(1),
+            HoverTarget::lane(2).with_entries(9, 9),
+            HoverTarget::between(0, 2),
+            HoverTarget::between(0, 1).with_entries(6, 8),
+        ];
+        assert_eq!(highlighted(message, &unrelated), [false; 4]);
+    }
+
+    #[test]
+    fn heartbeat_highlights_its_endpoints_but_no_entry() {
+        let heartbeat = HoverTarget::between(0, 2);
+        let others = [
+            HoverTarget::lane(0),
+            HoverTarget::lane(2).with_entries(7, 7),
+        ];
+        assert_eq!(highlighted(heartbeat, &others), [true, false]);
+    }
+
+    #[test]
+    fn entry_highlights_its_server_index_and_messages() {
+        let entry = HoverTarget::lane(2).with_entries(7, 7);
+        let related = [
+            HoverTarget::lane(2),
+            HoverTarget::index(7),
+            HoverTarget::between(0, 2).with_entries(6, 8),
+        ];
+        assert_eq!(highlighted(entry, &related), [true; 3]);
+        let unrelated = [
+            HoverTarget::between(0, 2),
+            HoverTarget::lane(1).with_entries(7, 7),
+            HoverTarget::lane(1),
+        ];
+        assert_eq!(highlighted(entry, &unrelated), [false; 3]);
+        // An index highlights the entry at that index on every server.
+        let column = [
+            HoverTarget::lane(1).with_entries(7, 7),
+            HoverTarget::lane(1),
+        ];
+        assert_eq!(highlighted(HoverTarget::index(7), &column), [true, false]);
+    }
+
+    #[test]
+    fn attribute_round_trips() {
+        for target in [
+            HoverTarget::lane(4),
+            HoverTarget::between(0, 33).with_entries(6, 8),
+            HoverTarget::index(120),
+        ] {
+            assert_eq!(target.to_string().parse(), Ok(target));
+        }
+        for text in ["", "x", "1 2 x", "-1"] {
+            assert_eq!(text.parse::<HoverTarget>(), Err(()), "{text}");
+        }
+    }
+}

@@ -1,0 +1,326 @@
+//! A display list for the sequence diagram, independent of the rendering backend.
+//!
+//! Shapes are batched by style, so that a canvas sets each style once and an SVG file needs one
+//! path per style. Tests inspect the list directly.
+
+use std::fmt::Write as _;
+
+use crate::markup::number::tenths;
+
+/// A semantic colour. The theme maps it to an actual colour.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Paint {
+    /// Grid and lane lines.
+    Line,
+    /// Subtle background of the selected lane.
+    Soft,
+    /// Secondary text and de-emphasized shapes.
+    Muted,
+    /// Primary foreground.
+    Ink,
+    /// Selected or hovered elements.
+    Accent,
+    /// Property violations only.
+    Bad,
+    /// Successes, such as commits and client replies.
+    Ok,
+    /// Background of the diagram.
+    Surface,
+    /// A term colour, from 0 to 8.
+    Term(u8),
+}
+
+/// The CSS custom property for each colour, indexed by [`Paint::index`].
+pub const PAINTS: [&str; 17] = [
+    "--line", "--soft", "--muted", "--ink", "--ink", "--bad", "--muted", "--page", "--t0", "--t1",
+    "--t2", "--t3", "--t4", "--t5", "--t6", "--t7", "--t8",
+];
+
+impl Paint {
+    /// Returns this colour's index in [`PAINTS`].
+    pub fn index(self) -> usize {
+        match self {
+            Paint::Line => 0,
+            Paint::Soft => 1,
+            Paint::Muted => 2,
+            Paint::Ink => 3,
+            Paint::Accent => 4,
+            Paint::Bad => 5,
+            Paint::Ok => 6,
+            Paint::Surface => 7,
+            Paint::Term(term) => 8 + usize::from(term.min(8)),
+        }
+    }
+}
+
+/// Fill or stroke style of a shape.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct ShapeStyle {
+    /// Stacking order. Higher levels are drawn over lower ones.
+    pub level: u8,
+    /// Fill or stroke colour.
+    pub paint: Paint,
+    /// Stroke width in tenths of a pixel, or 0 to fill the shape.
+    pub width_tenths: u8,
+    /// Opacity, in percent.
+    pub opacity_percent: u8,
+    /// Whether the stroke is dashed.
+    pub dashed: bool,
+}
+
+impl ShapeStyle {
+    /// Creates a fill style.
+    pub const fn fill(level: u8, paint: Paint, opacity_percent: u8) -> ShapeStyle {
+        ShapeStyle {
+            level,
+            paint,
+            width_tenths: 0,
+            opacity_percent,
+            dashed: false,
+        }
+    }
+
+    /// Creates a solid stroke style.
+    pub const fn stroke(
+        level: u8,
+        paint: Paint,
+        width_tenths: u8,
+        opacity_percent: u8,
+    ) -> ShapeStyle {
+        ShapeStyle {
+            level,
+            paint,
+            width_tenths,
+            opacity_percent,
+            dashed: false,
+        }
+    }
+
+    /// Returns this style with a dashed stroke.
+    #[must_use]
+    pub const fn dashed(self) -> ShapeStyle {
+        ShapeStyle {
+            dashed: true,
+            ..self
+        }
+    }
+}
+
+/// A geometric primitive, in pixel coordinates.
+#[derive(Clone, PartialEq, Debug)]
+pub enum DiagramShape {
+    /// A line segment: `[x1, y1, x2, y2]`.
+    Line([f64; 4]),
+    /// A rectangle: `[left, top, width, height]`.
+    Rect([f64; 4]),
+    /// A circle: `[x, y, radius]`.
+    Dot([f64; 3]),
+    /// A closed polygon through these vertices.
+    Poly(Vec<(f64, f64)>),
+}
+
+/// A positioned text label.
+#[derive(Clone, PartialEq, Debug)]
+pub struct TextLabel {
+    /// Horizontal position of the text's centre if `centred` is set, otherwise of its start.
+    pub x: f64,
+    /// Vertical position of the baseline.
+    pub y: f64,
+    /// The text, unescaped.
+    pub text: String,
+    /// Text colour.
+    pub paint: Paint,
+    /// Whether the text is centred on `x`.
+    pub centred: bool,
+    /// Background that separates the text from the shapes beneath it.
+    pub background: LabelBackground,
+}
+
+/// Background that keeps a label legible on top of other shapes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LabelBackground {
+    /// No background.
+    Transparent,
+    /// An outline in the surface colour around each glyph.
+    Halo,
+    /// A halo plus a translucent rectangle, which also masks lines between the glyphs.
+    Plate,
+}
+
+impl TextLabel {
+    /// Opacity of the background rectangle, in percent.
+    pub const PLATE_OPACITY_PERCENT: u8 = 85;
+
+    /// Returns the background rectangle as `[left, top, width, height]`, if the label has one.
+    ///
+    /// The width is estimated from the number of characters.
+    pub fn plate_rect(&self) -> Option<[f64; 4]> {
+        let width = 6.2 * self.text.chars().count() as f64 + 2.0;
+        let left = if self.centred { width / 2.0 } else { 1.0 };
+        (self.background == LabelBackground::Plate).then_some([
+            self.x - left,
+            self.y - 9.5,
+            width,
+            12.0,
+        ])
+    }
+}
+
+/// The shapes and labels of a diagram.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct DisplayList {
+    /// Width in pixels, excluding the margin.
+    pub width: f64,
+    /// Height in pixels.
+    pub height: f64,
+    /// Left margin in pixels, which holds the lane names in an exported file.
+    pub margin: f64,
+    batches: Vec<(ShapeStyle, Vec<DiagramShape>)>,
+    /// Text labels, drawn on top of all shapes.
+    pub labels: Vec<TextLabel>,
+}
+
+impl DisplayList {
+    /// Creates an empty display list of the given size.
+    pub fn new(width: f64, height: f64) -> DisplayList {
+        DisplayList {
+            width,
+            height,
+            ..DisplayList::default()
+        }
+    }
+
+    /// Adds a shape to the batch for its style.
+    pub fn add(&mut self, style: ShapeStyle, shape: DiagramShape) {
+        match self.batches.iter_mut().rev().find(|(s, _)| *s == style) {
+            Some((_, shapes)) => shapes.push(shape),
+            None => self.batches.push((style, vec![shape])),
+        }
+    }
+
+    /// Adds a line.
+    pub fn line(&mut self, style: ShapeStyle, ends: [f64; 4]) {
+        self.add(style, DiagramShape::Line(ends));
+    }
+
+    /// Adds a rectangle.
+    pub fn rect(&mut self, style: ShapeStyle, rect: [f64; 4]) {
+        self.add(style, DiagramShape::Rect(rect));
+    }
+
+    /// Adds a circle with centre (`x`, `y`) and radius `r`.
+    pub fn dot(&mut self, style: ShapeStyle, x: f64, y: f64, r: f64) {
+        self.add(style, DiagramShape::Dot([x, y, r]));
+    }
+
+    /// Sorts the batches into drawing order. Call this after adding the last shape.
+    pub fn finish(&mut self) {
+        self.batches.sort_by_key(|(style, _)| *style);
+    }
+
+    /// Returns the shapes, batched by style, in drawing order.
+    pub fn batches(&self) -> &[(ShapeStyle, Vec<DiagramShape>)] {
+        &self.batches
+    }
+
+    /// Returns the total number of shapes.
+    pub fn shape_count(&self) -> usize {
+        self.batches.iter().map(|(_, shapes)| shapes.len()).sum()
+    }
+
+    /// Renders a standalone SVG document. `colours` holds a CSS colour for each entry of
+    /// [`PAINTS`].
+    pub fn to_svg(&self, colours: &[String]) -> String {
+        let (width, height) = (tenths(self.width + self.margin), tenths(self.height));
+        let colour = |paint: Paint| colours.get(paint.index()).map_or("black", String::as_str);
+        let mut svg = format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" font-family=\"system-ui, sans-serif\">\n<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>\n",
+            colour(Paint::Surface)
+        );
+        let margin = tenths(self.margin);
+        let _ = writeln!(svg, "<g transform=\"translate({margin} 0)\">");
+        svg.push_str(&self.to_svg_fragment(colours));
+        svg.push_str("</g>\n</svg>\n");
+        svg
+    }
+
+    /// Renders the shapes and labels as SVG elements, without the enclosing `<svg>`.
+    pub fn to_svg_fragment(&self, colours: &[String]) -> String {
+        let colour = |paint: Paint| colours.get(paint.index()).map_or("black", String::as_str);
+        let mut svg = String::new();
+        for (style, shapes) in &self.batches {
+            let paint = colour(style.paint);
+            let _ = match style.width_tenths {
+                0 => write!(svg, "<path fill=\"{paint}\""),
+                width => write!(
+                    svg,
+                    "<path fill=\"none\" stroke=\"{paint}\" stroke-width=\"{}\"",
+                    tenths(f64::from(width) / 10.0)
+                ),
+            };
+            if style.opacity_percent < 100 {
+                let _ = write!(svg, " opacity=\"0.{:02}\"", style.opacity_percent);
+            }
+            if style.dashed {
+                svg.push_str(" stroke-dasharray=\"4 3\"");
+            }
+            svg.push_str(" d=\"");
+            for shape in shapes {
+                write_path(&mut svg, shape);
+            }
+            svg.push_str("\"/>\n");
+        }
+        for label in &self.labels {
+            write_label(&mut svg, label, colour(label.paint), colour(Paint::Surface));
+        }
+        svg
+    }
+}
+
+fn write_path(svg: &mut String, shape: &DiagramShape) {
+    let _ = match shape {
+        DiagramShape::Line([x1, y1, x2, y2]) => {
+            let (x1, y1, x2, y2) = (tenths(*x1), tenths(*y1), tenths(*x2), tenths(*y2));
+            write!(svg, "M{x1} {y1}L{x2} {y2}")
+        }
+        DiagramShape::Rect([x, y, w, h]) => {
+            let (x, y, w, h) = (tenths(*x), tenths(*y), tenths(*w), tenths(*h));
+            write!(svg, "M{x} {y}h{w}v{h}h-{w}z")
+        }
+        DiagramShape::Dot([x, y, r]) => {
+            let (left, y, d, r) = (tenths(x - r), tenths(*y), tenths(2.0 * r), tenths(*r));
+            write!(svg, "M{left} {y}a{r} {r} 0 1 0 {d} 0a{r} {r} 0 1 0 -{d} 0")
+        }
+        DiagramShape::Poly(corners) => {
+            for (index, (x, y)) in corners.iter().enumerate() {
+                let command = if index == 0 { 'M' } else { 'L' };
+                let _ = write!(svg, "{command}{} {}", tenths(*x), tenths(*y));
+            }
+            write!(svg, "z")
+        }
+    };
+}
+
+fn write_label(svg: &mut String, label: &TextLabel, paint: &str, surface: &str) {
+    let (x, y) = (tenths(label.x), tenths(label.y));
+    let anchor = if label.centred { "middle" } else { "start" };
+    if let Some([x, y, width, height]) = label.plate_rect().map(|it| it.map(tenths)) {
+        let opacity_percent = TextLabel::PLATE_OPACITY_PERCENT;
+        let _ = writeln!(
+            svg,
+            "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" fill=\"{surface}\" opacity=\"0.{opacity_percent}\"/>"
+        );
+    }
+    let _ = write!(
+        svg,
+        "<text x=\"{x}\" y=\"{y}\" font-size=\"11\" text-anchor=\"{anchor}\" fill=\"{paint}\""
+    );
+    if label.background != LabelBackground::Transparent {
+        let _ = write!(
+            svg,
+            " stroke=\"{surface}\" stroke-width=\"3\" paint-order=\"stroke\""
+        );
+    }
+    let text = crate::markup::escape::xml(&label.text);
+    let _ = writeln!(svg, ">{text}</text>");
+}

@@ -1,0 +1,138 @@
+//! Background of the sequence diagram: the time axis, the lanes, and each server's role over time.
+
+use raftworks_sim::{Role, RoleChange, Time};
+
+use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
+use super::viewport::axis_step;
+use super::{Highlight, Plot, lane_of, term_paint};
+use crate::describe;
+
+pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight) {
+    draw_axis(picture, plot);
+    for (lane, y) in plot.lanes() {
+        let height = plot.row_height();
+        if highlight.lane == Some(lane) {
+            let band = ShapeStyle::fill(0, Paint::Soft, 100);
+            picture.rect(band, [0.0, y - height / 2.0, plot.width, height]);
+        }
+        picture.line(
+            ShapeStyle::stroke(1, Paint::Line, 10, 100),
+            [0.0, y, plot.width, y],
+        );
+    }
+    draw_roles(picture, plot);
+}
+
+fn draw_axis(picture: &mut DisplayList, plot: &Plot<'_>) {
+    let window = plot.window;
+    let step = axis_step(window.span, (plot.width / 90.0).max(2.0));
+    let mut position = (window.from / step).ceil() * step;
+    while position <= window.from + window.span {
+        let x = plot.x_of(position);
+        picture.line(
+            ShapeStyle::stroke(0, Paint::Line, 10, 60),
+            [x, plot.top, x, plot.height],
+        );
+        let text = if window.compact {
+            describe::event_number(position as u64)
+        } else {
+            describe::axis_time(position as u64, step as u64)
+        };
+        picture.labels.push(TextLabel {
+            x,
+            y: 14.0,
+            text,
+            paint: Paint::Muted,
+            centred: true,
+            background: LabelBackground::Transparent,
+        });
+        position += step;
+    }
+}
+
+/// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
+/// thin for a follower, and dashed while the server is down.
+fn draw_roles(picture: &mut DisplayList, plot: &Plot<'_>) {
+    let outline = plot.event_index;
+    let count = outline.summaries().len() as u64;
+    let last_time = outline
+        .summaries()
+        .last()
+        .map_or(Time(0), |summary| summary.time);
+    let mut open: Vec<Option<RoleChange>> = Vec::new();
+    let end_of_window = plot.window.from + plot.window.span;
+    for change in outline.role_changes().iter() {
+        let position = if plot.window.compact {
+            change.number as f64
+        } else {
+            change.time.0 as f64
+        };
+        if position > end_of_window {
+            break;
+        }
+        let lane = lane_of(change.server);
+        if open.len() <= lane {
+            open.resize(lane + 1, None);
+        }
+        if let Some(before) = open[lane].replace(*change) {
+            draw_role_span(
+                picture,
+                plot,
+                &before,
+                plot.x_at(change.number, change.time),
+            );
+        }
+    }
+    let end = plot.x_at(count, last_time).min(plot.width);
+    for change in open.into_iter().flatten() {
+        draw_role_span(picture, plot, &change, end);
+    }
+}
+
+fn draw_role_span(picture: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, to: f64) {
+    // The initial role precedes the first event, so it starts at the origin.
+    let is_initial = change.time == Time(0) && change.number == 0;
+    let from = if is_initial {
+        plot.x_of(0.0)
+    } else {
+        plot.x_at(change.number, change.time)
+    };
+    let (left, right) = (from.max(0.0), to.min(plot.width));
+    let Some(y) = plot.y_of(lane_of(change.server)) else {
+        return;
+    };
+    if right < 0.0 || left >= plot.width || right - left < 0.3 {
+        return;
+    }
+    let paint = term_paint(change.term.0);
+    let (height, percent) = match change.role {
+        None => {
+            let gone = ShapeStyle::stroke(2, Paint::Surface, 30, 100);
+            picture.line(gone, [left, y, right, y]);
+            picture.line(
+                ShapeStyle::stroke(3, Paint::Muted, 12, 80).dashed(),
+                [left, y, right, y],
+            );
+            return;
+        }
+        Some(Role::Leader) => (9.0, 100),
+        Some(Role::Candidate | Role::PreCandidate) => (5.0, 70),
+        Some(Role::Follower) => (2.6, 60),
+    };
+    let percent = if change.paused { percent / 3 } else { percent };
+    picture.rect(
+        ShapeStyle::fill(2, paint, percent),
+        [left, y - height / 2.0, right - left, height],
+    );
+    let wide = right - left > 96.0 && plot.row_height() > 26.0;
+    if change.role == Some(Role::Leader) && wide {
+        picture.labels.push(TextLabel {
+            x: left + 6.0,
+            y: y - 8.0,
+            text: describe::leads(change.term.0),
+            paint,
+            centred: false,
+            background: LabelBackground::Plate,
+        });
+    }
+}

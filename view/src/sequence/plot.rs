@@ -1,0 +1,254 @@
+//! Coordinate mapping and hit testing for the sequence diagram.
+
+use raftworks_sim::{EventIndex, EventSummary, EventTag, Time};
+
+use super::viewport::ViewWindow;
+use super::{DiagramFilter, DiagramPlayhead, EventCategory, category_of};
+
+/// Look-ahead past the end of the window, in microseconds, for messages that were sent inside it.
+const LOOKAHEAD_US: f64 = 200_000.0;
+/// The look-ahead for a compact window, in events.
+const LOOKAHEAD_EVENTS: f64 = 400.0;
+
+/// Maps the visible part of a run to pixel coordinates.
+pub struct Plot<'a> {
+    /// Index of the run's events.
+    pub event_index: &'a EventIndex,
+    /// The visible range.
+    pub window: ViewWindow,
+    /// The lanes and events to show.
+    pub filter: &'a DiagramFilter,
+    /// The selected lane, used if the filter shows only events that involve it.
+    pub selected_lane: Option<usize>,
+    /// Width of the drawing area, in pixels.
+    pub width: f64,
+    /// Height of the drawing area, in pixels.
+    pub height: f64,
+    /// The y coordinate where the lanes begin, below the axis.
+    pub top: f64,
+    /// Row of each lane, or `None` if the lane is hidden.
+    rows: Vec<Option<usize>>,
+    row_height: f64,
+}
+
+/// The position of an event in the diagram, in pixels.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum EventGeometry {
+    /// A message, drawn as an arrow.
+    Arrow {
+        /// The point where the message was sent.
+        from: (f64, f64),
+        /// The point where the message was delivered or lost.
+        to: (f64, f64),
+    },
+    /// A marker at (x, y) on a single lane.
+    Mark(f64, f64),
+    /// A cluster-wide event at this x coordinate.
+    ClusterWide(f64),
+}
+
+impl<'a> Plot<'a> {
+    /// Creates a plot with `lanes` lanes. The visible ones share the height below `top` equally.
+    pub fn new(
+        event_index: &'a EventIndex,
+        window: ViewWindow,
+        filter: &'a DiagramFilter,
+        lanes: usize,
+        (width, height, top): (f64, f64, f64),
+    ) -> Plot<'a> {
+        let mut rows = vec![None; lanes];
+        let mut shown = 0;
+        for (lane, row) in rows.iter_mut().enumerate() {
+            if !filter.hidden_lanes.contains(&lane) {
+                *row = Some(shown);
+                shown += 1;
+            }
+        }
+        Plot {
+            event_index,
+            window,
+            filter,
+            selected_lane: None,
+            width,
+            height,
+            top,
+            rows,
+            row_height: (height - top) / shown.max(1) as f64,
+        }
+    }
+
+    /// Returns the height of a lane, in pixels.
+    pub fn row_height(&self) -> f64 {
+        self.row_height
+    }
+
+    /// Returns the index and y coordinate of each visible lane.
+    pub fn lanes(&self) -> impl Iterator<Item = (usize, f64)> {
+        (0..self.rows.len()).filter_map(|lane| Some((lane, self.y_of(lane)?)))
+    }
+
+    /// Returns the y coordinate of a lane's centre line, or `None` if the lane is not shown.
+    pub fn y_of(&self, lane: usize) -> Option<f64> {
+        let row = (*self.rows.get(lane)?)?;
+        Some(self.top + (row as f64 + 0.5) * self.row_height)
+    }
+
+    /// Converts an axis position, in the window's unit, to an x coordinate.
+    pub fn x_of(&self, position: f64) -> f64 {
+        (position - self.window.from) / self.window.span * self.width
+    }
+
+    /// Converts an x coordinate to an axis position, in the window's unit.
+    pub fn position_at(&self, x: f64) -> f64 {
+        self.window.from + x / self.width.max(1.0) * self.window.span
+    }
+
+    /// Returns the x coordinate of the event with this index and time.
+    pub fn x_at(&self, number: u64, time: Time) -> f64 {
+        self.x_of(if self.window.compact {
+            number as f64 + 0.5
+        } else {
+            time.0 as f64
+        })
+    }
+
+    /// Returns the x coordinate of the playhead.
+    pub fn playhead_x(&self, now: DiagramPlayhead) -> f64 {
+        self.x_of(if self.window.compact {
+            now.moment as f64
+        } else {
+            now.time_us as f64
+        })
+    }
+
+    /// Returns the half-open range of event indexes inside the window.
+    pub fn range(&self) -> (u64, u64) {
+        let ViewWindow { from, span, .. } = self.window;
+        (self.number_at(from), self.number_at(from + span))
+    }
+
+    /// Returns [`range`](Self::range) extended by up to 2,000 later events, to include messages
+    /// that were sent inside the window but arrive after it.
+    pub fn range_with_lookahead(&self) -> (u64, u64) {
+        let ViewWindow { from, span, .. } = self.window;
+        let lookahead = if self.window.compact {
+            LOOKAHEAD_EVENTS
+        } else {
+            LOOKAHEAD_US
+        };
+        let end = self.number_at(from + span + lookahead);
+        (self.number_at(from), end.min(self.range().1 + 2_000))
+    }
+
+    fn number_at(&self, position: f64) -> u64 {
+        let position = position.max(0.0) as u64;
+        if self.window.compact {
+            position.min(self.event_index.summaries().len() as u64)
+        } else {
+            self.event_index.moment_at(Time(position))
+        }
+    }
+
+    /// Returns whether the window holds more than one event per pixel.
+    pub fn is_dense(&self) -> bool {
+        let (first, end) = self.range();
+        (end - first) as f64 > self.width
+    }
+
+    /// Returns the event's category, or `None` if it cannot be hidden.
+    pub fn category(&self, summary: &EventSummary) -> Option<EventCategory> {
+        let answers_heartbeat = || {
+            let cause = summary
+                .cause()
+                .and_then(|cause| self.event_index.summaries().get(cause as usize));
+            cause.is_some_and(|cause| {
+                category_of(cause, || false) == Some(EventCategory::Heartbeats)
+            })
+        };
+        category_of(summary, answers_heartbeat)
+    }
+
+    /// Returns whether the event passes the category and selected-lane filters.
+    pub fn shows(&self, summary: &EventSummary) -> bool {
+        let category = self.category(summary);
+        if category.is_some_and(|category| !self.filter.shows(category)) {
+            return false;
+        }
+        let is_selected = |lane: Option<usize>| lane.is_some() && lane == self.selected_lane;
+        !self.filter.selected_lane_only
+            || self.selected_lane.is_none()
+            || summary.lane().is_none()
+            || is_selected(summary.lane())
+            || is_selected(summary.sender_lane())
+    }
+
+    /// Returns the event's geometry, or `None` if one of its lanes is hidden.
+    pub fn geometry(&self, number: u64, summary: &EventSummary) -> Option<EventGeometry> {
+        let x = self.x_at(number, summary.time);
+        let Some(lane) = summary.lane() else {
+            return Some(EventGeometry::ClusterWide(x));
+        };
+        let y = self.y_of(lane)?;
+        let (Some(other), Some(cause)) = (summary.sender_lane(), summary.cause()) else {
+            return Some(EventGeometry::Mark(x, y));
+        };
+        let send_event = self.event_index.summaries().get(cause as usize)?;
+        let from = (self.x_at(cause, send_event.time), self.y_of(other)?);
+        // A lost message ends halfway between the lanes.
+        let to = match summary.tag {
+            EventTag::Lost => (x, f64::midpoint(from.1, y)),
+            _ => (x, y),
+        };
+        Some(EventGeometry::Arrow { from, to })
+    }
+
+    /// Returns the index of the visible event nearest to (`x`, `y`), within `reach` pixels.
+    ///
+    /// In a dense plot, returns the last event at or before `x`, ignoring `y` and `reach`.
+    pub fn nearest(&self, x: f64, y: f64, reach: f64) -> Option<u64> {
+        if self.is_dense() {
+            let position = self.position_at(x).max(0.0);
+            let number = self.number_at(position).saturating_sub(1);
+            return self
+                .event_index
+                .summaries()
+                .get(number as usize)
+                .map(|_| number);
+        }
+        let (first, end) = self.range_with_lookahead();
+        let mut best: Option<(f64, u64)> = None;
+        for number in first..end {
+            let Some(summary) = self.event_index.summaries().get(number as usize) else {
+                break;
+            };
+            if !self.shows(summary) {
+                continue;
+            }
+            let Some(geometry) = self.geometry(number, summary) else {
+                continue;
+            };
+            let distance = distance(geometry, x, y);
+            if distance <= reach && best.is_none_or(|(nearest, _)| distance < nearest) {
+                best = Some((distance, number));
+            }
+        }
+        best.map(|(_, number)| number)
+    }
+}
+
+/// Returns the distance from a point to an event. Markers get a small bonus, so that they win over
+/// arrows that pass through them.
+fn distance(geometry: EventGeometry, x: f64, y: f64) -> f64 {
+    let distance_to = |(a, b): (f64, f64)| ((a - x) * (a - x) + (b - y) * (b - y)).sqrt();
+    match geometry {
+        EventGeometry::Mark(a, b) => (distance_to((a, b)) - 2.0).max(0.0),
+        EventGeometry::ClusterWide(a) => (a - x).abs() + 2.0,
+        EventGeometry::Arrow { from, to } => {
+            let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+            let length = (dx * dx + dy * dy).max(1e-9);
+            let along = ((x - from.0) * dx + (y - from.1) * dy) / length;
+            let along = along.clamp(0.0, 1.0);
+            distance_to((from.0 + dx * along, from.1 + dy * along))
+        }
+    }
+}

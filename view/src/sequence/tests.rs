@@ -1,0 +1,280 @@
+//! Tests that the sequence diagram matches the run it is drawn from.
+
+use raftworks_sim::{EventKind, EventTag, MessageKind, Run, Time};
+
+use crate::run_of;
+use super::display_list::{DiagramShape, DisplayList, LabelBackground, PAINTS, Paint};
+use super::viewport::ViewWindow;
+use super::{
+    DiagramFilter, DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot,
+    draw,
+};
+
+const FAULTS: &str = "servers 3\nclient pause 20ms\nat 400ms crash leader\n\
+                      at 900ms restart down\nat 1200ms partition 1 | rest\nat 1500ms heal\n";
+const SIZE: (f64, f64, f64) = (700.0, 420.0, 22.0);
+/// Three servers, the user's client and one simulated client.
+const LANES: usize = 5;
+
+fn playhead_of(run: &Run) -> DiagramPlayhead {
+    DiagramPlayhead {
+        moment: run.moment(),
+        time_us: run.world().now().0,
+    }
+}
+
+fn plot<'a>(run: &'a Run, window: ViewWindow, choice: &'a DiagramFilter) -> Plot<'a> {
+    Plot::new(run.event_index().unwrap(), window, choice, LANES, SIZE)
+}
+
+fn picture(
+    run: &Run,
+    window: ViewWindow,
+    choice: &DiagramFilter,
+    highlight: Highlight,
+) -> DisplayList {
+    draw(&plot(run, window, choice), highlight, playhead_of(run), &[])
+}
+
+fn window_around(time_us: f64) -> ViewWindow {
+    ViewWindow {
+        from: time_us - 20_000.0,
+        span: 60_000.0,
+        ..ViewWindow::default()
+    }
+}
+
+fn count(picture: &DisplayList, wanted: impl Fn(&DiagramShape) -> bool) -> usize {
+    let shapes = picture.batches().iter().flat_map(|(_, shapes)| shapes);
+    shapes.filter(|shape| wanted(shape)).count()
+}
+
+#[test]
+fn messages_are_arrows_from_sender_to_receiver() {
+    let run = run_of(FAULTS, 2_000_000);
+    let (window, choice) = (window_around(300_000.0), DiagramFilter::default());
+    let plot = plot(&run, window, &choice);
+    let (first, end) = plot.range();
+    assert!(end - first > 10 && !plot.is_dense());
+    let mut arrows = 0;
+    for number in first..end {
+        let event = run.event_at(number).unwrap();
+        let summary = plot.event_index.summaries().get(number as usize).unwrap();
+        let EventKind::Delivered { .. } = event.kind else {
+            continue;
+        };
+        let Some(EventGeometry::Arrow { from, to }) = plot.geometry(number, summary) else {
+            panic!("event {number} is a message");
+        };
+        arrows += 1;
+        assert!(from.0 < to.0, "time runs to the right");
+        let y = plot.y_of(summary.lane().unwrap()).unwrap();
+        assert!((to.1 - y).abs() < 1e-9 && (from.1 - y).abs() > 1.0);
+        let x = plot.x_of(event.time.0 as f64);
+        assert!((to.0 - x).abs() < 1e-6);
+        let (x, y) = (f64::midpoint(from.0, to.0), f64::midpoint(from.1, to.1));
+        let near = plot.nearest(x, y, 3.0).expect("it is where it is drawn");
+        let near = plot.event_index.summaries().get(near as usize).unwrap();
+        assert!(near.message().is_some());
+    }
+    assert!(arrows > 5);
+    let picture = picture(&run, window, &choice, Highlight::default());
+    let lines = count(
+        &picture,
+        |shape| matches!(shape, DiagramShape::Line([_, a, _, b]) if (a - b).abs() > 30.0),
+    );
+    assert!(lines >= arrows, "{lines} lines for {arrows} arrows");
+    assert!(
+        picture
+            .labels
+            .iter()
+            .any(|label| label.background == LabelBackground::Plate)
+    );
+}
+
+#[test]
+fn lost_message_ends_halfway_and_missed_message_ends_at_lane() {
+    let run = run_of(FAULTS, 2_000_000);
+    let choice = DiagramFilter::default();
+    let plot = plot(&run, window_around(1_300_000.0), &choice);
+    let briefs = plot.event_index.summaries();
+    let ends_at_lane = |what: EventTag| {
+        let found = briefs
+            .iter()
+            .position(|b| b.tag == what && b.lane().is_some())
+            .unwrap();
+        let summary = briefs.get(found).unwrap();
+        let Some(EventGeometry::Arrow { to, .. }) = plot.geometry(found as u64, summary) else {
+            panic!("a message");
+        };
+        (to.1 - plot.y_of(summary.lane().unwrap()).unwrap()).abs() < 1e-9
+    };
+    assert!(!ends_at_lane(EventTag::Lost));
+    assert!(ends_at_lane(EventTag::ReceiverDown));
+}
+
+#[test]
+fn filter_hides_lanes_and_categories() {
+    let run = run_of(FAULTS, 2_000_000);
+    let all = DiagramFilter::default();
+    let mut some = DiagramFilter::default();
+    some.toggle_lane(2);
+    some.toggle(EventCategory::Heartbeats);
+    let plot = plot(&run, window_around(300_000.0), &some);
+    assert_eq!(
+        plot.lanes().map(|(lane, _)| lane).collect::<Vec<_>>(),
+        [0, 1, 3, 4]
+    );
+    let (first, end) = plot.range();
+    for number in first..end {
+        let summary = plot.event_index.summaries().get(number as usize).unwrap();
+        let heartbeat =
+            summary.message() == Some(MessageKind::AppendEntries) && summary.count() == 0;
+        assert!(!(heartbeat && plot.shows(summary)));
+        if summary.lane() == Some(2) {
+            assert_eq!(plot.geometry(number, summary), None);
+        }
+    }
+    let fewer = picture(&run, window_around(300_000.0), &some, Highlight::default());
+    let whole = picture(&run, window_around(300_000.0), &all, Highlight::default());
+    assert!(fewer.shape_count() < whole.shape_count());
+    some.toggle(EventCategory::Heartbeats);
+    some.toggle_lane(2);
+    assert_eq!(some, all);
+    some.selected_lane_only = true;
+    let mut plot = super::Plot::new(
+        run.event_index().unwrap(),
+        window_around(300_000.0),
+        &some,
+        LANES,
+        SIZE,
+    );
+    plot.selected_lane = Some(1);
+    let mine = plot
+        .event_index
+        .summaries()
+        .iter()
+        .filter(|summary| plot.shows(summary));
+    let is_unrelated = |summary: &&raftworks_sim::EventSummary| {
+        summary.lane().is_some() && summary.lane() != Some(1) && summary.sender_lane() != Some(1)
+    };
+    assert_eq!(mine.filter(is_unrelated).count(), 0);
+}
+
+#[test]
+fn shape_count_of_dense_plot_is_bounded_by_width() {
+    let mut run = run_of(
+        "servers 5\nclient pause 0ms\nclient pause 0ms\nloss 1%\n",
+        0,
+    );
+    run.seek(100_000);
+    let mut window = ViewWindow::default();
+    window.fit(run.frontier_time().0 as f64);
+    let choice = DiagramFilter::default();
+    let plot = Plot::new(run.event_index().unwrap(), window, &choice, 8, SIZE);
+    assert!(plot.is_dense());
+    let picture = draw(&plot, Highlight::default(), playhead_of(&run), &[]);
+    let columns = SIZE.0 / 2.0;
+    assert!(
+        picture.shape_count() < (columns as usize) * 8 + 2_000,
+        "{}",
+        picture.shape_count()
+    );
+    let busy = count(
+        &picture,
+        |shape| matches!(shape, DiagramShape::Rect([_, _, w, _]) if (w - 2.0).abs() < 1e-9),
+    );
+    assert!(busy > 500, "{busy} columns");
+    // After switching to the compact axis, zooming in on the end shows individual arrows again.
+    window.set_compact(
+        true,
+        run.moment(),
+        run.world().now().0,
+        run.event_index().unwrap(),
+    );
+    window.zoom(1e-9, run.moment() as f64, run.moment() as f64);
+    let plot = Plot::new(run.event_index().unwrap(), window, &choice, 8, SIZE);
+    assert!(!plot.is_dense());
+}
+
+#[test]
+fn future_is_dimmed_and_in_flight_messages_are_drawn() {
+    let mut run = run_of(FAULTS, 2_000_000);
+    run.seek_time(Time(300_000));
+    let window = window_around(300_000.0);
+    let rewound = picture(
+        &run,
+        window,
+        &DiagramFilter::default(),
+        Highlight::default(),
+    );
+    let overlay = rewound.batches().iter().find(|(style, _)| style.level == 7);
+    let (_, overlay) = overlay.expect("a veil");
+    let head = plot(&run, window, &DiagramFilter::default()).playhead_x(playhead_of(&run));
+    assert!(matches!(overlay[0], DiagramShape::Rect([x, ..]) if (x - head).abs() < 1e-6));
+    let mut fresh = run_of(FAULTS, 0);
+    while fresh.world().in_flight_messages().next().is_none() {
+        fresh.step_forward();
+    }
+    let flight = fresh.world().in_flight_messages().next().unwrap();
+    let in_flight = [InFlightArrow {
+        cause: flight.sent_in,
+        from: 0,
+        to: 1,
+        progress: 0.5,
+        kind: flight.id.kind,
+        term: 1,
+    }];
+    let window = window_around(fresh.world().now().0 as f64);
+    let choice = DiagramFilter::default();
+    let plot = plot(&fresh, window, &choice);
+    let with = draw(&plot, Highlight::default(), playhead_of(&fresh), &in_flight);
+    let without = draw(&plot, Highlight::default(), playhead_of(&fresh), &[]);
+    assert_eq!(with.shape_count(), without.shape_count() + 2);
+}
+
+#[test]
+fn selection_is_highlighted_and_svg_export_is_complete() {
+    let run = run_of(FAULTS, 2_000_000);
+    let highlight = Highlight {
+        lane: Some(0),
+        link: Some((0, 1)),
+        ..Highlight::default()
+    };
+    let accents = |highlight: Highlight| {
+        let picture = picture(
+            &run,
+            window_around(300_000.0),
+            &DiagramFilter::default(),
+            highlight,
+        );
+        picture
+            .batches()
+            .iter()
+            .filter(|(style, _)| style.paint == Paint::Accent)
+            .count()
+    };
+    assert!(accents(highlight) > 0);
+    assert_eq!(accents(Highlight::default()), 0);
+    let colours: Vec<String> = PAINTS
+        .iter()
+        .map(|name| format!("#{}", name.len()))
+        .collect();
+    let mut picture = picture(
+        &run,
+        window_around(300_000.0),
+        &DiagramFilter::default(),
+        highlight,
+    );
+    picture.margin = 64.0;
+    let svg = picture.to_svg(&colours);
+    assert!(svg.starts_with("<svg xmlns=") && svg.ends_with("</svg>\n"));
+    assert_eq!(svg.matches("<text").count(), picture.labels.len());
+    let plates = picture
+        .labels
+        .iter()
+        .filter(|label| label.plate_rect().is_some());
+    assert_eq!(svg.matches("<rect").count(), 1 + plates.count());
+    assert_eq!(svg.matches("<path").count(), picture.batches().len());
+    assert!(svg.contains("width=\"764\"") && !svg.contains("NaN") && !svg.contains("--"));
+}

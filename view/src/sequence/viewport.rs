@@ -1,0 +1,205 @@
+//! Zoom and pan state of the sequence diagram.
+//!
+//! The horizontal axis normally measures microseconds. In compact mode it counts events instead,
+//! which collapses idle periods. All positions here, including `end` (the end of the run), are in
+//! the current unit.
+
+use raftworks_sim::{EventIndex, Time};
+
+/// Minimum span of the time axis, in microseconds.
+const MIN_SPAN_US: f64 = 500.0;
+/// Minimum span of the compact axis, in events.
+const MIN_SPAN_EVENTS: f64 = 8.0;
+/// Initial span, in microseconds. It fits a few elections or several heartbeats.
+const INITIAL_SPAN_US: f64 = 400_000.0;
+
+/// Maximum span as a multiple of the run's length. The excess leaves space after the playhead.
+const MAX_SPAN_FACTOR: f64 = 1.15;
+
+/// The visible range of a run, in microseconds or events.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct ViewWindow {
+    /// Whether the axis counts events instead of microseconds.
+    pub compact: bool,
+    /// Position of the left edge.
+    pub from: f64,
+    /// Length of the visible range.
+    pub span: f64,
+    /// Whether the window scrolls to keep the playhead visible.
+    pub follows_playhead: bool,
+}
+
+impl Default for ViewWindow {
+    fn default() -> ViewWindow {
+        ViewWindow {
+            compact: false,
+            from: 0.0,
+            span: INITIAL_SPAN_US,
+            follows_playhead: true,
+        }
+    }
+}
+
+impl ViewWindow {
+    /// Scales the span by `factor` while keeping the position `around` fixed on screen. A factor
+    /// below 1 zooms in.
+    pub fn zoom(&mut self, factor: f64, around: f64, end: f64) {
+        let min_span = if self.compact {
+            MIN_SPAN_EVENTS
+        } else {
+            MIN_SPAN_US
+        };
+        let max_span =
+            (end * MAX_SPAN_FACTOR).max(if self.compact { 60.0 } else { INITIAL_SPAN_US });
+        let span = (self.span * factor).clamp(min_span, max_span);
+        self.from = around - (around - self.from) * span / self.span;
+        self.span = span;
+        self.clamp_to_run(end);
+    }
+
+    /// Scrolls by `fraction` of the span and stops following the playhead.
+    pub fn pan(&mut self, fraction: f64, end: f64) {
+        self.follows_playhead = false;
+        self.from += fraction * self.span;
+        self.clamp_to_run(end);
+    }
+
+    /// Zooms to show the whole run.
+    pub fn fit(&mut self, end: f64) {
+        self.from = 0.0;
+        self.span = end.max(1.0) * MAX_SPAN_FACTOR;
+        self.zoom(1.0, 0.0, end);
+    }
+
+    /// Scrolls to bring `position` into view, with a margin, unless it is already well inside the
+    /// window.
+    pub fn reveal(&mut self, position: f64) {
+        if position > self.from + self.span * 0.88 {
+            self.from = position - self.span * 0.88;
+        } else if position < self.from + self.span * 0.04 {
+            self.from = (position - self.span * 0.12).max(0.0);
+        }
+    }
+
+    /// Switches between the event axis and the time axis, keeping a similar range around the
+    /// playhead.
+    pub fn set_compact(&mut self, compact: bool, moment: u64, time_us: u64, outline: &EventIndex) {
+        if compact == self.compact {
+            return;
+        }
+        let after = |us: f64| outline.moment_at(Time(us.max(0.0) as u64)) as f64;
+        let span = if compact {
+            (after(self.from + self.span) - after(self.from)).max(40.0)
+        } else {
+            let time = |number: f64| {
+                let brief = outline.summaries().get(number.max(0.0) as usize);
+                brief
+                    .or(outline.summaries().last())
+                    .map_or(0.0, |brief| brief.time.0 as f64)
+            };
+            (time(self.from + self.span) - time(self.from)).max(INITIAL_SPAN_US / 4.0)
+        };
+        self.compact = compact;
+        let position = if compact {
+            moment as f64
+        } else {
+            time_us as f64
+        };
+        self.span = span;
+        self.from = (position - span * 0.7).max(0.0);
+        self.follows_playhead = true;
+    }
+
+    fn clamp_to_run(&mut self, end: f64) {
+        let max_from = (end - self.span * 0.2).max(0.0);
+        self.from = self.from.clamp(0.0, max_from);
+    }
+}
+
+/// Returns the smallest tick interval (1, 2 or 5 times a power of ten) that divides `span` into at
+/// most `max_ticks` intervals.
+pub fn axis_step(span: f64, max_ticks: f64) -> f64 {
+    let mut step = 1.0;
+    loop {
+        for factor in [1.0, 2.0, 5.0] {
+            if span / (step * factor) <= max_ticks {
+                return step * factor;
+            }
+        }
+        step *= 10.0;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::run_of;
+    use super::*;
+
+    #[test]
+    fn zoom_keeps_anchor_fixed_and_stays_within_run() {
+        let mut window = ViewWindow {
+            from: 1_000_000.0,
+            ..ViewWindow::default()
+        };
+        let (position, end) = (1_100_000.0, 9_000_000.0);
+        let fraction = |window: &ViewWindow| (position - window.from) / window.span;
+        let before = fraction(&window);
+        window.zoom(0.5, position, end);
+        assert!((fraction(&window) - before).abs() < 1e-9);
+        assert!((window.span - INITIAL_SPAN_US / 2.0).abs() < 1e-6);
+        for _ in 0..60 {
+            window.zoom(0.5, position, end);
+        }
+        assert!((window.span - MIN_SPAN_US).abs() < 1e-6);
+        for _ in 0..60 {
+            window.zoom(2.0, position, end);
+        }
+        assert!(window.from.abs() < 1e-6 && window.span <= end * MAX_SPAN_FACTOR);
+        window.pan(50.0, end);
+        assert!(window.from < end && !window.follows_playhead);
+    }
+
+    #[test]
+    fn reveal_scrolls_only_when_needed() {
+        let mut window = ViewWindow::default();
+        window.reveal(100_000.0);
+        assert!(window.from.abs() < 1e-6, "it is in sight");
+        window.reveal(900_000.0);
+        assert!(window.from > 500_000.0 && window.from + window.span > 900_000.0);
+        let from = window.from;
+        window.reveal(800_000.0);
+        assert!(
+            (window.from - from).abs() < 1e-6,
+            "stepping back moves nothing else"
+        );
+        window.reveal(0.0);
+        assert!(window.from.abs() < 1e-6);
+    }
+
+    #[test]
+    fn switching_axis_keeps_a_similar_range() {
+        let run = run_of("servers 3\nclient pause 5ms\n", 2_000_000);
+        let outline = run.event_index().unwrap();
+        let (moment, time) = (run.moment(), run.world().now().0);
+        let mut window = ViewWindow::default();
+        window.reveal(time as f64);
+        let before = window;
+        window.set_compact(true, moment, time, outline);
+        assert!(window.from < moment as f64 && moment as f64 <= window.from + window.span);
+        window.set_compact(false, moment, time, outline);
+        assert!(window.from < time as f64 && window.span > before.span * 0.5);
+        assert!(window.span < before.span * 2.0);
+    }
+
+    #[test]
+    fn axes_have_round_steps() {
+        let table = [
+            (400_000.0, 8.0, 50_000.0),
+            (90.0, 10.0, 10.0),
+            (7.0, 8.0, 1.0),
+        ];
+        for (span, most, step) in table {
+            assert!((axis_step(span, most) - step).abs() < 1e-9);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! Renders the timeline as SVG, in CSS pixels: a band for each term, labels for notable events, and
+//! a tick for each commit.
+
+use crate::cluster::Point;
+use crate::markup::svg::{Anchor, Drawing};
+use crate::t;
+use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
+use crate::describe;
+
+/// The y coordinate of the top of the term bands.
+const BAND_TOP: f64 = 22.0;
+/// Height of the term bands.
+const BAND_HEIGHT: f64 = 20.0;
+/// Width below which the timeline omits labels and ticks.
+const MIN_WIDTH_FOR_LABELS: f64 = 420.0;
+/// Upper estimate of the average character width in a label.
+const CHAR_WIDTH: f64 = 6.7;
+
+/// A step of a counterexample, shown as a numbered marker on the timeline.
+#[derive(Clone, PartialEq, Debug)]
+pub struct StepMarker {
+    /// Time of the step, in microseconds.
+    pub time_us: u64,
+    /// Whether a disabled rule would have prevented this step.
+    pub breaks_rule: bool,
+}
+
+/// Renders the timeline at the given width, without the playhead. If there are any `steps`, their
+/// numbers replace the event labels.
+pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
+    let mut drawing = Drawing::default();
+    let px = |x: f64| x / WIDTH * width;
+    let bar = |x: f64, wide: f64| (Point { x, y: BAND_TOP }, (wide, BAND_HEIGHT));
+    let (at, size) = bar(0.0, width);
+    drawing.rectangle("whole", at, size, 6.0);
+    for band in &view.bands {
+        let (at, size) = bar(px(band.x), px(band.width).max(1.0));
+        let class = if band.has_leader {
+            ["band ", &band.term_class].concat()
+        } else {
+            "band nobody".to_owned()
+        };
+        drawing.rectangle(&class, at, size, 0.0);
+        let name = t!("picture-term", term = band.term);
+        if band.has_leader && size.0 > name.chars().count() as f64 * CHAR_WIDTH + 14.0 {
+            let class = ["band-n ", &band.term_class].concat();
+            drawing.text(&class, at.offset(8.0, 14.5), 12.0, Anchor::Start, name);
+        }
+    }
+    if width < MIN_WIDTH_FOR_LABELS {
+        return drawing.into_markup();
+    }
+    let stretch = crate::markup::number::Fixed(width / WIDTH, 4);
+    let down = format!("translate(0 46) scale({stretch} 6)");
+    drawing.transformed_path("ticks", &view.commits, &down);
+    if steps.is_empty() {
+        for (milestone, x) in placed_labels(&view.milestones, width) {
+            let class = if milestone.kind == MilestoneKind::Violation {
+                "beat is-bad"
+            } else {
+                "beat"
+            };
+            name(&mut drawing, class, x, describe::beat(milestone.kind));
+        }
+    } else {
+        let whole = view.end_us.max(1) as f64;
+        // Merge numbers that would overlap into one label.
+        let mut marks: Vec<(f64, bool, String)> = Vec::new();
+        for (index, step) in steps.iter().enumerate() {
+            let (x, number) = (step.time_us as f64 / whole * width, (index + 1).to_string());
+            match marks.last_mut() {
+                Some((at, breaks_rule, text))
+                    if x < *at + 11.0 + text.len() as f64 * CHAR_WIDTH =>
+                {
+                    *breaks_rule |= step.breaks_rule;
+                    text.push(' ');
+                    text.push_str(&number);
+                }
+                _ => marks.push((x, step.breaks_rule, number)),
+            }
+        }
+        for (x, breaks_rule, text) in marks {
+            let class = if breaks_rule { "beat is-bad" } else { "beat" };
+            name(&mut drawing, class, x, &text);
+        }
+    }
+    drawing.into_markup()
+}
+
+fn name(drawing: &mut Drawing, class: &str, x: f64, name: &str) {
+    drawing.group(class, |drawing| {
+        drawing.line("beat-line", Point { x, y: 3.0 }, Point { x, y: BAND_TOP });
+        let beside = Point {
+            x: x + 7.0,
+            y: 13.0,
+        };
+        drawing.text("beat-n", beside, 12.0, Anchor::Start, name);
+    });
+}
+
+/// Chooses the event labels that fit without overlapping, preferring the more important ones.
+/// Returns them with their x coordinates, from left to right.
+pub fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> {
+    let mut order: Vec<Milestone> = milestones.to_vec();
+    order.sort_by_key(|milestone| std::cmp::Reverse(milestone.kind));
+    let mut placed_labels: Vec<(Milestone, f64, f64)> = Vec::new();
+    for milestone in order {
+        let from = milestone.x / WIDTH * width;
+        let chars = describe::beat(milestone.kind).chars().count() as f64;
+        let to = from + 7.0 + chars * CHAR_WIDTH + 4.0;
+        let is_free = placed_labels.iter().all(|(_, a, b)| to <= *a || from >= *b);
+        if is_free && to <= width {
+            placed_labels.push((milestone, from, to));
+        }
+    }
+    // Non-negative floats sort in the same order as their bit patterns.
+    placed_labels.sort_by_key(|(_, x, _)| x.to_bits());
+    placed_labels
+        .into_iter()
+        .map(|(milestone, x, _)| (milestone, x))
+        .collect()
+}
+
+/// Returns the index of the event whose label is at (`x`, `y`) on a timeline of the given width.
+pub fn milestone_at(view: &TimelineView, width: f64, (x, y): (f64, f64)) -> Option<u64> {
+    if y >= BAND_TOP || width < MIN_WIDTH_FOR_LABELS {
+        return None;
+    }
+    let mut placed = placed_labels(&view.milestones, width).into_iter().rev();
+    let found = placed.find(|(milestone, from)| {
+        let chars = describe::beat(milestone.kind).chars().count() as f64;
+        (from - 4.0..from + 11.0 + chars * CHAR_WIDTH).contains(&x)
+    });
+    found.map(|(milestone, _)| milestone.number)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+    use crate::timeline::TimelineBuilder;
+
+    const TEXT: &str = "servers 5\nclient pause 20ms\nat 1s crash leader\nat 2s restart down\n\
+                        at 3s partition 1 2 | rest\nat 4s heal\nuntil 5s\n";
+
+    #[test]
+    fn labels_do_not_overlap_and_hit_test_finds_their_event() {
+        let run = run_of(TEXT, 5_000_000);
+        let view = TimelineBuilder::default().update(&run, 0);
+        for width in [420.0, 816.0, 1_500.0] {
+            let placed_labels = placed_labels(&view.milestones, width);
+            assert!(placed_labels.len() >= 2, "{width}: {placed_labels:?}");
+            for pair in placed_labels.windows(2) {
+                let chars = describe::beat(pair[0].0.kind).len() as f64;
+                assert!(
+                    pair[0].1 + 7.0 + chars * CHAR_WIDTH + 2.0 <= pair[1].1,
+                    "{placed_labels:?}"
+                );
+            }
+            for (milestone, x) in &placed_labels {
+                assert_eq!(
+                    milestone_at(&view, width, (x + 9.0, 8.0)),
+                    Some(milestone.number)
+                );
+            }
+        }
+        assert!(draw(&view, 816.0, &[]).contains(">crash<"));
+        assert!(!draw(&view, 300.0, &[]).contains(">crash<"));
+    }
+
+    #[test]
+    fn counterexample_steps_replace_event_labels() {
+        let run = run_of(TEXT, 5_000_000);
+        let view = TimelineBuilder::default().update(&run, 0);
+        let steps = [1_000_000, 2_000_000].map(|time_us| StepMarker {
+            time_us,
+            breaks_rule: time_us > 1_000_000,
+        });
+        let text = draw(&view, 816.0, &steps);
+        assert!(text.contains(">1<") && text.contains("is-bad") && !text.contains(">crash<"));
+        let close = [1_000_000, 1_001_000, 2_000_000].map(|time_us| StepMarker {
+            time_us,
+            breaks_rule: false,
+        });
+        let text = draw(&view, 816.0, &close);
+        assert!(text.contains(">1 2<") && text.contains(">3<"));
+    }
+}

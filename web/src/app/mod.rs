@@ -1,0 +1,345 @@
+//! The root component, which renders either the full playground or the embedded player.
+//!
+//! All UI state is one `AppState` value, updated by a reducer. Components never change it directly:
+//! they emit commands, which are executed here.
+
+mod embedded;
+pub(crate) mod language;
+pub mod js_api;
+pub(crate) mod url_sync;
+mod shortcuts;
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
+use raftworks_labs::{LabParameters, crdt, quorum};
+use raftworks_view::app::commands::{ImageFormat, PlaybackCommand, UiCommand};
+use raftworks_view::explain::preflight::preflight;
+use raftworks_view::i18n;
+use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
+use raftworks_view::app::state::{AppState, MainView, Panel, Tab, UiChange};
+use raftworks_view::cluster::animated_svg::ImageSubject;
+use yew::prelude::*;
+
+use crate::platform;
+use crate::player::{Player, UpdateRate as ViewPace};
+use crate::tabs::explore::Explore;
+use crate::tabs::counterexample::use_failure;
+use crate::tabs::lazy;
+use crate::tabs::lazy::{LazyModule, use_lazy};
+use crate::tabs::learn;
+use crate::tabs::learn::Learn;
+use crate::components::cluster_pane::ClusterPane;
+use crate::components::file_drop::use_dropped_file;
+use crate::components::header::header;
+use crate::components::menu::use_menu_dismissal;
+use crate::components::cluster_svg::DisplayOptions;
+use crate::components::hover::use_hover_highlighting;
+use crate::components::status_bar::StatusBar;
+use crate::components::mobile_action_bar::MobileActionBar;
+use crate::components::timeline::Timeline;
+use crate::components::playback_controls::PlaybackControls;
+use crate::components::caption::CaptionPane;
+use crate::components::{UiContext, use_view_model};
+use url_sync::use_url_sync;
+use embedded::EmbeddedPlayer;
+use shortcuts::use_shortcuts;
+
+/// Mode in which the application runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum AppMode {
+    /// The full playground.
+    Playground,
+    /// A compact player embedded in a third-party page.
+    Embed,
+}
+
+/// Properties of [`App`].
+#[derive(Properties, PartialEq)]
+pub struct AppProps {
+    /// Shared player handle.
+    pub player: Player,
+    /// Initial UI state.
+    pub page: AppState,
+}
+
+/// Wrapper that lets Yew's `use_reducer` hold the UI state.
+#[derive(Clone, PartialEq, Default)]
+struct StateStore(Rc<AppState>);
+
+impl Reducible for StateStore {
+    type Action = UiChange;
+
+    fn reduce(self: Rc<Self>, change: UiChange) -> Rc<Self> {
+        Rc::new(StateStore(Rc::new(quorum::reduce(&self.0, &change))))
+    }
+}
+
+/// Root component of both the playground and the embedded player.
+#[component]
+pub fn App(props: &AppProps) -> Html {
+    let shown = use_reducer_eq(|| StateStore(Rc::new(props.page.clone())));
+    let room = use_memo((), |()| Cell::new(props.page.tab));
+    room.set(shown.0.tab);
+    let run = {
+        let (player, change, page) = (
+            props.player.clone(),
+            shown.dispatcher(),
+            Rc::clone(&shown.0),
+        );
+        use_callback(page, move |command: UiCommand, page| {
+            execute_command(&player, page, &room, &change, command);
+        })
+    };
+    let ui = UiContext {
+        player: props.player.clone(),
+        page: Rc::clone(&shown.0),
+        run,
+    };
+    let status = html! { <StatusBar ..ui.clone() /> };
+    let content = match &ui.page.embedding {
+        None => html! { <Playground ..ui /> },
+        Some(embedding) => {
+            html! { <EmbeddedPlayer ui={ui.clone()} embedding={embedding.clone()} /> }
+        }
+    };
+    html! { <>{ content }{ status }</> }
+}
+
+/// Executes a command. `active_tab` always holds the current tab, for commands that complete
+/// asynchronously.
+fn execute_command(
+    player: &Player,
+    page: &AppState,
+    active_tab: &Rc<Cell<Tab>>,
+    change: &UseReducerDispatcher<StateStore>,
+    command: UiCommand,
+) {
+    if page.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
+        // A pending preflight warning only applies to the state in which it was raised.
+        change.dispatch(UiChange::SetConfirmation(None));
+    }
+    match command {
+        UiCommand::Act(actions) => {
+            let is_free = matches!(page.tab, Tab::Explore | Tab::Labs);
+            let asks = is_free && !page.is_presenting && !page.is_embed();
+            let gate = asks
+                .then(|| player.with(|run, _| preflight(run, &actions)))
+                .flatten();
+            if let Some(gate) = gate {
+                // Pause until the user confirms or cancels.
+                player.pause();
+                change.dispatch(UiChange::SetMainView(MainView::Ring));
+                return change.dispatch(UiChange::SetConfirmation(Some(Rc::new(gate))));
+            }
+            // Resume playback if a chapter was waiting for this action.
+            let was_invited = player.with(|run, _| run.world().invitation().is_some());
+            player.act_all(actions);
+            // Also resume in the labs, where the next step waits for this one to complete.
+            if was_invited || page.tab.belongs_to(Tab::Labs) {
+                player.play();
+            }
+            change.dispatch(UiChange::ActionApplied);
+        }
+        UiCommand::ForceAct(actions) => {
+            player.act_all(actions);
+            player.play();
+            change.dispatch(UiChange::ActionApplied);
+        }
+        UiCommand::Playback(to) => execute_playback_command(player, page, to),
+        UiCommand::Ui(next) => {
+            if let UiChange::SwitchTab(room) = next {
+                if page.tab == crdt::ROOM && room != page.tab {
+                    // Return to the user's own cluster.
+                    player.leave_application();
+                    player.set_playback_rate(PlaybackRate::Reading);
+                }
+                if page.tab == Tab::Learn && room.belongs_to(Tab::Labs) {
+                    // Keep the chapter's script from crashing servers while a lab analyzes the
+                    // cluster.
+                    player.pause();
+                }
+                learn::enter_tab(player, room);
+            }
+            change.dispatch(next);
+        }
+        UiCommand::OpenScenario(key) => {
+            learn::open(player, key);
+            let is_chapter = raftworks_view::scenarios::chapter(key).is_some();
+            let room = if is_chapter { Tab::Learn } else { Tab::Explore };
+            change.dispatch(UiChange::SwitchTab(room));
+        }
+        UiCommand::DisableRule(rule) => {
+            let (taken, active_tab) = (player.clone(), Rc::clone(active_tab));
+            active_tab.set(Tab::BreakIt);
+            let disable_rule = move |lazy: LazyModule| {
+                // The user may have switched tabs during the download.
+                if active_tab.get() == Tab::BreakIt {
+                    (lazy.disable_rule)(&taken, rule);
+                }
+            };
+            lazy::when_loaded(player, disable_rule, Callback::noop());
+            change.dispatch(UiChange::SwitchTab(Tab::BreakIt));
+        }
+        UiCommand::Restart { new_seed: fresh } => {
+            player.restart(fresh.then(platform::random_seed));
+            learn::start_playback(player);
+        }
+        UiCommand::SwitchBranch(id) => player.switch_branch(id),
+        UiCommand::OpenDocs => platform::open_tab(platform::BOOK_URL),
+        UiCommand::CycleTheme => platform::cycle_theme(),
+        UiCommand::CycleLanguage => language::select(player, i18n::language().next()),
+        UiCommand::SaveImage(subject, file) => save(player, subject, file),
+        UiCommand::OpenWriteForm => {
+            change.dispatch(UiChange::ShowControls(raftworks_view::Selection::Client(0)))
+        }
+    }
+}
+
+fn execute_playback_command(player: &Player, page: &AppState, to: PlaybackCommand) {
+    // In narrated views, stepping moves by caption instead of by event.
+    let is_narrated = matches!(page.tab, Tab::Learn | crdt::ROOM) || page.is_presenting;
+    let faster = |faster| {
+        let speed = next_speed(player.playhead().speed, faster);
+        player.set_playback_rate(PlaybackRate::Fixed(speed));
+    };
+    match to {
+        PlaybackCommand::Toggle if player.is_waiting_for_reading() => player.skip_reading_time(),
+        PlaybackCommand::Toggle => player.toggle(),
+        PlaybackCommand::Forward if is_narrated => learn::advance(player),
+        PlaybackCommand::Forward => player.step_forward(),
+        PlaybackCommand::Back if is_narrated => player.previous_caption(),
+        PlaybackCommand::Back => player.step_back(),
+        PlaybackCommand::Next => player.next_interesting(),
+        PlaybackCommand::Previous => player.previous_interesting(),
+        PlaybackCommand::First => player.seek_first(),
+        PlaybackCommand::Latest => player.seek_latest(),
+        PlaybackCommand::Undo => player.undo(),
+        PlaybackCommand::Redo => player.redo(),
+        PlaybackCommand::Faster => faster(true),
+        PlaybackCommand::Slower => faster(false),
+        PlaybackCommand::ReadingPace => player.set_playback_rate(PlaybackRate::Reading),
+    }
+}
+
+/// Exports the current state as an image file.
+fn save(player: &Player, subject: ImageSubject, file: ImageFormat) {
+    let saved = player.clone();
+    let save = move |lazy: LazyModule| (lazy.export_image)(&saved, subject, file);
+    lazy::when_loaded(player, save, Callback::noop());
+}
+
+/// Layout of the full playground.
+#[component]
+fn Playground(ui: &UiContext) -> Html {
+    let (page, player) = (&ui.page, &ui.player);
+    use_shortcuts(ui);
+    use_menu_dismissal();
+    use_hover_highlighting(player);
+    use_application_tab(ui);
+    let dropped = use_dropped_file(ui);
+    let is_not_ring = page.main_view != MainView::Ring;
+    let fails = use_view_model(player, ViewPace::Throttled, (), |(), run, _| {
+        !run.latest().violations().is_empty()
+    });
+    let is_lazy_room = !matches!(page.tab, Tab::Learn | Tab::Explore);
+    let needs_lazy = is_not_ring || page.dialog.is_some() || is_lazy_room;
+    let lazy = use_lazy(ui, needs_lazy || *fails);
+    use_url_sync(ui);
+    let failure = use_failure(ui, lazy);
+    let lab = use_lab(ui, lazy);
+    let marked = lab.as_ref().map(|lab| {
+        let what_if = Some(lab.overlay.clone());
+        Rc::new(DisplayOptions {
+            what_if,
+            ..DisplayOptions::default()
+        })
+    });
+    let marked = marked.or_else(|| failure.highlights.clone());
+    let picture = match lazy.filter(|_| is_not_ring) {
+        Some(lazy) => (lazy.projection)(ui),
+        None => html! { <ClusterPane ui={ui.clone()} {marked} /> },
+    };
+    let class = classes!(
+        "player",
+        page.tab.key(),
+        page.is_presenting.then_some("lecture"),
+        page.is_sheet_open.then_some("sheet-up")
+    );
+    let is_explored = page.tab == Tab::Explore || page.panel != Panel::default();
+    let is_lab = !is_explored && lazy.is_some() && (page.tab.is_standalone_lab() || lab.is_some());
+    // State classes that the styles of several components depend on.
+    let state = classes!(
+        "page",
+        page.is_presenting.then_some("is-lecture"),
+        is_lab.then_some("is-lab"),
+        page.partition_side.is_some().then_some("is-cutting"),
+        failure.is_displayed(page.tab).then_some("is-broken"),
+    );
+    html! {
+        <div class={state}>
+            if !page.is_presenting {
+                { header(ui) }
+            }
+            <div class="room-for-it">
+                <main {class}>
+                    if let Some(lazy) = lazy.filter(|_| page.tab.is_standalone_lab() && !is_explored) {
+                        { (lazy.standalone_lab)(ui) }
+                    } else if page.tab == Tab::Learn && !is_explored {
+                        <Learn ui={ui.clone()} />
+                    } else if let Some(lazy) = lazy.filter(|_| page.tab == Tab::BreakIt && !is_explored) {
+                        { (lazy.break_it)(ui, failure.counterexample.clone()) }
+                    } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
+                        { (lazy.quorum_lab)(ui, lab) }
+                    } else {
+                        <CaptionPane ui={ui.clone()} instead={failure.caption_override(player, lazy)} />
+                        <Explore ..ui.clone() />
+                    }
+                    if !page.tab.is_standalone_lab() || is_explored || lazy.is_none() {
+                        { picture }
+                    }
+                    <MobileActionBar ..ui.clone() />
+                    <PlaybackControls ..ui.clone() />
+                    <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
+                </main>
+            </div>
+            if let Some(lazy) = lazy {
+                { (lazy.dialog)(ui, dropped) }
+            }
+        </div>
+    }
+}
+
+/// Switches to the Raft vs. CRDTs lab whenever a scenario with an application is loaded, from any
+/// source.
+#[hook]
+fn use_application_tab(ui: &UiContext) {
+    let has_one = use_view_model(&ui.player, ViewPace::Throttled, (), |(), run, _| {
+        run.scenario().cluster.application.is_some()
+    });
+    let ui = ui.clone();
+    use_effect_with(*has_one, move |has_one| {
+        if *has_one && ui.page.tab != crdt::ROOM {
+            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(crdt::ROOM)));
+        }
+    });
+}
+
+/// Returns the quorum lab's view model while that lab is open and no panel covers it.
+#[hook]
+fn use_lab(ui: &UiContext, lazy: Option<LazyModule>) -> Option<Rc<QuorumLabView>> {
+    let page = &ui.page;
+    let is_there = page.tab == Tab::Labs && page.panel == Panel::default();
+    let known = use_memo((), |()| QuorumCache::default());
+    let key = (lazy.filter(|_| is_there), QuorumQuestion::of(page), known);
+    let view = use_view_model(
+        &ui.player,
+        ViewPace::Throttled,
+        key,
+        |(lazy, asked, known), run, _| {
+            lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), asked, known)))
+        },
+    );
+    (*view).clone()
+}

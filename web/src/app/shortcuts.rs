@@ -1,0 +1,181 @@
+//! Global keyboard shortcuts.
+//!
+//! One `keydown` listener serves the whole page and ignores keys that the focused control handles
+//! itself. Shortcuts come from the command table; commands for the current selection take
+//! precedence.
+
+use std::rc::Rc;
+
+use raftworks_sim::ServerId;
+use raftworks_view::Selection;
+use raftworks_view::app::commands::{UiCommand, context_commands, global_commands};
+use raftworks_view::app::state::{Dialog, Tab, UiChange};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, KeyboardEvent};
+use yew::prelude::*;
+
+use crate::platform;
+use crate::platform::Listener;
+use crate::components::UiContext;
+
+/// Selectors for messages and links. There are too many of these for the Tab order, so they have
+/// their own shortcuts.
+const MESSAGE_SELECTOR: &str = ".cluster .message";
+const LINK_SELECTOR: &str = ".cluster .link";
+
+/// Installs the keyboard listener for the lifetime of the component.
+#[hook]
+pub(crate) fn use_shortcuts(ui: &UiContext) {
+    let latest = use_mut_ref(|| ui.clone());
+    *latest.borrow_mut() = ui.clone();
+    use_effect_with((), move |()| {
+        let listener = platform::document().map(|document| {
+            let latest = Rc::clone(&latest);
+            let options = gloo_events::EventListenerOptions::enable_prevent_default();
+            Listener::new_with_options(&document, "keydown", options, move |event| {
+                let ui = latest.borrow().clone();
+                if let Some(event) = event.dyn_ref::<KeyboardEvent>()
+                    && handle_key(&ui, event)
+                {
+                    event.prevent_default();
+                }
+            })
+        });
+        move || drop(listener)
+    });
+}
+
+/// Handles a key press. Returns `false` to leave the key to the browser.
+fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
+    let control = event.ctrl_key() || event.meta_key();
+    let key = event.key();
+    let run = |command: UiCommand| {
+        ui.run.emit(command);
+        true
+    };
+    let change = |change: UiChange| run(UiCommand::Ui(change));
+    let find = || {
+        platform::start_type_ahead();
+        change(UiChange::OpenDialog(Dialog::Palette))
+    };
+    if control && matches!(key.as_str(), "k" | "K") {
+        return find();
+    }
+    if target_handles_key(event) {
+        return false;
+    }
+    if (ui.page.dialog.is_some() || platform::is_typing_ahead()) && key != "Escape" {
+        // The dialog is still loading. Buffer the key for its input field.
+        return !control && platform::push_type_ahead(&key);
+    }
+    let name = if control && matches!(key.as_str(), "z" | "Z") {
+        if event.shift_key() { "Shift+U" } else { "U" }.to_owned()
+    } else if control || event.alt_key() {
+        return false;
+    } else {
+        shortcut_name(&key, event.shift_key())
+    };
+    let selection = ui.page.selection;
+    let mut commands = ui
+        .player
+        .with(|run, _| context_commands(run.world(), selection));
+    commands.extend(global_commands());
+    if let Some(offer) = commands.into_iter().find(|offer| offer.shortcut == name) {
+        return run(offer.command);
+    }
+    match name.as_str() {
+        "/" => find(),
+        "Escape" => {
+            platform::take_type_ahead();
+            platform::close_menus(None);
+            ui.player.dismiss_notice();
+            ui.player.cancel_replay();
+            change(UiChange::Back)
+        }
+        "Enter" if selection != Selection::Nothing => change(UiChange::ShowControls(selection)),
+        "Enter" => perform_invited_action(ui),
+        "PageDown" => run(UiCommand::Playback(
+            raftworks_view::app::commands::PlaybackCommand::Forward,
+        )),
+        "PageUp" => run(UiCommand::Playback(
+            raftworks_view::app::commands::PlaybackCommand::Back,
+        )),
+        "M" | "Shift+M" => {
+            platform::cycle_focus(MESSAGE_SELECTOR, event.shift_key());
+            true
+        }
+        "L" | "Shift+L" => {
+            platform::cycle_focus(LINK_SELECTOR, event.shift_key());
+            true
+        }
+        digit => {
+            let id = digit.parse::<u64>().ok().filter(|id| *id > 0).map(ServerId);
+            let exists = |id: &ServerId| ui.player.with(|run, _| run.world().host(*id).is_some());
+            id.filter(exists)
+                .is_some_and(|id| change(UiChange::Select(Selection::Server(id))))
+        }
+    }
+}
+
+/// Performs the action that the current chapter asks for, unless there are several possible
+/// targets. Returns whether it did.
+fn perform_invited_action(ui: &UiContext) -> bool {
+    let invitation = ui.player.with(|run, _| run.world().invitation());
+    let invitation = invitation.filter(|_| ui.page.tab == Tab::Learn);
+    let action = invitation.and_then(|invitation| match invitation.servers[..] {
+        [] => Some(invitation.action),
+        [one] => Some(invitation.action.with_target(one)),
+        _ => None,
+    });
+    action.is_some_and(|action| {
+        ui.run.emit(UiCommand::Act(vec![action]));
+        true
+    })
+}
+
+/// Converts a `KeyboardEvent.key` value to the shortcut name used in the command table.
+fn shortcut_name(key: &str, shift: bool) -> String {
+    let name = match key {
+        " " => "Space",
+        "ArrowLeft" => "←",
+        "ArrowRight" => "→",
+        other => other,
+    };
+    let is_letter = name.len() == 1 && name.chars().all(|letter| letter.is_ascii_alphabetic());
+    let name = if is_letter {
+        name.to_ascii_uppercase()
+    } else {
+        name.to_owned()
+    };
+    let has_shift_variant = is_letter || name == "←" || name == "→";
+    if shift && has_shift_variant {
+        ["Shift+", &name].concat()
+    } else {
+        name
+    }
+}
+
+/// Returns whether the focused element handles this key itself.
+fn target_handles_key(event: &KeyboardEvent) -> bool {
+    let target = event
+        .target()
+        .and_then(|target| target.dyn_into::<Element>().ok());
+    let Some(element) = target else {
+        return false;
+    };
+    // An open dialog handles all keys. Some browsers briefly leave the focus in a closed one.
+    if let Some(dialog) = element.closest("dialog").ok().flatten() {
+        return dialog.has_attribute("open");
+    }
+    let key = event.key();
+    match element.tag_name().to_ascii_lowercase().as_str() {
+        "input" if element.get_attribute("type").as_deref() == Some("range") => {
+            !matches!(key.as_str(), " " | "[" | "]" | "?")
+        }
+        "input" if element.get_attribute("type").as_deref() == Some("checkbox") => key == " ",
+        "input" | "textarea" | "select" => true,
+        // These keys activate the focused element.
+        "button" | "summary" | "a" => matches!(key.as_str(), " " | "Enter"),
+        _ => false,
+    }
+}

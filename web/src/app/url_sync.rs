@@ -1,0 +1,176 @@
+//! Keeps the URL fragment in sync with the UI, so that reload, Back and Forward restore it.
+
+use std::cell::RefCell;
+use std::mem::{Discriminant, discriminant};
+use std::rc::Rc;
+
+use raftworks_labs::quorum::view::QuorumQuestion;
+use raftworks_labs::security::view::AttackCase;
+use raftworks_labs::{LAB_ROOMS, LabParameters};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::share_link;
+use raftworks_view::app::state::{AppState, Tab, UiChange};
+use wasm_bindgen::JsCast as _;
+use web_sys::HashChangeEvent;
+use yew::prelude::*;
+
+use crate::platform;
+use crate::platform::{BRANCHES_KEY, Listener, REDO_KEY, Turns};
+use crate::player::{Notice, Player, UpdateRate};
+use crate::tabs::learn;
+use crate::components::UiContext;
+
+/// Delay between a change and the URL update, in milliseconds.
+///
+/// Browsers reject more than a few hundred history updates a minute. The first update is not
+/// delayed, so that Back returns to the initial state even if the user acts immediately.
+const UPDATE_DELAY_MS: u32 = 700;
+
+/// The state whose change creates a history entry: run generation, number of actions, tab, kind of
+/// lab query, and selected attack and protection.
+type HistoryKey = (u64, usize, Tab, Discriminant<QuorumQuestion>, AttackCase);
+
+/// The history key and fragment most recently written to the URL.
+#[derive(Default)]
+struct LastUrl {
+    history_key: Option<HistoryKey>,
+    fragment: String,
+}
+
+/// Returns the tab that a fragment names, and a state change that queues its lab query, if any, for
+/// parsing.
+pub(crate) fn tab_and_lab_query(fragment: &str) -> (Tab, UiChange) {
+    let room = share_link::tab(fragment, &LAB_ROOMS).unwrap_or(Tab::Explore);
+    let lab_query = room.belongs_to(Tab::Labs).then(|| fragment.into());
+    (room, UiChange::SetPendingLabQuery(lab_query))
+}
+
+/// Opens the run that a fragment describes, or returns a notice that explains why it is invalid.
+///
+/// A fragment that names only a tab keeps the current run, or opens the tutorial if nothing has
+/// been simulated yet.
+pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
+    if !share_link::names_only_a_tab(fragment, &LAB_ROOMS) {
+        player.open_fragment(fragment)?;
+        if share_link::requests_autoplay(fragment) {
+            player.after_replay(learn::start_playback);
+        }
+        return Ok(());
+    }
+    if player.with(|run, _| run.frontier() == 0) {
+        learn::enter_tab(player, Tab::Learn);
+    }
+    Ok(())
+}
+
+/// Updates the URL when the state changes, and updates the state when the user navigates back or
+/// forward.
+#[hook]
+pub(crate) fn use_url_sync(ui: &UiContext) {
+    let written = use_mut_ref(LastUrl::default);
+    let turns = use_mut_ref(Turns::default);
+    let url_state = use_mut_ref(UrlState::default);
+    let lab_query = ui.page.lab_query().to_owned();
+    *url_state.borrow_mut() = UrlState {
+        page: Rc::clone(&ui.page),
+        lab_query: lab_query.clone(),
+    };
+    {
+        let (written, run) = (Rc::clone(&written), ui.run.clone());
+        let (turns, url_state) = (Rc::clone(&turns), Rc::clone(&url_state));
+        use_effect_with(ui.player.clone(), move |player| {
+            let (player, kept) = (player.clone(), player.clone());
+            let follow = move |event: &web_sys::Event| {
+                // Not the current URL: a pending write may have replaced it since the navigation.
+                let url = event.unchecked_ref::<HashChangeEvent>().new_url();
+                let fragment = url.split_once('#').map_or("", |(_, it)| it).to_owned();
+                if fragment.is_empty() || fragment == written.borrow().fragment {
+                    return;
+                }
+                // Make the next update replace this history entry. Pushing one would break Forward.
+                *written.borrow_mut() = LastUrl::default();
+                turns.borrow().cancel();
+                match open(&player, &fragment) {
+                    Ok(()) => {
+                        let (room, lab_query) = tab_and_lab_query(&fragment);
+                        let was_lecture = url_state.borrow().page.is_presenting;
+                        if share_link::is_presentation(&fragment) != was_lecture {
+                            run.emit(UiCommand::Ui(UiChange::TogglePresentation));
+                        }
+                        run.emit(UiCommand::Ui(UiChange::SwitchTab(room)));
+                        run.emit(UiCommand::Ui(lab_query));
+                    }
+                    Err(refused) => player.notify(refused),
+                }
+            };
+            // The URL cannot hold other branches or the redo stack, so save them for a reload.
+            let on_page_hide = move |_: &web_sys::Event| {
+                platform::store_for_session(BRANCHES_KEY, kept.save_branches().as_deref());
+                platform::store_for_session(REDO_KEY, kept.save_redo_stack().as_deref());
+            };
+            let listeners = platform::window().map(|window| {
+                let follow = Listener::new(&window, "hashchange", follow);
+                (follow, Listener::new(&window, "pagehide", on_page_hide))
+            });
+            move || drop(listeners)
+        });
+    }
+    let is_read = ui.page.pending_lab_query.is_none();
+    let shown = (ui.page.tab, ui.page.is_presenting);
+    let key = (ui.player.clone(), shown, lab_query, is_read);
+    use_effect_with(key, move |(player, ..)| {
+        let shown = player.clone();
+        let follow = move || {
+            let (player, url_state) = (shown.clone(), Rc::clone(&url_state));
+            let written = Rc::clone(&written);
+            let is_first = written.borrow().history_key.is_none();
+            let write = move || write(&player, &url_state.borrow(), &written);
+            turns
+                .borrow()
+                .next(if is_first { 0 } else { UPDATE_DELAY_MS }, write);
+        };
+        follow();
+        let subscription =
+            player.on_change(UpdateRate::Throttled, Callback::from(move |_| follow()));
+        move || drop(subscription)
+    });
+}
+
+/// The UI state that is encoded in the URL.
+#[derive(Default)]
+struct UrlState {
+    page: Rc<AppState>,
+    lab_query: String,
+}
+
+fn write(player: &Player, UrlState { page, lab_query }: &UrlState, written: &Rc<RefCell<LastUrl>>) {
+    // Do not overwrite the URL before the lab has parsed its query, or while a replay is still
+    // heading for the position that it names.
+    if page.pending_lab_query.is_some() || player.replay_progress().is_some() {
+        return;
+    }
+    let link = player.link();
+    let moment = link.split_once('#').map_or("", |(_, moment)| moment);
+    let mut fragment = share_link::with_tab(page.tab, lab_query, moment);
+    if page.is_presenting {
+        fragment.push_str(share_link::PRESENTATION_SUFFIX);
+    }
+    let mut written = written.borrow_mut();
+    if fragment == written.fragment || fragment.len() > share_link::MAX_BYTES {
+        return;
+    }
+    let actions = player.with(|run, _| run.actions().len());
+    let step = (
+        player.generation(),
+        actions,
+        page.tab,
+        discriminant(&QuorumQuestion::of(page)),
+        AttackCase::of(page),
+    );
+    let is_new = written.history_key.is_some_and(|before| before != step);
+    platform::set_fragment(&fragment, is_new);
+    *written = LastUrl {
+        history_key: Some(step),
+        fragment,
+    };
+}

@@ -1,0 +1,188 @@
+//! The caption pane next to the cluster view: scenario title, current caption, questions and
+//! notices.
+
+use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
+use raftworks_view::command_name;
+use raftworks_view::explain::narration::{Audience, CaptionPiece, Narration, narration};
+use raftworks_view::app::state::Tab;
+use raftworks_view::t;
+use raftworks_view::describe;
+use raftworks_view::describe::Shape;
+use raftworks_view::{HeaderView, scenarios};
+use yew::prelude::*;
+
+use super::icons::{Icon, icon};
+use super::menu::menu;
+use super::{UiContext, use_view_model};
+use crate::player::{Player, UpdateRate};
+use crate::components::question::use_question;
+
+/// Length in characters above which a headline uses a smaller font.
+const LONG_HEADLINE_CHARS: usize = 74;
+
+/// Properties of [`CaptionPane`].
+#[derive(Properties, PartialEq)]
+pub struct CaptionPaneProps {
+    /// Shared UI context.
+    pub ui: UiContext,
+    /// Content that replaces the caption and its question.
+    #[prop_or_default]
+    pub instead: Option<Html>,
+    /// Content between the caption and its question.
+    #[prop_or_default]
+    pub after: Option<Html>,
+    /// Content at the bottom of the pane.
+    #[prop_or_default]
+    pub children: Html,
+}
+
+/// The caption pane.
+#[component]
+pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
+    let (ui, player) = (&props.ui, &props.ui.player);
+    let audience = match ui.page.tab {
+        _ if ui.page.is_embed() => Audience::Guest,
+        Tab::Learn => Audience::Learner,
+        _ => Audience::Explorer,
+    };
+    let key = (player.clone(), audience);
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        key,
+        |(player, audience), run, head| {
+            let messages = (
+                player.notice(),
+                run.world().abort_reason().map(describe::finding),
+            );
+            let header = raftworks_view::header(run);
+            // A link to a caption shows that caption, not the last event of the same instant.
+            let audience = match audience {
+                Audience::Explorer if player.is_at_linked_caption(run) => Audience::Guest,
+                _ => *audience,
+            };
+            (
+                narration(run, head, audience),
+                header,
+                player.scenario_key(),
+                messages,
+            )
+        },
+    );
+    let question = use_question(player);
+    let (narration, header, key, (notice, finding)) = &*view;
+    let is_sandbox = ui.page.tab == Tab::Explore && !ui.page.is_presenting && !ui.page.is_embed();
+    html! {
+        <section class="words" aria-label={t!("player-words")}>
+            if !ui.page.is_presenting {
+                { title_bar(ui, header, *key) }
+            }
+            if let Some(instead) = &props.instead {
+                { instead.clone() }
+            } else {
+                { caption(narration) }
+                if let Some((label, action)) = narration.remedy.clone().filter(|_| is_sandbox) {
+                    <p class="help-it"><button type="button" class="pill is-line" data-does="help-it" onclick={ui.run_on_click(UiCommand::Act(vec![action]))}>{ label }</button></p>
+                }
+                { props.after.clone() }
+                { question }
+            }
+            { notices(player, notice.as_deref(), finding.as_deref()) }
+            { props.children.clone() }
+        </section>
+    }
+}
+
+/// Renders the dismissible notice and the reason why the run was aborted, if there are any.
+pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> Html {
+    let player = player.clone();
+    let dismiss = move |_: MouseEvent| player.dismiss_notice();
+    html! {
+        <div aria-live="assertive">
+            if let Some(notice) = notice {
+                <p class="notice" data-part="notice">{ notice }
+                    <button type="button" aria-label={t!("page-close")} onclick={dismiss}>{ icon(Icon::Cross) }</button></p>
+            }
+            if let Some(finding) = finding {
+                <p class="notice" data-part="finding">{ t!("page-stopped", finding) }</p>
+            }
+        </div>
+    }
+}
+
+/// Renders the scenario title, which opens a menu, and the chapter number, seed or modification
+/// mark.
+fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> Html {
+    let is_tutorial = ui.page.tab == Tab::Learn;
+    let chapter = key.and_then(scenarios::chapter).filter(|_| is_tutorial);
+    let aside = match (&header.modified, chapter) {
+        (Some(mark), _) => mark.clone(),
+        (None, Some(number)) => t!(
+            "player-chapter",
+            chapter = number,
+            chapters = scenarios::chapter_count()
+        ),
+        (None, None) => t!("player-seed", seed = header.seed),
+    };
+    let title = if header.title.is_empty() {
+        t!("player-own-scenario")
+    } else {
+        &header.title
+    };
+    let items: Vec<CommandItem> = select_global_commands(&[
+        command_name!("command-contents"),
+        command_name!("command-again"),
+        command_name!("command-other-timing"),
+        command_name!("command-edit"),
+    ]);
+    let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
+    html! {
+        <div class="where" data-part="where">
+            { menu(ui, "title", title, summary, &items) }
+            <span class={classes!(header.modified.is_some().then_some("modified"))}>{ aside }</span>
+        </div>
+    }
+}
+
+/// Renders a caption: the headline, the details and, for an event, its description in the paper's
+/// terms.
+pub fn caption(narration: &Narration) -> Html {
+    html! {
+        <div class="sentence" data-part="sentence" aria-live="polite">
+            { headline(&narration.headline) }
+            if !narration.details.is_empty() {
+                <p class="more">{ for narration.details.iter().map(|piece| render_piece(piece, &narration.term_class)) }</p>
+            }
+            if narration.source == raftworks_view::explain::narration::CaptionSource::Event {
+                <p class="paper">{ &narration.paper }</p>
+            }
+        </div>
+    }
+}
+
+/// Renders the headline of a caption.
+pub fn headline(text: &str) -> Html {
+    let is_long = text.chars().count() > LONG_HEADLINE_CHARS;
+    html! { <h1 class={classes!("say", is_long.then_some("is-long"))}>{ text }</h1> }
+}
+
+/// Renders a caption fragment: either text, or an inline icon for the term before it.
+fn render_piece(piece: &CaptionPiece, term_class: &str) -> Html {
+    match piece {
+        CaptionPiece::Text(words) => html! { { words } },
+        CaptionPiece::Shape(shape) => {
+            let class = classes!("shape", term_class.to_owned());
+            let inside = match shape {
+                Shape::Leader => {
+                    html! { <path d="M8 .8 14.3 4.4v7.2L8 15.2 1.7 11.6V4.4Z" /> }
+                }
+                Shape::Write => html! { <circle cx="8" cy="8" r="7" /> },
+                Shape::Vote => html! { <circle cx="8" cy="8" r="5.5" /> },
+                Shape::Ring => html! {
+                    <><circle class="track" cx="8" cy="8" r="5.8" /><path class="patience" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
+                },
+            };
+            html! { <>{ " " }<svg {class} viewBox="0 0 16 16" aria-hidden="true">{ inside }</svg></> }
+        }
+    }
+}

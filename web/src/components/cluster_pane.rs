@@ -1,0 +1,249 @@
+//! The cluster view with its overlays: context menu, write button, property status and view
+//! switcher.
+
+use std::rc::Rc;
+
+use raftworks_view::Selection;
+use raftworks_view::app::commands::{CommandItem, UiCommand, context_commands, next_write, select_global_commands};
+use raftworks_view::command_name;
+use raftworks_view::explain::preflight::PreflightWarning;
+use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
+use raftworks_view::explain::status::describe_request;
+use raftworks_view::t;
+use yew::prelude::*;
+
+use super::icons::{Icon, icon};
+use super::invitation::InvitationButtons;
+use super::menu::{item, menu};
+use super::cluster_svg::{ClusterSvg, DisplayOptions};
+use super::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+
+/// Properties of [`ClusterPane`].
+#[derive(Properties, PartialEq)]
+pub struct ClusterPaneProps {
+    /// Shared UI context.
+    pub ui: UiContext,
+    /// Highlights for a property violation or a what-if analysis.
+    #[prop_or_default]
+    pub marked: Option<Rc<DisplayOptions>>,
+    /// Additional overlays.
+    #[prop_or_default]
+    pub children: Html,
+}
+
+/// The cluster view with its overlays.
+#[component]
+pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
+    let (ui, page) = (&props.ui, &props.ui.page);
+    let is_guided = matches!(page.tab, Tab::Learn | Tab::Labs);
+    let is_sandbox = !is_guided && !page.is_presenting && !page.is_embed();
+    let looks = DisplayOptions {
+        selection: page.selection,
+        partition_side: page.partition_side.clone().unwrap_or_default(),
+        has_user_client: is_sandbox,
+        is_presentation: page.is_presenting,
+        has_corner_buttons: is_sandbox,
+        ..props.marked.as_deref().cloned().unwrap_or_default()
+    };
+    let looks = use_memo(looks, DisplayOptions::clone);
+    let verbs = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        page.selection,
+        |selection, run, _| context_commands(run.world(), *selection),
+    );
+    let cluster = [
+        command_name!("command-partition"),
+        command_name!("command-reconnect"),
+        command_name!("command-links"),
+        command_name!("command-members"),
+        command_name!("command-options"),
+    ];
+    html! {
+        <ClusterSvg player={ui.player.clone()} {looks} select={ui.select_callback()}>
+            if !page.is_presenting && !page.is_embed() {
+                <PropertyChip ..ui.clone() />
+            }
+            if is_sandbox {
+                <WriteButton ..ui.clone() />
+                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &select_global_commands(&cluster)) }
+                { view_switcher(ui) }
+            }
+            if let Some(gate) = &page.confirmation {
+                <PreflightPrompt key="gate" ui={ui.clone()} gate={Rc::clone(gate)} />
+            } else if page.partition_side.is_some() {
+                { partition_overlay(ui) }
+            } else if !verbs.is_empty() && page.shows_context_menu() {
+                <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-verbs")}>
+                    { for verbs.iter().map(|offer| item(ui, offer)) }
+                    <hr />
+                    { item(ui, &more_controls_item(page.selection)) }
+                </div>
+            }
+            if page.tab == Tab::Learn && !page.is_presenting {
+                <InvitationButtons player={ui.player.clone()} />
+            }
+            { props.children.clone() }
+        </ClusterSvg>
+    }
+}
+
+/// Properties of [`PreflightPrompt`].
+#[derive(Properties, PartialEq)]
+struct PreflightPromptProps {
+    ui: UiContext,
+    gate: Rc<PreflightWarning>,
+}
+
+/// Warns about a risky action, and offers a safe alternative or going ahead anyway.
+#[component]
+fn PreflightPrompt(props: &PreflightPromptProps) -> Html {
+    let (ui, gate) = (&props.ui, &props.gate);
+    let dialog_ref = use_node_ref();
+    {
+        let dialog_ref = dialog_ref.clone();
+        use_effect_with(Rc::clone(gate), move |_| {
+            let first = dialog_ref.cast::<web_sys::Element>();
+            let first =
+                first.and_then(|dialog_ref| dialog_ref.query_selector("button").ok().flatten());
+            if let Some(first) = first {
+                crate::platform::focus(&first);
+            }
+        });
+    }
+    let at = gate.server.map(|id| id.0.to_string());
+    let (anyway, actions) = gate.proceed_anyway.clone();
+    html! {
+        <div key={at.clone().unwrap_or_default()} ref={dialog_ref} class={classes!("on", "gate", gate.server.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={gate.headline}>
+            <p><b>{ gate.headline }</b><br />{ &gate.details }</p>
+            if let Some((first, action)) = &gate.precaution {
+                <button type="button" class="pill" data-does="safe-first" onclick={ui.run_on_click(UiCommand::ForceAct(vec![action.clone()]))}>{ first }</button>
+            }
+            <button type="button" class="plain" data-does="anyway" onclick={ui.run_on_click(UiCommand::ForceAct(actions))}>{ anyway }</button>
+        </div>
+    }
+}
+
+/// Returns the menu item that opens all controls for the selection.
+pub fn more_controls_item(selection: Selection) -> CommandItem {
+    CommandItem {
+        name: t!("player-more").to_owned(),
+        keywords: "",
+        english_keywords: String::new(),
+        shortcut: "↵",
+        category: raftworks_view::app::commands::CommandCategory::View,
+        command: UiCommand::Ui(UiChange::ShowControls(selection)),
+    }
+}
+
+/// Chip that shows whether all properties hold. The UI reserves red for violations.
+#[component]
+fn PropertyChip(ui: &UiContext) -> Html {
+    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        let all = raftworks_sim::PROPERTIES.len();
+        let first = raftworks_view::explain::counterexample::worst_violation(run.world());
+        (
+            all,
+            first.map(|violation| (violation.property.name(), violation.event)),
+        )
+    });
+    let (all, violated) = *view;
+    match violated {
+        None => html! {
+            <button type="button" class="on tr chip" data-does="properties" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}>
+                { icon(Icon::Check) }{ t!("player-hold", count = all) }
+            </button>
+        },
+        Some((name, event)) => {
+            let player = ui.player.clone();
+            let onclick = Callback::from(move |_: MouseEvent| {
+                player.pause();
+                player.seek(event + 1);
+            });
+            html! {
+                <button type="button" class="on tr chip is-bad" data-part="violation" {onclick}>
+                    { icon(Icon::Cross) }{ t!("player-is-violated", property = name) }
+                </button>
+            }
+        }
+    }
+}
+
+/// Button that sends a write from the user's client. While a request is pending, it selects the
+/// client instead.
+#[component]
+pub fn WriteButton(ui: &UiContext) -> Html {
+    let next = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        let reader = run.world().clients().first();
+        let pending =
+            reader.and_then(|client| Some(describe_request(&client.current()?.invocation)));
+        (next_write(run.world()), pending)
+    });
+    let ((key, value), pending) = &*next;
+    let action = raftworks_sim::Action::Write {
+        key: key.clone(),
+        value: value.clone(),
+        to: None,
+    };
+    let label = match pending {
+        Some(pending) => t!("player-you-wait", request = pending),
+        None => t!("player-you-write", key, value),
+    };
+    let command = if pending.is_some() {
+        UiCommand::Ui(UiChange::Select(Selection::Client(0)))
+    } else {
+        UiCommand::Act(vec![action])
+    };
+    html! {
+        <button type="button" class="on chip is-raised reader" data-at="you" data-does="write" onclick={ui.run_on_click(command)}>{ label }</button>
+    }
+}
+
+/// Renders the switch between the ring layout and the sequence diagram.
+pub fn view_switcher(ui: &UiContext) -> Html {
+    let one = |projection: MainView, name: &'static str| {
+        let pressed = ui.page.main_view == projection;
+        html! {
+            <button type="button" key={name} data-projection={name} aria-pressed={pressed.to_string()}
+                onclick={ui.change_on_click(UiChange::SetMainView(projection))}>{ name }</button>
+        }
+    };
+    html! {
+        <div class="on br two" role="group" aria-label={t!("player-drawn-as")}>
+            { one(MainView::Ring, t!("player-ring")) }
+            { one(MainView::Sequence, t!("player-sequence")) }
+        </div>
+    }
+}
+
+/// Renders the overlay for defining a partition: the servers on one side, and buttons to apply or
+/// cancel.
+fn partition_overlay(ui: &UiContext) -> Html {
+    let side = ui.page.partition_side.clone().unwrap_or_default();
+    let group = side.iter().map(|&id| raftworks_sim::Selector::Server(id));
+    let cut = raftworks_sim::Action::Partition(vec![
+        group.collect(),
+        vec![raftworks_sim::Selector::Rest],
+    ]);
+    let run = ui.run.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        // End partition mode first. The action may raise a preflight warning, which a later command
+        // would dismiss.
+        run.emit(UiCommand::Ui(UiChange::EndPartition));
+        run.emit(UiCommand::Act(vec![cut.clone()]));
+    });
+    let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
+    let description = if side.is_empty() {
+        t!("player-choose-sides").to_owned()
+    } else {
+        t!("player-one-side", servers = names.join(", "))
+    };
+    html! {
+        <div class="on sides" data-part="sides" role="group" aria-label={t!("player-choose-sides")}>
+            <p aria-live="polite">{ description }</p>
+            <button type="button" class="pill" data-does="cut-sides" disabled={side.is_empty()} {onclick}>{ t!("player-cut") }</button>
+            <button type="button" class="plain" data-does="cancel-sides" onclick={ui.change_on_click(UiChange::EndPartition)}>{ t!("player-cancel") }</button>
+        </div>
+    }
+}

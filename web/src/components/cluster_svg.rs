@@ -1,0 +1,420 @@
+//! Renders the cluster as SVG, outside Yew's virtual DOM.
+//!
+//! The SVG parts are rebuilt only when the position in the run, the size, the options or the
+//! language changes. Other frames merely move messages and timer rings. HTML overlays are
+//! positioned next to the element that they refer to.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use raftworks_sim::{Run, ServerId, World};
+use raftworks_view::Selection;
+use raftworks_view::i18n::{self, Language};
+use raftworks_view::cluster::layout::LabelSide;
+use raftworks_view::cluster::{AnimationFrame, ClusterLayout, DrawOptions, Painter, Point, Viewport, WhatIfOverlay, nearest, poses, visible_clients};
+use raftworks_view::t;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use super::svg_patch::{SvgPatcher, set_attribute};
+use crate::platform;
+use crate::platform::SizeWatcher;
+use crate::player::Player;
+
+/// Hit-test tolerance for touch input, in CSS pixels.
+const TOUCH_TOLERANCE_PX: f64 = 18.0;
+/// Hit-test tolerance for a mouse, in CSS pixels.
+const MOUSE_TOLERANCE_PX: f64 = 8.0;
+/// Selector for overlays that have not been positioned yet.
+const UNPLACED_OVERLAYS: &str = "[data-at]:not([data-placed])";
+/// Minimum distance between an overlay and the edge of the view, in CSS pixels.
+const OVERLAY_MARGIN_PX: f64 = 8.0;
+
+/// Display options and highlights of the cluster view.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct DisplayOptions {
+    /// The current selection.
+    pub selection: Selection,
+    /// Servers on one side of the partition that the user is defining.
+    pub partition_side: Vec<ServerId>,
+    /// Servers involved in a violation, each with a label.
+    pub violation_labels: Vec<(ServerId, String)>,
+    /// Messages that led to a violation: sender, receiver, label, and whether a rule forbids the
+    /// message.
+    pub arrows: Vec<(ServerId, ServerId, String, bool)>,
+    /// Whether to draw the user's client, with its write button.
+    pub has_user_client: bool,
+    /// Hypothetical state that a lab overlays on the cluster.
+    pub what_if: Option<WhatIfOverlay>,
+    /// Whether to draw for presentation mode, to be legible from a distance.
+    pub is_presentation: bool,
+    /// Whether buttons occupy the lower corners.
+    pub has_corner_buttons: bool,
+}
+
+/// Properties of [`ClusterSvg`].
+#[derive(Properties, PartialEq)]
+pub struct ClusterSvgProps {
+    /// Shared player handle.
+    pub player: Player,
+    /// Display options and highlights.
+    pub looks: Rc<DisplayOptions>,
+    /// Called when the user selects something.
+    pub select: Callback<Selection>,
+    /// Overlays. An element with a `data-at` attribute is positioned next to the server that it
+    /// names, or else next to the selection.
+    #[prop_or_default]
+    pub children: Html,
+}
+
+/// Rendering state, shared between the component and the frame callback.
+#[derive(Default)]
+struct ClusterSurface {
+    container: NodeRef,
+    drawing: NodeRef,
+    size: Cell<(f64, f64)>,
+    looks: RefCell<Rc<DisplayOptions>>,
+    layout: RefCell<Option<ClusterLayout>>,
+    /// CSS class for the topic of the current caption.
+    topic_class: Cell<&'static str>,
+    painter: RefCell<Painter>,
+    patcher: RefCell<SvgPatcher>,
+    /// Inputs of the last full redraw.
+    last_key: RefCell<Option<RedrawKey>>,
+}
+
+/// The inputs whose change requires a full redraw.
+#[derive(PartialEq)]
+struct RedrawKey {
+    generation: u64,
+    event: u64,
+    size: (f64, f64),
+    looks: Rc<DisplayOptions>,
+    language: Language,
+}
+
+/// The animated cluster drawing, with pointer and keyboard selection.
+#[component]
+pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
+    let surface = use_memo((), |()| ClusterSurface::default());
+    {
+        let surface = Rc::clone(&surface);
+        use_effect_with(props.player.clone(), move |player| {
+            let frames = {
+                let (surface, player) = (Rc::clone(&surface), player.clone());
+                let reduced_motion = platform::prefers_reduced_motion();
+                let generation = move || player.generation();
+                Rc::new(move |run: &Run, now_us: u64| {
+                    surface.render_frame(run, now_us, generation(), reduced_motion)
+                })
+            };
+            let subscription = player.on_frame(frames);
+            let watch = surface.container.cast::<Element>().and_then(|place| {
+                let (surface, player) = (Rc::clone(&surface), player.clone());
+                SizeWatcher::watch(&place, move |width, height| {
+                    surface.size.set((width, height));
+                    player.redraw_now();
+                })
+            });
+            move || drop((subscription, watch))
+        });
+    }
+    {
+        // Runs after every render, because the overlays may have changed.
+        let (surface, player) = (Rc::clone(&surface), props.player.clone());
+        let looks = Rc::clone(&props.looks);
+        use_effect(move || {
+            *surface.looks.borrow_mut() = looks;
+            player.redraw_now();
+        });
+    }
+    let onclick = {
+        let (surface, player, select) = (
+            Rc::clone(&surface),
+            props.player.clone(),
+            props.select.clone(),
+        );
+        Callback::from(move |event: MouseEvent| {
+            select.emit(surface.hit_test(&player, &event).unwrap_or_default());
+        })
+    };
+    let onkeydown = {
+        let (surface, select) = (Rc::clone(&surface), props.select.clone());
+        Callback::from(move |event: KeyboardEvent| {
+            if !matches!(event.key().as_str(), "Enter" | " ") {
+                return;
+            }
+            let focused = surface.focused(&event);
+            // Enter on the current selection bubbles up to the global shortcut, which opens its
+            // controls.
+            let chosen = surface.looks.borrow().selection;
+            if let Some(selection) = focused.filter(|focused| *focused != chosen) {
+                event.prevent_default();
+                event.stop_propagation();
+                select.emit(selection);
+            }
+        })
+    };
+    let onfocusin = {
+        let (surface, select) = (Rc::clone(&surface), props.select.clone());
+        Callback::from(move |event: FocusEvent| {
+            // Elements outside the Tab order are reached by shortcut. Select them as soon as they
+            // get the focus.
+            let is_shortcut_target =
+                |it: &Element| it.matches("[tabindex='-1']:focus-visible") == Ok(true);
+            if event
+                .target_dyn_into::<Element>()
+                .is_some_and(|it| is_shortcut_target(&it))
+                && let Some(selection) = surface.focused(&event)
+            {
+                select.emit(selection);
+            }
+        })
+    };
+    html! {
+        <section class="picture" data-part="picture" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
+            <svg ref={surface.drawing.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
+            { props.children.clone() }
+        </section>
+    }
+}
+
+impl ClusterSurface {
+    /// Renders one frame: redraws if the inputs have changed, then animates and positions the
+    /// overlays.
+    fn render_frame(&self, run: &Run, now_us: u64, generation: u64, reduced_motion: bool) {
+        let size = self.size.get();
+        if size.0 < 2.0 {
+            return;
+        }
+        let moment = RedrawKey {
+            generation,
+            event: run.moment(),
+            size,
+            looks: Rc::clone(&self.looks.borrow()),
+            language: i18n::language(),
+        };
+        let world = run.world();
+        let mut has_moved = false;
+        if self.last_key.borrow().as_ref() != Some(&moment) {
+            let before = self.layout.take();
+            self.draw(world, &moment);
+            let is_same = |drawn: &RedrawKey| drawn.looks == moment.looks;
+            has_moved = before != *self.layout.borrow()
+                || !self.last_key.borrow().as_ref().is_some_and(is_same);
+            *self.last_key.borrow_mut() = Some(moment);
+        }
+        self.animate(world, now_us, reduced_motion);
+        // Overlays can appear without a redraw, so always position new ones.
+        let selector = if has_moved {
+            "[data-at]"
+        } else {
+            UNPLACED_OVERLAYS
+        };
+        self.position_overlays(world, now_us, selector);
+    }
+
+    fn draw(&self, world: &World, moment: &RedrawKey) {
+        let looks = &moment.looks;
+        let room = Viewport {
+            width: moment.size.0,
+            height: moment.size.1,
+            is_presentation: looks.is_presentation,
+            has_corner_buttons: looks.has_corner_buttons,
+        };
+        let layout = ClusterLayout::new(
+            room,
+            world.hosts().len(),
+            visible_clients(world, looks.has_user_client),
+        );
+        let (about, invited) = super::invitation::topic_and_invited_servers(world);
+        let look = DrawOptions {
+            selection: looks.selection,
+            topic: about,
+            invited: &invited,
+            partition_side: &looks.partition_side,
+            violators: &looks.violation_labels,
+            violation_arrows: &looks.arrows,
+            has_user: looks.has_user_client,
+            what_if: looks.what_if.as_ref(),
+        };
+        let parts = self.painter.borrow_mut().paint(world, &layout, &look);
+        if let Some(drawing) = self.drawing.cast::<Element>() {
+            let about = about.map_or("", raftworks_view::cluster::topic_class);
+            if self.topic_class.replace(about) != about {
+                set_attribute(&drawing, "class", &["cluster ", about].concat());
+            }
+            self.patcher.borrow_mut().patch(&drawing, parts);
+        }
+        *self.layout.borrow_mut() = Some(layout);
+    }
+
+    fn animate(&self, world: &World, now_us: u64, reduced_motion: bool) {
+        let layout = self.layout.borrow();
+        let Some(layout) = layout.as_ref() else {
+            return;
+        };
+        let drawn = AnimationFrame {
+            now_us,
+            reduced_motion,
+        };
+        self.patcher
+            .borrow_mut()
+            .apply_poses(poses(world, layout, drawn));
+        // The context menu of a message moves with it.
+        if matches!(self.looks.borrow().selection, Selection::Message(_)) {
+            self.position_overlays_in(world, layout, drawn, "[data-at]");
+        }
+    }
+
+    /// Positions the overlays that match `selector` next to their anchors.
+    fn position_overlays(&self, world: &World, now_us: u64, selector: &str) {
+        if let Some(layout) = self.layout.borrow().as_ref() {
+            let steps = false;
+            self.position_overlays_in(
+                world,
+                layout,
+                AnimationFrame {
+                    now_us,
+                    reduced_motion: steps,
+                },
+                selector,
+            );
+        }
+    }
+
+    fn position_overlays_in(
+        &self,
+        world: &World,
+        layout: &ClusterLayout,
+        drawn: AnimationFrame,
+        selector: &str,
+    ) {
+        let Some(place) = self.container.cast::<Element>() else {
+            return;
+        };
+        let Ok(all) = place.query_selector_all(selector) else {
+            return;
+        };
+        let selection = self.looks.borrow().selection;
+        for item in (0..all.length()).filter_map(|place| all.item(place)) {
+            let Ok(element) = item.dyn_into::<HtmlElement>() else {
+                continue;
+            };
+            let at = element.get_attribute("data-at");
+            if at.as_deref() == Some("you") {
+                // Next to the user's client icon, which scales with the viewport.
+                let beside = layout.client_half_size() + 12.0 * layout.scale;
+                position_overlay(
+                    &element,
+                    layout,
+                    layout.client(0).offset(beside, -16.0),
+                    LabelSide::Right,
+                );
+                set_attribute(&element, "data-placed", "");
+                continue;
+            }
+            let server = at.and_then(|at| at.parse::<u64>().ok());
+            let at = server.map_or(selection, |id| Selection::Server(ServerId(id)));
+            if let Some((at, side)) = anchor(world, layout, at, drawn) {
+                position_overlay(&element, layout, at, side);
+                set_attribute(&element, "data-placed", "");
+            }
+        }
+    }
+
+    /// Returns the nearest selectable element within the hit-test tolerance of a click.
+    fn hit_test(&self, player: &Player, event: &MouseEvent) -> Option<Selection> {
+        let tolerance = if platform::has_coarse_pointer() {
+            TOUCH_TOLERANCE_PX
+        } else {
+            MOUSE_TOLERANCE_PX
+        };
+        let area = self.drawing.cast::<Element>()?.get_bounding_client_rect();
+        let at = Point {
+            x: f64::from(event.client_x()) - area.left(),
+            y: f64::from(event.client_y()) - area.top(),
+        };
+        let steps = platform::prefers_reduced_motion();
+        let layout = self.layout.borrow();
+        let layout = layout.as_ref()?;
+        player.with(|run, head| {
+            let drawn = AnimationFrame {
+                now_us: head.time_us,
+                reduced_motion: steps,
+            };
+            nearest(run.world(), layout, drawn, at, tolerance)
+        })
+    }
+
+    /// Returns the selection for the element that has the keyboard focus.
+    fn focused(&self, event: &Event) -> Option<Selection> {
+        let target: Element = event.target()?.dyn_into().ok()?;
+        self.patcher.borrow().selection(&target)
+    }
+}
+
+/// Returns the anchor point of a selection's overlay, and the side on which the overlay goes.
+fn anchor(
+    world: &World,
+    layout: &ClusterLayout,
+    selection: Selection,
+    drawn: AnimationFrame,
+) -> Option<(Point, LabelSide)> {
+    match selection {
+        Selection::Server(id) => {
+            let (at, side) = layout.server(id);
+            // Below the log and its index labels.
+            let below = layout.cell_height() + 27.0;
+            Some(match side {
+                LabelSide::Right => (at.offset(layout.label_offset() - 13.0, below), side),
+                LabelSide::Left => (at.offset(13.0 - layout.label_offset(), below), side),
+                LabelSide::Above => (at.offset(0.0, layout.radius + 16.0), LabelSide::Below),
+                LabelSide::Below => (at.offset(0.0, -layout.radius - 16.0), LabelSide::Above),
+            })
+        }
+        Selection::Link(a, b) => {
+            let middle = layout.server(a).0.lerp(layout.server(b).0, 0.5);
+            Some((middle.offset(12.0, 8.0), LabelSide::Right))
+        }
+        Selection::Message(id) => {
+            let at = raftworks_view::cluster::message_position(
+                layout,
+                world.in_flight_message(id)?,
+                drawn,
+            );
+            Some((at.offset(18.0, 10.0), LabelSide::Right))
+        }
+        Selection::Client(id) => {
+            let at = layout.client(id);
+            Some((
+                at.offset(-20.0, layout.client_half_size() + 14.0),
+                LabelSide::Right,
+            ))
+        }
+        Selection::Cluster | Selection::Nothing => None,
+    }
+}
+
+/// Positions an overlay at a point, clamped to the view.
+///
+/// CSS percentages account for the element's own size, because measuring it would force a layout in
+/// mid-frame.
+fn position_overlay(element: &HtmlElement, layout: &ClusterLayout, at: Point, side: LabelSide) {
+    let (left, above) = match side {
+        LabelSide::Right => (0, 0),
+        LabelSide::Left => (100, 0),
+        LabelSide::Above => (50, 100),
+        LabelSide::Below => (50, 0),
+    };
+    let along = |at: f64, share: u32, room: f64| {
+        let (at, last) = (at.floor(), (room - OVERLAY_MARGIN_PX).floor());
+        format!("max({OVERLAY_MARGIN_PX}px, min({at}px - {share}%, {last}px - 100%))")
+    };
+    let x = along(at.x, left, layout.viewport.width);
+    let y = along(at.y, above, layout.viewport.height);
+    let _ = element
+        .style()
+        .set_property("translate", &format!("{x} {y}"));
+}

@@ -1,0 +1,48 @@
+//! The page header: tabs, command palette button, sharing and the main menu.
+
+use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
+use raftworks_view::command_name;
+use raftworks_view::app::state::{Dialog, HEADER_TABS, UiChange};
+use raftworks_view::t;
+use raftworks_view::describe;
+use yew::prelude::*;
+
+use super::UiContext;
+use super::icons::{Icon, icon, logo};
+use super::menu::menu;
+use crate::platform;
+
+/// Renders the page header.
+pub fn header(ui: &UiContext) -> Html {
+    let tabs = HEADER_TABS.into_iter().map(|room| {
+        let is_active = ui.page.tab.belongs_to(room);
+        html! {
+            <button type="button" key={room.key()} class="room" data-room={room.key()}
+                aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(room))}>{ describe::room(room) }</button>
+        }
+    });
+    let more: Vec<CommandItem> = select_global_commands(&[
+        command_name!("command-lecture"),
+        command_name!("command-traces"),
+        command_name!("command-save-svg"),
+        command_name!("command-save-png"),
+        command_name!("command-theme"),
+        command_name!("command-language"),
+        command_name!("command-help"),
+        command_name!("command-docs"),
+    ]);
+    html! {
+        <header class="header">
+            <p class="brand">{ logo() }<span>{ describe::NAME }</span></p>
+            <nav class="rooms" aria-label={t!("player-tabs")}>{ for tabs }</nav>
+            <div class="rest">
+                <button type="button" class="find" data-does="find" aria-label={t!("player-find")} onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Palette))}>
+                    { icon(Icon::Search) }<span>{ t!("player-find") }</span><kbd aria-hidden="true">{ "/" }</kbd>
+                </button>
+                <a class="docs" href={platform::BOOK_URL} target="_blank" rel="noopener">{ t!("page-docs") }</a>
+                <button type="button" class="share" data-does="share" onclick={ui.run_on_click(UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)))}>{ t!("player-share") }</button>
+                { menu(ui, "more", t!("player-more"), icon(Icon::More), &more) }
+            </div>
+        </header>
+    }
+}

@@ -1,0 +1,85 @@
+//! Hooks that re-render a component when the player, the language or an element's size changes.
+
+use std::rc::Rc;
+
+use raftworks_sim::Run;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::platform::SizeWatcher;
+use crate::player::{Player, Playhead, UpdateRate};
+use raftworks_view::i18n::{self, Language};
+
+/// Derives a view model from the run by calling `make`.
+///
+/// The view model is recomputed when the player changes, but the component only re-renders if the
+/// result differs.
+///
+/// This function is monomorphized for each view model, so most of the work is in a non-generic
+/// helper.
+#[hook]
+pub fn use_view_model<D, V>(
+    player: &Player,
+    rate: UpdateRate,
+    key: D,
+    make: fn(&D, &Run, Playhead) -> V,
+) -> Rc<V>
+where
+    D: Clone + 'static,
+    V: PartialEq + 'static,
+{
+    let rendered = Rc::new(player.with(|run, head| make(&key, run, head)));
+    let is_stale = {
+        let (player, rendered) = (player.clone(), Rc::clone(&rendered));
+        Rc::new(move || player.with(|run, head| make(&key, run, head) != *rendered))
+    };
+    use_refresh(player, rate, is_stale);
+    rendered
+}
+
+/// Returns the width and height of an element in CSS pixels, and re-renders when they change.
+#[hook]
+pub fn use_size(node: &NodeRef) -> (f64, f64) {
+    let size = use_state_eq(|| (0.0_f64, 0.0_f64));
+    let (node, set) = (node.clone(), size.setter());
+    use_effect_with((), move |()| {
+        let element = node.cast::<Element>();
+        let watch = element.and_then(|element| {
+            SizeWatcher::watch(&element, move |width, height| set.set((width, height)))
+        });
+        move || drop(watch)
+    });
+    *size
+}
+
+/// Re-renders when the language changes. Use this in components that show text but no view model.
+#[hook]
+pub fn use_language(player: &Player) {
+    use_refresh(player, UpdateRate::Throttled, Rc::new(|| false));
+}
+
+/// Re-renders the component if, after a player change, `is_stale` returns `true` or the language
+/// differs.
+#[hook]
+fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>) {
+    let update = use_force_update();
+    // Strings outside the view model must follow the language too.
+    let language = i18n::language();
+    let latest = use_mut_ref(|| None::<(Language, Rc<dyn Fn() -> bool>)>);
+    *latest.borrow_mut() = Some((language, is_stale));
+    use_effect_with(player.clone(), move |player| {
+        let refresh = move |_: u64| {
+            let latest = latest.borrow().clone();
+            if latest.is_some_and(|(rendered_language, is_stale)| {
+                rendered_language != i18n::language() || is_stale()
+            }) {
+                update.force_update();
+            }
+        };
+        let refresh = Callback::from(refresh);
+        let subscription = player.on_change(rate, refresh.clone());
+        // Catch up on changes between the first render and this subscription.
+        refresh.emit(0);
+        move || drop(subscription)
+    });
+}

@@ -1,0 +1,107 @@
+//! Linked highlighting: hovering over or focusing something in one view highlights it in all views.
+//!
+//! Every element that represents a server, client, message or log entry names it in a `data-of`
+//! attribute. Elements whose subject contains the hover target, or is part of it, get the
+//! `data-lit` attribute, which the style sheet highlights. It is set outside the virtual DOM,
+//! because nothing else depends on it.
+
+use std::cell::Cell;
+
+use wasm_bindgen::JsCast;
+use web_sys::{Document, Element, Event};
+use yew::prelude::*;
+
+use crate::platform;
+use crate::platform::Listener;
+use crate::player::{Player, UpdateRate};
+use raftworks_view::selection::hover::HoverTarget;
+
+const SUBJECT_ATTRIBUTE: &str = "data-of";
+pub(super) const HIGHLIGHT_ATTRIBUTE: &str = "data-lit";
+
+thread_local! {
+    static HOVER_TARGET: Cell<Option<HoverTarget>> = const { Cell::new(None) };
+}
+
+/// Returns the current hover target.
+pub fn hovered() -> Option<HoverTarget> {
+    HOVER_TARGET.get()
+}
+
+/// Sets or clears the hover target. Returns whether it changed.
+pub fn set_hovered(at: Option<HoverTarget>) -> bool {
+    let changed = HOVER_TARGET.replace(at) != at;
+    if changed {
+        update_highlights();
+    }
+    changed
+}
+
+/// Sets `data-lit` on exactly those elements that are related to the hover target.
+fn update_highlights() {
+    let Some(document) = platform::document() else {
+        return;
+    };
+    let hovered = HOVER_TARGET.get();
+    for_each_element(&document, "[data-lit]", |it| {
+        if hovered.is_none_or(|hovered| !is_highlighted_by(hovered, it)) {
+            let _ = it.remove_attribute(HIGHLIGHT_ATTRIBUTE);
+        }
+    });
+    let Some(hovered) = hovered else { return };
+    for_each_element(&document, "[data-of]", |it| {
+        if is_highlighted_by(hovered, it) {
+            let _ = it.set_attribute(HIGHLIGHT_ATTRIBUTE, "");
+        }
+    });
+}
+
+fn is_highlighted_by(hovered: HoverTarget, element: &Element) -> bool {
+    subject_of(element).is_some_and(|other| hovered.highlights(other))
+}
+
+fn subject_of(element: &Element) -> Option<HoverTarget> {
+    element.get_attribute(SUBJECT_ATTRIBUTE)?.parse().ok()
+}
+
+fn for_each_element(document: &Document, selector: &str, act: impl Fn(&Element)) {
+    let Ok(found) = document.query_selector_all(selector) else {
+        return;
+    };
+    let indexes = 0..found.length();
+    for node in indexes.filter_map(|index| found.item(index)) {
+        if let Some(element) = node.dyn_ref() {
+            act(element);
+        }
+    }
+}
+
+/// Tracks the pointer and the focus, and keeps the highlights up to date as views re-render.
+#[hook]
+pub fn use_hover_highlighting(player: &Player) {
+    use_effect_with(player.clone(), |player| {
+        let follow = |name: &'static str| {
+            let player = player.clone();
+            let follow = move |event: &Event| {
+                let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+                let shows = target.and_then(|it| it.closest("[data-of]").ok().flatten());
+                if set_hovered(shows.as_ref().and_then(subject_of)) {
+                    player.request_redraw();
+                }
+            };
+            let document = platform::document()?;
+            Some(Listener::new(&document, name, follow))
+        };
+        let listeners = [follow("pointerover"), follow("focusin")];
+        // Views re-render right after a change. Defer the update until their new elements exist.
+        let changed = player.on_change(
+            UpdateRate::Throttled,
+            Callback::from(|_: u64| {
+                if HOVER_TARGET.get().is_some() {
+                    platform::soon(update_highlights);
+                }
+            }),
+        );
+        move || drop((listeners, changed))
+    });
+}

@@ -1,0 +1,185 @@
+//! Components for a scenario's prompts to bet on a server or to perform an action.
+
+use std::rc::Rc;
+
+use raftworks_sim::{Action, Invitation, ServerId, World};
+use raftworks_view::app::commands::action_label;
+use raftworks_view::cluster::CaptionTopic;
+use raftworks_view::t;
+use raftworks_view::describe;
+use yew::prelude::*;
+
+use super::use_view_model;
+use crate::player::{Player, UpdateRate};
+
+/// Returns the topic of the current caption, and the servers that the user is invited to act on.
+pub fn topic_and_invited_servers(world: &World) -> (Option<CaptionTopic>, Vec<ServerId>) {
+    let about = world.caption().and_then(|caption| caption.about);
+    let invited = world.invitation().map(|invitation| invitation.servers);
+    (about, invited.unwrap_or_default())
+}
+
+/// Returns the pending invitation, unless the caption has a question that must be answered first.
+pub fn pending_invitation(player: &Player, world: &World) -> Option<Invitation> {
+    let question = world.caption().and_then(|it| it.question.as_ref());
+    let is_answered = question.is_none_or(|question| player.answer(question).is_some());
+    world.invitation().filter(|_| is_answered)
+}
+
+/// Returns whether the current caption asks for a bet that has not been placed.
+pub fn is_bet_open(player: &Player, world: &World) -> bool {
+    let caption = world.caption();
+    caption.is_some_and(|it| it.bet.is_some() && player.bet(it.number).is_none())
+}
+
+/// Properties of [`BetOutcome`].
+#[derive(Properties, PartialEq)]
+pub struct BetOutcomeProps {
+    /// Shared player handle.
+    pub player: Player,
+}
+
+/// The result of the user's bet, shown with the caption that decides it.
+#[component]
+pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
+    let outcome = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let caption = run.world().caption()?;
+            let bet = player.bet(caption.number.checked_sub(1)?)?;
+            (!caption.winners.is_empty()).then(|| describe::bet_outcome(bet, &caption.winners))
+        },
+    );
+    html! {
+        if let Some(outcome) = &*outcome {
+            <p class="more dare" data-part="outcome">{ outcome }</p>
+        }
+    }
+}
+
+/// Properties of [`Prompt`].
+#[derive(Properties, PartialEq)]
+pub struct PromptProps {
+    /// Shared player handle.
+    pub player: Player,
+    /// Whether the cluster view is shown. It has the button for an action on a single server.
+    pub has_picture: bool,
+}
+
+/// The text and buttons below a caption that asks the user to bet or to perform an action.
+#[component]
+pub fn Prompt(props: &PromptProps) -> Html {
+    let player = &props.player;
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let world = run.world();
+            (
+                is_bet_open(player, world),
+                pending_invitation(player, world),
+            )
+        },
+    );
+    let (bets, invitation) = &*view;
+    if !bets && invitation.is_none() {
+        return Html::default();
+    }
+    let action = invitation.as_ref().and_then(|it| match it.servers[..] {
+        [] => Some(it.action.clone()),
+        [server] if !props.has_picture && !bets => Some(it.action.clone().with_target(server)),
+        _ => None,
+    });
+    let skip = {
+        let player = player.clone();
+        Callback::from(move |_: MouseEvent| player.skip_prompt())
+    };
+    html! {
+        <>
+            <p class="more dare">{ if *bets { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
+            if let Some(action) = action {
+                { action_button(player, action) }
+            }
+            <p class="do"><InvitationButtons player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={skip}>{ t!("player-just-show-me") }</button></p>
+        </>
+    }
+}
+
+/// Renders a button that performs the action and resumes playback.
+fn action_button(player: &Player, action: Action) -> Html {
+    let (player, label) = (player.clone(), action_label(&action));
+    let onclick = Callback::from(move |_: MouseEvent| {
+        player.act(action.clone());
+        player.play();
+    });
+    html! { <button type="button" class="pill" data-part="invited" {onclick}>{ label }</button> }
+}
+
+/// Properties of [`InvitationButtons`].
+#[derive(Properties, PartialEq)]
+pub struct InvitationButtonsProps {
+    /// Shared player handle.
+    pub player: Player,
+    /// Whether to show the buttons in a row instead of next to their servers. Phones have no room
+    /// for several in the cluster view.
+    #[prop_or_default]
+    pub in_a_row: bool,
+}
+
+/// One button for each server that the user can bet on or is invited to act on.
+#[component]
+pub fn InvitationButtons(
+    InvitationButtonsProps { player, in_a_row }: &InvitationButtonsProps,
+) -> Html {
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let world = run.world();
+            if is_bet_open(player, world) {
+                let up = world.hosts().iter().filter(|host| host.is_up());
+                return Some((None, up.map(raftworks_sim::Host::id).collect()));
+            }
+            pending_invitation(player, world).map(|it| (Some(it.action), it.servers))
+        },
+    );
+    {
+        // Redraw, so that the cluster view positions the new buttons.
+        let player = player.clone();
+        use_effect_with(Rc::clone(&view), move |_| player.redraw_now());
+    }
+    let Some((action, servers)) = &*view else {
+        return Html::default();
+    };
+    let is_one = action.is_some() && servers.len() == 1;
+    let button = |&id: &ServerId| {
+        let action = action.clone().map(|action| action.with_target(id));
+        let label = action
+            .as_ref()
+            .map_or_else(|| t!("player-bet-on", server = id), action_label);
+        let part = if action.is_some() { "invited" } else { "bet" };
+        let player = player.clone();
+        let onclick = Callback::from(move |_: MouseEvent| match &action {
+            Some(action) => {
+                player.act(action.clone());
+                player.play();
+            }
+            None => player.set_bet(id),
+        });
+        if *in_a_row {
+            return html! { <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>{ "S" }{ id.0 }</button> };
+        }
+        let class = classes!("on", "pill", (!is_one).then_some("is-line"));
+        html! { <button type="button" key={id.0} {class} data-at={id.0.to_string()} data-part={part} {onclick}>{ label }</button> }
+    };
+    let buttons: Html = servers.iter().map(button).collect();
+    match in_a_row {
+        true if is_one || servers.is_empty() => Html::default(),
+        true => html! { <span class="in-a-row">{ buttons }</span> },
+        false => buttons,
+    }
+}

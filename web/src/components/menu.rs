@@ -1,0 +1,70 @@
+//! Drop-down menus of commands. A menu closes on selection, on a click outside it, or on Escape.
+
+use raftworks_view::app::commands::CommandItem;
+use wasm_bindgen::JsCast;
+use yew::prelude::*;
+
+use super::UiContext;
+use crate::platform;
+
+/// Renders a menu. `name` identifies it in tests and CSS.
+pub fn menu(
+    ui: &UiContext,
+    name: &'static str,
+    label: &str,
+    summary: Html,
+    items: &[CommandItem],
+) -> Html {
+    html! {
+        <details class={classes!("menu", name)} data-menu={name}>
+            <summary aria-label={label.to_owned()}>{ summary }</summary>
+            <div class="verbs">{ for items.iter().map(|entry| item(ui, entry)) }</div>
+        </details>
+    }
+}
+
+/// Renders a menu item with its keyboard shortcut.
+pub fn item(ui: &UiContext, entry: &CommandItem) -> Html {
+    let (run, command) = (ui.run.clone(), entry.command.clone());
+    let onclick = Callback::from(move |event: MouseEvent| {
+        // This also returns the focus to the menu's button.
+        platform::close_menus(None);
+        event.stop_propagation();
+        blur_after_click(&event);
+        run.emit(command.clone());
+    });
+    html! {
+        <button type="button" key={entry.name.clone()} data-does={entry.name.clone()} {onclick}>
+            <span>{ &entry.name }</span>
+            if !entry.shortcut.is_empty() {
+                <kbd aria-hidden="true">{ entry.shortcut }</kbd>
+            }
+        </button>
+    }
+}
+
+/// Blurs a button after a pointer click, so that Space toggles playback instead of pressing it
+/// again.
+fn blur_after_click(event: &MouseEvent) {
+    if event.detail() > 0 {
+        platform::blur_focused_button();
+    }
+}
+
+/// Installs document listeners that close menus on an outside press and blur clicked buttons.
+#[hook]
+pub fn use_menu_dismissal() {
+    use_effect_with((), |()| {
+        let listeners = platform::document().map(|document| {
+            let close = platform::Listener::new(&document, "pointerdown", |event| {
+                let target = event.target().and_then(|target| target.dyn_into().ok());
+                platform::close_menus(target.as_ref());
+            });
+            let let_go = platform::Listener::new(&document, "click", |event| {
+                event.dyn_ref().map(blur_after_click);
+            });
+            (close, let_go)
+        });
+        move || drop(listeners)
+    });
+}

@@ -1,0 +1,42 @@
+//! Action bar for phones. The style sheet hides it on larger screens.
+
+use raftworks_view::Selection;
+use raftworks_view::app::commands::context_commands;
+use raftworks_view::app::state::{Panel, Tab, UiChange};
+use raftworks_view::t;
+use yew::prelude::*;
+
+use super::cluster_pane::{WriteButton, more_controls_item};
+use super::menu::item;
+use super::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+
+/// Shows the main commands for the selection, or else the write button and a button that opens the
+/// panels.
+#[component]
+pub fn MobileActionBar(ui: &UiContext) -> Html {
+    let page = &ui.page;
+    let verbs = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        page.selection,
+        |selection, run, _| context_commands(run.world(), *selection),
+    );
+    if page.is_presenting || page.tab != Tab::Explore {
+        return Html::default();
+    }
+    if page.selection == Selection::Nothing || verbs.is_empty() {
+        return html! {
+            <div class="thumb">
+                <WriteButton ..ui.clone() />
+                <button type="button" data-does="panels" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Logs))}>{ t!("player-logs") }</button>
+            </div>
+        };
+    }
+    html! {
+        <div class="thumb" role="group" aria-label={t!("player-verbs")}>
+            { for verbs.iter().take(3).map(|offer| item(ui, offer)) }
+            { item(ui, &more_controls_item(page.selection)) }
+        </div>
+    }
+}

@@ -1,0 +1,63 @@
+//! Components in the initial download: header, caption, cluster view, playback controls and
+//! timeline.
+//!
+//! Components receive a [`UiContext`], and change the UI state only by emitting commands through
+//! it.
+
+mod button;
+pub mod header;
+mod hooks;
+pub mod icons;
+pub mod invitation;
+pub mod menu;
+mod question;
+pub mod cluster_pane;
+pub mod file_drop;
+mod svg_patch;
+pub mod cluster_svg;
+pub mod hover;
+pub mod status_bar;
+pub mod mobile_action_bar;
+pub mod timeline;
+pub mod playback_controls;
+pub mod caption;
+
+use std::rc::Rc;
+
+use raftworks_view::Selection;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{AppState, UiChange};
+use yew::prelude::*;
+
+use crate::player::Player;
+pub use button::{button, button_if};
+pub use hooks::{use_language, use_size, use_view_model};
+
+/// Context passed to components: the player, the UI state and the command dispatcher.
+#[derive(Clone, PartialEq, Properties)]
+pub struct UiContext {
+    /// Shared player handle.
+    pub player: Player,
+    /// Current UI state.
+    pub page: Rc<AppState>,
+    /// Executes a command.
+    pub run: Callback<UiCommand>,
+}
+
+impl UiContext {
+    /// Returns a click handler that runs `command`.
+    pub fn run_on_click(&self, command: UiCommand) -> Callback<MouseEvent> {
+        self.run.reform(move |_: MouseEvent| command.clone())
+    }
+
+    /// Returns a click handler that applies `change` to the UI state.
+    pub fn change_on_click(&self, change: UiChange) -> Callback<MouseEvent> {
+        self.run_on_click(UiCommand::Ui(change))
+    }
+
+    /// Returns a callback that sets the selection.
+    pub fn select_callback(&self) -> Callback<Selection> {
+        self.run
+            .reform(|selection| UiCommand::Ui(UiChange::Select(selection)))
+    }
+}

@@ -1,0 +1,98 @@
+//! Playback controls: step back, play or pause, step forward, clock and speed menu.
+
+use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
+use raftworks_view::i18n;
+use raftworks_view::t;
+use raftworks_view::describe;
+use yew::prelude::*;
+
+use super::icons::{Icon, icon};
+use super::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+use web_sys::HtmlInputElement;
+
+/// The playback buttons and the clock.
+#[component]
+pub fn PlaybackControls(ui: &UiContext) -> Html {
+    let head = use_view_model(
+        &ui.player,
+        UpdateRate::EveryFrame,
+        ui.player.clone(),
+        |player, _, head| {
+            (
+                head.playing,
+                player.playback_rate(),
+                player.is_waiting_for_reading(),
+            )
+        },
+    );
+    let time = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), _, head| {
+        i18n::time(head.time_us)
+    });
+    let (playing, pace, waits) = *head;
+    let (label, sign) = if playing {
+        (t!("player-pause"), Icon::Pause)
+    } else {
+        (t!("player-play"), Icon::Play)
+    };
+    let button = |name: &'static str, label: &'static str, sign: Icon, to: PlaybackCommand| {
+        html! {
+            <button type="button" data-does={name} aria-label={label} title={label} onclick={ui.run_on_click(UiCommand::Playback(to))}>{ icon(sign) }</button>
+        }
+    };
+    html! {
+        <div class="transport" role="group" aria-label={t!("player-transport")}>
+            { button("back", t!("player-back"), Icon::Back, PlaybackCommand::Back) }
+            <button type="button" class={classes!("play", waits.then_some("waits"))} data-does="play" aria-label={label} title={label}
+                onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(sign) }</button>
+            { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
+            <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, pace, playing) }</p>
+        </div>
+    }
+}
+
+/// Renders the speed menu. Its label shows the playback rate, or that playback is paused.
+fn speed_menu(ui: &UiContext, pace: raftworks_view::timeline::playback_rate::PlaybackRate, playing: bool) -> Html {
+    use raftworks_view::timeline::playback_rate::{PRESET_SPEEDS, PlaybackRate, SLIDER_STEPS, slider_to_speed, speed_to_slider};
+    let choose = |to: PlaybackRate| {
+        let player = ui.player.clone();
+        Callback::from(move |_: MouseEvent| {
+            player.set_playback_rate(to);
+            crate::platform::close_menus(None);
+        })
+    };
+    let one = |to: PlaybackRate| {
+        let name = describe::pace(to);
+        html! {
+            <button type="button" key={name.clone()} data-pace={name.clone()} aria-pressed={(to == pace).to_string()} onclick={choose(to)}>{ name }</button>
+        }
+    };
+    let oninput = {
+        let player = ui.player.clone();
+        Callback::from(move |event: InputEvent| {
+            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+                player.set_playback_rate(PlaybackRate::Fixed(slider_to_speed(
+                    input.value_as_number() as u32,
+                )));
+            }
+        })
+    };
+    let speed = ui.player.playhead().speed;
+    let now = if playing {
+        describe::pace(pace)
+    } else {
+        t!("picture-paused").to_owned()
+    };
+    html! {
+        <details class="menu pace up" data-menu="pace">
+            <summary title={t!("player-pace")}>{ now }</summary>
+            <div class="verbs">
+                { one(PlaybackRate::Reading) }
+                { for PRESET_SPEEDS.into_iter().map(|speed| one(PlaybackRate::Fixed(speed))) }
+                <label><span class="hidden">{ t!("player-pace") }</span>
+                    <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={speed_to_slider(speed).to_string()}
+                        aria-valuetext={i18n::speed(speed)} {oninput} /></label>
+            </div>
+        </details>
+    }
+}

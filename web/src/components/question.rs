@@ -1,0 +1,115 @@
+//! Multiple-choice questions that ask the user for a prediction, and then reveal and explain the
+//! answer.
+
+use std::sync::Arc;
+
+use raftworks_sim::scenario::QuizQuestion;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use super::{button, use_view_model};
+use crate::platform;
+use crate::player::{Player, UpdateRate};
+use raftworks_view::t;
+use raftworks_view as view;
+use raftworks_view::describe;
+
+/// Renders the choices for the current caption's question, if any. The question's text is the
+/// caption itself.
+#[hook]
+pub(crate) fn use_question(player: &Player) -> Html {
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, head| {
+            let caption = run.world().caption()?;
+            let question = caption.question.clone()?;
+            let chosen = player.answer(&question);
+            let localize = |text: &String| view::localize(run.world(), text);
+            let choices: Vec<Arc<str>> = question.choices.iter().map(localize).collect();
+            let because = localize(&question.explanation);
+            // No Continue button is needed during playback, or if an invited action will resume it.
+            let continues = head.playing || run.world().invitation().is_some();
+            let state = (chosen, continues);
+            Some((question, state, choices, because))
+        },
+    );
+    let place = use_node_ref();
+    // Focus the next button to press, unless the user is working elsewhere.
+    let focus_key = view.as_ref().as_ref();
+    let focus_key =
+        focus_key.map(|(question, (chosen, ..), ..)| (Arc::clone(question), chosen.is_some()));
+    {
+        let place = place.clone();
+        use_effect_with(focus_key, move |focus_key| {
+            let place = place.cast::<HtmlElement>().filter(|_| focus_key.is_some());
+            if let Some(place) = place
+                && !platform::has_focus_elsewhere(&place)
+                && let Ok(Some(next)) = place.query_selector("button:not(:disabled)")
+            {
+                platform::focus(&next);
+            }
+        });
+    }
+    let Some((question, (chosen, continues), texts, because)) = &*view else {
+        return html! { <div ref={place} class="question-place" /> };
+    };
+    let choices = texts.iter().enumerate();
+    html! {
+        <div ref={place} class="question-place">
+            <div class="question" data-part="question" role="group" aria-label={t!("editor-prediction")}>
+                <div class="choices">
+                    { for choices.map(|(place, text)| choice(player, question, place, text, *chosen)) }
+                </div>
+                <div role="status" class="verdict">
+                    if let Some(chosen) = chosen {
+                        <p data-part="verdict">
+                            <b>{ describe::verdict(*chosen == question.correct_index) }</b>{ " " }{ &**because }
+                        </p>
+                    }
+                </div>
+                if chosen.is_some() && !continues {
+                    <div class="actions">
+                        { button(t!("editor-continue"), "go-on", t!("editor-continue-title"), {
+                            let player = player.clone();
+                            Callback::from(move |()| player.play())
+                        }) }
+                    </div>
+                }
+            </div>
+        </div>
+    }
+}
+
+/// Renders one choice as a button, which is disabled once the question is answered.
+fn choice(
+    player: &Player,
+    question: &Arc<QuizQuestion>,
+    index: usize,
+    text: &str,
+    chosen: Option<usize>,
+) -> Html {
+    let onclick = {
+        let (player, question) = (player.clone(), Arc::clone(question));
+        Callback::from(move |_: MouseEvent| player.set_answer(&question, index))
+    };
+    let is_right = index == question.correct_index;
+    let is_chosen = chosen == Some(index);
+    let (class, mark) = match chosen {
+        Some(_) if is_right => ("choice right", "\u{2713}"),
+        Some(_) if is_chosen => ("choice wrong", "\u{2717}"),
+        _ => ("choice", ""),
+    };
+    let letter = char::from(b'A' + index as u8);
+    html! {
+        <button type="button" key={index} {class} data-choice={index.to_string()}
+            disabled={chosen.is_some()} aria-pressed={chosen.map(|_| is_chosen.to_string())} {onclick}>
+            <span class="letter" aria-hidden="true">{ if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }</span>
+            <span>{ text.to_owned() }</span>
+            if is_chosen || (chosen.is_some() && is_right) {
+                <span class="mine">{ describe::choice_note(is_chosen, is_right) }</span>
+            }
+        </button>
+    }
+}

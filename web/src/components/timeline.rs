@@ -1,0 +1,214 @@
+//! The timeline: a chart of the run that can be scrubbed by pointer or keyboard.
+//!
+//! Labels mark notable events. Clicking one seeks to its event.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use raftworks_sim::Run;
+use raftworks_view::markup::number::tenths;
+use raftworks_view::i18n;
+use raftworks_view::t;
+use raftworks_view::timeline::svg::{StepMarker, draw, milestone_at};
+use raftworks_view::timeline::TimelineBuilder;
+use raftworks_view::describe;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::{UiContext, use_size, use_view_model};
+use crate::platform;
+use crate::player::{Player, UpdateRate};
+
+/// Unscaled height of the timeline, in CSS pixels.
+const HEIGHT_PX: f64 = 60.0;
+
+/// Properties of [`Timeline`].
+#[derive(Properties, PartialEq)]
+pub struct TimelineProps {
+    /// Shared UI context.
+    pub ui: UiContext,
+    /// Markers for the steps of the displayed counterexample, if any.
+    #[prop_or_default]
+    pub steps: Rc<Vec<StepMarker>>,
+}
+
+/// The timeline component.
+#[component]
+pub fn Timeline(props: &TimelineProps) -> Html {
+    let player = &props.ui.player;
+    let chart = use_mut_ref(TimelineBuilder::default);
+    let key = (player.clone(), chart);
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        key,
+        |(player, chart), run, _| {
+            chart.borrow_mut().set_clip(player.clip());
+            chart.borrow_mut().update(run, player.generation())
+        },
+    );
+    let now = use_view_model(player, UpdateRate::Throttled, (), |(), run, head| {
+        (head.time_us, describe::event_sentence_or_none(run.world()))
+    });
+    let (bar, drawing, needle) = (use_node_ref(), use_node_ref(), use_node_ref());
+    // Scale the drawing with the bar's height, so that a taller bar has larger text.
+    let (bar_width, bar_height) = use_size(&bar);
+    let scale = (bar_height / HEIGHT_PX).max(1.0);
+    let width = bar_width / scale;
+    {
+        // Set the markup directly: hundreds of non-interactive shapes do not need the virtual DOM.
+        let (drawing, key) = (
+            drawing.clone(),
+            (
+                Rc::clone(&view),
+                width,
+                Rc::clone(&props.steps),
+                i18n::language(),
+            ),
+        );
+        use_effect_with(key, move |(view, width, steps, _)| {
+            if let Some(place) = drawing.cast::<Element>() {
+                place.set_inner_html(&draw(view, *width, steps));
+            }
+        });
+    }
+    use_playhead_marker(player, &needle, view.end_us, width);
+    let label_at = {
+        let view = Rc::clone(&view);
+        Callback::from(move |(x, y, width): (f64, f64, f64)| {
+            milestone_at(&view, width / scale, (x / scale, y / scale))
+        })
+    };
+    let scrub = use_scrubbing(player, &bar, view.end_us, &label_at);
+    let (time_us, sentence) = &*now;
+    let value_text = format!("{}. {sentence}", i18n::time(*time_us));
+    let onkeydown = key_handler(player, view.end_us);
+    html! {
+        <div class="time">
+            <div class="bar" ref={bar} data-part="bar" role="slider" tabindex="0" aria-label={t!("player-bar")} aria-valuemin={(view.start_us / 1_000).to_string()}
+                aria-valuemax={(view.end_us / 1_000).to_string()} aria-valuenow={(time_us / 1_000).to_string()} aria-valuetext={value_text}
+                onpointerdown={scrub.0} onpointermove={scrub.1} onpointerup={scrub.2.clone()} onpointercancel={scrub.2} {onkeydown}>
+                <svg aria-hidden="true" viewBox={format!("0 0 {} {HEIGHT_PX}", width.max(1.0))}>
+                    <defs><pattern id="nobody" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(25)"><line x1="0" x2="0" y1="0" y2="6" /></pattern></defs>
+                    <g ref={drawing}></g>
+                    <g ref={needle} class="head"><line y1="20" y2="54" /><circle cy="54" r="6" /></g>
+                </svg>
+            </div>
+        </div>
+    }
+}
+
+/// Moves the playhead marker `needle` on every frame, along an axis that is `width` units wide and
+/// ends at `whole_us`.
+#[hook]
+pub fn use_playhead_marker(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) {
+    let needle = needle.clone();
+    use_effect_with(
+        (player.clone(), player.clip().start_us, whole_us, width),
+        move |(player, start_us, whole_us, width)| {
+            let (start_us, whole_us, width) = (*start_us, *whole_us, *width);
+            let length_us = whole_us.saturating_sub(start_us).max(1) as f64;
+            let last = Cell::new(-1.0);
+            let sink = move |_: &Run, now_us: u64| {
+                let x = now_us.saturating_sub(start_us) as f64 / length_us * width;
+                let x = x.clamp(1.0, (width - 1.0).max(1.0));
+                if (last.replace(x) - x).abs() > 0.04
+                    && let Some(needle) = needle.cast::<Element>()
+                {
+                    let _ =
+                        needle.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
+                }
+            };
+            let subscription = player.on_frame(Rc::new(sink));
+            player.redraw_now();
+            move || drop(subscription)
+        },
+    );
+}
+
+type PointerHandler = Callback<PointerEvent>;
+
+/// Returns `pointerdown`, `pointermove` and `pointerup` handlers that scrub through the run.
+///
+/// `label_at` maps `(x, y, bar width)` to the event whose label is at that point. Pressing on a
+/// label seeks to its event instead.
+#[hook]
+pub fn use_scrubbing(
+    player: &Player,
+    bar: &NodeRef,
+    whole_us: u64,
+    label_at: &Callback<(f64, f64, f64), Option<u64>>,
+) -> (PointerHandler, PointerHandler, PointerHandler) {
+    let dragging = use_mut_ref(|| false);
+    let pointer_position = {
+        let bar = bar.clone();
+        move |event: &PointerEvent| {
+            let area = bar.cast::<Element>()?.get_bounding_client_rect();
+            let x = f64::from(event.client_x()) - area.left();
+            Some((
+                x,
+                f64::from(event.client_y()) - area.top(),
+                area.width().max(1.0),
+            ))
+        }
+    };
+    let start_us = player.clip().start_us;
+    let length_us = whole_us.saturating_sub(start_us) as f64;
+    let seek = {
+        let (player, pointer_position) = (player.clone(), pointer_position.clone());
+        move |event: &PointerEvent| {
+            if let Some((x, _, width)) = pointer_position(event) {
+                player.scrub_to(start_us + ((x / width).clamp(0.0, 1.0) * length_us) as u64);
+            }
+        }
+    };
+    let down = {
+        let (player, bar, label_at) = (player.clone(), bar.clone(), label_at.clone());
+        let (seek, dragging) = (seek.clone(), Rc::clone(&dragging));
+        Callback::from(move |event: PointerEvent| {
+            if event.button() != 0 {
+                return;
+            }
+            player.pause();
+            let at = pointer_position(&event);
+            if let Some(number) = at.and_then(|at| label_at.emit(at)) {
+                return player.seek(number + 1);
+            }
+            *dragging.borrow_mut() = true;
+            if let Some(bar) = bar.cast::<Element>() {
+                let _ = bar.set_pointer_capture(event.pointer_id());
+            }
+            seek(&event);
+        })
+    };
+    let moved = {
+        let dragging: Rc<RefCell<bool>> = Rc::clone(&dragging);
+        Callback::from(move |event: PointerEvent| {
+            if *dragging.borrow() {
+                seek(&event);
+            }
+        })
+    };
+    let up = Callback::from(move |_: PointerEvent| *dragging.borrow_mut() = false);
+    (down, moved, up)
+}
+
+/// Returns a handler for Page Up and Page Down, which move by a tenth of the timeline. The arrow
+/// keys are global shortcuts.
+fn key_handler(player: &Player, whole_us: u64) -> Callback<KeyboardEvent> {
+    let player = player.clone();
+    Callback::from(move |event: KeyboardEvent| {
+        let now = player.playhead().time_us;
+        let step = whole_us.saturating_sub(player.clip().start_us) / 10;
+        let to = match event.key().as_str() {
+            "PageUp" => now.saturating_sub(step),
+            "PageDown" => now.saturating_add(step).min(whole_us),
+            _ => return,
+        };
+        event.prevent_default();
+        event.stop_propagation();
+        player.pause();
+        player.scrub_to(to);
+        platform::close_menus(None);
+    })
+}

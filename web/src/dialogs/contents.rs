@@ -1,0 +1,62 @@
+//! Table of contents: the tutorial chapters, and the built-in scenarios by category.
+
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::UiChange;
+use raftworks_view::cluster::thumbnail::{SIZE, thumbnail};
+use raftworks_view::scenarios::{
+    SCENARIO_CATEGORIES, ScenarioCategory, ScenarioFile, chapter, in_category,
+};
+use raftworks_view::t;
+use raftworks_view::describe;
+use yew::prelude::*;
+
+use crate::platform;
+use crate::components::UiContext;
+use crate::components::icons::{Icon, icon};
+
+/// Lists every built-in scenario as a button that opens it.
+#[component]
+pub(crate) fn Contents(ui: &UiContext) -> Html {
+    let now = ui.player.scenario_key();
+    let reached = platform::load(platform::CHAPTER_KEY).and_then(|key| chapter(&key));
+    let entry = |file: &'static ScenarioFile| {
+        let run = ui.run.clone();
+        let onclick = Callback::from(move |_: MouseEvent| {
+            run.emit(UiCommand::Ui(UiChange::CloseDialog));
+            run.emit(UiCommand::OpenScenario(file.key));
+        });
+        let current = (now == Some(file.key)).then_some("true");
+        let is_read = chapter(file.key) < reached && file.category == ScenarioCategory::Course;
+        html! {
+            <li key={file.key}><button type="button" data-scenario={file.key} aria-current={current} {onclick}>
+                { chapter(file.key).and_then(thumbnail).map(render_thumbnail) }
+                <span>{ file.title() }</span>
+                if is_read {
+                    <span class="read">{ icon(Icon::Check) }<span class="hidden">{ t!("page-read") }</span></span>
+                }
+            </button></li>
+        }
+    };
+    html! {
+        <div class="toc" data-part="contents">
+            { for SCENARIO_CATEGORIES.into_iter().map(|shelf| html! {
+                <section key={describe::shelf(shelf)} class={classes!("shelf", (shelf == ScenarioCategory::Course).then_some("course"))}>
+                    <h3>{ describe::shelf(shelf) }</h3>
+                    <ol>{ for in_category(shelf).map(entry) }</ol>
+                    if shelf == ScenarioCategory::Course {
+                        <p class="quiet">{ t!("page-easier-first") }</p>
+                    }
+                </section>
+            }) }
+        </div>
+    }
+}
+
+/// Renders a chapter thumbnail. It only illustrates the title, so it is hidden from screen readers.
+fn render_thumbnail(markup: String) -> Html {
+    let (width, height) = SIZE;
+    let text = format!(
+        "<svg class=\"sketch\" viewBox=\"0 0 {width} {height}\" aria-hidden=\"true\">{markup}</svg>"
+    );
+    Html::from_html_unchecked(text.into())
+}

@@ -1,0 +1,420 @@
+//! The scenario editor.
+//!
+//! A plain `<textarea>` lies over a layer that underlines errors. Below it are completions, the
+//! error list and the action buttons. Parsing and formatting are left to the simulator.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use raftworks_sim::Scenario;
+use raftworks_sim::replay::export::{as_scenario, as_test};
+use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError, format};
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use crate::trace::io::{TraceIo, TraceTask};
+use crate::platform;
+use crate::player::Player;
+use crate::components::{button, button_if};
+use raftworks_view::editor::{
+    EditorView, completion_suffix, completions, editor, error_range_utf16,
+};
+use raftworks_view::app::state::Dialog;
+use raftworks_view::t;
+use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
+use raftworks_view::describe;
+
+/// Maximum number of errors listed.
+const MAX_LISTED_ERRORS: usize = 6;
+/// Idle time after typing before errors are announced to screen readers, in milliseconds.
+const ANNOUNCE_AFTER_MS: u32 = 900;
+
+/// Edits that have not been run yet, as a pair of original and edited text.
+///
+/// The draft is persisted in local storage, so that it survives closing the dialog or the page.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Draft(Rc<RefCell<Option<(String, String)>>>);
+
+/// Local storage keys for the original and the edited text.
+const STORAGE_KEYS: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
+
+impl Default for Draft {
+    fn default() -> Draft {
+        let [original, text] = STORAGE_KEYS.map(platform::load);
+        Draft(Rc::new(RefCell::new(original.zip(text))))
+    }
+}
+
+impl Draft {
+    fn edits_for(&self, scenario: &str) -> Option<String> {
+        let saved_edits = self.0.borrow();
+        let saved_edits = saved_edits
+            .as_ref()
+            .filter(|(original, _)| original == scenario);
+        saved_edits.map(|(_, text)| text.clone())
+    }
+
+    fn save(&self, original: String, text: String) {
+        platform::store(STORAGE_KEYS[0], &original);
+        platform::store(STORAGE_KEYS[1], &text);
+        *self.0.borrow_mut() = Some((original, text));
+    }
+
+    fn clear(&self) {
+        STORAGE_KEYS.into_iter().for_each(platform::remove);
+        self.0.take();
+    }
+}
+
+/// Properties of [`Editor`].
+#[derive(Properties, PartialEq)]
+pub(crate) struct EditorProps {
+    pub player: Player,
+    /// Closes the dialog.
+    pub close: Callback<()>,
+    /// Edits from an earlier opening of the dialog.
+    pub draft: Draft,
+    /// Handle for importing and exporting traces.
+    pub tracing: TraceIo,
+    /// Opens another dialog.
+    pub open: Callback<Dialog>,
+}
+
+/// Handle to the text area and the editor state derived from it.
+#[derive(Clone, PartialEq)]
+struct EditorState {
+    area: NodeRef,
+    /// Text and cursor position as of the last sync.
+    contents: UseStateHandle<(Rc<str>, u32)>,
+    /// Results of the last trial run of the text.
+    trial_results: UseStateHandle<Vec<SeedCheckResult>>,
+    error_message: UseStateHandle<Option<String>>,
+}
+
+impl EditorState {
+    fn area(&self) -> Option<HtmlTextAreaElement> {
+        self.area.cast::<HtmlTextAreaElement>()
+    }
+
+    fn text(&self) -> String {
+        self.area().map_or_else(String::new, |area| area.value())
+    }
+
+    /// Copies the text and cursor position from the DOM into the component state.
+    fn sync(&self) {
+        if let Some(area) = self.area() {
+            let cursor = area.selection_end().ok().flatten().unwrap_or(0);
+            let text = area.value();
+            if *text != *self.contents.0 {
+                self.error_message.set(None);
+                self.trial_results.set(Vec::new());
+            }
+            self.contents.set((text.into(), cursor));
+        }
+    }
+
+    /// Replaces a range as if the user had typed `text`, which preserves the browser's undo
+    /// history.
+    fn replace(&self, from: u32, to: u32, text: &str) {
+        if let Some(area) = self.area() {
+            let _ = area.focus();
+            let _ = area.set_selection_range(from, to);
+            if !platform::insert_text(text) {
+                let _ = area.set_range_text(text);
+            }
+            self.sync();
+        }
+    }
+
+    fn replace_all(&self, text: &str) {
+        self.replace(0, u32::MAX, text);
+    }
+
+    fn select_error(&self, error: &ParseError) {
+        if let Some(area) = self.area() {
+            let (from, to) = error_range_utf16(&area.value(), error);
+            let _ = area.focus();
+            let _ = area.set_selection_range(from, to);
+            self.sync();
+        }
+    }
+
+    /// Inserts the remainder of the completion `word` at the cursor.
+    fn complete(&self, word: &str) {
+        let (text, cursor) = &*self.contents;
+        let rest = completion_suffix(&completions(text, *cursor), word);
+        self.replace(*cursor, *cursor, &rest);
+    }
+}
+
+/// The scenario editor component.
+#[component]
+pub(crate) fn Editor(props: &EditorProps) -> Html {
+    let field = EditorState {
+        area: use_node_ref(),
+        contents: use_state_eq(|| (Rc::from(""), 0)),
+        trial_results: use_state_eq(Vec::new),
+        error_message: use_state_eq(|| None),
+    };
+    {
+        let (field, props) = (field.clone(), (props.player.clone(), props.draft.clone()));
+        use_effect_with((), move |()| {
+            let (player, draft) = props;
+            let shown = player.scenario_text();
+            let saved_edits = draft.edits_for(&shown);
+            if let Some(area) = field.area() {
+                area.set_value(&saved_edits.unwrap_or(shown));
+                let _ = area.set_selection_range(0, 0);
+                field.sync();
+            }
+        });
+    }
+    let view = use_memo(Rc::clone(&field.contents.0), |text| editor(text));
+    let announcement = use_announcement(&view);
+    let run = {
+        let (field, player) = (field.clone(), props.player.clone());
+        let (close, draft) = (props.close.clone(), props.draft.clone());
+        Callback::from(move |()| match player.open_text(&field.text()) {
+            Ok(()) => {
+                draft.clear();
+                player.set_playing(!platform::prefers_reduced_motion());
+                close.emit(());
+            }
+            Err(error) => {
+                field.select_error(&error);
+                field.error_message.set(Some(describe::mistake(&error)));
+            }
+        })
+    };
+    let oninput = {
+        let (field, player, draft) = (field.clone(), props.player.clone(), props.draft.clone());
+        Callback::from(move |_: InputEvent| {
+            field.sync();
+            draft.save(player.scenario_text(), field.text());
+        })
+    };
+    let look = {
+        let field = field.clone();
+        Callback::from(move |()| field.sync())
+    };
+    let onkeydown = use_editor_keys(&field, &run);
+    html! {
+        <div class="editor">
+            <p class="quiet">{ t!("editor-hint") }{ " " }
+                { for describe::editor_help().into_iter().map(|(page, text)| html! {
+                    <><a href={page} target="_blank" rel="noopener">{ text }</a>{ " " }</>
+                }) }</p>
+            <div class="editor-box">
+                <div class="editor-sheet">
+                    <pre class="editor-numbers" aria-hidden="true">{ for pieces(&view.line_numbers) }</pre>
+                    <pre class="editor-marks" aria-hidden="true">{ for pieces(&view.segments) }</pre>
+                    <textarea ref={field.area.clone()} data-part="scenario-text" spellcheck="false" autocomplete="off"
+                        autofocus={!platform::has_coarse_pointer()} autocapitalize="off" wrap="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
+                        {oninput} {onkeydown} onkeyup={look.reform(|_: KeyboardEvent| ())} onclick={look.reform(|_: MouseEvent| ())} />
+                </div>
+            </div>
+            { render_completions(&field) }
+            <p id="editor-said" class="hidden" role="status" data-part="editor-said">{ announcement }</p>
+            { errors(&field, &view) }
+            <div class="error-place" role="alert">
+                if let Some(refused) = &*field.error_message {
+                    <p class="notice" data-part="scenario-error">{ refused }</p>
+                }
+            </div>
+            { actions(&field, &view, run) }
+            <ul class="editor-tried" aria-live="polite" data-part="tried">
+                { for field.trial_results.iter().enumerate().map(|(index, tried)| html! {
+                    <li key={index} class={if tried.passed { "holds" } else { "fails" }}>
+                        { if tried.passed { "\u{2713} " } else { "\u{2717} " } }{ &tried.text }
+                    </li>
+                }) }
+            </ul>
+            { export_buttons(&field, props) }
+        </div>
+    }
+}
+
+fn pieces(pieces: &[(String, bool)]) -> impl Iterator<Item = Html> {
+    pieces.iter().enumerate().map(|(index, (text, wrong))| {
+        let class = wrong.then_some("wrong");
+        html! { <span key={index} {class}>{ text }</span> }
+    })
+}
+
+/// Returns the error summary for screen readers, updated once the user stops typing.
+#[hook]
+fn use_announcement(view: &Rc<EditorView>) -> String {
+    let announcement = use_state_eq(String::new);
+    let setter = announcement.setter();
+    use_effect_with(Rc::clone(view), move |view| {
+        let text = describe::errors(&view.errors);
+        let wait = platform::Timeout::new(ANNOUNCE_AFTER_MS, move || setter.set(text));
+        move || drop(wait)
+    });
+    (*announcement).clone()
+}
+
+/// Returns the key handler: Ctrl+Enter runs and Ctrl+Space completes. Tab keeps its default
+/// behaviour.
+#[hook]
+fn use_editor_keys(field: &EditorState, run: &Callback<()>) -> Callback<KeyboardEvent> {
+    let (field, run) = (field.clone(), run.clone());
+    Callback::from(move |event: KeyboardEvent| {
+        if !event.ctrl_key() && !event.meta_key() {
+            return;
+        }
+        match event.key().as_str() {
+            "Enter" => run.emit(()),
+            " " => {
+                field.sync();
+                let (text, cursor) = &*field.contents;
+                let first = completions(text, *cursor).words.into_iter().next();
+                if let Some(word) = first {
+                    field.complete(&word);
+                }
+            }
+            _ => return,
+        }
+        event.prevent_default();
+    })
+}
+
+/// Renders the completions for the cursor position.
+fn render_completions(field: &EditorState) -> Html {
+    let (text, cursor) = &*field.contents;
+    let offered = completions(text, *cursor);
+    html! {
+        <div class="offers" role="group" aria-label={t!("editor-may-follow")} data-part="offers">
+            if offered.words.is_empty() {
+                <span class="quiet">{ t!("editor-nothing-follows") }</span>
+            }
+            { for offered.words.into_iter().map(|word| {
+                let field = field.clone();
+                let label = word.clone();
+                let onclick = Callback::from(move |_: MouseEvent| field.complete(&word));
+                html! { <button type="button" key={label.clone()} class="offer" {onclick}>{ label }</button> }
+            }) }
+        </div>
+    }
+}
+
+/// Renders the error list. Clicking an error selects its span in the text.
+fn errors(field: &EditorState, view: &EditorView) -> Html {
+    let count = view.errors.len();
+    html! {
+        <ul class="editor-errors" data-part="editor-errors">
+            if count == 0 {
+                <li class="holds">{ "\u{2713} " }{ t!("editor-no-errors") }</li>
+            }
+            { for view.errors.iter().take(MAX_LISTED_ERRORS).map(|error| {
+                let field = field.clone();
+                let wrong = error.clone();
+                let onclick = Callback::from(move |_: MouseEvent| field.select_error(&wrong));
+                html! { <li key={error.line}><button type="button" class="bare" {onclick}>{ describe::mistake(error) }</button></li> }
+            }) }
+            if count > MAX_LISTED_ERRORS {
+                <li class="quiet">{ describe::more_errors(count - MAX_LISTED_ERRORS) }</li>
+            }
+        </ul>
+    }
+}
+
+fn actions(field: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
+    let tidy = {
+        let field = field.clone();
+        Callback::from(move |()| match format(&field.text()) {
+            Ok(tidy) => field.replace_all(&tidy),
+            Err(error) => field.select_error(&error),
+        })
+    };
+    let attempt = {
+        let field = field.clone();
+        Callback::from(move |()| match Scenario::parse(&field.text()) {
+            Ok(scenario) => field.trial_results.set(check_with_seeds(scenario)),
+            Err(error) => field.select_error(&error),
+        })
+    };
+    let save = {
+        let field = field.clone();
+        Callback::from(move |()| {
+            platform::save_text(describe::SCENARIO_FILE, "text/plain", &field.text());
+        })
+    };
+    html! {
+        <div class="actions">
+            { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
+            { button_if(view.errors.is_empty(), t!("editor-format"), "format-text", t!("editor-format-title"), tidy) }
+            { button_if(view.errors.is_empty(), t!("editor-attempt"), "try-text", t!("editor-attempt-title"), attempt) }
+            { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
+            <label class="button file"><span>{ t!("editor-load") }</span>
+                <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(field)} /></label>
+        </div>
+    }
+}
+
+/// Renders buttons that export the current run as a scenario, a Rust test or a trace.
+fn export_buttons(field: &EditorState, props: &EditorProps) -> Html {
+    let player = &props.player;
+    let as_text = {
+        let (field, player) = (field.clone(), player.clone());
+        Callback::from(move |()| {
+            let saved = player.with(|run, _| as_scenario(run));
+            field.replace_all(&saved.text);
+        })
+    };
+    let as_rust = {
+        let player = player.clone();
+        Callback::from(move |()| {
+            let test = player.with(|run, _| as_test(run, &run.scenario().title));
+            platform::save_text(describe::TEST_FILE, "text/plain", &test);
+        })
+    };
+    let open_trace = props.open.reform(|()| Dialog::Traces);
+    let as_trace = {
+        let (tracing, open) = (props.tracing.clone(), open_trace.clone());
+        Callback::from(move |()| {
+            tracing.queue(TraceTask::Save);
+            open.emit(());
+        })
+    };
+    html! {
+        <div class="actions">
+            <span class="quiet">{ t!("editor-my-run") }</span>
+            { button(t!("editor-as-scenario"), "run-as-text", t!("editor-as-scenario-title"), as_text) }
+            { button(t!("editor-as-test"), "run-as-test", t!("editor-as-test-title"), as_rust) }
+            { button(t!("editor-as-trace"), "run-as-trace", t!("trace-save-title"), as_trace) }
+            { button(t!("editor-open-trace"), "traces", t!("editor-open-trace-title"), open_trace) }
+        </div>
+    }
+}
+
+/// Returns a handler that loads the selected file into the editor.
+fn on_file_selected(field: &EditorState) -> Callback<Event> {
+    let field = field.clone();
+    Callback::from(move |event: Event| {
+        let input = event.target_dyn_into::<HtmlInputElement>();
+        let files = input.and_then(|input| input.files());
+        let Some(file) = files.and_then(|files| files.get(0)) else {
+            return;
+        };
+        let field = field.clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            match read_file(&file).await {
+                Ok(text) => field.replace_all(&text),
+                Err(message) => field.error_message.set(Some(message)),
+            }
+        });
+    })
+}
+
+/// Reads a scenario file. Returns an error message if it is too large or unreadable.
+async fn read_file(file: &web_sys::File) -> Result<String, String> {
+    let (bytes, max_bytes) = (file.size() as u64, MAX_TEXT_BYTES as u64);
+    if bytes > max_bytes {
+        return Err(describe::file_too_large(bytes, max_bytes));
+    }
+    let text = wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text());
+    let text = text.await.ok().and_then(|text| text.as_string());
+    text.ok_or_else(|| t!("editor-file-unreadable").to_owned())
+}

@@ -1,0 +1,112 @@
+//! The command palette.
+//!
+//! Commands are matched by name or by synonym, and any scenario action can be typed in full.
+
+use raftworks_view::app::commands::{CommandItem, UiCommand, all_commands, matching_commands};
+use raftworks_view::app::state::UiChange;
+use raftworks_view::t;
+use raftworks_view::describe;
+use web_sys::{Element, HtmlInputElement};
+use yew::prelude::*;
+
+use crate::platform;
+use crate::components::UiContext;
+use crate::components::icons::{Icon, icon};
+
+/// The command palette component.
+#[component]
+pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
+    let (field, list) = (use_node_ref(), use_node_ref());
+    let query = use_state_eq(platform::take_type_ahead);
+    let chosen = use_state_eq(|| 0_usize);
+    let all = use_memo((), |()| {
+        ui.player
+            .with(|run, _| all_commands(run, ui.page.selection, raftworks_labs::commands))
+    });
+    let found = matching_commands(&all, &query);
+    let last = found.len().saturating_sub(1);
+    {
+        let (field, query) = (field.clone(), (*query).clone());
+        use_effect_with((), move |()| {
+            if let Some(field) = field.cast::<HtmlInputElement>() {
+                field.set_value(&query);
+                let _ = field.focus();
+            }
+        });
+    }
+    {
+        let list = list.clone();
+        use_effect_with(*chosen, move |_| {
+            let list = list.cast::<Element>();
+            let item = list.and_then(|list| list.query_selector("[aria-selected=true]").ok()?);
+            if let Some(item) = item {
+                item.scroll_into_view_with_bool(false);
+            }
+        });
+    }
+    let oninput = {
+        let (query, chosen) = (query.setter(), chosen.setter());
+        Callback::from(move |event: InputEvent| {
+            if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
+                query.set(field.value());
+                chosen.set(0);
+            }
+        })
+    };
+    let onkeydown = {
+        let (run, chosen, found) = (ui.run.clone(), chosen.clone(), found.clone());
+        Callback::from(move |event: KeyboardEvent| {
+            let next = match event.key().as_str() {
+                "ArrowDown" => (*chosen + 1).min(last),
+                "ArrowUp" => chosen.saturating_sub(1),
+                "Enter" => {
+                    event.prevent_default();
+                    if let Some(offer) = found.get((*chosen).min(last)) {
+                        run_and_close(&run, &offer.command);
+                    }
+                    return;
+                }
+                _ => return,
+            };
+            event.prevent_default();
+            chosen.set(next);
+        })
+    };
+    let row = |(index, offer): (usize, &CommandItem)| {
+        let onclick = {
+            let (run, command) = (ui.run.clone(), offer.command.clone());
+            Callback::from(move |_: MouseEvent| run_and_close(&run, &command))
+        };
+        let before = index.checked_sub(1).and_then(|before| found.get(before));
+        let heading = before.is_none_or(|before| before.category != offer.category);
+        let selected = index == (*chosen).min(last);
+        html! {
+            <>
+                if heading {
+                    <li class="heading" role="presentation">{ describe::heading(offer.category) }</li>
+                }
+                <li id={format!("found-{index}")} role="option" aria-selected={selected.to_string()} {onclick}>
+                    <span>{ &offer.name }</span><kbd aria-hidden="true">{ if selected && offer.shortcut.is_empty() { "↵" } else { offer.shortcut } }</kbd>
+                </li>
+            </>
+        }
+    };
+    html! {
+        <div class="palette" data-part="find">
+            <label class="type">{ icon(Icon::Search) }
+                <input ref={field} type="text" role="combobox" aria-expanded="true" aria-controls="found" aria-label={t!("palette-title")}
+                    aria-activedescendant={(!found.is_empty()).then(|| format!("found-{}", (*chosen).min(last)))}
+                    placeholder={t!("palette-hint")} autocomplete="off" spellcheck="false" {oninput} {onkeydown} /></label>
+            <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>{ for found.iter().enumerate().map(row) }</ul>
+            <p class="quiet" role="status">{ if found.is_empty() { t!("palette-nothing-found") } else { "" } }</p>
+        </div>
+    }
+}
+
+/// Runs a command and closes the palette, unless the command opens another dialog.
+fn run_and_close(run: &Callback<UiCommand>, command: &UiCommand) {
+    if !matches!(command, UiCommand::Ui(UiChange::OpenDialog(_))) {
+        run.emit(UiCommand::Ui(UiChange::CloseDialog));
+    }
+    run.emit(command.clone());
+}

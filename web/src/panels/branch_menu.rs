@@ -1,0 +1,84 @@
+//! Menu for switching, renaming and deleting branches of the run.
+
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::platform;
+use crate::player::{Player, UpdateRate};
+use crate::components::{UiContext, button, use_view_model};
+use raftworks_view::app::branches::comparison::{BranchView, branches};
+use raftworks_view::app::state::{MainView, UiChange};
+use raftworks_view::t;
+use raftworks_view::describe;
+
+/// The branch menu. Renders nothing until there are at least two branches.
+#[component]
+pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    let list = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| player.with_tree(|tree| branches(tree, run)),
+    );
+    if list.len() < 2 {
+        return Html::default();
+    }
+    let current = list.iter().find(|branch| branch.current);
+    let name = current
+        .map_or(t!("branch-original"), |branch| &branch.name)
+        .to_owned();
+    html! {
+        <details class="menu branches" data-part="branches">
+            <summary data-action="branches" title={t!("branch-title")}>
+                <span class="clipped">{ describe::branch_count(&name, list.len()) }</span>
+            </summary>
+            <div class="menu-body branch-list">
+                <h2>{ t!("branch-title") }</h2>
+                <ul>{ for list.iter().map(|branch| branch_row(player, branch, list.len())) }</ul>
+                <p class="quiet">{ t!("branch-hint") }</p>
+                <button type="button" class="plain" data-does="compare" onclick={ui.change_on_click(UiChange::SetMainView(MainView::Compare))}>{ t!("branch-compare") }</button>
+            </div>
+        </details>
+    }
+}
+
+fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
+    let id = branch.id;
+    let field = format!("branch-name-{id}");
+    let onchange = {
+        let player = player.clone();
+        Callback::from(move |event: Event| {
+            if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
+                player.rename_branch(id, &field.value());
+            }
+        })
+    };
+    let act = |act: fn(&Player, u32)| {
+        let player = player.clone();
+        Callback::from(move |()| act(&player, id))
+    };
+    let play = if branch.current {
+        t!("branch-played")
+    } else {
+        t!("branch-play")
+    };
+    let left = branch
+        .forked_from
+        .as_ref()
+        .map(|(name, at)| describe::branch_left(name, *at));
+    html! {
+        <li key={id} class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}>
+            <label><span class="hidden">{ t!("branch-name") }</span>
+                <input type="text" value={platform::value_unless_focused(&field, &branch.name)} id={field} data-branch={id.to_string()} {onchange} maxlength="40" spellcheck="false" /></label>
+            // The active branch keeps this button, so that switching does not lose the focus.
+            { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
+            if !branch.current {
+                { button("✕", &format!("remove-branch-{id}"), t!("branch-forget-title"), act(Player::remove_branch)) }
+            }
+            if count > 1 {
+                <span class="quiet branch-left">{ left.unwrap_or_default() }</span>
+            }
+        </li>
+    }
+}

@@ -1,0 +1,65 @@
+//! Form for the Raft options, each shown with its consequence.
+
+use yew::prelude::*;
+
+use super::controls::ControlRow;
+use crate::player::UpdateRate;
+use crate::components::{UiContext, use_view_model};
+use raftworks_view::controls::options;
+use raftworks_view::panels::members::timer_warning;
+use raftworks_view::t;
+use raftworks_view::describe;
+
+/// The options panel.
+#[component]
+pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
+    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        (options(run.world()), timer_warning(run.world()))
+    });
+    let beside = use_state_eq(|| false);
+    let (groups, warning) = &*view;
+    html! {
+        <div class="settings">
+            { apply_mode_toggle(&beside) }
+            <div role="status">
+                if let Some(warning) = warning {
+                    <p class="notice" data-part="timer-warning">{ describe::timer_warning(*warning) }</p>
+                }
+            </div>
+            { for groups.iter().map(|(group, options)| html! {
+                <section key={describe::option_group(*group)} class="setting-group">
+                    <h3>{ describe::option_group(*group) }</h3>
+                    { for options.iter().enumerate().map(|(index, option)| html! {
+                        <div class="setting" key={option.control.key.clone()}>
+                            <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*beside} />
+                            // Show the description only for the first of several options with the
+                            // same purpose.
+                            if index == 0 || options[index - 1].purpose != option.purpose {
+                                <p class="quiet">{ option.purpose }</p>
+                            }
+                        </div>
+                    }) }
+                </section>
+            }) }
+        </div>
+    }
+}
+
+/// Renders the toggle between applying changes now and rerunning from the start on a new branch.
+pub(crate) fn apply_mode_toggle(beside: &UseStateHandle<bool>) -> Html {
+    html! {
+        <div class="when">
+            <div class="joined" role="group" aria-label={t!("controls-when")}>
+                { for [(t!("controls-now"), "switch-now", false), (t!("controls-from-start"), "switch-beside", true)].into_iter().map(|(name, key, value)| {
+                    let setter = beside.setter();
+                    let onclick = Callback::from(move |_: MouseEvent| setter.set(value));
+                    html! {
+                        <button type="button" {key} class="button" data-action={key}
+                            aria-pressed={(**beside == value).to_string()} {onclick}>{ name }</button>
+                    }
+                }) }
+            </div>
+            <p class="quiet">{ if **beside { t!("controls-beside-hint") } else { t!("options-hint") } }</p>
+        </div>
+    }
+}

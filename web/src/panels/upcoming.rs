@@ -1,0 +1,110 @@
+//! Panel of upcoming events, for single-stepping. Buttons trigger, hold, release or drop each one.
+
+use yew::prelude::*;
+
+use crate::player::{Player, UpdateRate};
+use crate::components::{button, use_view_model};
+use raftworks_view::Selection;
+use raftworks_view::panels::upcoming::{UpcomingButton, UpcomingRow, upcoming_events};
+use raftworks_view::t;
+use raftworks_view::describe;
+
+/// Properties of panels that can change the selection.
+#[derive(Properties, PartialEq)]
+pub(crate) struct SelectablePanelProps {
+    pub player: Player,
+    pub selection: Selection,
+    /// Called when the user selects something.
+    pub select: Callback<Selection>,
+}
+
+/// Lists the upcoming events.
+#[component]
+pub(crate) fn UpcomingEvents(props: &SelectablePanelProps) -> Html {
+    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, head| {
+        upcoming_events(run, head.time_us)
+    });
+    html! {
+        <section class="panel next" data-part="coming" aria-label={t!("panel-next")}>
+            <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>
+                { for view.rows.iter().map(|row| upcoming_row(props, row)) }
+            </ol>
+            <p class="panel-foot quiet">
+                { if view.rows.is_empty() { t!("panel-nothing-comes") } else { t!("panel-next-hint") } }
+                if view.omitted > 0 { { " " }{ t!("panel-more-comes", count = view.omitted) } }
+            </p>
+        </section>
+    }
+}
+
+fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
+    let selection = row.selection;
+    let is_selected = selection != Selection::Nothing && selection == props.selection;
+    let when = row
+        .in_us
+        .map_or(t!("panel-waits").to_owned(), describe::in_time);
+    let class = classes!("next-row", row.class, is_selected.then_some("selected"));
+    let text = html! {
+        <>
+            <span class="next-when" title={row.time.clone()}>{ when }</span>
+            <span class={classes!("next-sign", row.term_class.clone())} aria-hidden="true"></span>
+            <span class="next-says">{ &row.text }</span>
+        </>
+    };
+    let line = if selection == Selection::Nothing {
+        html! { <span class="next-line">{ text }</span> }
+    } else {
+        let onclick = props.select.reform(move |_: MouseEvent| selection);
+        html! { <button type="button" class="bare next-line" aria-pressed={is_selected.to_string()} {onclick}>{ text }</button> }
+    };
+    html! {
+        <li key={row.key.clone()} {class} data-next={row.class} data-of={row.hover_target.map(|of| of.to_string())}>
+            { line }
+            <span class="next-acts">
+                { for row.buttons.iter().map(|(act, action)| {
+                    let (label, title) = describe::next_act(*act);
+                    let (player, action) = (props.player.clone(), action.clone());
+                    button(label, action_name(*act), title, Callback::from(move |()| player.act(action.clone())))
+                }) }
+            </span>
+        </li>
+    }
+}
+
+fn action_name(act: UpcomingButton) -> &'static str {
+    match act {
+        UpcomingButton::Now => "next-now",
+        UpcomingButton::Hold => "next-hold",
+        UpcomingButton::Release => "next-release",
+        UpcomingButton::Drop => "next-drop",
+    }
+}
+
+/// Moves the focus to the previous or next row on Up or Down.
+fn move_focus(event: &KeyboardEvent) {
+    let down = match event.key().as_str() {
+        "ArrowDown" => true,
+        "ArrowUp" => false,
+        _ => return,
+    };
+    let Some(focused) = event.target_dyn_into::<web_sys::Element>() else {
+        return;
+    };
+    let row = focused.closest("li").ok().flatten();
+    let mut next = row;
+    loop {
+        next = next.and_then(|row| {
+            if down {
+                row.next_element_sibling()
+            } else {
+                row.previous_element_sibling()
+            }
+        });
+        let Some(row) = &next else { return };
+        if let Ok(Some(first)) = row.query_selector("button") {
+            event.prevent_default();
+            event.stop_propagation();
+            return crate::platform::focus(&first);
+        }
+    }
+}

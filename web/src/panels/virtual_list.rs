@@ -1,0 +1,140 @@
+//! Virtualized list: only the visible rows are in the DOM, and a spacer gives the scroll bar its
+//! full range.
+//!
+//! Call [`use_list`] to learn how many rows fit, build those rows, and then call
+//! [`use_scroll_sync`].
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use crate::platform::SizeWatcher;
+use raftworks_view::panels::virtual_list::VirtualList;
+
+/// Padding below the last row, in CSS pixels.
+///
+/// Without it, the browser moves a fully scrolled list whenever its container grows, for example
+/// when the caption above gets shorter. That would be mistaken for scrolling by the user.
+const BOTTOM_PADDING_PX: f64 = 120.0;
+
+/// DOM references and scroll state of a virtualized list.
+pub(crate) struct ListHandle {
+    /// The scrolling container.
+    pub container: NodeRef,
+    /// The spacer element, which is as tall as all rows together.
+    spacer: NodeRef,
+    /// First visible row, if the user has scrolled. `None` follows the playhead.
+    pub first: UseStateHandle<Option<u64>>,
+    /// Number of rows that fit in the container.
+    pub count: u64,
+    row_px: f64,
+    /// Last known scroll offset, used to distinguish programmatic scrolling from the user's.
+    last_scroll_top: Rc<Cell<f64>>,
+}
+
+/// Creates the state for a list whose rows are `row_px` CSS pixels tall.
+#[hook]
+pub(crate) fn use_list(row_px: f64) -> ListHandle {
+    let (container, spacer) = (use_node_ref(), use_node_ref());
+    let first = use_state_eq(|| None::<u64>);
+    let count = use_state_eq(|| 12_u64);
+    let last_scroll_top = use_memo((), |()| Cell::new(0.0));
+    {
+        let (container, count) = (container.clone(), count.setter());
+        use_effect_with((), move |()| {
+            let element = container.cast::<Element>();
+            let watch = element.and_then(|element| {
+                SizeWatcher::watch(&element, move |_, height| {
+                    // One extra row may be partly visible.
+                    count.set((height / row_px).floor().max(1.0) as u64 + 1);
+                })
+            });
+            move || drop(watch)
+        });
+    }
+    ListHandle {
+        container,
+        spacer,
+        first,
+        count: *count,
+        row_px,
+        last_scroll_top,
+    }
+}
+
+impl ListHandle {
+    /// Returns the list's geometry for `total` rows.
+    pub(crate) fn rows(&self, total: u64) -> VirtualList {
+        VirtualList {
+            total,
+            visible: self.count,
+            row_px: self.row_px,
+        }
+    }
+
+    /// Wraps the visible rows in the spacer element. Call this last.
+    pub(crate) fn wrap_rows(&self, shown: Html) -> Html {
+        html! {
+            <div class="rows-whole" ref={self.spacer.clone()}><div class="rows-shown">{ shown }</div></div>
+        }
+    }
+
+    /// Returns a handler that updates the first visible row when the user scrolls.
+    pub(crate) fn onscroll(&self, total: u64) -> Callback<Event> {
+        let rows = self.rows(total);
+        let (first, last_scroll_top) = (self.first.clone(), Rc::clone(&self.last_scroll_top));
+        Callback::from(move |event: Event| {
+            if let Some(container) = event.target_dyn_into::<Element>() {
+                let top = f64::from(container.scroll_top());
+                if (top - last_scroll_top.get()).abs() > 1.5 {
+                    last_scroll_top.set(top);
+                    first.set(Some(rows.first_row_at(top)));
+                }
+            }
+        })
+    }
+
+    /// Resizes the spacer and moves the scroll bar to the rendered rows.
+    ///
+    /// Leaves the scroll bar alone if the user has just scrolled, because that scroll event is
+    /// still to come.
+    fn sync_scroll(&self, total: u64, shown_first: u64) {
+        let Some(container) = self.container.cast::<Element>() else {
+            return;
+        };
+        let user_scrolled =
+            (f64::from(container.scroll_top()) - self.last_scroll_top.get()).abs() > 1.5;
+        let rows = self.rows(total);
+        if let Some(spacer) = self.spacer.cast::<HtmlElement>() {
+            let height = format!("{}px", (rows.height_px() + BOTTOM_PADDING_PX) as u64);
+            let _ = spacer.style().set_property("height", &height);
+        }
+        if user_scrolled {
+            return;
+        }
+        let here = f64::from(container.scroll_top());
+        if rows.first_row_at(here) != shown_first {
+            container.set_scroll_top(rows.scroll_offset_px(shown_first) as i32);
+        }
+        self.last_scroll_top.set(f64::from(container.scroll_top()));
+    }
+}
+
+/// Keeps the scroll bar in sync with the rendered rows. Call it after [`use_list`], once the rows
+/// are known.
+#[hook]
+pub(crate) fn use_scroll_sync(list: &ListHandle, total: u64, first: u64) {
+    let again = ListHandle {
+        container: list.container.clone(),
+        spacer: list.spacer.clone(),
+        first: list.first.clone(),
+        count: list.count,
+        row_px: list.row_px,
+        last_scroll_top: Rc::clone(&list.last_scroll_top),
+    };
+    use_effect_with((total, first, list.count), move |(total, first, _)| {
+        again.sync_scroll(*total, *first);
+    });
+}

@@ -1,0 +1,431 @@
+//! The player: owns the current run, the playhead, the playback speed and the frame loop.
+//!
+//! The simulation lives here, outside Yew, and views observe it in two ways. [`Player::on_change`]
+//! reports discrete changes, such as a new event, after which components re-render.
+//! [`Player::on_frame`] drives continuous motion between events, which subscribers write directly
+//! to the DOM. The frame loop stops when there is nothing left to update.
+
+pub mod branches;
+mod clip;
+mod cues;
+mod downloads;
+mod replay;
+mod source;
+mod undo;
+mod frame_loop;
+mod notable_events;
+mod prompts;
+mod caption_pacing;
+mod event_search;
+
+use std::cell::{Cell, RefCell};
+use std::collections::VecDeque;
+use std::rc::{Rc, Weak};
+use std::sync::Arc;
+
+use raftworks_sim::{Run, RunAction, Scenario, Time};
+
+use yew::Callback;
+
+use crate::platform;
+use crate::platform::{FrameScheduler, Listener, Turns, VisibilityWatcher};
+pub use downloads::Downloads;
+pub use raftworks_view::Playhead;
+use raftworks_view::app::share_link::ScenarioSource;
+use raftworks_view::timeline::playback_rate;
+use raftworks_view::app::branches::{BranchTree, SavedRun};
+pub(crate) use replay::SLICE_MS;
+pub use event_search::SearchStatus;
+
+/// Time budget for simulating during one scrub movement, in milliseconds.
+const SCRUB_BUDGET_MS: f64 = 10.0;
+
+/// Number of events at which playback stops, to bound memory use.
+const MAX_EVENTS: u64 = 5_000_000;
+
+/// Rate at which a view is notified of changes during playback.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum UpdateRate {
+    /// On every frame that has a change.
+    EveryFrame,
+    /// A few times a second during playback, and on the next frame while paused.
+    Throttled,
+}
+
+type FrameSink = Rc<dyn Fn(&Run, u64)>;
+/// A message for the user. It is a closure so that it can be localized again if the language
+/// changes.
+pub type Notice = Box<dyn Fn() -> String>;
+
+struct ChangeListener {
+    id: u64,
+    rate: UpdateRate,
+    callback: Callback<u64>,
+}
+
+/// State shared by all clones of a [`Player`].
+struct Inner {
+    run: RefCell<Run>,
+    source: RefCell<ScenarioSource>,
+    tree: RefCell<BranchTree<SavedRun>>,
+    /// Redo stack, with the most recently undone action last.
+    redo_stack: RefCell<Vec<RunAction>>,
+    time_us: Cell<f64>,
+    playing: Cell<bool>,
+    playback_rate: Cell<raftworks_view::timeline::playback_rate::PlaybackRate>,
+    reading: caption_pacing::CaptionPacer,
+    /// Whether the page is visible and the player is in the viewport.
+    visible: Cell<bool>,
+    in_view: Cell<bool>,
+    started: Cell<bool>,
+    revision: Cell<u64>,
+    changed: Cell<bool>,
+    throttled_due: Cell<bool>,
+    /// Subscription IDs of the throttled listeners that have yet to be notified.
+    throttled_queue: RefCell<VecDeque<u64>>,
+    last_throttled_ms: Cell<f64>,
+    last_frame_ms: Cell<Option<f64>>,
+    next_id: Cell<u64>,
+    listeners: RefCell<Vec<ChangeListener>>,
+    sinks: RefCell<Vec<(u64, FrameSink)>>,
+    script_ms: RefCell<VecDeque<f64>>,
+    notice: RefCell<Option<Notice>>,
+    downloads: Cell<Downloads>,
+    replay: RefCell<Option<replay::PendingReplay>>,
+    replay_scheduler: Turns,
+    /// Generation and moment at which the last link opened.
+    link_position: Cell<Option<(u64, u64)>>,
+    clipping: RefCell<clip::ClipState>,
+    cues: RefCell<cues::Cues>,
+    questions: prompts::PromptState,
+    search: event_search::SearchState,
+    /// Incremented whenever the event history is replaced or rewritten.
+    generation: Cell<u64>,
+    frames: RefCell<Option<FrameScheduler>>,
+    guards: RefCell<Vec<BrowserGuard>>,
+}
+
+/// A browser subscription that lasts as long as the player.
+#[expect(dead_code, reason = "held for what dropping it ends")]
+enum BrowserGuard {
+    Listener(Listener),
+    InView(VisibilityWatcher),
+}
+
+/// Shared handle to the player. Clones refer to the same state and compare equal.
+#[derive(Clone)]
+pub struct Player(Rc<Inner>);
+
+impl PartialEq for Player {
+    fn eq(&self, other: &Player) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// Guard that unsubscribes its listener when dropped.
+pub struct Subscription {
+    id: u64,
+    player: Weak<Inner>,
+}
+
+impl Drop for Subscription {
+    fn drop(&mut self) {
+        if let Some(player) = self.player.upgrade() {
+            player.listeners.borrow_mut().retain(|c| c.id != self.id);
+            player.sinks.borrow_mut().retain(|(id, _)| *id != self.id);
+        }
+    }
+}
+
+impl Default for Player {
+    fn default() -> Self {
+        Player::new()
+    }
+}
+
+impl Player {
+    /// Creates a paused player with the default scenario.
+    ///
+    /// The frame loop and its browser listeners are not set up until [`Player::start`].
+    pub fn new() -> Player {
+        let scenario = Arc::new(Scenario::default());
+        let run = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
+        Player(Rc::new(Inner {
+            run: RefCell::new(run),
+            source: RefCell::new(ScenarioSource::Text(String::new())),
+            tree: RefCell::new(BranchTree::new("")),
+            redo_stack: RefCell::default(),
+            time_us: Cell::new(0.0),
+            playing: Cell::new(false),
+            playback_rate: Cell::new(raftworks_view::timeline::playback_rate::PlaybackRate::Reading),
+            reading: caption_pacing::CaptionPacer::default(),
+            visible: Cell::new(true),
+            in_view: Cell::new(true),
+            started: Cell::new(false),
+            revision: Cell::new(0),
+            changed: Cell::new(true),
+            throttled_due: Cell::new(true),
+            throttled_queue: RefCell::default(),
+            last_throttled_ms: Cell::new(0.0),
+            last_frame_ms: Cell::new(None),
+            next_id: Cell::new(1),
+            listeners: RefCell::default(),
+            sinks: RefCell::default(),
+            script_ms: RefCell::default(),
+            notice: RefCell::default(),
+            downloads: Cell::default(),
+            replay: RefCell::default(),
+            replay_scheduler: Turns::default(),
+            link_position: Cell::default(),
+            clipping: RefCell::default(),
+            cues: RefCell::default(),
+            questions: prompts::PromptState::default(),
+            search: event_search::SearchState::default(),
+            generation: Cell::new(0),
+            frames: RefCell::default(),
+            guards: RefCell::default(),
+        }))
+    }
+
+    /// Starts the frame loop, which is suspended while the page is hidden or scrolled out of view.
+    pub fn start(&self) {
+        self.0.started.set(true);
+        let weak = Rc::downgrade(&self.0);
+        *self.0.frames.borrow_mut() = Some(FrameScheduler::new(move |time_ms| {
+            if let Some(inner) = weak.upgrade() {
+                Player(inner).frame(time_ms);
+            }
+        }));
+        let mut guards = self.0.guards.borrow_mut();
+        if let Some(document) = platform::document() {
+            let weak = Rc::downgrade(&self.0);
+            let on_visibility_change = move |_: &web_sys::Event| {
+                if let Some(inner) = weak.upgrade() {
+                    Player(inner).update_visibility();
+                }
+            };
+            let listener = Listener::new(&document, "visibilitychange", on_visibility_change);
+            guards.push(BrowserGuard::Listener(listener));
+        }
+        if let Some(root) = platform::document().and_then(|d| d.get_element_by_id("app")) {
+            let weak = Rc::downgrade(&self.0);
+            let watch = VisibilityWatcher::watch(&root, move |seen| {
+                if let Some(inner) = weak.upgrade() {
+                    inner.in_view.set(seen);
+                    Player(inner).update_visibility();
+                }
+            });
+            guards.extend(watch.map(BrowserGuard::InView));
+        }
+        drop(guards);
+        self.update_visibility();
+    }
+
+    /// Calls `f` with the current run and playhead.
+    ///
+    /// The run is borrowed during the call, so modifying it from `f` panics.
+    pub fn with<R>(&self, f: impl FnOnce(&Run, Playhead) -> R) -> R {
+        f(&self.0.run.borrow(), self.playhead())
+    }
+
+    /// Returns the playhead: simulated time, play state and speed.
+    pub fn playhead(&self) -> Playhead {
+        Playhead {
+            time_us: self.0.time_us.get() as u64,
+            playing: self.0.playing.get(),
+            speed: self.speed(),
+        }
+    }
+
+    /// Subscribes to discrete changes. The callback receives a revision number.
+    #[must_use]
+    pub fn on_change(&self, rate: UpdateRate, callback: Callback<u64>) -> Subscription {
+        let subscription = self.subscription();
+        self.0.listeners.borrow_mut().push(ChangeListener {
+            id: subscription.id,
+            rate,
+            callback,
+        });
+        subscription
+    }
+
+    /// Subscribes to frames. `sink` receives the run and the simulated time in microseconds, on
+    /// every frame during playback and once after each change.
+    #[must_use]
+    pub fn on_frame(&self, sink: FrameSink) -> Subscription {
+        let subscription = self.subscription();
+        self.0.sinks.borrow_mut().push((subscription.id, sink));
+        self.request_frame();
+        subscription
+    }
+
+    /// Returns a counter that changes whenever the event history is replaced or rewritten.
+    ///
+    /// Caches of data derived from events use it for invalidation.
+    pub fn generation(&self) -> u64 {
+        self.0.generation.get()
+    }
+
+    fn next_generation(&self) {
+        self.0.generation.set(self.0.generation.get() + 1);
+    }
+
+    fn subscription(&self) -> Subscription {
+        let id = self.0.next_id.get();
+        self.0.next_id.set(id + 1);
+        Subscription {
+            id,
+            player: Rc::downgrade(&self.0),
+        }
+    }
+
+    /// Returns the script time of recent frames, including rendering, in milliseconds.
+    pub fn frame_times_ms(&self) -> Vec<f64> {
+        self.0.script_ms.borrow().iter().copied().collect()
+    }
+
+    /// Returns the current notice, such as the reason why a link was rejected, in the current
+    /// language.
+    pub fn notice(&self) -> Option<String> {
+        self.0.notice.borrow().as_ref().map(|notice| notice())
+    }
+
+    /// Shows a notice until it is dismissed or another run is opened.
+    pub fn notify(&self, notice: impl Fn() -> String + 'static) {
+        *self.0.notice.borrow_mut() = Some(Box::new(notice));
+        self.mark_changed();
+    }
+
+    /// Dismisses the current notice.
+    pub fn dismiss_notice(&self) {
+        *self.0.notice.borrow_mut() = None;
+        self.mark_changed();
+    }
+}
+
+/// Playback and seeking.
+impl Player {
+    /// Starts or pauses playback.
+    ///
+    /// Playing at the end of a clip restarts it. An aborted run stays paused.
+    pub fn set_playing(&self, playing: bool) {
+        if playing && !self.0.playing.get() && self.is_at_end() {
+            self.start_over();
+        }
+        let stopped = self.with(|run, _| run.world().abort_reason().is_some());
+        self.0.playing.set(playing && !stopped);
+        self.0.last_frame_ms.set(None);
+        self.mark_changed();
+    }
+
+    /// Starts playback.
+    pub fn play(&self) {
+        self.set_playing(true);
+    }
+
+    /// Pauses playback.
+    pub fn pause(&self) {
+        self.set_playing(false);
+    }
+
+    /// Toggles playback.
+    ///
+    /// If the scenario is waiting for the user to perform an action, resuming lets the scenario
+    /// perform it instead.
+    pub fn toggle(&self) {
+        if !self.0.playing.get()
+            && !self.is_at_end()
+            && self.with(|run, _| self.0.questions.pauses_for_invitation(run.world()))
+        {
+            return self.skip_prompt();
+        }
+        self.set_playing(!self.0.playing.get());
+    }
+
+    /// Sets a fixed speed in simulated seconds per real second, clamped to the supported range.
+    pub fn set_speed(&self, speed: f64) {
+        self.set_playback_rate(raftworks_view::timeline::playback_rate::PlaybackRate::Fixed(
+            playback_rate::clamp_speed(speed),
+        ));
+    }
+
+    /// Pauses and steps forward by one event.
+    pub fn step_forward(&self) {
+        self.0.playing.set(false);
+        self.0.run.borrow_mut().step_forward();
+        self.sync_playhead();
+    }
+
+    /// Pauses and steps back by one event.
+    pub fn step_back(&self) {
+        self.0.playing.set(false);
+        let moment = self.0.run.borrow().moment();
+        self.seek(moment.saturating_sub(1));
+    }
+
+    /// Seeks to the state after `moment` events.
+    pub fn seek(&self, moment: u64) {
+        self.0.run.borrow_mut().seek(moment.min(MAX_EVENTS));
+        self.restart_reading_time();
+        self.sync_playhead();
+    }
+
+    /// Seeks to a simulated time, clamped to the clip, applying all events up to that time.
+    pub fn seek_time(&self, time_us: u64) {
+        let clip = self.clip();
+        if clip.start_us > 0 && time_us <= clip.start_us {
+            return self.seek_start();
+        }
+        let time_us = time_us.min(clip.end_us.unwrap_or(u64::MAX));
+        self.0.run.borrow_mut().seek_time(Time(time_us));
+        self.restart_reading_time();
+        self.0.time_us.set(time_us as f64);
+        self.mark_changed();
+    }
+
+    /// Seeks towards a simulated time within one frame's time budget.
+    ///
+    /// Dragging past the simulated part of the run extends it gradually instead of blocking the
+    /// page.
+    pub fn scrub_to(&self, time_us: u64) {
+        let mut run = self.0.run.borrow_mut();
+        if time_us <= run.frontier_time().0 {
+            drop(run);
+            return self.seek_time(time_us);
+        }
+        let (frontier, started) = (run.frontier(), platform::now_ms());
+        run.seek(frontier);
+        while run.next_time().is_some_and(|next| next.0 <= time_us)
+            && platform::now_ms() - started < SCRUB_BUDGET_MS
+            && run.step_forward().is_some()
+        {}
+        let has_arrived = run.next_time().is_none_or(|next| next.0 > time_us);
+        let reached = run.world().now().0;
+        drop(run);
+        self.0
+            .time_us
+            .set(if has_arrived { time_us } else { reached } as f64);
+        self.clamp_to_clip();
+        self.restart_reading_time();
+        self.mark_changed();
+    }
+
+    /// Seeks to the start of the run.
+    pub fn seek_first(&self) {
+        self.seek(0);
+    }
+
+    /// Seeks to just after the last simulated event.
+    pub fn seek_latest(&self) {
+        let frontier = self.0.run.borrow().frontier();
+        self.seek(frontier);
+    }
+
+    /// Moves the playhead to the run's current time.
+    fn sync_playhead(&self) {
+        let now = self.0.run.borrow().world().now();
+        self.0.time_us.set(now.0 as f64);
+        self.clamp_to_clip();
+        self.mark_changed();
+    }
+}

@@ -1,7 +1,0 @@
-//! Contents of the top-level tabs: Learn, Explore, "Break it" and the labs.
-
-pub mod break_it;
-pub mod explore;
-pub(crate) mod failure;
-pub(crate) mod lazy;
-pub mod learn;

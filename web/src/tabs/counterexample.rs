@@ -1,0 +1,169 @@
+//! Presents a property violation.
+//!
+//! Playback pauses at the violation, and the counterexample replaces the caption. The steps that
+//! led to it have the same numbers in the text and on the timeline.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use raftworks_sim::Run;
+use raftworks_view::explain::counterexample::Counterexample;
+use raftworks_view::i18n::{self, Language};
+use raftworks_view::app::state::Tab;
+use raftworks_view::timeline::svg::StepMarker;
+use yew::prelude::*;
+
+use crate::player::{Player, UpdateRate};
+use crate::tabs::lazy::LazyModule;
+use crate::components::cluster_svg::DisplayOptions;
+use crate::components::{UiContext, use_view_model};
+
+/// View state for a violation.
+#[derive(Clone, Default)]
+pub(crate) struct FailureDisplay {
+    /// The counterexample, while playback is paused.
+    pub(crate) counterexample: Option<Rc<Counterexample>>,
+    /// Servers and messages to highlight in the cluster view.
+    pub(crate) highlights: Option<Rc<DisplayOptions>>,
+    /// Step markers for the timeline.
+    pub(crate) steps: Rc<Vec<StepMarker>>,
+    /// Whether the playhead is at one of the steps.
+    is_step: bool,
+}
+
+impl FailureDisplay {
+    /// Returns whether the counterexample is displayed: always in the "Break it" tab, and elsewhere
+    /// only at its steps.
+    pub(crate) fn is_displayed(&self, room: Tab) -> bool {
+        self.counterexample.is_some() && (self.is_step || room == Tab::BreakIt)
+    }
+
+    /// Returns the content that replaces the caption, if the playhead is at one of the steps.
+    pub(crate) fn caption_override(
+        &self,
+        player: &Player,
+        lazy: Option<LazyModule>,
+    ) -> Option<Html> {
+        let counterexample = self.counterexample.as_ref().filter(|_| self.is_step)?;
+        Some((lazy?.render_counterexample)(player, counterexample))
+    }
+}
+
+/// The last counterexample that was computed, and its cache key.
+#[derive(Default)]
+struct CounterexampleCache {
+    key: Option<(u64, usize, bool, Language)>,
+    counterexample: Option<Rc<Counterexample>>,
+}
+
+impl CounterexampleCache {
+    /// Recomputes the counterexample if the generation, the number of violations or the language
+    /// has changed, or if a modified run has reached the end of its scenario.
+    fn update(&mut self, player: &Player, run: &Run, analyze: fn(&Run) -> Option<Counterexample>) {
+        let latest = run.latest();
+        let failed = latest.violations().len();
+        let has_ended = || {
+            latest
+                .next_time()
+                .is_some_and(|next| next > run.scenario().until)
+        };
+        let is_over = !latest.ever_disabled_rules().is_empty() && has_ended();
+        let key = (player.generation(), failed, is_over, i18n::language());
+        if self.key != Some(key) {
+            self.key = Some(key);
+            let may_have_failed = failed > 0 || is_over;
+            self.counterexample = may_have_failed.then(|| analyze(run)).flatten().map(Rc::new);
+        }
+    }
+}
+
+/// Returns the view state for the current run's violation, and pauses playback when a new one
+/// occurs.
+#[hook]
+pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDisplay {
+    let player = &ui.player;
+    let cache = use_mut_ref(CounterexampleCache::default);
+    let key: (Player, Option<LazyModule>, Rc<RefCell<CounterexampleCache>>) =
+        (player.clone(), lazy, cache);
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        key,
+        |(player, lazy, cache), run, head| {
+            let analyze = lazy.as_ref()?.counterexample;
+            cache.borrow_mut().update(player, run, analyze);
+            let counterexample = cache.borrow().counterexample.clone()?;
+            (run.frontier() > counterexample.failed_at()).then_some((
+                counterexample,
+                run.moment(),
+                head.playing,
+            ))
+        },
+    );
+    let failure = view
+        .as_ref()
+        .as_ref()
+        .map(|(counterexample, ..)| (player.generation(), counterexample.failed_at()));
+    {
+        let player = player.clone();
+        use_effect_with(failure, move |failure| {
+            if let Some((_, event)) = failure.filter(|_| player.playhead().playing) {
+                player.pause();
+                player.seek(event + 1);
+            }
+        });
+    }
+    let Some((counterexample, moment, _)) = view.as_ref().as_ref().filter(|(.., playing)| !playing)
+    else {
+        return FailureDisplay::default();
+    };
+    if ui.page.tab == Tab::Learn {
+        return FailureDisplay::default();
+    }
+    let steps = counterexample.steps.iter().map(|step| StepMarker {
+        time_us: step.time_us,
+        breaks_rule: step.objection.is_some(),
+    });
+    let looks = || DisplayOptions {
+        violation_labels: counterexample.highlighted_servers.clone(),
+        arrows: counterexample.arrows.clone(),
+        ..DisplayOptions::default()
+    };
+    FailureDisplay {
+        highlights: (*moment > counterexample.failed_at()).then(|| Rc::new(looks())),
+        steps: Rc::new(steps.collect()),
+        is_step: counterexample
+            .steps
+            .iter()
+            .any(|step| step.event + 1 == *moment),
+        counterexample: Some(Rc::clone(counterexample)),
+    }
+}
+
+/// Renders a counterexample: its headline, and a button for each step that seeks to it.
+pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexample) -> Html {
+    let step = |(index, step): (usize, &raftworks_view::explain::counterexample::CounterexampleStep)| {
+        let (player, event) = (player.clone(), step.event);
+        let onclick = Callback::from(move |_: MouseEvent| {
+            player.pause();
+            player.seek(event + 1);
+        });
+        html! {
+            <li key={index} class={step.objection.is_some().then_some("guilty")}>
+                <button type="button" data-step={event.to_string()} {onclick}>
+                    <span class="number">{ index + 1 }</span>
+                    <span>{ &step.sentence }if let Some(no) = &step.objection { <small>{ no }</small> }</span>
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <div class="sentence broken" data-part="broken">
+            <div aria-live="assertive">
+                <h1 class="say">{ &counterexample.headline }</h1>
+                <p class="more">{ &counterexample.details }</p>
+            </div>
+            <ol class="came-to-this">{ for counterexample.steps.iter().enumerate().map(step) }</ol>
+        </div>
+    }
+}

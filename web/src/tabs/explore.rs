@@ -1,0 +1,197 @@
+//! The Explore tab, a sandbox in which the user can do anything to the cluster.
+//!
+//! Panels inspect the run while the cluster view stays visible. Below them are a summary of the
+//! selection and the most relevant "why" questions about it.
+
+use std::rc::Rc;
+
+use raftworks_sim::analysis::causes::CausalQuery;
+use raftworks_view::Selection;
+use raftworks_view::i18n;
+use raftworks_view::panels::inspector::InfoCard;
+use raftworks_view::app::state::{Panel, TABBED_PANELS, UiChange};
+use raftworks_view::explain::action_report::ActionReporter;
+use raftworks_view::t;
+use raftworks_view::explain::why::WhyAnswer;
+use raftworks_view::describe;
+use yew::prelude::*;
+
+use crate::player::UpdateRate;
+use crate::tabs::lazy::use_lazy;
+use crate::components::icons::{Icon, icon};
+use crate::components::{UiContext, use_language, use_view_model};
+
+/// Maximum number of questions suggested for the selection.
+const MAX_QUESTIONS: usize = 2;
+
+/// The panel area of the Explore tab, below the caption.
+#[component]
+pub fn Explore(ui: &UiContext) -> Html {
+    use_language(&ui.player);
+    let lazy = use_lazy(ui, true);
+    let page = &ui.page;
+    let is_tab = TABBED_PANELS.contains(&page.panel);
+    let column = use_node_ref();
+    {
+        // Scroll to the top when the panel changes or the selection is cleared.
+        let (column, has_no_selection) = (column.clone(), page.selection == Selection::Nothing);
+        use_effect_with(
+            (page.panel, has_no_selection),
+            move |(_, has_no_selection)| {
+                if let Some(column) = column
+                    .cast::<web_sys::Element>()
+                    .filter(|_| *has_no_selection)
+                {
+                    column.set_scroll_top(0);
+                }
+            },
+        );
+    }
+    let body = match lazy {
+        Some(lazy) => (lazy.panel)(ui),
+        None => html! { <p class="quiet" role="status">{ t!("page-loading") }</p> },
+    };
+    html! {
+        <section ref={column} class="facts" data-panel={page.panel.key()}>
+            <button type="button" class="lower" data-does="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
+            if is_tab {
+                { panel_tabs(ui) }
+            } else {
+                <div class="panel-title">
+                    <h2>{ describe::panel(page.panel, page.selection) }</h2>
+                    <button type="button" data-does="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
+                </div>
+            }
+            <div class="panel-body">{ body }</div>
+            if is_tab || page.panel == Panel::Controls {
+                <SelectionSummary ..ui.clone() />
+            }
+        </section>
+    }
+}
+
+fn panel_tabs(ui: &UiContext) -> Html {
+    let chosen = ui.page.panel;
+    html! {
+        <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
+            { for TABBED_PANELS.into_iter().map(|panel| html! {
+                <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
+                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ describe::panel(panel, Selection::Nothing) }</button>
+            }) }
+        </div>
+    }
+}
+
+/// Shows the outcome of the last action, a summary of the selection, and questions about it.
+#[component]
+fn SelectionSummary(ui: &UiContext) -> Html {
+    let lazy = use_lazy(ui, true);
+    let selection = ui.page.selection;
+    let reporter = use_memo((), |()| ActionReporter::default());
+    let view = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        (selection, ui.page.question, lazy, reporter),
+        |(selection, asked, lazy, reporter), run, head| {
+            let lazy = (*lazy)?;
+            let mut questions = (lazy.questions)(run, *selection);
+            // Hide the questions during playback, or they would change under the pointer.
+            questions.truncate(if head.playing { 0 } else { MAX_QUESTIONS });
+            // A question that the user has opened stays until it is closed.
+            questions.extend(asked.filter(|asked| !questions.contains(asked)));
+            let about = (lazy.summarize_selection)(run, head, *selection);
+            Some((about, questions, (lazy.report)(reporter, run)))
+        },
+    );
+    let Some((about, questions, report)) = &*view else {
+        return Html::default();
+    };
+    html! {
+        <>
+        if let Some(lazy) = lazy {
+            { (lazy.branch_menu)(ui) }
+        }
+        if let Some(report) = report {
+            <section class="about" data-part="report">
+                <h2>{ &report.title }</h2>
+                { fields(report) }
+            </section>
+        }
+        <section class="about" data-part="about">
+            if let Some(about) = about {
+                <h2 class={about.term_class.clone()}><i class="dot"></i>{ &about.title }</h2>
+            }
+            { for questions.iter().map(|question| question_item(ui, *question)) }
+            { about.as_ref().map(fields) }
+        </section>
+        </>
+    }
+}
+
+fn fields(about: &InfoCard) -> Html {
+    html! {
+        <dl class="fields">{ for about.fields.iter().map(|field| html! {
+            <div key={&*field.name}><dt>{ &*field.name }</dt><dd>{ &field.value }</dd></div>
+        }) }</dl>
+    }
+}
+
+fn question_item(ui: &UiContext, question: CausalQuery) -> Html {
+    let label = t!("why-asked", question = describe::question(question));
+    let is_open = ui.page.question == Some(question);
+    let next = if is_open { None } else { Some(question) };
+    html! {
+        <div class="why" key={label.clone()} data-question={label.clone()}>
+            <button type="button" aria-expanded={is_open.to_string()} onclick={ui.change_on_click(UiChange::AskWhy(next))}>{ icon(Icon::ChevronDown) }{ label }</button>
+            if is_open {
+                <Explanation ui={ui.clone()} {question} />
+            }
+        </div>
+    }
+}
+
+/// Properties of [`Explanation`].
+#[derive(Properties, PartialEq)]
+pub struct ExplanationProps {
+    /// Shared UI context.
+    pub ui: UiContext,
+    /// The question to answer.
+    pub question: CausalQuery,
+}
+
+/// The answer to a "why" question, as a list of steps that each link to their event.
+///
+/// The answer is computed when the question is asked, and does not follow the playhead.
+#[component]
+pub fn Explanation(props: &ExplanationProps) -> Html {
+    let player = &props.ui.player;
+    let lazy = use_lazy(&props.ui, true);
+    let answer: Rc<Option<Rc<WhyAnswer>>> = use_memo((props.question, lazy), |(question, lazy)| {
+        lazy.map(|lazy| (lazy.answer)(player, *question))
+    });
+    let Some(answer) = &*answer else {
+        return Html::default();
+    };
+    html! {
+        <ol class="answer" data-part="answer" aria-live="polite">
+            { for answer.steps.iter().enumerate().map(|(index, step)| {
+                let sentence = step.sentence();
+                let moment = step.event.map(|(number, time)| {
+                    let player = player.clone();
+                    let onclick = Callback::from(move |_: MouseEvent| {
+                        player.pause();
+                        player.seek(number + 1);
+                    });
+                    html! { <button type="button" class="moment" title={t!("why-go")} {onclick}>{ i18n::time(time) }</button> }
+                });
+                html! {
+                    <li key={index}>{ &sentence.text }{ " " }
+                        if !sentence.section.is_empty() {
+                            <span class="quiet">{ sentence.section }</span>{ " " }
+                        }
+                        { moment.unwrap_or_default() }</li>
+                }
+            }) }
+        </ol>
+    }
+}

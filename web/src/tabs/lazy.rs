@@ -1,0 +1,149 @@
+//! The lazily loaded module: panels, dialogs, the sequence diagram, "Break it" and the labs.
+//!
+//! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
+//! [`LazyModule`] into a WebAssembly module of its own. Without it, there is nothing to download.
+
+use std::rc::Rc;
+
+use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
+use raftworks_sim::analysis::causes::CausalQuery;
+use raftworks_sim::{Rule, Run, World};
+use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
+use raftworks_view::app::commands::{ImageFormat, UiCommand};
+use raftworks_view::panels::inspector::{InfoCard, selection_summary};
+use raftworks_view::app::state::UiChange;
+use raftworks_view::cluster::animated_svg::ImageSubject;
+use raftworks_view::explain::action_report::{ActionReporter, action_report};
+use raftworks_view::explain::why::{WhyAnswer, questions};
+use raftworks_view::{Playhead, Selection};
+use yew::prelude::*;
+
+use crate::player::Player;
+use crate::tabs::{break_it, counterexample};
+use crate::components::UiContext;
+use crate::{labs, panels};
+
+/// Entry points of the lazily loaded module.
+///
+/// Always call these functions through this table. A direct call pulls the code into the initial
+/// download.
+#[derive(Clone, Copy)]
+pub(crate) struct LazyModule {
+    /// Renders the open panel.
+    pub(crate) panel: fn(&UiContext) -> Html,
+    /// Renders the open dialog, if any, given the file that was last dropped on the page.
+    pub(crate) dialog: fn(&UiContext, Option<web_sys::File>) -> Html,
+    /// Renders the sequence diagram or the branch comparison.
+    pub(crate) projection: fn(&UiContext) -> Html,
+    /// Summarizes the selection.
+    pub(crate) summarize_selection: fn(&Run, Playhead, Selection) -> Option<InfoCard>,
+    /// Renders the branch menu, if there are at least two branches.
+    pub(crate) branch_menu: fn(&UiContext) -> Html,
+    /// Reports the outcome of the user's last action.
+    pub(crate) report: fn(&ActionReporter, &Run) -> Option<InfoCard>,
+    /// Lists the "why" questions about the selection, most relevant first.
+    pub(crate) questions: fn(&Run, Selection) -> Vec<CausalQuery>,
+    /// Answers a "why" question.
+    pub(crate) answer: fn(&Player, CausalQuery) -> Rc<WhyAnswer>,
+    /// Builds the counterexample of a failed run.
+    pub(crate) counterexample: fn(&Run) -> Option<Counterexample>,
+    /// Renders a counterexample in place of the caption.
+    pub(crate) render_counterexample: fn(&Player, &Counterexample) -> Html,
+    /// Renders the "Break it" tab.
+    pub(crate) break_it: fn(&UiContext, Option<Rc<Counterexample>>) -> Html,
+    /// Plays the known counterexample for disabling a rule.
+    pub(crate) disable_rule: fn(&Player, Rule),
+    /// Computes the quorum lab's view model.
+    pub(crate) what_if: fn(&World, &QuorumQuestion, &QuorumCache) -> QuorumLabView,
+    /// Renders the quorum lab.
+    pub(crate) quorum_lab: fn(&UiContext, Rc<QuorumLabView>) -> Html,
+    /// Renders the current lab, for labs that replace the cluster view with their own graphic.
+    pub(crate) standalone_lab: fn(&UiContext) -> Html,
+    /// Renders the Raft vs. CRDTs comparison, for embeds.
+    pub(crate) worlds: fn(&UiContext) -> Html,
+    /// Performs a request inside a Web Worker.
+    pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
+    /// Exports an image.
+    pub(crate) export_image: fn(&Player, ImageSubject, ImageFormat),
+}
+
+/// There is only one lazily loaded module, so all values are equal.
+impl PartialEq for LazyModule {
+    fn eq(&self, _: &LazyModule) -> bool {
+        true
+    }
+}
+
+fn entry_points() -> LazyModule {
+    LazyModule {
+        panel: panels::panel,
+        dialog: panels::dialog,
+        projection: panels::projection,
+        summarize_selection: |run, head, selection| {
+            selection_summary(run.world(), head.time_us, selection)
+        },
+        branch_menu: panels::branch_menu,
+        report: action_report,
+        questions,
+        answer: panels::answer_now,
+        counterexample: find_counterexample,
+        render_counterexample: counterexample::render_counterexample,
+        break_it: break_it::render,
+        disable_rule: break_it::disable_rule,
+        what_if: raftworks_labs::quorum::view::quorum_lab_view,
+        quorum_lab: labs::quorum::render,
+        worlds: labs::crdt::render,
+        standalone_lab: labs::page,
+        serve_request: crate::platform::serve_request,
+        export_image: panels::export_image,
+    }
+}
+
+/// The split point.
+#[cfg(feature = "split")]
+#[wasm_split_helpers::wasm_split(lazy, fallible)]
+fn split_point() -> Result<LazyModule, wasm_split_helpers::SplitLoaderError> {
+    Ok(entry_points())
+}
+
+/// Makes one attempt to download the module.
+pub(crate) async fn fetch() -> Option<LazyModule> {
+    #[cfg(feature = "split")]
+    return split_point().await.ok();
+    #[cfg(not(feature = "split"))]
+    Some(entry_points())
+}
+
+/// Calls `act` once the module is loaded, and `on_failure` if the first attempt fails.
+pub(crate) fn when_loaded(
+    player: &Player,
+    act: impl FnOnce(LazyModule) + 'static,
+    on_failure: Callback<()>,
+) {
+    if cfg!(not(feature = "split")) {
+        return act(entry_points());
+    }
+    let player = player.clone();
+    wasm_bindgen_futures::spawn_local(async move {
+        act(player.download(fetch, move || on_failure.emit(())).await);
+    });
+}
+
+/// Returns the module if it is loaded. The download starts when `wanted` becomes true.
+#[hook]
+pub(crate) fn use_lazy(ui: &UiContext, wanted: bool) -> Option<LazyModule> {
+    let lazy = use_state(|| (!cfg!(feature = "split")).then(entry_points));
+    let setter = lazy.setter();
+    let (player, run) = (ui.player.clone(), ui.run.clone());
+    use_effect_with((wanted, lazy.is_some()), move |(wanted, is_loaded)| {
+        if *wanted && !is_loaded {
+            let on_failure = Callback::from(move |()| {
+                // A dialog that cannot open would keep swallowing the keyboard.
+                crate::platform::take_type_ahead();
+                run.emit(UiCommand::Ui(UiChange::CloseDialog));
+            });
+            when_loaded(&player, move |lazy| setter.set(Some(lazy)), on_failure);
+        }
+    });
+    *lazy
+}

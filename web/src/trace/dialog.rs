@@ -1,0 +1,242 @@
+//! The trace dialog: imports a trace, exports the current run as one, and shows the results.
+
+use raftworks_sim::trace::{InvariantResult, InvariantStatus};
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use super::viewer::TraceViewer;
+use super::io::{ReplaySummary, TraceInput, TraceIo, TraceIoState, TraceTask};
+use crate::platform;
+use crate::player::Player;
+use crate::components::{button, button_if, use_language};
+use raftworks_view::t;
+use raftworks_view::describe;
+
+/// Selector for the element that shows an imported trace.
+const RESULT_SELECTOR: &str =
+    "[data-part=trace-outcome], [data-part=traces] > [data-part=observed]";
+
+/// Properties of [`TraceDialog`].
+#[derive(Properties, PartialEq)]
+pub(crate) struct TraceDialogProps {
+    pub player: Player,
+    /// Import and export state, which outlives the dialog.
+    pub tracing: TraceIo,
+    /// Closes the dialog.
+    pub close: Callback<()>,
+}
+
+/// The trace dialog component.
+#[component]
+pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
+    use_language(&props.player);
+    let update = use_force_update();
+    use_effect_with(props.tracing.clone(), move |tracing| {
+        let again = update.clone();
+        tracing.set_listener(Some(Callback::from(move |()| again.force_update())));
+        // Catch up on changes between the first render and this subscription.
+        update.force_update();
+        let tracing = tracing.clone();
+        move || tracing.set_listener(None)
+    });
+    {
+        let tracing = props.tracing.clone();
+        use_effect(move || tracing.start_queued());
+    }
+    let is_shown = matches!(
+        props.tracing.state(),
+        TraceIoState::Replayed(_) | TraceIoState::Foreign(_)
+    );
+    use_effect_with(is_shown, |is_shown| {
+        let document = platform::document().filter(|_| *is_shown);
+        let shown = document.and_then(|it| it.query_selector(RESULT_SELECTOR).ok().flatten());
+        // The focused form is gone. Focus the result, so that keys move its playhead.
+        if let Some(shown) = shown {
+            platform::focus(&shown);
+            if let Some(dialog) = shown.closest("dialog").ok().flatten() {
+                dialog.set_scroll_top(0);
+            }
+        }
+    });
+    let field = use_node_ref();
+    let state = props.tracing.state();
+    let shown = match &state {
+        TraceIoState::Replayed(own) => Some(replay_result(props, own)),
+        TraceIoState::Foreign(trace) => Some(html! { <TraceViewer trace={trace.clone()} /> }),
+        _ => None,
+    };
+    html! {
+        <div class="traces" data-part="traces">
+            if let Some(shown) = shown {
+                { shown }
+                <div class="actions">{ button(t!("trace-another"), "another-trace", t!("trace-another-title"), {
+                    let tracing = props.tracing.clone();
+                    Callback::from(move |()| tracing.close())
+                }) }</div>
+            } else {
+                { form(props, &state, &field) }
+            }
+            <div role="status" data-part="trace-status">{ status(&state, &props.tracing) }</div>
+            <div class="error-place" role="alert">
+                if let TraceIoState::Failed(refusal) = &state {
+                    <p class="notice" data-part="trace-error">{ describe::trace_refused(refusal) }</p>
+                }
+            </div>
+        </div>
+    }
+}
+
+/// Renders the import and export form.
+fn form(props: &TraceDialogProps, state: &TraceIoState, field: &NodeRef) -> Html {
+    let idle = !matches!(state, TraceIoState::Reading(..) | TraceIoState::Writing(..));
+    let save = {
+        let tracing = props.tracing.clone();
+        Callback::from(move |()| tracing.queue(TraceTask::Save))
+    };
+    let read = {
+        let (tracing, field) = (props.tracing.clone(), field.clone());
+        Callback::from(move |()| {
+            if let Some(field) = field.cast::<HtmlTextAreaElement>() {
+                tracing.queue(TraceTask::Read(TraceInput::Text(field.value())));
+            }
+        })
+    };
+    let (page, what) = ("book/trace.html", t!("trace-help"));
+    html! {
+        <>
+            <p class="quiet">{ t!("trace-hint") }{ " " }<a href={page} target="_blank" rel="noopener">{ what }</a></p>
+            <div class="actions">
+                <label class="button file"><span>{ t!("trace-choose") }</span>
+                    <input type="file" class="hidden" data-part="trace-file" accept=".jsonl,.json,.ndjson,.log,.txt,text/plain" disabled={!idle} onchange={on_file_selected(props)} /></label>
+                <span class="quiet">{ t!("trace-drop") }</span>
+            </div>
+            <label class="paste">{ t!("trace-paste") }
+                <textarea ref={field.clone()} data-part="trace-text" rows="5" spellcheck="false" autocomplete="off" autocapitalize="off" wrap="off" /></label>
+            <div class="actions">
+                { button_if(idle, t!("trace-read"), "read-trace", "", read) }
+                { button_if(idle, t!("trace-save"), "save-trace", t!("trace-save-title"), save) }
+            </div>
+        </>
+    }
+}
+
+/// Renders the progress bar, or the message after saving or cancelling.
+fn status(state: &TraceIoState, tracing: &TraceIo) -> Html {
+    let (percent, message) = match state {
+        TraceIoState::Reading(percent, lines) => (percent, t!("trace-reading", lines)),
+        TraceIoState::Writing(percent, events) => (percent, t!("trace-saving", events)),
+        TraceIoState::Saved(events) => {
+            return html! { <p>{ t!("trace-saved", events, file = describe::TRACE_FILE) }</p> };
+        }
+        TraceIoState::Cancelled => return html! { <p>{ t!("trace-stopped") }</p> },
+        _ => return Html::default(),
+    };
+    let tracing = tracing.clone();
+    let cancel = Callback::from(move |()| tracing.cancel());
+    html! {
+        <div class="actions">
+            <progress max="100" value={percent.to_string()} aria-label={t!("trace-title")}></progress>
+            <span>{ message }</span>
+            { button(t!("trace-cancel"), "cancel-trace", "", cancel) }
+        </div>
+    }
+}
+
+/// Renders the result of replaying a Raftworks trace.
+fn replay_result(props: &TraceDialogProps, own: &ReplaySummary) -> Html {
+    let replay = &own.replay;
+    let go = {
+        let (player, close, tracing) = (
+            props.player.clone(),
+            props.close.clone(),
+            props.tracing.clone(),
+        );
+        Callback::from(move |line: u64| {
+            if let TraceIoState::Replayed(own) = tracing.state() {
+                player.pause();
+                player.seek(own.replay.moment_of(line));
+            }
+            close.emit(());
+        })
+    };
+    let differs = replay.mismatch.as_ref().map(|it| it.line);
+    html! {
+        <div class="trace-outcome" data-part="trace-outcome" tabindex="-1">
+            <p><b>{ describe::traced_run(replay) }</b>{ " " }<span class="quiet">{ t!("trace-opened") }</span></p>
+            <p role="status" class={differs.is_some().then_some("broken")}>{ describe::replayed(replay) }</p>
+            if differs.is_some() && !replay.same_engine { <p>{ t!("trace-other-engine") }</p> }
+            if let Some(line) = differs {
+                <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", go.reform(move |()| line)) }</div>
+            }
+            { invariant_list(&own.judgements, &go) }
+            if let Some(trace) = &own.trace {
+                <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><TraceViewer trace={trace.clone()} claimed=false /></details>
+            }
+        </div>
+    }
+}
+
+/// Renders the verdict for each invariant. Clicking a violation calls `go` with its line number.
+pub(super) fn invariant_list(judgements: &[InvariantResult], go: &Callback<u64>) -> Html {
+    html! {
+        <section class="claims" data-part="claims">
+            <h3>{ t!("trace-claims") }</h3>
+            <ul>{ for judgements.iter().map(|judgement| claim(judgement, go)) }</ul>
+        </section>
+    }
+}
+
+fn claim(judgement: &InvariantResult, go: &Callback<u64>) -> Html {
+    let claim = judgement.invariant;
+    let item = |class: &'static str, sign: &str, text: String, more: Html| {
+        html! {
+            <li key={claim.name()} {class} data-claim={claim.name()}>
+                <span class="sign" aria-hidden="true">{ sign }</span>
+                <div><b lang="en">{ claim.name() }</b>{ ": " }{ text }{ more }</div>
+            </li>
+        }
+    };
+    match &judgement.verdict {
+        InvariantStatus::Held { checks: looks } => item(
+            "holds",
+            "✓",
+            t!("trace-held", count = looks),
+            Html::default(),
+        ),
+        InvariantStatus::NotChecked => {
+            item("quiet", "–", describe::not_judged(claim), Html::default())
+        }
+        InvariantStatus::Violated {
+            violations: breaches,
+        } => {
+            let all = breaches.iter().enumerate().map(|(index, breach)| {
+                let line = breach.line;
+                let onclick = go.reform(move |_: MouseEvent| line);
+                html! {
+                    <li key={index}>
+                        <button type="button" class="moment" data-line={line.to_string()} {onclick}>{ t!("trace-line", line) }</button>
+                        { " " }{ describe::evidence(&breach.detail) }
+                    </li>
+                }
+            });
+            let more = html! { <ul>{ for all }</ul> };
+            item("broken", "✗", t!("trace-violated").to_owned(), more)
+        }
+    }
+}
+
+/// Returns a handler that imports the selected file.
+fn on_file_selected(props: &TraceDialogProps) -> Callback<Event> {
+    let tracing = props.tracing.clone();
+    Callback::from(move |event: Event| {
+        let input = event.target_dyn_into::<HtmlInputElement>();
+        let file = input.as_ref().and_then(|input| input.files()?.get(0));
+        if let Some(file) = file {
+            tracing.queue(TraceTask::Read(TraceInput::File(file)));
+        }
+        // Reset the input, so that selecting the same file again fires another `change` event.
+        if let Some(input) = input {
+            input.set_value("");
+        }
+    })
+}

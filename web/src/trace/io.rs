@@ -1,0 +1,319 @@
+//! Imports and exports traces in time slices, so that the page stays responsive.
+//!
+//! A task continues when the dialog is closed, and its result is kept until the next task starts.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::sync::Arc;
+
+use raftworks_sim::Run;
+use raftworks_sim::trace::InvariantResult;
+use raftworks_sim::trace::json::{MAX_EVENTS, ReplayResult, TraceWriter};
+use web_sys::File;
+use yew::Callback;
+
+use crate::platform;
+use crate::platform::{TimeoutFuture, now_ms};
+use crate::player::Player;
+use raftworks_view::trace::Trace;
+use raftworks_view::trace::reader::{LoadedTrace, MAX_FILE_BYTES, TraceFileError, TraceReader};
+use raftworks_view::describe;
+
+/// Time budget of one slice, in milliseconds.
+const SLICE_MS: f64 = 8.0;
+/// Number of bytes read from a file at a time.
+const CHUNK_BYTES: u64 = 1 << 18;
+
+/// Shared handle to the trace import and export state.
+#[derive(Clone)]
+pub(crate) struct TraceIo(Rc<Inner>);
+
+struct Inner {
+    player: Player,
+    /// ID of the current task. A task stops when it sees that the ID has changed.
+    task_id: Cell<u64>,
+    state: RefCell<TraceIoState>,
+    queued: RefCell<Option<TraceTask>>,
+    /// Called when the state changes. `None` while the dialog is closed.
+    listener: RefCell<Option<Callback<()>>>,
+}
+
+/// Progress or result of the latest task.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum TraceIoState {
+    /// No trace is open.
+    Idle,
+    /// Importing: percent done and lines read.
+    Reading(u64, u64),
+    /// Exporting: percent done and events written.
+    Writing(u64, u64),
+    /// The user cancelled the task.
+    Cancelled,
+    /// The task failed.
+    Failed(TraceFileError),
+    /// An export of this many events succeeded.
+    Saved(u64),
+    /// A Raftworks trace was replayed and loaded into the player.
+    Replayed(Rc<ReplaySummary>),
+    /// A trace of another implementation was imported.
+    Foreign(Rc<Trace>),
+}
+
+/// Result of importing a Raftworks trace.
+#[derive(PartialEq, Debug)]
+pub(crate) struct ReplaySummary {
+    /// Comparison of the replayed run with the trace.
+    pub replay: ReplayResult,
+    /// Verdict for each invariant.
+    pub judgements: Vec<InvariantResult>,
+    /// The recorded trace, if the replay diverged from it.
+    pub trace: Option<Rc<Trace>>,
+    /// Player generation of the replayed run.
+    generation: u64,
+}
+
+/// Input to import a trace from.
+pub(crate) enum TraceInput {
+    /// A selected or dropped file.
+    File(File),
+    /// Pasted text.
+    Text(String),
+}
+
+/// A queued task, which the trace dialog starts once it has loaded.
+pub(crate) enum TraceTask {
+    /// Imports a trace. A Raftworks trace is then loaded into the player.
+    Read(TraceInput),
+    /// Exports all simulated events of the current run.
+    Save,
+}
+
+impl TraceInput {
+    fn len(&self) -> u64 {
+        match self {
+            TraceInput::File(file) => file.size() as u64,
+            TraceInput::Text(text) => text.len() as u64,
+        }
+    }
+
+    async fn read_range(&self, from: u64, to: u64) -> Option<Vec<u8>> {
+        match self {
+            TraceInput::File(file) => platform::read_file_range(file, from, to).await,
+            TraceInput::Text(text) => {
+                let part = text.as_bytes().get(from as usize..to as usize)?;
+                Some(part.to_vec())
+            }
+        }
+    }
+}
+
+impl PartialEq for TraceIo {
+    fn eq(&self, other: &TraceIo) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl TraceIo {
+    /// Creates an idle handle for `player`.
+    pub(crate) fn new(player: Player) -> TraceIo {
+        TraceIo(Rc::new(Inner {
+            player,
+            task_id: Cell::new(0),
+            state: RefCell::new(TraceIoState::Idle),
+            queued: RefCell::new(None),
+            listener: RefCell::new(None),
+        }))
+    }
+
+    /// Returns the current state. A replay result expires once the player has a different run.
+    pub(crate) fn state(&self) -> TraceIoState {
+        match &*self.0.state.borrow() {
+            TraceIoState::Replayed(own) if own.generation != self.0.player.generation() => {
+                TraceIoState::Idle
+            }
+            state => state.clone(),
+        }
+    }
+
+    /// Sets or clears the callback for state changes.
+    pub(crate) fn set_listener(&self, listener: Option<Callback<()>>) {
+        *self.0.listener.borrow_mut() = listener;
+    }
+
+    /// Cancels the current task.
+    pub(crate) fn cancel(&self) {
+        self.begin(TraceIoState::Cancelled);
+    }
+
+    /// Discards the open trace.
+    pub(crate) fn close(&self) {
+        self.begin(TraceIoState::Idle);
+    }
+
+    /// Queues a task, replacing any that is already queued.
+    pub(crate) fn queue(&self, task: TraceTask) {
+        *self.0.queued.borrow_mut() = Some(task);
+        self.notify();
+    }
+
+    /// Starts the queued task, if any.
+    pub(crate) fn start_queued(&self) {
+        let task = self.0.queued.take();
+        match task {
+            Some(TraceTask::Read(source)) => self.read(source),
+            Some(TraceTask::Save) => self.save(),
+            None => {}
+        }
+    }
+
+    fn read(&self, source: TraceInput) {
+        let task_id = self.begin(TraceIoState::Reading(0, 0));
+        let tracing = self.clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            match read(&tracing, task_id, source).await {
+                Some(Ok(found)) => tracing.finish_import(found),
+                Some(Err(refusal)) => tracing.set(TraceIoState::Failed(refusal)),
+                None => {}
+            }
+        });
+    }
+
+    fn save(&self) {
+        let task_id = self.begin(TraceIoState::Writing(0, 0));
+        let tracing = self.clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            match write(&tracing, task_id).await {
+                Some(Ok((text, events))) => {
+                    platform::save_text(describe::TRACE_FILE, "text/plain", &text);
+                    tracing.set(TraceIoState::Saved(events));
+                }
+                Some(Err(refusal)) => tracing.set(TraceIoState::Failed(refusal)),
+                None => {}
+            }
+        });
+    }
+
+    fn finish_import(&self, found: LoadedTrace) {
+        let state = match found {
+            LoadedTrace::External(trace) => TraceIoState::Foreign(trace),
+            LoadedTrace::Raftworks(own) => {
+                self.0.player.open_run(own.scenario_text, own.run);
+                self.0.player.seek(own.replay.events);
+                TraceIoState::Replayed(Rc::new(ReplaySummary {
+                    replay: own.replay,
+                    judgements: own.judgements,
+                    trace: own.trace,
+                    generation: self.0.player.generation(),
+                }))
+            }
+        };
+        self.set(state);
+    }
+
+    /// Cancels the current task, sets the state, and returns the next task ID.
+    fn begin(&self, state: TraceIoState) -> u64 {
+        let task_id = self.0.task_id.get() + 1;
+        self.0.task_id.set(task_id);
+        self.set(state);
+        task_id
+    }
+
+    fn set(&self, state: TraceIoState) {
+        *self.0.state.borrow_mut() = state;
+        self.notify();
+    }
+
+    fn notify(&self) {
+        let listener = self.0.listener.borrow().clone();
+        if let Some(listener) = listener {
+            listener.emit(());
+        }
+    }
+
+    /// Publishes progress and yields to the browser. Returns `false` if the task has been
+    /// cancelled.
+    async fn yield_with_progress(&self, task_id: u64, state: TraceIoState) -> bool {
+        if self.0.task_id.get() == task_id {
+            self.set(state);
+            TimeoutFuture::new(0).await;
+        }
+        self.0.task_id.get() == task_id
+    }
+}
+
+fn percent(done: u64, total: u64) -> u64 {
+    (done * 100).checked_div(total).unwrap_or(100).min(100)
+}
+
+/// Reads a whole trace. Returns `None` if the task is cancelled.
+async fn read(
+    tracing: &TraceIo,
+    task_id: u64,
+    source: TraceInput,
+) -> Option<Result<LoadedTrace, TraceFileError>> {
+    let size = source.len();
+    if size > MAX_FILE_BYTES {
+        return Some(Err(TraceFileError::TooLarge(size)));
+    }
+    let mut reader = TraceReader::default();
+    let (mut from, mut deadline_ms) = (0, now_ms() + SLICE_MS);
+    while from < size {
+        let to = (from + CHUNK_BYTES).min(size);
+        let Some(bytes) = source.read_range(from, to).await else {
+            return Some(Err(TraceFileError::Unreadable));
+        };
+        reader.feed(&bytes);
+        from = to;
+        loop {
+            match reader.step() {
+                Ok(true) => {}
+                Ok(false) => break,
+                Err(refusal) => return Some(Err(refusal)),
+            }
+            if now_ms() >= deadline_ms {
+                let state = TraceIoState::Reading(percent(from, size), reader.lines());
+                if !tracing.yield_with_progress(task_id, state).await {
+                    return None;
+                }
+                deadline_ms = now_ms() + SLICE_MS;
+            }
+        }
+    }
+    (tracing.0.task_id.get() == task_id).then(|| reader.finish())
+}
+
+/// Serializes the current run, and returns the text and its number of events. Returns `None` if the
+/// task is cancelled.
+async fn write(tracing: &TraceIo, task_id: u64) -> Option<Result<(String, u64), TraceFileError>> {
+    let player = &tracing.0.player;
+    let (run, until, events) = player.with(|run, _| {
+        let actions = run.actions().to_vec();
+        let again = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
+        (again, run.frontier_time(), run.frontier())
+    });
+    let mut writer = TraceWriter::new(run, until);
+    let mut text = writer.header(&player.scenario_text()).to_string();
+    let mut deadline_ms = now_ms() + SLICE_MS;
+    while let Some(line) = writer.next_line() {
+        let done = writer.run().moment();
+        text.push('\n');
+        text.push_str(&line.to_string());
+        if text.len() as u64 > MAX_FILE_BYTES || done > MAX_EVENTS {
+            return Some(Err(TraceFileError::RunTooLong));
+        }
+        if now_ms() >= deadline_ms {
+            let state = TraceIoState::Writing(percent(done, events), done);
+            if !tracing.yield_with_progress(task_id, state).await {
+                return None;
+            }
+            deadline_ms = now_ms() + SLICE_MS;
+        }
+    }
+    if let Some(line) = writer.footer() {
+        text.push('\n');
+        text.push_str(&line.to_string());
+    }
+    text.push('\n');
+    let done = writer.run().moment();
+    (tracing.0.task_id.get() == task_id).then_some(Ok((text, done)))
+}

@@ -1,0 +1,5 @@
+//! TODO-DOC
+
+mod viewer;
+pub(crate) mod dialog;
+pub(crate) mod io;
