@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use raftworks_sim::{Run, Time};
 use raftworks_view::explain::counterexample::{CounterexampleStep, find_counterexample};
-use raftworks_view::i18n;
 use raftworks_view::explain::status::{ClusterStatus, cluster_status};
+use raftworks_view::i18n;
 use serde::Serialize;
 
 /// Number of maximum election timeouts after which an outage gets an explanation. A normal election

@@ -14,17 +14,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use examine::{FuzzFailure, FuzzSource};
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
+use record::FuzzTotals;
+use seeds::{SeedRange, parse_seeds};
 
 use crate::check::counted;
 use crate::exit::{print, print_json, status, success_if, verdict};
 use crate::input::io_error;
 use crate::lines::LineWriter;
 use crate::shrink;
-use examine::{FuzzFailure, FuzzSource};
-use record::FuzzTotals;
-use seeds::{SeedRange, parse_seeds};
 
 #[derive(Args)]
 pub(crate) struct FuzzArguments {

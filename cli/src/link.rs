@@ -47,7 +47,8 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
         at.0,
     ));
     // Links have limits, for example on the number of events before the playhead.
-    share_link::decode(&link).map_err(|error| format!("cannot create a link to this point: {error}"))?;
+    share_link::decode(&link)
+        .map_err(|error| format!("cannot create a link to this point: {error}"))?;
     let base_url = arguments.base_url.as_deref().unwrap_or_default();
     print(&format!("{base_url}#{link}\n"))?;
     Ok(SUCCESS)

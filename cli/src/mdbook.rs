@@ -10,13 +10,13 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use block::{Chapter, blocks};
 use clap::{Args, Subcommand};
 use raftworks_view::markup::escape;
 use serde_json::Value;
 
 use crate::diagnostic::with_help;
 use crate::exit::{SUCCESS, print_data, success_if};
-use block::{Chapter, blocks};
 
 /// The end of `raftworks mdbook --help`.
 pub(crate) const AFTER_HELP: &str = "\

@@ -125,7 +125,9 @@ fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
             COPY_AGAIN_HELP,
         ),
         LinkError::Truncated => point_at("digest", "the link is truncated", COPY_AGAIN_HELP),
-        LinkError::TooLong { .. } => format!("the link is longer than {} bytes", share_link::MAX_BYTES),
+        LinkError::TooLong { .. } => {
+            format!("the link is longer than {} bytes", share_link::MAX_BYTES)
+        }
         LinkError::TooManyActions => {
             format!("the link has more than {} actions", share_link::MAX_ACTIONS)
         }

@@ -5,10 +5,10 @@ use std::path::{MAIN_SEPARATOR, PathBuf};
 use clap::{Args, ValueEnum};
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
-use raftworks_view::markup::escape;
-use raftworks_view::i18n::{self, Language};
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
+use raftworks_view::i18n::{self, Language};
+use raftworks_view::markup::escape;
 
 use crate::exit::{SUCCESS, print, print_data, status};
 use crate::input::io_error;

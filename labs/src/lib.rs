@@ -27,20 +27,18 @@ pub mod quorum;
 pub mod security;
 pub mod worker;
 
+use experiment::MeasuringLab;
+use failover::elections::{ElectionLab, ElectionParameters};
+use failover::reproduction::Figure16Parameters;
+use failover::timeouts::{TimeoutLab, TimeoutParameters};
+pub use parameters::LabParameters;
+use performance::{PerformanceLab, PerformanceParameters};
 use raftworks_sim::World;
 use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{LinkError, Pairs};
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::describe::Named;
-
-pub use parameters::LabParameters;
-
-use experiment::MeasuringLab;
-use failover::elections::{ElectionLab, ElectionParameters};
-use failover::reproduction::Figure16Parameters;
-use failover::timeouts::{TimeoutLab, TimeoutParameters};
-use performance::{PerformanceLab, PerformanceParameters};
 use security::view::AttackCase;
 
 /// An entry of [`LABS`].

@@ -1,10 +1,10 @@
 //! Tests of the labs' URLs, page state and search entries.
 
 use raftworks_sim::{Protection, Quorums, ServerId};
-use raftworks_view::Selection;
 use raftworks_view::app::commands::{all_commands, matching_commands};
 use raftworks_view::app::share_link::with_tab;
 use raftworks_view::app::state::{AppState, MainView};
+use raftworks_view::selection::Selection;
 
 use super::*;
 use crate::failover::case::ElectionTiming;

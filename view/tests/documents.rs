@@ -1,8 +1,8 @@
 //! Checks that the book's reference pages match the code.
 
 use raftworks_sim::Rule;
-use raftworks_view::panels::events::query::{FILTER_KEYS, classes, reasons};
 use raftworks_view::describe::rule_text;
+use raftworks_view::panels::events::query::{FILTER_KEYS, classes, reasons};
 
 #[test]
 fn the_event_filter_page_lists_every_keyword() {

@@ -11,13 +11,13 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
-use raftworks_view::markup::escape;
-use raftworks_view::i18n::{self, Language};
-use raftworks_view::explain::narration::{split_first_sentence, until_next_caption};
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
+use raftworks_view::i18n::{self, Language};
+use raftworks_view::markup::escape;
 use raftworks_view::scenarios::{chapter_count, chapter_file};
 use raftworks_view::t;
+use raftworks_view::timeline::caption_pacing::{split_first_sentence, until_next_caption};
 
 const PLACEHOLDER_HTML: &str = "../static/first.html";
 const PLACEHOLDER_CSS: &str = "../static/first.css";

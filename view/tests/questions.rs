@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, ServerId, Time};
-use raftworks_view::Selection;
+use raftworks_view::explain::why;
 use raftworks_view::explain::why::questions;
-use raftworks_view::describe;
+use raftworks_view::selection::Selection;
 
 /// Scenario steps for five servers, time in milliseconds, selection, and expected questions.
 type Case = (&'static str, u64, Selection, &'static [&'static str]);
@@ -56,7 +56,7 @@ fn most_relevant_questions_come_first() {
         let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
         run.seek_time(Time(at_ms * 1000));
         let actual = questions(&run, selection).into_iter().take(2);
-        let actual: Vec<String> = actual.map(describe::question).collect();
+        let actual: Vec<String> = actual.map(why::question_text).collect();
         assert_eq!(actual, expected, "{steps:?}, {selection:?}");
     }
 }

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
-use raftworks_view::i18n::{Language, set_language};
 use raftworks_view::explain::status::{ClusterStatus, cluster_status};
+use raftworks_view::i18n::{Language, set_language};
 
 /// Runs the scenario in `text` up to `at_us`.
 fn run_of(text: &str, at_us: u64) -> Run {

@@ -2,8 +2,18 @@
 //!
 //! This crate owns pixels and browser resources, and nothing about Raft. The cluster lives
 //! outside Yew, in a [`player::Player`]; what is shown and said comes from `raftworks_view`.
-//! Imports go one way: `browser`, `player`, `ui`, `panels`, `labs`, `rooms`, `app`; `cargo xtask check`
-//! sees to that.
+//!
+//! Each module imports only those listed after it, which `cargo xtask check` enforces.
+//!
+//! - `app`: the root component, keyboard shortcuts, the URL and the JavaScript API.
+//! - `tabs`: Learn, Explore and "Break it", and the entry points of the lazily loaded code.
+//! - `labs`: the pages of the labs.
+//! - `dialogs`: command palette, contents, scenario editor, sharing and help.
+//! - `trace`: the trace dialog and viewer.
+//! - `panels`: logs, events, the sequence diagram and the other panels.
+//! - `components`: header, caption, cluster view, timeline and shared widgets.
+//! - `player`: the current run and its playback.
+//! - `platform`: browser APIs.
 
 #![cfg_attr(
     not(test),
@@ -13,20 +23,19 @@
 #![allow(clippy::needless_pass_by_value)]
 
 pub mod app;
+pub mod components;
+mod dialogs;
 mod labs;
 mod panels;
-pub mod player;
-pub(crate) mod trace;
 pub mod platform;
-mod dialogs;
+pub mod player;
 pub mod tabs;
-pub mod components;
+mod trace;
 
-use app::{App, AppMode, AppProps, url_sync, language};
+use app::{App, AppMode, AppProps, language, url_sync};
 use player::Player;
-use raftworks_view::app::state::{AppState, Tab};
 use raftworks_view::app::share_link;
-use raftworks_view::describe;
+use raftworks_view::app::state::{AppState, Tab};
 
 /// Starts the application in the document's `#app` element. Does nothing if there is none.
 pub fn start() {
@@ -85,7 +94,7 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
         };
         let embed = share_link::decode_embed_with_pauses(&platform::query(), &fragment, pause)
             .await
-            .map_err(|error| describe::embed_refused(&error))?;
+            .map_err(|error| share_link::errors::embed_refused(&error))?;
         player.open_embed(&embed);
         let autoplay = embed.autoplay && !platform::prefers_reduced_motion();
         player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));

@@ -8,9 +8,9 @@ use std::rc::Rc;
 
 use js_sys::{JSON, Promise, eval};
 use raftworks_view::app::state::{AppState, Tab};
-use raftworks_web::player::Player;
 use raftworks_web::app::js_api;
-use raftworks_web::{app, platform, mount};
+use raftworks_web::player::Player;
+use raftworks_web::{app, mount, platform};
 use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 use web_sys::Element;

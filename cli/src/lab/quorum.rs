@@ -2,12 +2,12 @@
 //! configuration.
 
 use clap::Args;
-use raftworks_labs::quorum;
+use raftworks_labs::experiment::messages;
+use raftworks_labs::experiment::statistics::SECONDS_PER_YEAR;
 use raftworks_labs::quorum::overlap::{
     DisjointPair, disjoint_excluding_unreachable, disjoint_for_sizes,
 };
 use raftworks_labs::quorum::tolerance::QuorumSystem;
-use raftworks_labs::quorum::view::SECONDS_PER_YEAR;
 use raftworks_sim::{Configuration, Leave, Members, Quorums as Sizes, ServerId};
 use serde::Serialize;
 
@@ -251,8 +251,7 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
 
 fn text(report: &QuorumReport) -> String {
     let sets = |sets: &[Vec<u64>]| list(&sets.iter().map(|it| set(it)).collect::<Vec<_>>(), " ");
-    let downtime =
-        |availability: f64| quorum::messages::length((1.0 - availability) * SECONDS_PER_YEAR);
+    let downtime = |availability: f64| messages::length((1.0 - availability) * SECONDS_PER_YEAR);
     let mut lines = vec![format!(
         "Fault tolerance: {} (best case: {})",
         count(report.fault_tolerance as u64, "server"),

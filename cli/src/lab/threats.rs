@@ -222,8 +222,9 @@ fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
             lines.push(cells([name].into_iter().chain(headings)));
             previous = Some(attacker);
         }
-        let outcome =
-            |level: &Protection| security::messages::outcome_name(row.trials[*level as usize].outcome);
+        let outcome = |level: &Protection| {
+            security::messages::outcome_name(row.trials[*level as usize].outcome)
+        };
         let name = format!("  {}", threat.name());
         lines.push(cells(
             [name.as_str()]

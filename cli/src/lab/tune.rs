@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_labs::experiment::variant::SweepParameter;
 use raftworks_labs::experiment::messages;
+use raftworks_labs::experiment::variant::SweepParameter;
 use raftworks_labs::performance::tuning::{Tuning, TuningReport};
 use serde_json::{Value, json};
 

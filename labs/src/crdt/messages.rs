@@ -1,6 +1,4 @@
-//! The laboratory in which applications run with Raft and without.
-
-pub(crate) use raftworks_view::describe::client_name;
+//! Messages of the CRDT lab.
 
 use crate::crdt::comparison::ExampleApp;
 use crate::t;

@@ -2,9 +2,9 @@
 //! types, and compares the outcomes.
 
 pub mod comparison;
+pub mod messages;
 pub mod types;
 pub mod view;
-pub mod messages;
 
 use raftworks_view::app::state::Tab;
 

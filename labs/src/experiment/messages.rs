@@ -1,6 +1,6 @@
 //! Messages that all measuring labs share.
 
-pub(crate) use raftworks_view::describe::NO_VALUE;
+use raftworks_view::i18n::decimal;
 
 use super::metric::Metric;
 use crate::t;
@@ -28,5 +28,21 @@ pub fn measured(metric: Metric) -> (&'static str, &'static str) {
             t!("experiment-measures-messages"),
             t!("experiment-measures-messages.description"),
         ),
+    }
+}
+
+/// So long, in the unit that people would take.
+pub fn length(seconds: f64) -> String {
+    let units = [1.0, 60.0, 3_600.0, 86_400.0];
+    let place = units.iter().rposition(|unit| seconds >= *unit);
+    let place = place.unwrap_or(0);
+    let value = seconds / units[place];
+    let digits = u32::from(value < 9.95 && place > 1);
+    let value = decimal(value, digits);
+    match place {
+        0 => t!("quorum-in-seconds", value),
+        1 => t!("quorum-in-minutes", value),
+        2 => t!("quorum-in-hours", value),
+        _ => t!("quorum-in-days", value),
     }
 }

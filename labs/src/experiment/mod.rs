@@ -13,22 +13,21 @@ mod cache;
 pub mod charts;
 pub mod critical_path;
 pub mod csv;
+pub mod messages;
 pub mod metric;
 pub mod outage;
 mod runner;
 mod series;
 pub mod statistics;
 pub mod variant;
-pub mod messages;
-
-use raftworks_sim::Run;
 
 pub use cache::{TrialCache, TrialProgress};
+use charts::{Chart, ChartSize};
+use raftworks_sim::Run;
 pub use runner::{Evaluation, Runner};
 pub use series::{BatchResults, Probe, Series, SeriesResults, TrialBatch};
 
 use crate::parameters::LabParameters;
-use charts::{Chart, ChartSize};
 
 /// A computation over the results of simulated runs.
 ///

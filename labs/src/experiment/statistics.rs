@@ -4,6 +4,11 @@
 //! bootstrap). Samples that are compared come from the same seeds and are resampled together (a
 //! paired bootstrap), which detects differences much smaller than the variation between runs.
 
+use raftworks_sim::world::settings::{DelayDistribution, DistributionShape};
+
+/// Number of seconds in an average year of 365.25 days.
+pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;
+
 /// The number of bootstrap resamples.
 const RESAMPLES: u64 = 400;
 
@@ -174,6 +179,14 @@ fn splitmix64(index: u64) -> u64 {
     z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
     z ^ (z >> 31)
+}
+
+/// Returns the median of a delay distribution, in microseconds.
+pub(crate) fn median_delay_us(span: DelayDistribution) -> u64 {
+    match span.shape {
+        DistributionShape::Uniform => span.min_us.midpoint(span.max_us),
+        DistributionShape::LogNormal => (span.min_us as f64 * span.max_us as f64).sqrt() as u64,
+    }
 }
 
 #[cfg(test)]

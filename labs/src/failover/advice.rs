@@ -8,16 +8,15 @@ use std::ops::RangeInclusive;
 
 use raftworks_sim::world::settings::DistributionShape;
 use raftworks_sim::{Action, DelayDistribution, Host, LinkSettings, World};
+use raftworks_view::i18n;
 
 use super::case::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
 use super::set_timeouts;
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::{CsvWriter, format_number};
-use crate::experiment::statistics::Sample;
+use crate::experiment::statistics::{Sample, median_delay_us};
 use crate::experiment::{Experiment, ExperimentReport, TrialSource};
-use crate::quorum::placement::median_delay_us;
 use crate::t;
-use raftworks_view::i18n;
 
 /// The supported mean round-trip times.
 pub const ROUND_TRIP_RANGE_US: RangeInclusive<u64> = 1..=10_000_000;

@@ -12,7 +12,6 @@ pub mod elections;
 pub mod presets;
 pub mod reproduction;
 pub mod timeouts;
-pub mod messages;
 
 use raftworks_sim::{Action, DelayDistribution, Setting};
 

@@ -3,22 +3,22 @@
 
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use raftworks_sim::{DelayDistribution, Run, World};
-use raftworks_view::i18n;
+use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
+use raftworks_view::{i18n, markup};
 
 use super::advice::{
     DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, TimeoutReport,
     TimeoutSearch,
 };
-use super::messages;
 use crate::experiment::charts::AxisUnit;
+use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::experiment::{
     Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
 use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
-use crate::quorum::view::SECONDS_PER_YEAR;
-use crate::t;
+use crate::{experiment, t};
 
 /// A text field of the lab's form.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -86,7 +86,7 @@ impl ConditionField {
             .filter(|us| range.contains(us));
         let us = us.ok_or_else(|| LinkError::BadParameter {
             name: self.label().to_owned(),
-            found: raftworks_view::shorten(text, 40),
+            found: markup::shorten(text, 40),
             expected: ExpectedValue::TimeBetween(*range.start(), *range.end()),
         })?;
         if self == ConditionField::RoundTrip {
@@ -190,7 +190,7 @@ impl MeasuringLab for TimeoutLab {
         let (mut conditions, mut error) = (NetworkConditions::of(run.world()), None);
         for (field, text) in parameters.filled_fields() {
             if let Err(invalid) = field.apply(text, &mut conditions) {
-                error.get_or_insert_with(|| messages::link_error(&invalid));
+                error.get_or_insert_with(|| share_link::errors::link_error(&invalid));
             }
         }
         let candidates = conditions.candidates();
@@ -273,7 +273,7 @@ fn describe_current(report: &TimeoutReport) -> Option<String> {
     {
         t!("timeouts-hasty", range)
     } else if current.spurious_per_year > 1.0 {
-        let interval = messages::length(SECONDS_PER_YEAR / current.spurious_per_year);
+        let interval = experiment::messages::length(SECONDS_PER_YEAR / current.spurious_per_year);
         t!("timeouts-too-many", range, interval)
     } else {
         t!("timeouts-enough", range)

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::{format_change, samples_to_csv, messages};
+use super::{format_change, messages, samples_to_csv};
 use crate::experiment::charts::{
     AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart, heatmap, sweep_chart,
 };
@@ -14,7 +14,7 @@ use crate::experiment::variant::{ScenarioVariant, SweepParameter};
 use crate::experiment::{
     Experiment, ExperimentReport, LabSummary, Probe, Series, SeriesResults, TrialSource,
 };
-use crate::t;
+use crate::{experiment, t};
 
 /// The experiment that measures variants of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -214,7 +214,7 @@ impl ExperimentReport for BenchmarkReport {
         let parameter_names: Vec<String> = swept.iter().map(SweepParameter::name).collect();
         let title = t!(
             "experiment-by",
-            measured = messages::measured(*metric).0,
+            measured = experiment::messages::measured(*metric).0,
             parameter_names = parameter_names.join(", ")
         );
         Some(match &swept[..] {
@@ -271,5 +271,11 @@ pub(super) fn distribution_chart<'a>(
         samples.iter().flat_map(Sample::values),
         AxisUnit::of(metric),
     );
-    cdf_chart(messages::measured(metric).1, "", &curves, &scale, size)
+    cdf_chart(
+        experiment::messages::measured(metric).1,
+        "",
+        &curves,
+        &scale,
+        size,
+    )
 }

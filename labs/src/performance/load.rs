@@ -8,13 +8,13 @@ use std::sync::Arc;
 
 use raftworks_sim::{DelayDistribution, Scenario};
 
-use super::{samples_to_csv, messages};
+use super::{messages, samples_to_csv};
 use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
 use crate::experiment::statistics::Sample;
 use crate::experiment::{Experiment, ExperimentReport, LabSummary, Probe, Series, TrialSource};
-use crate::t;
+use crate::{experiment, t};
 
 /// The first rate that is tested, in requests per second.
 const MIN_RATE: u64 = 10;
@@ -186,7 +186,7 @@ impl ExperimentReport for LoadReport {
             }
         };
         let points: Vec<SweepPoint> = self.levels.iter().map(point).collect();
-        let (latency, _) = messages::measured(Metric::Latency);
+        let (latency, _) = experiment::messages::measured(Metric::Latency);
         let title = t!(
             "experiment-by",
             measured = latency,

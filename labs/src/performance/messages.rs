@@ -1,11 +1,9 @@
 //! Messages of the performance lab.
 
 use raftworks_view::i18n::decimal;
-pub(crate) use raftworks_view::describe::problem;
 
 use crate::experiment::critical_path::{Bottleneck, DelaySource};
 use crate::experiment::metric::Metric;
-pub(crate) use crate::experiment::messages::measured;
 use crate::t;
 
 /// Returns the headline for a metric, with a placeholder for its median or mean.

@@ -6,19 +6,21 @@
 
 pub mod benchmark;
 pub mod load;
+pub mod messages;
 mod parameters;
 pub mod tuning;
-pub mod messages;
 
 use std::ops::Range;
 
+use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
+use load::{LoadReport, LoadTest};
+pub use parameters::{PerformanceGoal, PerformanceParameters};
 use raftworks_sim::replay::export;
 use raftworks_sim::scenario::{Directive, ScenarioStep};
 use raftworks_sim::{Action, Run, Scenario};
 use raftworks_view::markup::escape;
-use raftworks_view::i18n;
-
-pub use parameters::{PerformanceGoal, PerformanceParameters};
+use raftworks_view::{describe, i18n};
+use tuning::{Tuning, TuningReport};
 
 use crate::experiment::charts::{Chart, ChartSize};
 use crate::experiment::csv::CsvWriter;
@@ -29,9 +31,6 @@ use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
 use crate::t;
-use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
-use load::{LoadReport, LoadTest};
-use tuning::{Tuning, TuningReport};
 
 /// The seeds that each variant is run with.
 const SEEDS: Range<u64> = 0..100;
@@ -236,7 +235,8 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
 
 /// Chooses and validates the experiment that the parameters describe.
 fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePlan, String> {
-    let describe = |it: OverrideError| format!("{}: {}", it.overrides, messages::problem(&it.error));
+    let describe =
+        |it: OverrideError| format!("{}: {}", it.overrides, describe::problem(&it.error));
     let variant = |overrides: &str| ScenarioVariant::new(text, overrides).map_err(describe);
     let PerformanceGoal::Metric(metric) = parameters.goal else {
         return Ok(PerformancePlan::Load(LoadTest {

@@ -5,10 +5,9 @@ use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 
-use super::messages;
 use crate::experiment::metric::Metric;
 use crate::parameters::{ASK, LabParameters, parse_parameter};
-use crate::t;
+use crate::{experiment, t};
 
 /// The URL parameter for overrides that are compared or swept.
 const WITH: &str = "with";
@@ -46,7 +45,7 @@ impl PerformanceGoal {
     /// Returns its label in the current language.
     pub fn label(self) -> &'static str {
         match self {
-            PerformanceGoal::Metric(metric) => messages::measured(metric).0,
+            PerformanceGoal::Metric(metric) => experiment::messages::measured(metric).0,
             PerformanceGoal::MaxLoad => t!("performance-load"),
         }
     }

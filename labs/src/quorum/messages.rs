@@ -1,11 +1,7 @@
 //! Messages of the quorum lab.
 
-use raftworks_view::i18n::decimal;
-pub(crate) use raftworks_view::describe::{Named, servers, why_skipped};
-
 use raftworks_sim::ServerId;
-
-use raftworks_view::describe::situations::{capital, number};
+use raftworks_view::describe::{capital, number, servers};
 
 use crate::t;
 
@@ -31,20 +27,4 @@ pub fn may_fail(voters: usize, off: usize, more: usize, needed: &[ServerId]) -> 
         _ => t!("quorum-are-needed", servers = servers(needed)),
     };
     [is_off, then].join(" ").trim().to_owned()
-}
-
-/// So long, in the unit that people would take.
-pub fn length(seconds: f64) -> String {
-    let units = [1.0, 60.0, 3_600.0, 86_400.0];
-    let place = units.iter().rposition(|unit| seconds >= *unit);
-    let place = place.unwrap_or(0);
-    let value = seconds / units[place];
-    let digits = u32::from(value < 9.95 && place > 1);
-    let value = decimal(value, digits);
-    match place {
-        0 => t!("quorum-in-seconds", value),
-        1 => t!("quorum-in-minutes", value),
-        2 => t!("quorum-in-hours", value),
-        _ => t!("quorum-in-days", value),
-    }
 }

@@ -5,18 +5,18 @@
 
 pub mod advice;
 mod link;
+pub mod messages;
 pub mod overlap;
 pub mod placement;
 pub mod plan;
 pub mod tolerance;
 pub mod view;
-pub mod messages;
 
-use raftworks_view::Selection;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
+use raftworks_view::selection::Selection;
+use view::QuorumQuestion;
 
 use crate::parameters::LabParameters;
-use view::QuorumQuestion;
 
 /// Applies a change to the page like [`AppState::with_change`], including its effect on the quorum lab.
 #[must_use]

@@ -3,8 +3,9 @@
 //! A write commits as soon as the fastest quorum has stored it, so in a cluster that spans several
 //! sites, the latency depends on where the leader is.
 
-use raftworks_sim::world::settings::{DelayDistribution, DistributionShape};
 use raftworks_sim::{Configuration, Index, ServerId, World};
+
+use crate::experiment::statistics::median_delay_us;
 
 /// Returns each possible leader with its estimated commit latency in microseconds, fastest first.
 ///
@@ -47,20 +48,14 @@ fn ack_latency_us(world: &World, leader: ServerId, server: ServerId) -> Option<u
     Some(one_way_us(leader, server)? + disk + one_way_us(server, leader)?)
 }
 
-/// Returns the median of a delay distribution, in microseconds.
-pub(crate) fn median_delay_us(span: DelayDistribution) -> u64 {
-    match span.shape {
-        DistributionShape::Uniform => span.min_us.midpoint(span.max_us),
-        DistributionShape::LogNormal => (span.min_us as f64 * span.max_us as f64).sqrt() as u64,
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
+    use raftworks_sim::Scenario;
+
     use super::*;
     use crate::experiment::metric::Metric;
-    use raftworks_sim::Scenario;
-    use std::sync::Arc;
 
     const SITES: &str = "servers 5\nlatency 2ms\ndisk 1ms\nlink 1 <-> 3 latency 30ms\n\
         link 1 <-> 4 latency 30ms\nlink 1 <-> 5 latency 30ms\nlink 2 <-> 3 latency 30ms\n\

@@ -314,8 +314,9 @@ fn singletons(set: VoterMask) -> impl Iterator<Item = VoterMask> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raftworks_sim::{Leave, Members, Quorums as Sizes};
+
+    use super::*;
 
     fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
         ids.into_iter().map(ServerId).collect()

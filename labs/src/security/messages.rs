@@ -1,8 +1,9 @@
-//! The laboratory of attacks on messages.
+//! Messages of the security lab.
+
+use raftworks_sim::Protection;
 
 use crate::security::{Alert, AttackOutcome, Threat};
 use crate::t;
-use raftworks_sim::Protection;
 
 /// Returns the name of an attack.
 pub fn threat_name(threat: Threat) -> &'static str {

@@ -6,24 +6,23 @@
 mod alarms;
 mod evidence;
 mod link;
+pub mod messages;
 mod retarget;
 mod sealing;
 pub mod view;
 mod wire;
-pub mod messages;
-
-pub use alarms::{ALERTS, Alert, AlertScore, score_alerts};
-pub use evidence::{Evidence, EvidenceError, SignedClaim, SignedMessage};
-pub use retarget::UnmetPrecondition;
-pub use sealing::Keyring;
-pub use wire::CryptoVerifier;
 
 use std::sync::Arc;
 
+pub use alarms::{ALERTS, Alert, AlertScore, score_alerts};
+pub use evidence::{Evidence, EvidenceError, SignedClaim, SignedMessage};
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{
     Digest, EquivocationProof, Host, Property, Protection, Scenario, Setting, Time, World,
 };
+pub use retarget::UnmetPrecondition;
+pub use sealing::Keyring;
+pub use wire::CryptoVerifier;
 
 use crate::experiment::outage::{can_commit, run_to_end};
 
@@ -302,8 +301,9 @@ pub fn run_with_crypto(scenario: &Arc<Scenario>, seed: u64) -> (World, CryptoVer
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raftworks_sim::{PROTECTIONS, ServerId, Term};
+
+    use super::*;
 
     /// Number of seeds per attack. The outcome must not depend on the seed.
     const SEEDS: u64 = 10;

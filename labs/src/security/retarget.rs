@@ -170,9 +170,10 @@ fn assigned_role(step: &ScenarioStep) -> Option<&str> {
 mod tests {
     use std::sync::Arc;
 
+    use raftworks_sim::PROTECTIONS;
+
     use super::super::{AttackOutcome, THREATS, run_attack_from};
     use super::*;
-    use raftworks_sim::PROTECTIONS;
 
     /// Returns a run whose history includes both scenario steps and a user action.
     fn run(servers: u64) -> Run {

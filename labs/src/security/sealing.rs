@@ -204,8 +204,9 @@ fn split_suffix(bytes: &[u8], suffix_len: usize) -> Option<(&[u8], &[u8])> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raftworks_sim::{PROTECTIONS, Time};
+
+    use super::*;
 
     fn seal(protection: Protection) -> Seal {
         Seal {

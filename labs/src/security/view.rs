@@ -1,16 +1,16 @@
 //! View model of the security lab, which explains the outcome of each attack at each protection
 //! level.
 
+use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use raftworks_sim::{PROTECTIONS, Protection};
+use raftworks_view::i18n;
+
+use crate::security::messages;
 pub use crate::security::{
     AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, SignedClaim, THREATS, Threat,
     UnmetPrecondition, run_attack, run_attack_from, run_with_crypto, score_alerts, with_protection,
 };
-use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
-use raftworks_sim::{PROTECTIONS, Protection};
-
-use crate::security::messages;
 use crate::t;
-use raftworks_view::i18n;
 
 /// A combination of an attack and a protection level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

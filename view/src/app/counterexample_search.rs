@@ -9,8 +9,8 @@ use raftworks_sim::replay::export;
 use raftworks_sim::{Action, Property, Rule, Run, Setting, Time};
 use serde::{Deserialize, Serialize};
 
-use crate::explain::counterexample::property_violated_without;
 use crate::app::share_link;
+use crate::explain::counterexample::property_violated_without;
 
 /// After so many events the cluster does not fail easily.
 const MOST_EVENTS: u64 = 20_000_000;
@@ -134,9 +134,10 @@ pub fn search(query: &CounterexampleQuery, report: &mut dyn FnMut(Counterexample
 mod tests {
     use std::sync::Arc;
 
+    use raftworks_sim::Scenario;
+
     use super::*;
     use crate::app::share_link::{ScenarioSource, ShareLink};
-    use raftworks_sim::Scenario;
 
     fn order(rule: &str, worker: u32) -> CounterexampleQuery {
         let text = "servers 3\nclient pause 20ms\n".to_owned();

@@ -69,17 +69,6 @@ impl Default for Embedding {
     }
 }
 
-/// The time range to which playback and the timeline are limited. The default is unlimited.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Clip {
-    /// Start time, in microseconds.
-    pub start_us: u64,
-    /// End time, in microseconds.
-    pub end_us: Option<u64>,
-    /// Whether playback starts over at the end.
-    pub looping: bool,
-}
-
 /// Looks up a name in [`VIEWS`] or [`CONTROLS`].
 pub fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
     let found = all.iter().find(|(known, _)| *known == name);

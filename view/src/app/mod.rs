@@ -1,8 +1,19 @@
-//! TODO-DOC
+//! State and behaviour of the playground as a whole, independent of the UI framework.
+//!
+//! - `state`: the UI state and its reducer.
+//! - `commands`: everything that the user can trigger, with keyboard shortcuts and the command
+//!   palette.
+//! - `share_link`: the URL formats of share links and embeds.
+//! - `embedding`: settings of the embedded player.
+//! - `branches`: the tree of alternative runs, and the comparison of two.
+//! - `counterexample_search`: the search for a failing run on the "Break it" tab.
+//! - `header`, `labels`: the page header, and the names of tabs and panels.
 
+pub mod branches;
 pub mod commands;
-pub mod embedding;
 pub mod counterexample_search;
+pub mod embedding;
+pub mod header;
+pub mod labels;
 pub mod share_link;
 pub mod state;
-pub mod branches;

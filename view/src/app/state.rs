@@ -10,9 +10,9 @@ use std::rc::Rc;
 use raftworks_sim::ServerId;
 use raftworks_sim::analysis::causes::CausalQuery;
 
-use crate::Selection;
 use crate::app::embedding::{EmbedControls, Embedding};
 use crate::explain::preflight::PreflightWarning;
+use crate::selection::Selection;
 
 /// A tab of the playground, or one of the labs within the *Labs* tab. Switching tabs keeps the run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -373,7 +373,7 @@ impl AppState {
             self.is_presenting = false;
         } else if self.question.is_some() {
             self.question = None;
-        } else if !crate::app::state::TABBED_PANELS.contains(&self.panel) {
+        } else if !TABBED_PANELS.contains(&self.panel) {
             self.panel = Panel::default();
         } else {
             self.selection = Selection::Nothing;

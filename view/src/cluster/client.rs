@@ -3,11 +3,11 @@
 use raftworks_sim::{Client, CommandKind, Invocation, ResponseBody, World};
 
 use super::layout::ClusterLayout;
-use crate::markup::svg::{Anchor, Drawing, Point};
 use super::{DrawOptions, Motion, SvgPart};
-use crate::Selection;
+use crate::markup::shorten;
+use crate::markup::svg::{Anchor, Drawing, Point};
+use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
-use crate::shorten;
 use crate::t;
 
 /// Maximum number of characters shown of a key or value.

@@ -6,11 +6,12 @@ use std::fmt::Write as _;
 use raftworks_sim::{Host, Role, ServerId, World};
 
 use super::partitions::connected_components;
-use crate::markup::svg::{Anchor, Drawing, polyline};
-use super::{ClusterLayout, DrawOptions, Motion, Point, SvgPart};
+use super::{ClusterLayout, DrawOptions, Motion, SvgPart};
+use crate::markup::svg::{Anchor, Drawing, Point, polyline};
+use crate::markup::term_colours;
 use crate::selection::hover::HoverTarget;
-use crate::{Selection, describe};
-use crate::sequence::lane_of;
+use crate::selection::{Selection, lane_of};
+use crate::t;
 
 /// The state of a link that affects how it is drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -77,7 +78,7 @@ impl LinkView {
         SvgPart {
             key: format!("link-{a}-{b}"),
             class,
-            accessible_name: describe::link_name(a, b, forward_cut, reverse_cut),
+            accessible_name: link_name(a, b, forward_cut, reverse_cut),
             selection: Selection::Link(a, b),
             hover_target: HoverTarget::between(lane_of(a), lane_of(b)).to_string(),
             markup: drawing.into_markup(),
@@ -164,10 +165,21 @@ pub(super) fn violation_arrows(
             drawing.text("vote-word", line, size, Anchor::Middle, label);
         }
         let term = world.host(*from).map(|host| host.node().term());
-        let term = crate::term_class(term.unwrap_or_default());
+        let term = term_colours::term_class(term.unwrap_or_default());
         let breaks_rule = if *breaks_rule { " guilty" } else { "" };
         let class = ["led-there ", &term, breaks_rule].concat();
         SvgPart::decorative(&format!("arrow-{index}"), &class, drawing.into_markup())
     })
     .collect()
+}
+
+/// A link, by its servers: which directions are cut?
+fn link_name(a: ServerId, b: ServerId, a_to_b_cut: bool, b_to_a_cut: bool) -> String {
+    let state = match (a_to_b_cut, b_to_a_cut) {
+        (false, false) => t!("cluster-open").to_owned(),
+        (true, true) => t!("cluster-cut-both-ways").to_owned(),
+        (true, false) => t!("cluster-cut-one-way", from = a, to = b),
+        (false, true) => t!("cluster-cut-one-way", from = b, to = a),
+    };
+    t!("cluster-link", a, b, state)
 }

@@ -5,10 +5,10 @@
 
 use raftworks_sim::World;
 
-use crate::markup::svg::{Anchor, Drawing};
-use super::{Point, SvgPart, Viewport};
-use crate::Selection;
+use super::{SvgPart, Viewport};
+use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::panels::logs::{LogCell, LogRow, logs, rows};
+use crate::selection::Selection;
 
 /// Width reserved for the server names, in CSS pixels.
 const NAMES_WIDTH: f64 = 128.0;

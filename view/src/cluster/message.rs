@@ -8,11 +8,12 @@ use raftworks_sim::{
 };
 
 use super::motion::message_path;
-use crate::markup::svg::{Anchor, Drawing};
-use super::{CaptionTopic, ClusterLayout, DrawOptions, Motion, Point, SvgPart};
+use super::{CaptionTopic, ClusterLayout, DrawOptions, Motion, SvgPart};
+use crate::markup::svg::{Anchor, Drawing, Point};
+use crate::markup::term_colours::term_class;
+use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
-use crate::t;
-use crate::{Selection, term_class, describe};
+use crate::{describe, t};
 
 /// The appearance of an in-flight message. Its position is computed separately for each frame.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,10 +5,13 @@
 
 use raftworks_sim::{Address, InFlightMessage, MessageId, Term, World};
 
-use crate::markup::svg::{Anchor, Drawing};
-use super::{ClusterLayout, Motion, Point, SvgPart};
+use super::{ClusterLayout, Motion, SvgPart};
+use crate::describe::address;
+use crate::markup::svg::{Anchor, Drawing, Point};
+use crate::markup::term_colours::term_class;
+use crate::selection::Selection;
 use crate::selection::hover::{HoverTarget, lane_of_address};
-use crate::{Selection, term_class, describe};
+use crate::t;
 
 /// Maximum number of in-flight messages that are drawn individually.
 pub(super) const MAX_INDIVIDUAL_MESSAGES: usize = 250;
@@ -87,15 +90,25 @@ impl MessageGroup {
         let below = Point::default().offset(0.0, size * 0.36);
         drawing.text("sign", below, 12.0, Anchor::Middle, self.count);
         SvgPart {
-            key: describe::crowd(0, self.endpoints),
+            key: group_label(0, self.endpoints),
             class: ["message crowd ", &colour].concat(),
-            accessible_name: describe::crowd(self.count, self.endpoints),
+            accessible_name: group_label(self.count, self.endpoints),
             selection,
             hover_target: self.hover_target.to_string(),
             markup: drawing.into_markup(),
             motion: Motion::MessageGroup(self.endpoints),
         }
     }
+}
+
+/// So many messages of one direction.
+fn group_label(count: usize, (from, to): (Address, Address)) -> String {
+    t!(
+        "cluster-crowd",
+        count,
+        from = address(from),
+        to = address(to)
+    )
 }
 
 #[cfg(test)]

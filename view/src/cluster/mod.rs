@@ -5,37 +5,48 @@
 //! end can patch only the groups that changed. [`ClusterLayout`] positions the elements, and
 //! [`Painter`] draws them once per event. Between events, [`poses`] gives the positions of the
 //! messages and the state of the election timeout rings for each frame.
+//!
+//! - `server`, `client`, `message`, `message_groups`, `links`, `partitions`, `logs`: the drawn
+//!   elements.
+//! - `layout`, `painter`, `motion`: positioning, assembly and animation.
+//! - `cluster.css`: the colour palette and the styles of all drawn elements.
+//! - `legend`, `what_if_overlay`: the key to the shapes, and the overlay that labs use.
+//! - `animated_svg`, `thumbnail`, `export_style`: self-contained SVG files.
 
+pub mod animated_svg;
 mod client;
+pub mod export_style;
 pub mod layout;
+pub mod legend;
 mod links;
 mod logs;
 mod message;
-mod painter;
-mod server;
 mod message_groups;
-pub mod animated_svg;
-mod what_if_overlay;
 pub mod motion;
+mod painter;
 mod partitions;
+mod server;
 pub mod thumbnail;
-pub mod export_style;
+mod what_if_overlay;
 
 use std::ops::Range;
 use std::rc::Rc;
 
-pub use what_if_overlay::WhatIfOverlay;
 pub use layout::{ClusterLayout, Viewport};
-pub use motion::{AnimationFrame, Pose, election_timeout_left, message_opacity, message_position, nearest, poses, position_of};
+use message_groups::Endpoints;
+pub use motion::{
+    AnimationFrame, Pose, election_timeout_left, message_opacity, message_position, nearest, poses,
+    position_of,
+};
 pub use painter::Painter;
 pub use raftworks_sim::scenario::CaptionTopic;
 use raftworks_sim::scenario::{Directive, ScenarioStep};
 use raftworks_sim::{Action, ServerId, World};
 pub use server::{VoteStatus, votes};
-pub use crate::markup::svg::Point;
+pub use what_if_overlay::WhatIfOverlay;
 
-use crate::Selection;
-use message_groups::Endpoints;
+use crate::markup::svg::Point;
+use crate::selection::Selection;
 
 /// Returns the CSS class that emphasizes the elements related to `topic`.
 pub fn topic_class(topic: CaptionTopic) -> &'static str {

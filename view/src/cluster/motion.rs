@@ -5,12 +5,12 @@
 
 use raftworks_sim::{DeliveryOutcome, Host, InFlightMessage, Time, World};
 
-use super::message_groups::{Endpoints, by_direction, has_too_many_messages};
 use super::layout::ClusterLayout;
 use super::links::links;
-use crate::markup::svg::Point;
+use super::message_groups::{Endpoints, by_direction, has_too_many_messages};
 use super::{DrawOptions, Motion, SvgPart};
-use crate::Selection;
+use crate::markup::svg::Point;
+use crate::selection::Selection;
 
 /// The time and motion style of an animation frame.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -7,10 +7,10 @@ use std::rc::Rc;
 
 use raftworks_sim::World;
 
-use super::message_groups::{MessageGroup, has_too_many_messages, message_groups};
-use super::what_if_overlay::quorum_outlines;
 use super::links::{LinkView, links, partition_line, violation_arrows};
 use super::message::{MessageMarker, messages};
+use super::message_groups::{MessageGroup, has_too_many_messages, message_groups};
+use super::what_if_overlay::quorum_outlines;
 use super::{ClusterLayout, DrawOptions, SvgPart, client, server};
 use crate::i18n::{self, Language};
 

@@ -4,17 +4,17 @@
 //! election timeout. A label beside the server shows its log, votes or stored value, depending on
 //! the caption's topic.
 
-use raftworks_sim::{Host, Index, Payload, Role, ServerId, World};
+use raftworks_sim::{Host, Index, Payload, Role, ServerId, Term, World};
 
 use super::layout::{ClusterLayout, LabelSide};
-use crate::markup::svg::{Anchor, Drawing, Point, polyline, split_in_half};
 use super::{CaptionTopic, DrawOptions, Motion};
-use crate::sequence::lane_of;
-use crate::selection::hover::HoverTarget;
+use crate::describe::role_name;
+use crate::markup::svg::{Anchor, Drawing, Point, polyline, split_in_half};
+use crate::markup::term_colours::term_class;
 use crate::panels::members::{MemberRole, effective_configuration, is_regressed, member_role};
-use crate::t;
-use crate::term_class;
-use crate::describe;
+use crate::selection::hover::HoverTarget;
+use crate::selection::lane_of;
+use crate::{markup, selection, t};
 
 /// The status of one voter's vote for a candidate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -61,13 +61,8 @@ pub(super) fn servers(
         super::SvgPart {
             key: format!("server-{id}"),
             class: drawer.class(),
-            accessible_name: describe::server_name(
-                id,
-                (core.role(), core.term()),
-                &drawer.role_label(),
-                log,
-            ),
-            selection: crate::Selection::Server(id),
+            accessible_name: server_name(id, (core.role(), core.term()), &drawer.role_label(), log),
+            selection: selection::Selection::Server(id),
             hover_target: HoverTarget::lane(lane_of(id)).to_string(),
             markup: drawer.draw(),
             motion: Motion::ElectionTimer(id),
@@ -120,7 +115,7 @@ impl ServerDrawer<'_> {
         let mut class = ["server ", &term_class(host.node().term())].concat();
         let part =
             effective_configuration(self.world).map_or(MemberRole::Voter, |it| member_role(it, id));
-        let is_selected = self.options.selection == crate::Selection::Server(id);
+        let is_selected = self.options.selection == selection::Selection::Server(id);
         let states = [
             (!self.is_up(), " down"),
             (host.is_paused(), " paused"),
@@ -205,7 +200,7 @@ impl ServerDrawer<'_> {
         self.draw_body(&mut drawing, at);
         let needs_label = self.layout.labels_all()
             || self.is_leader()
-            || self.options.selection == crate::Selection::Server(self.host.id())
+            || self.options.selection == selection::Selection::Server(self.host.id())
             || self.violation_label().is_some();
         if needs_label && self.layout.has_labels {
             self.draw_label(&mut drawing, at, side);
@@ -458,8 +453,32 @@ impl ServerDrawer<'_> {
             return String::new();
         };
         match store.get(key) {
-            Some(value) => t!("picture-value-is", key, value = crate::shorten(value, 12)),
+            Some(value) => t!("picture-value-is", key, value = markup::shorten(value, 12)),
             None => t!("picture-no-value", key),
         }
     }
+}
+
+/// A server for those who hear the page: what it is, what else there is to say of it, and
+/// its log.
+fn server_name(
+    id: ServerId,
+    (role, term): (Role, Term),
+    status: &str,
+    (last, committed): (Index, Index),
+) -> String {
+    let role = role_name(role);
+    // The status may begin with the role.
+    let rest = status.strip_prefix(role).unwrap_or(status);
+    let rest = rest.trim_start_matches(", ");
+    let rest = if rest.is_empty() { "" } else { ", " }.to_owned() + rest;
+    t!(
+        "cluster-server",
+        server = id,
+        role,
+        term,
+        status = rest,
+        last,
+        committed
+    )
 }

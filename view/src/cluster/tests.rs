@@ -1,8 +1,10 @@
 //! Tests of the cluster view and of its export as still and animated SVG.
 
-use super::*;
-use crate::run_of;
 use raftworks_sim::{Role, Time};
+
+use super::*;
+use crate::timeline::caption_pacing;
+use crate::{run_of, selection};
 
 fn viewport(width: f64, height: f64) -> Viewport {
     Viewport {
@@ -39,7 +41,9 @@ fn cached_parts_match_a_fresh_drawing() {
         let layout = ClusterLayout::new(viewport(width, 656.0), 9, visible_clients(world, true));
         let first = world.in_flight_messages().next().filter(|_| step % 3 == 0);
         let options = DrawOptions {
-            selection: first.map_or(Selection::Nothing, |it| Selection::Message(it.id)),
+            selection: first.map_or(selection::Selection::Nothing, |it| {
+                selection::Selection::Message(it.id)
+            }),
             ..DrawOptions::default()
         };
         let parts = painter.paint(world, &layout, &options);
@@ -70,11 +74,17 @@ fn large_cluster_draws_only_active_cut_or_selected_links() {
         parts.iter().filter(|it| it.key.starts_with("link")).count()
     };
     let many = "servers 25\nat 10ms campaign 1\n";
-    assert_eq!(links("servers 9\n", Selection::Nothing), 36);
-    assert_eq!(links(many, Selection::Nothing), 24);
-    assert_eq!(links(many, Selection::Link(ServerId(2), ServerId(3))), 25);
+    assert_eq!(links("servers 9\n", selection::Selection::Nothing), 36);
+    assert_eq!(links(many, selection::Selection::Nothing), 24);
     assert_eq!(
-        links(&format!("{many}at 1ms cut 2 -> 3\n"), Selection::Nothing),
+        links(many, selection::Selection::Link(ServerId(2), ServerId(3))),
+        25
+    );
+    assert_eq!(
+        links(
+            &format!("{many}at 1ms cut 2 -> 3\n"),
+            selection::Selection::Nothing
+        ),
         25
     );
 }
@@ -104,7 +114,7 @@ fn parts_have_unique_keys_and_accessible_names() {
     );
     for part in parts
         .iter()
-        .filter(|part| part.selection != Selection::Nothing)
+        .filter(|part| part.selection != selection::Selection::Nothing)
     {
         assert!(
             !part.accessible_name.is_empty() && !part.hover_target.is_empty(),
@@ -235,7 +245,7 @@ fn messages_move_towards_receiver_and_lost_ones_fade() {
     };
     let near = at(flight.sent_at.0).offset(0.0, 14.0);
     let hit = nearest(world, &layout, frame, near, 22.0);
-    assert_eq!(hit, Some(Selection::Message(flight.id)));
+    assert_eq!(hit, Some(selection::Selection::Message(flight.id)));
     let corner = Point { x: 800.0, y: 5.0 };
     assert_eq!(nearest(world, &layout, frame, corner, 22.0), None);
 }
@@ -257,7 +267,11 @@ fn election_timeout_ring_drains_and_is_empty_for_leader() {
 
 /// Records the cluster view over a time range, in a small viewport.
 fn record_cluster(text: &str, from_us: u64, until_us: u64) -> animated_svg::Animation {
-    record_subject(animated_svg::ImageSubject::Cluster, text, (from_us, until_us))
+    record_subject(
+        animated_svg::ImageSubject::Cluster,
+        text,
+        (from_us, until_us),
+    )
 }
 
 fn record_subject(
@@ -314,7 +328,7 @@ fn animation_shows_captions_long_enough_to_read() {
     let needed: f64 = film
         .captions
         .iter()
-        .map(|said| crate::explain::narration::reading_ms(said))
+        .map(|said| caption_pacing::reading_ms(said))
         .sum();
     assert!(film.duration_ms > needed, "{} ms", film.duration_ms);
     let svg = film.to_svg(None);
@@ -357,7 +371,11 @@ fn log_cells_appear_without_moving() {
 #[test]
 fn sequence_animation_moves_only_the_playhead() {
     let text = "servers 3\nclient pause 20ms\n";
-    let film = record_subject(animated_svg::ImageSubject::Sequence, text, (400_000, 500_000));
+    let film = record_subject(
+        animated_svg::ImageSubject::Sequence,
+        text,
+        (400_000, 500_000),
+    );
     let svg = film.to_svg(None);
     assert_well_formed(&svg);
     assert!(svg.contains(">S3</text>") && svg.contains("class=\"needle\""));
@@ -366,6 +384,11 @@ fn sequence_animation_moves_only_the_playhead() {
         1,
         "only the playhead moves"
     );
-    let still = record_subject(animated_svg::ImageSubject::Sequence, text, (500_000, 500_000)).to_svg(None);
+    let still = record_subject(
+        animated_svg::ImageSubject::Sequence,
+        text,
+        (500_000, 500_000),
+    )
+    .to_svg(None);
     assert!(!still.contains("@keyframes") && still.contains("var(--t1)"));
 }

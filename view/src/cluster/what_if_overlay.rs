@@ -4,8 +4,9 @@
 use raftworks_sim::{ServerId, World};
 
 use super::layout::ClusterLayout;
-use crate::markup::svg::{Drawing, polyline};
 use super::{DrawOptions, SvgPart};
+use crate::markup::svg::{Drawing, polyline};
+use crate::markup::term_colours;
 
 /// A hypothetical cluster state, drawn in place of the actual one.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -43,7 +44,7 @@ pub(super) fn quorum_outlines(
     let term = world.leader().and_then(|id| world.host(id));
     let term = term.map_or(raftworks_sim::Term(0), |host| host.node().term());
     let wrong = if overlay.is_unsafe { " is-wrong" } else { "" };
-    let class = ["needed ", &crate::term_class(term), wrong].concat();
+    let class = ["needed ", &term_colours::term_class(term), wrong].concat();
     let outline = |(index, servers): (usize, &Vec<ServerId>)| {
         let centres = servers.iter().map(|id| layout.server(*id).0);
         let stroke_width = 2.0 * (layout.radius + 14.0 * layout.scale);

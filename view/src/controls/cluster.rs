@@ -2,11 +2,11 @@
 
 use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Shape, World};
 
-use crate::panels::members::members;
 use super::{
     Consequence, Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link,
     server, setup,
 };
+use crate::panels::members::members;
 
 pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
     let world = run.world();

@@ -11,9 +11,8 @@ use raftworks_sim::{
 
 use super::{
     Consequence, Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlTopic,
-    common_value, group, server_ids,
+    common_value, group, labels, server_ids,
 };
-use crate::describe;
 
 /// Default duty cycle of a flapping link.
 pub(super) const DEFAULT_DUTY_CYCLE: DutyCycle = DutyCycle {
@@ -368,7 +367,7 @@ fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec
         let span = model.around(centre_us);
         ControlChoice {
             value: span.to_string(),
-            name: describe::latency_model(model).to_owned(),
+            name: labels::latency_model(model).to_owned(),
             effect: latency(span),
         }
     });

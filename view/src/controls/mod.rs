@@ -4,33 +4,42 @@
 //! offers, and an optional hint about the [`Consequence`] of the current value. The front end can
 //! therefore render controls without knowing anything about Raft. [`controls()`] returns the
 //! controls for a selection, and [`options()`] those for the Raft options.
+//!
+//! - `server`, `link`, `message`, `client`, `cluster`: the controls for each kind of selection.
+//! - `options`, `setup`, `rule_switches`: Raft options, the initial setup, and rules that can be
+//!   disabled.
+//! - `id`, `labels`: the identifier and the text of each control.
+//! - `consequence`, `hints`: the effect of a value, and the text that explains it.
+//! - `timer_check`: the warning about unstable timer settings.
 
 mod client;
 mod cluster;
 mod consequence;
+pub mod hints;
 mod id;
+pub mod labels;
 mod link;
 mod message;
 mod options;
+pub mod rule_switches;
 mod server;
 mod setup;
-pub mod rule_switches;
 #[cfg(test)]
 mod tests;
+pub mod timer_check;
 
 use std::fmt::Display;
-
-use raftworks_sim::scenario::{ParseError, parse_action};
-use raftworks_sim::{Action, Run, ServerId, World};
 
 pub use consequence::Consequence;
 pub use id::ControlId;
 pub use link::{LINK_SCOPES, LatencyModel, LinkScope};
 pub use options::{OptionGroup, OptionView, options};
+use raftworks_sim::scenario::{ParseError, parse_action};
+use raftworks_sim::{Action, Run, ServerId, World};
 pub use server::{DISK_CONDITIONS, DiskCondition};
 pub use setup::SetupChange;
 
-use super::Selection;
+use crate::selection::Selection;
 
 /// The value shown when the selected links, disks or clocks have different values.
 pub const MIXED: &str = "";
@@ -201,7 +210,7 @@ impl ControlChoice {
 
 impl Control {
     fn new(id: ControlId, input: ControlInput) -> Control {
-        let text = crate::describe::control_text(id);
+        let text = labels::control_text(id);
         Control {
             key: id.key().to_owned(),
             label: text.label.to_owned(),

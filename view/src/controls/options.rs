@@ -5,9 +5,8 @@ use raftworks_sim::{
     ServerId, Setting, World,
 };
 
-use super::{Consequence, Control, ControlChoice, ControlInput};
+use super::{Consequence, Control, ControlChoice, ControlInput, labels};
 use crate::t;
-use crate::describe;
 
 /// A Raft option with its control and description.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -96,7 +95,7 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
 }
 
 fn view(world: &World, setting: Setting) -> OptionView {
-    let text = describe::option_text(setting);
+    let text = labels::option_text(setting);
     let (key, current) = name_and_value(setting);
     let label = match setting {
         Setting::Priority(id, _) => format!("{} {id}", text.label),

@@ -1,14 +1,11 @@
 //! View model of the Raft rules that the user can disable, and the badge that marks a run with
 //! disabled rules.
 
-
-pub use crate::scenarios::rule_examples::example;
-
 use raftworks_sim::{Rule, World};
 
-use crate::scenarios::{chapter_count, chapter_rule};
-use crate::describe;
 use crate::describe::RuleText;
+use crate::scenarios::{chapter_count, chapter_rule};
+use crate::{describe, t};
 
 /// A rule and its current state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -50,14 +47,25 @@ pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
 /// Returns the badge text for a run in which a rule is or was disabled, or `None` for unmodified
 /// Raft.
 pub fn modified_badge(world: &World) -> Option<String> {
-    describe::modified(&world.disabled_rules(), &world.ever_disabled_rules())
+    modified_label(&world.disabled_rules(), &world.ever_disabled_rules())
+}
+
+/// Says that this is not Raft, if it is not: how many rules are off, or ever were.
+pub fn modified_label(off: &[Rule], ever_off: &[Rule]) -> Option<String> {
+    let name = |rules: &[Rule]| match rules {
+        [] => None,
+        _ => Some(t!("page-rules", count = rules.len())),
+    };
+    let now = name(off).map(|rules| t!("page-without", rules));
+    now.or_else(|| name(ever_off).map(|rules| t!("page-without-before", rules)))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::run_of;
-    use super::*;
     use raftworks_sim::scenario::parse_action;
+
+    use super::*;
+    use crate::run_of;
 
     #[test]
     fn every_rule_is_in_one_group_and_can_be_switched() {
@@ -81,5 +89,17 @@ mod tests {
         assert_eq!(mark(15_000).as_deref(), Some("Raft without a rule"));
         let after = mark(25_000);
         assert_eq!(after.as_deref(), Some("Raft, for a while without a rule"));
+    }
+
+    #[test]
+    fn a_modified_run_says_so() {
+        let all = Rule::all();
+        assert_eq!(modified_label(&[], &[]), None);
+        let one = modified_label(&all[..1], &all[..1]);
+        assert_eq!(one.as_deref(), Some("Raft without a rule"));
+        let two = modified_label(&all[..2], &all[..2]);
+        assert_eq!(two.as_deref(), Some("Raft without 2 rules"));
+        let before = modified_label(&[], &all[..2]);
+        assert_eq!(before.as_deref(), Some("Raft, for a while without 2 rules"));
     }
 }

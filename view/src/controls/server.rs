@@ -7,12 +7,11 @@ use raftworks_sim::{
     MemberSettings, Selector, ServerId, ServerOverride, Setting, SurvivingWrites, World,
 };
 
-use crate::panels::members::{MemberRole, effective_configuration, is_regressed, member_role};
 use super::{
     Consequence, Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlInput,
-    ControlTopic, common_value, group,
+    ControlTopic, common_value, group, labels,
 };
-use crate::describe;
+use crate::panels::members::{MemberRole, effective_configuration, is_regressed, member_role};
 
 pub(super) fn groups(world: &World, host: &Host) -> Vec<ControlGroup> {
     let target = Selector::Server(host.id());
@@ -309,7 +308,7 @@ fn condition(hosts: &[&Host], target: &Selector) -> Control {
     let conditions = || hosts.iter().map(|host| DiskCondition::of(host));
     let choice = |condition: DiskCondition| ControlChoice {
         value: condition.fault().to_string(),
-        name: describe::disk_condition(condition).name.to_owned(),
+        name: labels::disk_condition(condition).name.to_owned(),
         effect: disk_fault(target.clone(), condition.fault()).into(),
     };
     let current = common_value(conditions().map(DiskCondition::fault));

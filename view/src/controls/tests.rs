@@ -5,23 +5,27 @@ use std::collections::BTreeSet;
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{Action, Run, ServerId};
 
-use super::*;
-use crate::run_of;
+use super::{hints, *};
+use crate::{run_of, selection};
 
-const SERVER: Selection = Selection::Server(ServerId(1));
-const LINK: Selection = Selection::Link(ServerId(1), ServerId(2));
+const SERVER: Selection = selection::Selection::Server(ServerId(1));
+const LINK: Selection = selection::Selection::Link(ServerId(1), ServerId(2));
 
 /// Returns the controls of every possible selection, and those of the Raft options.
 fn all_controls(run: &Run) -> Vec<Control> {
     let world = run.world();
-    let mut selections = vec![Selection::Nothing, Selection::Cluster, LINK];
-    selections.extend(server_ids(world).map(Selection::Server));
+    let mut selections = vec![
+        selection::Selection::Nothing,
+        selection::Selection::Cluster,
+        LINK,
+    ];
+    selections.extend(server_ids(world).map(selection::Selection::Server));
     selections.extend(
         world
             .in_flight_messages()
-            .map(|flight| Selection::Message(flight.id)),
+            .map(|flight| selection::Selection::Message(flight.id)),
     );
-    selections.extend((0..world.clients().len() as u32).map(Selection::Client));
+    selections.extend((0..world.clients().len() as u32).map(selection::Selection::Client));
     let groups = selections.into_iter().flat_map(|selection| {
         let scopes = LINK_SCOPES.into_iter();
         scopes.flat_map(move |scope| controls(run, selection, scope))
@@ -185,8 +189,8 @@ fn run_after(lines: &str) -> Run {
 /// Covers links in each scope, a single server and the whole cluster.
 #[test]
 fn control_shows_the_chosen_value() {
-    let one = Selection::Server(ServerId(2));
-    let all = Selection::Cluster;
+    let one = selection::Selection::Server(ServerId(2));
+    let all = selection::Selection::Cluster;
     for (selection, scope, id, value) in [
         (LINK, LinkScope::Forward, ControlId::Loss, "30%"),
         (LINK, LinkScope::Reverse, ControlId::Latency, "32ms..48ms"),
@@ -229,7 +233,7 @@ fn differing_values_are_shown_as_mixed() {
     let run = run_after("disk 2 full");
     let disks = control(
         &run,
-        Selection::Cluster,
+        selection::Selection::Cluster,
         LinkScope::Forward,
         ControlId::DiskState,
     );
@@ -258,7 +262,7 @@ fn latency_presets_follow_the_chosen_distribution() {
 fn election_timers_can_be_synchronized_and_staggered() {
     let deadlines = |id: ControlId| {
         let mut run = run_of("servers 5\nseed 2\n", 50_000);
-        let control = control(&run, Selection::Cluster, LinkScope::Forward, id);
+        let control = control(&run, selection::Selection::Cluster, LinkScope::Forward, id);
         for effect in effects(&control) {
             perform(&mut run, effect);
         }
@@ -295,7 +299,7 @@ fn setup_controls_change_the_scenario() {
         (Some(2), ControlId::ClientRetry, ""),
         (Some(1), ControlId::ClientPause, "5ms"),
     ] {
-        let selection = client.map_or(Selection::Cluster, Selection::Client);
+        let selection = client.map_or(selection::Selection::Cluster, selection::Selection::Client);
         let control = control(&run, selection, LinkScope::Forward, id);
         let Ok(ControlEffect::Restart(change)) = control.effect_of(value) else {
             panic!("{id:?}")
@@ -321,7 +325,7 @@ fn setup_controls_change_the_scenario() {
 fn consequence_after(lines: &str, selection: Selection, id: ControlId) -> (Consequence, String) {
     let control = control(&run_after(lines), selection, LinkScope::Forward, id);
     let consequence = control.consequence.unwrap();
-    (consequence, crate::describe::consequence(&consequence))
+    (consequence, hints::consequence(&consequence))
 }
 
 #[test]
@@ -442,7 +446,7 @@ fn every_hint_is_a_short_sentence() {
         let Some(consequence) = control.consequence else {
             continue;
         };
-        let text = crate::describe::consequence(&consequence);
+        let text = hints::consequence(&consequence);
         assert!(text.ends_with('.') && text.len() < 190, "{text}");
     }
 }

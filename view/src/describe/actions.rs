@@ -1,15 +1,13 @@
-//! What the reader or the scenario does to the cluster, in sentences, and why it
-//! changes nothing.
+//! Describes the actions that the user or the scenario applies to the cluster.
 
 use std::fmt::Display;
 
 use raftworks_sim::{Action, Attack, MemberChange, ReadMode, Selector, ServerId, SkipReason};
 
-use super::Sentence;
 use super::names::value_or_nothing;
 use super::refusals::why_skipped;
 use super::sentence::sentence;
-use super::servers;
+use super::{Sentence, servers};
 use crate::t;
 
 pub(super) fn acted(

@@ -1,8 +1,8 @@
-//! What a reader can do, by name, and what people would type to find it.
+//! Labels and search keywords of commands.
 
-use raftworks_sim::ServerId;
+use raftworks_sim::Action;
 
-use crate::t;
+use crate::{describe, t};
 
 /// The name of something, and what else people would call it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -34,7 +34,30 @@ pub fn read_it(key: &str) -> String {
     t!("command-read-it", key)
 }
 
-/// The name of something that is done to a server, for a list in which others are, too.
-pub fn to_server(name: &str, id: ServerId) -> String {
-    t!("command-to-server", command = name, server = id)
+/// Returns the button label for `action`.
+pub fn action_label(action: &Action) -> String {
+    let named = match action {
+        Action::Crash(_) => command_name!("command-crash"),
+        Action::Restart(_) => command_name!("command-restart"),
+        Action::Pause(_) => command_name!("command-pause"),
+        Action::Resume(_) => command_name!("command-resume"),
+        Action::Campaign(_) | Action::TimeOut(_) => command_name!("command-start-election"),
+        Action::Transfer { .. } => command_name!("command-transfer"),
+        Action::Snapshot(_) => command_name!("command-snapshot"),
+        Action::Heal => command_name!("command-reconnect"),
+        Action::Write { key, value, .. } => return describe::write_it(key, value),
+        Action::Read { key, .. } => return describe::read_it(key),
+        other => return do_action(&other.to_string()),
+    };
+    named.name.to_owned()
+}
+
+/// An action of the scenario language.
+pub fn do_action(text: &str) -> String {
+    let mut text = text.to_owned();
+    // The words of the language are plain letters.
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
 }

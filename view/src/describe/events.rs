@@ -1,4 +1,4 @@
-//! What happened, in one plain sentence, and the paper's words for it.
+//! Describes each event in one sentence, with the Raft paper's terms for it.
 
 use raftworks_sim::{
     Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,
@@ -7,8 +7,8 @@ use raftworks_sim::{
 
 use super::Sentence;
 use super::actions::acted;
-use super::names::{command, message_name, read_of, value_or_nothing};
 use super::decisions::{note_sentence, weight};
+use super::names::{command, message_name, read_of, value_or_nothing};
 use super::refusals::denial;
 use super::sentence::sentence;
 use crate::t;
@@ -246,6 +246,29 @@ pub fn servers(ids: &[ServerId]) -> String {
         [most @ .., last] => {
             let most: Vec<String> = most.iter().map(ToString::to_string).collect();
             t!("event-many-servers", others = most.join(", "), last)
+        }
+    }
+}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+
+    #[test]
+    fn every_event_of_every_scenario_has_a_sentence() {
+        for file in crate::scenarios::LIST {
+            let mut run = run_of(file.text(), 0);
+            while let Some(event) = run.next_event_by(run.scenario().until) {
+                let sentence = event_sentence(event);
+                let text = &sentence.text;
+                assert!(
+                    text.ends_with('.') && text.len() < 180,
+                    "{}: {text}",
+                    file.key
+                );
+                let first = text.chars().next().unwrap();
+                assert!(!first.is_lowercase(), "{}: {text}", file.key);
+            }
         }
     }
 }

@@ -1,97 +1,67 @@
-//! Functions that choose a message for a value and supply its arguments.
+//! Localized names and sentences for the simulator's values, shared by all features.
 //!
-//! The messages themselves are in the Fluent catalogs; see [`crate::i18n`].
-
-// A text says itself what it is.
-#![allow(missing_docs)]
+//! Each function chooses a message from the catalogs (see [`crate::i18n`]) and supplies its
+//! arguments. Text that only one feature needs lives with that feature.
+//!
+//! - `events`, `decisions`, `actions`, `refusals`: what happened in an event, and why.
+//! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
+//! - `names`: roles, messages, log entries and lanes.
+//! - `properties`, `violations`, `expectations`: what is checked, and how a check failed.
+//! - `rules`: the Raft rules that can be disabled.
+//! - `parse_errors`: errors in a scenario file.
+//! - `sentence`, `phrases`: building blocks.
 
 mod actions;
-mod branches;
-mod broken;
 mod commands;
-mod consequences;
-mod controls;
-mod diagram;
-mod editor;
+mod decisions;
 mod events;
-mod extensions;
-mod help;
-mod inspector;
-mod links;
-mod logs;
-mod members;
+mod expectations;
 mod names;
-mod options;
-mod page;
-mod palette;
-mod panels;
 mod parse_errors;
-mod planned;
-mod player;
+mod phrases;
+mod planned_actions;
 mod properties;
 mod refusals;
 mod rules;
 mod sentence;
-pub mod situations;
-mod stage;
-mod traces;
-mod verdicts;
 mod violations;
-mod why;
-mod decisions;
-mod expectations;
 
-pub use branches::*;
-pub use broken::*;
-pub use commands::*;
-pub use consequences::*;
-pub use controls::*;
-pub use diagram::*;
-pub use editor::*;
-pub use events::*;
-pub use help::*;
-pub use inspector::*;
-pub use links::*;
-pub use logs::*;
-pub use members::*;
-pub use names::*;
-pub use options::*;
-pub use expectations::*;
-pub use page::*;
-pub use palette::*;
-pub use panels::*;
-pub use parse_errors::*;
-pub use planned::*;
-pub use player::{
-    Shape, beat, bet_outcome, contents, heading, numbered_event, pace, panel, room, shelf,
-    words_with_shapes,
+pub use commands::{Named, action_label, do_action, read_it, write_it};
+pub use events::{
+    address, client_name, event_sentence, event_sentence_or_none, nothing_yet, servers,
 };
-pub use properties::*;
+pub use expectations::{missing, seen};
+pub use names::{
+    NO_VALUE, answer_name, axis_time, client_lane, command, configuration, fate_name, lane,
+    message, message_kind, message_name, mode, outcome, payload, read_mode, read_of, role_letter,
+    role_name, value_or_nothing,
+};
+pub use parse_errors::{mistake, problem};
+pub use phrases::{capital, number, who};
+pub use planned_actions::{planned_step, your_action};
+pub use properties::{PropertyText, property_text};
 pub use refusals::why_skipped;
-pub use rules::*;
-
+pub use rules::{RuleText, fault_text, first_rules, rule_group, rule_text};
 pub use sentence::Sentence;
-pub use stage::*;
-pub use traces::*;
-pub use verdicts::*;
-pub use violations::*;
-pub use why::*;
+pub(crate) use sentence::sentence;
+pub use violations::{detail, finding, violation};
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
+    use crate::controls::labels::control_text;
     use crate::i18n::Language;
     use crate::run_of;
 
     /// The numbers of a text, sorted: languages have them in another order.
-    pub(super) fn numbers(text: &str) -> Vec<&str> {
+    pub(crate) fn numbers(text: &str) -> Vec<&str> {
         let digits = |c: char| !c.is_ascii_digit();
         let mut numbers: Vec<&str> = text.split(digits).filter(|n| !n.is_empty()).collect();
         numbers.sort_unstable();
         numbers
     }
 
-    pub(super) fn in_german<R>(say: impl FnOnce() -> R) -> R {
+    pub(crate) fn in_german<R>(say: impl FnOnce() -> R) -> R {
         crate::i18n::with_language(Language::German, say)
     }
 

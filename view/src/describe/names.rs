@@ -1,17 +1,13 @@
-//! Names and labels: roles, messages, answers, members, times.
+//! Short names for roles, messages, responses, configurations and lanes.
 
 use raftworks_sim::{
     Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, FollowerProgress,
-    MessageKind, Mode, Payload, ReadMode, ResponseBody, Role, ServerId,
+    MessageId, MessageKind, Mode, Payload, ReadMode, ResponseBody, Role, ServerId,
 };
 
-use super::link_error;
-use crate::i18n;
-use crate::app::share_link::LinkError;
-use crate::t;
-
-/// The product.
-pub const NAME: &str = "Raftworks";
+use super::events::address;
+use crate::i18n::decimal;
+use crate::{i18n, t};
 
 /// The word for a role.
 pub fn role_name(role: Role) -> &'static str {
@@ -188,12 +184,52 @@ pub fn fate_name(fate: DeliveryOutcome) -> &'static str {
     }
 }
 
-/// A link that was refused.
-pub fn link_refused(error: &LinkError) -> String {
-    t!("label-link-refused", error = link_error(error))
+/// The name of a lane.
+pub fn lane(lane: usize, servers: usize) -> String {
+    match lane.checked_sub(servers) {
+        None => format!("S{}", lane + 1),
+        Some(client) => client_lane(client as u32),
+    }
 }
 
-/// An embed whose address cannot be read.
-pub fn embed_refused(error: &LinkError) -> String {
-    t!("label-embed-refused", error = link_error(error))
+/// What a client is called where there is little room.
+pub fn client_lane(client: u32) -> String {
+    match client {
+        0 => t!("sequence-you").to_owned(),
+        client => t!("sequence-client", client),
+    }
+}
+
+/// A mark of an axis of time, in seconds, as exact as the step asks for.
+pub fn axis_time(time_us: u64, step_us: u64) -> String {
+    let digits = match step_us {
+        0..1_000 => 4,
+        1_000..10_000 => 3,
+        10_000..1_000_000 => 2,
+        _ => 0,
+    };
+    decimal(time_us as f64 / 1e6, digits) + " s"
+}
+
+/// No value.
+pub const NO_VALUE: &str = "–";
+
+/// A message, by what it is and where it goes.
+pub fn message(id: MessageId) -> String {
+    let (from, to) = (address(id.from), address(id.to));
+    t!("cluster-message", message = message_name(id.kind), from, to)
+}
+
+/// What came to an operation, as its client was told.
+pub fn outcome(outcome: &CommandResult) -> String {
+    let or_nothing = |value: &Option<std::sync::Arc<str>>| match value {
+        Some(value) => value.to_string(),
+        None => t!("verdict-nothing").to_owned(),
+    };
+    match outcome {
+        CommandResult::Done => t!("verdict-done").to_owned(),
+        CommandResult::Value { value } => or_nothing(value),
+        CommandResult::Mismatch { current } => t!("verdict-not-set", value = or_nothing(current)),
+        CommandResult::Expired => t!("verdict-done-long-ago").to_owned(),
+    }
 }

@@ -1,4 +1,4 @@
-//! What each property says, in a sentence. Its name is the same in every language.
+//! Descriptions of the checked properties.
 
 use raftworks_sim::Property;
 
@@ -7,6 +7,7 @@ use crate::t;
 /// What a property says.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PropertyText {
+    /// The property in one sentence.
     pub meaning: &'static str,
     /// What people type to find it: what they see when it fails.
     pub also: &'static str,

@@ -1,4 +1,4 @@
-//! Why something was refused, or changed nothing.
+//! Explains why a request was refused or an action had no effect.
 
 use raftworks_sim::{
     AdminRefusal, ChangeRefusal, ConfigError, ConfigurationError, DisjointQuorums,
@@ -6,8 +6,7 @@ use raftworks_sim::{
     TransferRefusal,
 };
 
-use crate::i18n;
-use crate::t;
+use crate::{i18n, t};
 
 /// Why an action changes nothing.
 pub fn why_skipped(skipped: &SkipReason) -> String {

@@ -1,4 +1,4 @@
-//! The rules of Raft that can be switched off.
+//! Descriptions of the Raft rules that can be disabled.
 
 use raftworks_core::Rule as RaftRule;
 use raftworks_sim::{Rule, RuleGroup, ServerId};
@@ -217,23 +217,5 @@ pub fn rule_group(group: RuleGroup) -> &'static str {
         RuleGroup::Commitment => t!("rules-commitment"),
         RuleGroup::Clients => t!("rules-clients"),
         RuleGroup::Membership => t!("rules-membership"),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::describe::modified;
-
-    #[test]
-    fn a_modified_run_says_so() {
-        let all = Rule::all();
-        assert_eq!(modified(&[], &[]), None);
-        let one = modified(&all[..1], &all[..1]);
-        assert_eq!(one.as_deref(), Some("Raft without a rule"));
-        let two = modified(&all[..2], &all[..2]);
-        assert_eq!(two.as_deref(), Some("Raft without 2 rules"));
-        let before = modified(&[], &all[..2]);
-        assert_eq!(before.as_deref(), Some("Raft, for a while without 2 rules"));
     }
 }

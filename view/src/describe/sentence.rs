@@ -21,4 +21,4 @@ macro_rules! sentence {
         }
     };
 }
-pub(super) use sentence;
+pub(crate) use sentence;

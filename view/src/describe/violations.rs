@@ -1,4 +1,4 @@
-//! What was seen when a property failed, and why a run was stopped.
+//! Describes property violations, and why a run was stopped.
 
 use raftworks_sim::{
     AbortReason, ConfigurationRule, Property, SnapshotFault, Violation, ViolationDetail,

@@ -6,8 +6,7 @@ use std::sync::Arc;
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::{Run, Scenario};
 
-use crate::t;
-use crate::describe;
+use crate::{describe, t};
 
 /// Number of additional seeds to try, and the first of them.
 const OTHER_SEEDS: u64 = 20;
@@ -65,7 +64,7 @@ pub fn check_with_seeds(scenario: Scenario) -> Vec<SeedCheckResult> {
     }
     let expectations = scenario.expectations.iter().zip(failures);
     let expectations = expectations.map(|(expectation, failure)| {
-        let description = describe::line_says(expectation.line, &expectation.to_string());
+        let description = line_says(expectation.line, &expectation.to_string());
         tried(&description, failure, seeds)
     });
     let properties = tried(t!("editor-properties-hold"), unexpected, seeds);
@@ -76,10 +75,8 @@ fn tried(description: &str, failure: SeedFailures, seeds: u64) -> SeedCheckResul
     SeedCheckResult {
         passed: failure.is_none(),
         text: match failure {
-            None => describe::came_out(description, seeds),
-            Some((seed, seen, count)) => {
-                describe::did_not_come_out(description, seed, &seen, count, seeds)
-            }
+            None => came_out(description, seeds),
+            Some((seed, seen, count)) => did_not_come_out(description, seed, &seen, count, seeds),
         },
     }
 }
@@ -93,6 +90,28 @@ fn run_with_seed(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<ExpectationRe
     }
     let verdicts = checker.finish(run.world());
     (run, verdicts)
+}
+
+/// An expectation, with its line.
+fn line_says(line: u32, what: &str) -> String {
+    t!("editor-line-says", line, expectation = what)
+}
+
+/// What came out, with so many seeds.
+fn came_out(what: &str, seeds: u64) -> String {
+    t!("editor-passed", expectation = what, count = seeds)
+}
+
+/// What did not come out: first with this seed, where this was seen.
+fn did_not_come_out(what: &str, seed: u64, seen: &str, count: u64, seeds: u64) -> String {
+    t!(
+        "editor-failed",
+        expectation = what,
+        seed,
+        actual = seen,
+        count,
+        seeds
+    )
 }
 
 #[cfg(test)]

@@ -6,10 +6,10 @@ use std::cell::RefCell;
 use raftworks_sim::analysis::impact::{ImpactReport, ImpactWatcher};
 use raftworks_sim::{Action, EventKind, Run, RunAction};
 
+use crate::describe::event_sentence;
 use crate::i18n::span;
 use crate::panels::inspector::{InfoCard, InspectorField};
 use crate::t;
-use crate::describe::event_sentence;
 
 /// Cached state for [`action_report`]. Measurement resumes where it left off, so repeated calls are
 /// cheap.
@@ -136,10 +136,11 @@ fn report_card(title: String, action_report: &ImpactReport) -> InfoCard {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::run_of;
     use raftworks_sim::Time;
     use raftworks_sim::scenario::parse_action;
+
+    use super::*;
+    use crate::run_of;
 
     #[test]
     fn crash_is_reported_once_the_cluster_has_recovered() {

@@ -4,12 +4,17 @@
 //! status. While paused it is usually a description of the last event, together with the Raft
 //! paper's terms for it. The [`Audience`] determines when the scenario's caption takes precedence.
 
+use std::sync::Arc;
+
 use raftworks_sim::{Action, EventKind, Run, Term, World};
 
 use crate::cluster::CaptionTopic;
-use crate::describe;
-use crate::describe::Shape;
-use crate::{Playhead, localize, term_class};
+use crate::describe::Sentence;
+use crate::i18n::localize;
+use crate::markup::term_colours::term_class;
+use crate::timeline::Playhead;
+use crate::timeline::caption_pacing::split_first_sentence;
+use crate::{describe, t};
 
 /// A piece of a caption: either text or an inline icon.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -70,7 +75,7 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
     let last = world.last_event();
     let event = last.map_or_else(describe::nothing_yet, describe::event_sentence);
     let mut paper: Vec<String> = vec![event.paper.to_owned(), event.section.to_owned()];
-    paper.extend(last.map(|event| describe::numbered_event(event.number)));
+    paper.extend(last.map(|event| numbered_event(event.number)));
     paper.retain(|part| !part.is_empty());
     let leader = world.leader().and_then(|id| world.host(id));
     let term = leader.map_or(Term(0), |host| host.node().term());
@@ -141,22 +146,6 @@ fn user_has_acted(run: &Run) -> bool {
     done.next().is_some_and(|action| Some(action.time) >= said)
 }
 
-/// Splits `text` into its first sentence and the remainder.
-pub fn split_first_sentence(text: &str) -> (&str, &str) {
-    let ends = text
-        .char_indices()
-        .filter(|(_, letter)| matches!(letter, '.' | '?' | '!' | ':'));
-    for (offset, letter) in ends {
-        let after = offset + letter.len_utf8();
-        let rest = &text[after..];
-        let begins = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
-        if letter != ':' && begins.is_some_and(|letter| !letter.is_lowercase()) {
-            return (&text[..after], rest.trim_start());
-        }
-    }
-    (text, "")
-}
-
 /// Splits `rest_of_caption` into pieces, adding an icon after each term that the scenario uses for
 /// the first time. `original` is the whole untranslated caption.
 fn with_shapes(world: &World, original: &str, rest_of_caption: &str) -> Vec<CaptionPiece> {
@@ -172,7 +161,7 @@ fn with_shapes(world: &World, original: &str, rest_of_caption: &str) -> Vec<Capt
     let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
     let mut pieces = Vec::new();
     let mut rest = rest_of_caption;
-    let mut found: Vec<(usize, Shape)> = describe::words_with_shapes()
+    let mut found: Vec<(usize, Shape)> = words_with_shapes()
         .into_iter()
         .filter(|(_, shape)| !(several_leaders && *shape == Shape::Leader))
         .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
@@ -204,62 +193,66 @@ fn find_word(text: &str, word: &str) -> Option<usize> {
     })
 }
 
-/// Estimates the reading time of `text` in milliseconds: one second, plus 250 ms per word.
-pub fn reading_ms(text: &str) -> f64 {
-    1_000.0 + 250.0 * text.split_whitespace().count() as f64
+/// The text that describes the current position in a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CaptionView {
+    /// The scenario's current caption, localized.
+    pub text: Option<Arc<str>>,
+    /// Description of the latest event.
+    pub event: Sentence,
+    /// Index of the latest event, or `None` before the first event.
+    pub number: Option<u64>,
 }
 
-/// Maximum number of events to simulate ahead in search of the next caption.
-const MAX_LOOK_AHEAD_EVENTS: u32 = 20_000;
-/// The look-ahead limit once the script has ended and only a violation can change the caption.
-const UNSCRIPTED_LOOK_AHEAD_EVENTS: u32 = 500;
-
-/// Returns the event number of the scenario's next caption and the virtual time until then, in
-/// microseconds. Returns `None` if there is none within the look-ahead limit.
-pub fn until_next_caption(run: &Run) -> Option<(u64, u64)> {
-    let has_script = run.world().has_script();
-    let sentence = |world: &World| world.caption().map(|caption| caption.number);
-    has_script.then(|| until_change(run, MAX_LOOK_AHEAD_EVENTS, sentence))?
-}
-
-/// Like [`until_next_caption`], but also stops at the first violation, whose explanation replaces
-/// the caption.
-pub fn until_next_caption_or_violation(run: &Run) -> Option<(u64, u64)> {
-    let text = |world: &World| {
-        let said = world.caption().map(|caption| caption.number);
-        (said, world.violations().is_empty())
-    };
-    let has_script = run.world().has_script();
-    until_change(
-        run,
-        if has_script {
-            MAX_LOOK_AHEAD_EVENTS
-        } else {
-            UNSCRIPTED_LOOK_AHEAD_EVENTS
-        },
-        text,
-    )
-}
-
-fn until_change<T: PartialEq>(
-    run: &Run,
-    max_events: u32,
-    key: impl Fn(&World) -> T,
-) -> Option<(u64, u64)> {
-    let (mut ahead, from, now) = (run.fork(), run.world().now().0, key(run.world()));
-    for _ in 0..max_events {
-        let number = ahead.step_forward()?.number;
-        if key(ahead.world()) != now {
-            return Some((number, ahead.world().now().0.saturating_sub(from)));
-        }
+/// Returns the current caption and a description of the latest event.
+pub fn caption(world: &World) -> CaptionView {
+    let last = world.last_event();
+    CaptionView {
+        text: world
+            .caption()
+            .map(|caption| localize(world, &caption.text)),
+        event: last.map_or_else(describe::nothing_yet, describe::event_sentence),
+        number: last.map(|event| event.number),
     }
-    None
+}
+
+/// A shape that stands in the picture for a word.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Shape {
+    /// A leader.
+    Leader,
+    /// A write on its way.
+    Write,
+    /// A vote.
+    Vote,
+    /// The ring that drains.
+    Ring,
+}
+
+/// The words that have a shape.
+fn words_with_shapes() -> Vec<(&'static str, Shape)> {
+    let all = [
+        (t!("player-leader-words"), Shape::Leader),
+        (t!("player-write-words"), Shape::Write),
+        (t!("player-vote-words"), Shape::Vote),
+        (t!("player-ring-words"), Shape::Ring),
+    ];
+    let each = all
+        .into_iter()
+        .flat_map(|(words, shape)| words.split(", ").map(move |word| (word, shape)));
+    each.collect()
+}
+
+/// An event by its number.
+fn numbered_event(number: u64) -> String {
+    t!("player-event", event = number)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::run_of;
+    use crate::timeline::caption_pacing::reading_ms;
 
     fn at(run: &Run, playing: bool) -> Narration {
         let head = Playhead {
@@ -268,23 +261,6 @@ mod tests {
             speed: 1.0,
         };
         narration(run, head, Audience::Explorer)
-    }
-
-    #[test]
-    fn splits_after_the_first_sentence() {
-        let table = [
-            ("One. Two.", ("One.", "Two.")),
-            ("Is it 1.5 s? Yes.", ("Is it 1.5 s?", "Yes.")),
-            ("Section 5.3 says so", ("Section 5.3 says so", "")),
-            (
-                "E.g. this is one. „Und zwei.“",
-                ("E.g. this is one.", "„Und zwei.“"),
-            ),
-            ("x = 9. 7 follow.", ("x = 9.", "7 follow.")),
-        ];
-        for (text, parts) in table {
-            assert_eq!(split_first_sentence(text), parts);
-        }
     }
 
     #[test]
@@ -341,5 +317,17 @@ mod tests {
     #[test]
     fn reading_time_depends_on_word_count() {
         assert!((reading_ms("Three small words") - 1_750.0).abs() < 1e-9);
+    }
+
+    #[test]
+    fn caption_has_scenario_text_and_latest_event() {
+        let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
+        let run = run_of(text, 0);
+        assert_eq!(caption(run.world()).text, None);
+        assert_eq!(caption(run.world()).event, describe::nothing_yet());
+        let run = run_of(text, 1_000_000);
+        let view = caption(run.world());
+        assert_eq!(view.text.as_deref(), Some("Somebody leads."));
+        assert_eq!(view.number, Some(run.moment() - 1));
     }
 }

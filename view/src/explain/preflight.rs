@@ -7,10 +7,10 @@
 use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
 use raftworks_sim::{Action, Host, Index, Run, ServerId, Term, World};
 
-use crate::app::commands::action_label;
+use super::status::labels::remedy;
+use crate::describe::action_label;
 use crate::explain::status::cluster_status;
 use crate::t;
-use crate::describe::situations::remedy;
 
 /// How long to simulate each copy, in virtual microseconds. Membership changes need time to take
 /// effect.
@@ -151,9 +151,10 @@ pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_sim::scenario::parse_action;
+
     use super::*;
     use crate::run_of;
-    use raftworks_sim::scenario::parse_action;
 
     fn warning_for(text: &str, action: &str) -> Option<PreflightWarning> {
         preflight(&run_of(text, 2_000_000), &[parse_action(action).unwrap()])

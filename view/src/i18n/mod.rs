@@ -1,7 +1,7 @@
 //! Localization: the current language, message lookup, and number formatting.
 //!
 //! User-facing text lives in [Fluent](https://projectfluent.org) catalogs,
-//! `locales/<language>/<feature>.ftl`. The build script checks that every language has the
+//! `locales/<language>/<module>.ftl`. The build script checks that every language has the
 //! messages and variables of English, and [`t!`](crate::t) checks each use at compile time.
 //!
 //! ```
@@ -15,14 +15,21 @@
 //!
 //! To add a language, copy `locales/en/`, translate it, and add a line to `languages!` in
 //! `language.rs`. To give another crate catalogs of its own, see [`translate!`](crate::translate).
+//!
+//! - `language`: the supported languages and the current one.
+//! - `catalog`: message lookup.
+//! - `format`: numbers, times and lists.
 
 mod catalog;
 mod format;
 mod language;
 
+use std::sync::Arc;
+
 pub use catalog::{Catalog, Signature};
 pub use format::{decimal, fold_case, join, span, speed, time};
 pub use language::{LANGUAGES, Language, language, set_language, with_language};
+use raftworks_sim::World;
 
 include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 
@@ -74,4 +81,11 @@ macro_rules! translate {
             &[$(&$crate::translate!(@value $name $($value)?)),+],
         )
     };
+}
+
+/// Translates a text from the scenario into the current language, if the scenario provides a
+/// translation.
+pub fn localize(world: &World, text: &str) -> Arc<str> {
+    let language = language().code();
+    Arc::from(world.scenario().localize(language, text))
 }

@@ -3,8 +3,8 @@
 
 use raftworks_sim::{Index, Run, ServerId, Term, World};
 
-use crate::i18n;
-use crate::describe;
+use crate::describe::NO_VALUE;
+use crate::{describe, i18n, t};
 
 /// The status of a log entry on one server.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -101,17 +101,33 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
         }
     });
     Some(EntryReplicationView {
-        title: describe::entry_title(index.0, term.0, &describe::payload(&entry.payload)),
+        title: entry_title(index.0, term.0, &describe::payload(&entry.payload)),
         replicas: replicas.collect(),
         committed: since.get(holders.len()).copied().flatten().map(with_time),
     })
 }
 
+/// An entry by its place and what it carries.
+fn entry_title(index: u64, term: u64, what: &str) -> String {
+    t!("log-entry-title", index, term, payload = what)
+}
+
+/// What a server has of an entry, when it is not known since when.
+pub fn status_label(stand: EntryStatus) -> String {
+    match stand {
+        EntryStatus::Durable => t!("log-from-the-beginning").to_owned(),
+        EntryStatus::InMemory => t!("log-in-memory").to_owned(),
+        EntryStatus::Conflicting(term) => t!("log-of-term", term),
+        EntryStatus::Absent => NO_VALUE.to_owned(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use crate::run_of;
-    use super::*;
     use raftworks_sim::Time;
+
+    use super::*;
+    use crate::run_of;
 
     #[test]
     fn reports_when_each_server_persisted_the_entry() {

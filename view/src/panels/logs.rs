@@ -3,9 +3,8 @@
 
 use raftworks_sim::{Host, Index, Payload, Role, ServerId, World};
 
-use crate::term_class;
-use crate::t;
-use crate::describe;
+use crate::markup::term_colours::term_class;
+use crate::{describe, t};
 
 /// One index of one server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -149,7 +148,7 @@ fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> LogRow {
         id: host.id(),
         role: role_label(host),
         up: host.is_up(),
-        title: describe::log_reached(reached.map(|index| index.0), known),
+        title: log_reached(reached.map(|index| index.0), known),
         cells: cells.collect(),
     }
 }
@@ -193,10 +192,24 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
     })
 }
 
+/// How far a log is, and how far the leader believes it to be.
+fn log_reached([commit, applied, last]: [u64; 3], known: Option<[u64; 2]>) -> String {
+    let own = t!("log-progress", commit, applied, last);
+    match known {
+        Some([matches, next]) => t!(
+            "log-at-the-leader",
+            progress = own,
+            match_index = matches,
+            next_index = next
+        ),
+        None => own,
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use crate::run_of;
     use super::*;
+    use crate::run_of;
 
     #[test]
     fn cells_mark_committed_durable_and_next_entries() {

@@ -8,9 +8,10 @@ use std::fmt::Write as _;
 
 use raftworks_sim::{AvailabilityChange, EventFlags, EventTag, Run};
 
+use crate::i18n::{decimal, span};
 use crate::markup::number::{Fixed, tenths};
 use crate::timeline::WIDTH;
-use crate::describe;
+use crate::{describe, t};
 
 /// Height of a chart, in SVG units.
 pub const HEIGHT: f64 = 40.0;
@@ -223,12 +224,12 @@ impl MetricsCollector {
                 _ => round_up(values.fold(0.0, f64::max)),
             };
             let formatted = |value: Option<f64>| {
-                value.map_or(describe::NO_VALUE.to_owned(), |it| describe::measure(metric, it))
+                value.map_or(describe::NO_VALUE.to_owned(), |it| format_value(metric, it))
             };
             MetricChart {
                 metric,
                 path: path(&columns, max, duration_us),
-                max: describe::measure(metric, max),
+                max: format_value(metric, max),
                 current: formatted(value(
                     metric,
                     now_us.saturating_sub(CURRENT_WINDOW_US),
@@ -301,12 +302,49 @@ fn path(columns: &[(u64, u64, Option<f64>)], max: f64, duration_us: u64) -> Stri
     path
 }
 
+/// The name of a chart, and what it means.
+pub fn chart_labels(chart: Metric) -> (&'static str, &'static str) {
+    match chart {
+        Metric::Leader => (
+            t!("panel-chart-leader"),
+            t!("panel-chart-leader.description"),
+        ),
+        Metric::Availability => (
+            t!("panel-chart-availability"),
+            t!("panel-chart-availability.description"),
+        ),
+        Metric::Latency => (
+            t!("panel-chart-latency"),
+            t!("panel-chart-latency.description"),
+        ),
+        Metric::Elections => (
+            t!("panel-chart-elections"),
+            t!("panel-chart-elections.description"),
+        ),
+        Metric::Messages => (
+            t!("panel-chart-messages"),
+            t!("panel-chart-messages.description"),
+        ),
+    }
+}
+
+/// A value of a chart.
+fn format_value(chart: Metric, value: f64) -> String {
+    match chart {
+        Metric::Leader | Metric::Availability => decimal(value * 100.0, 1) + " %",
+        Metric::Latency => span(value as u64),
+        Metric::Elections => decimal(value, 1) + "/min",
+        Metric::Messages => decimal(value, 0) + "/min",
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use crate::run_of;
-    use super::*;
     use raftworks_sim::Time;
     use raftworks_sim::scenario::parse_action;
+
+    use super::*;
+    use crate::run_of;
 
     const TEXT: &str = "servers 3\nclient pause 20ms\nat 2s partition leader | rest\nat 4s heal\nat 6s crash all\nuntil 8s\n";
 
@@ -387,7 +425,7 @@ mod tests {
         let formatted = at(8_000_000, Metric::Elections).overall;
         assert_eq!(
             formatted,
-            describe::measure(Metric::Elections, elections * 60.0 / 8.0)
+            format_value(Metric::Elections, elections * 60.0 / 8.0)
         );
     }
 

@@ -1,13 +1,26 @@
-//! TODO-DOC
+//! View models of the panels next to the cluster view. The components that render them have the
+//! same names in `web/src/panels/`.
+//!
+//! - `logs`, `entry_replication`: the log table, and the replication status of one entry.
+//! - `events`: the event list, with its search and filter language.
+//! - `upcoming`: the events that can happen next.
+//! - `state`: the servers' state machines.
+//! - `operations`: the client history.
+//! - `metrics`: time-series charts.
+//! - `inspector`: the fields of the selected server, message or client.
+//! - `members`: the cluster's membership.
+//! - `properties`, `run_checks`: safety properties, and checks of the whole run.
+//! - `virtual_list`: scrolling of long lists.
 
+pub mod entry_replication;
 pub mod events;
 pub mod inspector;
-pub mod entry_replication;
 pub mod logs;
-pub mod metrics;
-pub mod upcoming;
-pub mod operations;
-pub mod virtual_list;
 pub mod members;
-pub mod state;
+pub mod metrics;
+pub mod operations;
+pub mod properties;
 pub mod run_checks;
+pub mod state;
+pub mod upcoming;
+pub mod virtual_list;

@@ -2,15 +2,16 @@
 //! pending disk writes, timers and scheduled actions.
 
 use raftworks_sim::{
-    Action, Address, DeliveryOutcome, Fault, MessageId, Run, Selector, ServerId, UpcomingEvent,
-    UpcomingKind,
+    Action, Address, Body, DeliveryOutcome, Fault, InFlightMessage, MessageId, Packet, Run,
+    Selector, ServerId, UpcomingEvent, UpcomingKind,
 };
 
+use crate::describe::{client_name, lane, message_name};
+use crate::i18n::span;
+use crate::markup::term_colours::term_class;
+use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
-use crate::{Selection, term_class};
-use crate::i18n;
-use crate::t;
-use crate::describe;
+use crate::{describe, i18n, t};
 
 /// Maximum number of upcoming simulator events to list.
 const MAX_ROWS: usize = 80;
@@ -112,7 +113,7 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
     let mut row = match &upcoming.kind {
         UpcomingKind::Step(step) => {
             let mut row = empty_row(format!("step-{}", step.line), "plan");
-            row.text = describe::planned_step(step, |text| crate::localize(run.world(), text));
+            row.text = describe::planned_step(step, |text| i18n::localize(run.world(), text));
             row
         }
         UpcomingKind::Write(server, write) => {
@@ -133,7 +134,7 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
             let mut row = empty_row(format!("client-{}", client.0), "client");
             let waits = run.world().clients().get(client.0 as usize);
             let waits = waits.is_some_and(|client| client.current().is_some());
-            row.text = describe::coming_client(client.0, waits);
+            row.text = coming_client(client.0, waits);
             row.selection = Selection::Client(client.0);
             row
         }
@@ -157,7 +158,7 @@ fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
         .world()
         .host(server)
         .is_some_and(raftworks_sim::Host::is_leader);
-    row.text = describe::coming_deadline(server, leads);
+    row.text = coming_deadline(server, leads);
     row.selection = Selection::Server(server);
     if !leads {
         let now = Action::TimeOut(Selector::Server(server));
@@ -172,7 +173,7 @@ fn message(run: &Run, id: MessageId) -> UpcomingRow {
     let Some(flight) = run.world().in_flight_message(id) else {
         return row;
     };
-    row.text = describe::coming_message(flight);
+    row.text = coming_message(flight);
     row.term_class = match (id.from, id.to) {
         (Address::Server(_), Address::Server(_)) => term_class(id.term),
         _ => "of-client".to_owned(),
@@ -189,12 +190,111 @@ fn message(run: &Run, id: MessageId) -> UpcomingRow {
     row
 }
 
+/// How long until something happens.
+pub fn in_time(us: u64) -> String {
+    "+".to_owned() + &span(us)
+}
+
+/// A timer that will run out.
+fn coming_deadline(server: ServerId, leads: bool) -> String {
+    if leads {
+        t!("panel-coming-heartbeats", server)
+    } else {
+        t!("panel-coming-timeout", server)
+    }
+}
+
+/// A client that will act.
+fn coming_client(client: u32, waits: bool) -> String {
+    if waits {
+        t!("panel-coming-retry", client = client_name(client))
+    } else {
+        t!("panel-coming-request", client = client_name(client))
+    }
+}
+
+/// A message that will meet its fate.
+fn coming_message(flight: &InFlightMessage) -> String {
+    let id = flight.id;
+    let end = |address: Address| match address {
+        Address::Server(server) => format!("S{server}"),
+        Address::Client(client) => lane(client.0 as usize, 0),
+    };
+    let fate = match (flight.held_at, flight.clogged, flight.outcome) {
+        (Some(_), ..) => t!("panel-held"),
+        (_, true, _) => t!("panel-clogged"),
+        (_, _, DeliveryOutcome::Arrives) => t!("panel-arrives"),
+        (_, _, DeliveryOutcome::Lost) => t!("panel-lost"),
+        (_, _, DeliveryOutcome::Cut) => t!("panel-cut"),
+        (_, _, DeliveryOutcome::Corrupt) => t!("panel-corrupt"),
+        (_, _, DeliveryOutcome::Evicted) => t!("panel-crowded"),
+    };
+    let ends = end(id.from) + "→" + &end(id.to);
+    let carries = carried(&flight.packet);
+    t!(
+        "panel-coming-message",
+        message = message_name(id.kind),
+        ends,
+        carries,
+        fate
+    )
+}
+
+/// What a message carries, after its name.
+fn carried(packet: &Packet) -> String {
+    let text = match packet {
+        Packet::Raft(message) => match &message.body {
+            Body::AppendEntries { entries, .. } if entries.is_empty() => t!("panel-a-heartbeat"),
+            Body::AppendEntries {
+                previous, entries, ..
+            } => {
+                let first = previous.index.0 + 1;
+                let last = previous.index.0 + entries.len() as u64;
+                return if first == last {
+                    t!("panel-entry", index = first)
+                } else {
+                    t!("panel-entries", first, last)
+                };
+            }
+            Body::AppendEntriesAccepted { match_index, .. } => {
+                return t!("panel-has-all", match_index);
+            }
+            Body::AppendEntriesRejected { .. } => t!("panel-refused"),
+            Body::RequestVoteReply { granted } | Body::RequestPreVoteReply { granted, .. } => {
+                if *granted {
+                    t!("panel-yes")
+                } else {
+                    t!("panel-no")
+                }
+            }
+            _ => "",
+        },
+        Packet::Request(request) => return format!(", {}", request.invocation),
+        Packet::Response(_) | Packet::Key { .. } => "",
+    };
+    text.to_owned()
+}
+
+/// What can be done to something that will happen, and what that means.
+pub fn next_act(act: UpcomingButton) -> (&'static str, &'static str) {
+    match act {
+        UpcomingButton::Now => (t!("panel-action-now"), t!("panel-action-now.description")),
+        UpcomingButton::Hold => (t!("panel-action-hold"), t!("panel-action-hold.description")),
+        UpcomingButton::Release => (
+            t!("panel-action-release"),
+            t!("panel-action-release.description"),
+        ),
+        UpcomingButton::Drop => (t!("panel-action-drop"), t!("panel-action-drop.description")),
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use crate::run_of;
-    use super::*;
     use raftworks_sim::EventKind;
     use raftworks_sim::scenario::parse_action;
+
+    use super::*;
+    use crate::run_of;
 
     const TEXT: &str = "servers 3\nclient pause 20ms\nat 600ms crash leader\n";
 

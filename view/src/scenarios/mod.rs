@@ -1,4 +1,6 @@
 //! The built-in scenarios that the playground offers, grouped by subject.
+//!
+//! - `rule_examples`: for each Raft rule, a scenario that fails without it.
 
 pub mod rule_examples;
 
@@ -6,8 +8,7 @@ use raftworks_core::Rule as RaftRule;
 use raftworks_scenarios::{CHAPTERS, EXAMPLES};
 use raftworks_sim::Rule;
 
-use crate::app::commands::CommandCategory;
-use crate::i18n;
+use crate::{i18n, t};
 
 /// A built-in scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -159,14 +160,6 @@ pub fn chapter_file(number: usize) -> Option<&'static ScenarioFile> {
 }
 
 impl ScenarioFile {
-    /// Returns the category under which the command palette lists this scenario.
-    pub fn command_category(&self) -> CommandCategory {
-        match self.category {
-            ScenarioCategory::Course => CommandCategory::Chapter,
-            _ => CommandCategory::Scenario,
-        }
-    }
-
     /// Returns the scenario's source text.
     pub fn text(&self) -> &'static str {
         let folder = match self.category {
@@ -196,10 +189,23 @@ pub fn find(key: &str) -> Option<&'static ScenarioFile> {
     LIST.iter().find(|file| file.key == key)
 }
 
+/// What scenarios that belong together are about.
+pub fn category_label(shelf: ScenarioCategory) -> &'static str {
+    match shelf {
+        ScenarioCategory::Course => t!("player-learn"),
+        ScenarioCategory::Elections => t!("player-elections"),
+        ScenarioCategory::Logs => t!("player-logs"),
+        ScenarioCategory::Members => t!("player-membership"),
+        ScenarioCategory::Clients => t!("player-clients"),
+        ScenarioCategory::Faults => t!("player-faults"),
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raftworks_sim::Scenario;
+
+    use super::*;
 
     #[test]
     fn every_scenario_file_is_listed_and_parses() {

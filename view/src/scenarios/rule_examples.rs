@@ -11,9 +11,10 @@ pub fn example(rule: Rule) -> &'static str {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_sim::Scenario;
+
     use super::*;
     use crate::i18n;
-    use raftworks_sim::Scenario;
 
     #[test]
     fn every_rule_has_a_fully_translated_example() {

@@ -12,8 +12,7 @@ use raftworks_sim::{
     Address, Body, EventFlags, EventSummary, InFlightMessage, MessageKind, Packet,
 };
 
-use crate::Selection;
-use crate::sequence::lane_of;
+use super::{Selection, lane_of};
 
 /// Returns the lane of a server or client. Servers come first, then clients.
 pub(crate) fn lane_of_address(address: Address, servers: usize) -> usize {

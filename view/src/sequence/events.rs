@@ -3,12 +3,14 @@
 
 use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
 
-use crate::selection::hover::HoverTarget;
-use super::display_list::{DiagramShape, DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
-use super::{
-    DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot, term_paint,
+use super::display_list::{
+    DiagramShape, DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel,
 };
-use crate::describe;
+use super::{
+    DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot, labels,
+    term_paint,
+};
+use crate::selection::hover::HoverTarget;
 
 /// Maximum number of events in view for which arrows are labelled.
 const MAX_LABELLED_EVENTS: u64 = 260;
@@ -40,7 +42,7 @@ pub(super) fn draw(
                 draw_arrow(picture, summary, from, to, is_highlighted);
                 let wants_label = plot.category(summary) != Some(EventCategory::Heartbeats);
                 if labelled && wants_label && number < now.moment {
-                    let text = describe::carries(summary);
+                    let text = labels::carries(summary);
                     label(picture, &mut label_positions, text, summary, (from, to));
                 }
                 if summary.lane().is_some() && to.0 <= plot.width {
@@ -312,7 +314,7 @@ fn draw_cluster_event(picture: &mut DisplayList, plot: &Plot<'_>, summary: &Even
         picture.labels.push(TextLabel {
             x: x + 4.0,
             y: plot.height - 5.0,
-            text: describe::cut_or_healed(summary.tag == EventTag::Cut).to_owned(),
+            text: labels::cut_or_healed(summary.tag == EventTag::Cut).to_owned(),
             paint: Paint::Muted,
             centred: false,
             background: LabelBackground::Plate,

@@ -4,8 +4,9 @@ use raftworks_sim::{Role, RoleChange, Time};
 
 use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
 use super::viewport::axis_step;
-use super::{Highlight, Plot, lane_of, term_paint};
+use super::{Highlight, Plot, labels, term_paint};
 use crate::describe;
+use crate::selection::lane_of;
 
 pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight) {
     draw_axis(picture, plot);
@@ -34,7 +35,7 @@ fn draw_axis(picture: &mut DisplayList, plot: &Plot<'_>) {
             [x, plot.top, x, plot.height],
         );
         let text = if window.compact {
-            describe::event_number(position as u64)
+            labels::event_number(position as u64)
         } else {
             describe::axis_time(position as u64, step as u64)
         };
@@ -129,7 +130,7 @@ fn draw_role_span(picture: &mut DisplayList, plot: &Plot<'_>, change: &RoleChang
         picture.labels.push(TextLabel {
             x: left + 6.0,
             y: y - 8.0,
-            text: describe::leads(change.term.0),
+            text: labels::leads(change.term.0),
             paint,
             centred: false,
             background: LabelBackground::Plate,

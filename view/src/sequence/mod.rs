@@ -5,23 +5,29 @@
 //! reads the run's event index and produces a [`DisplayList`], which can be painted on a canvas or
 //! written as SVG. If there is more than one event per pixel, it draws a histogram of activity
 //! instead of individual events.
+//!
+//! - `lanes`, `events`, `density`: the background, the detailed view and the zoomed-out view.
+//! - `viewport`, `plot`: zoom and pan, and the mapping to pixels.
+//! - `display_list`: the output.
+//! - `labels`: text and legend.
 
 mod density;
+pub mod display_list;
 mod events;
+pub mod labels;
 mod lanes;
 mod plot;
-pub mod display_list;
 pub mod viewport;
 
 #[cfg(test)]
 mod tests;
 
-use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, ServerId};
-
-use crate::selection::hover::HoverTarget;
 use display_list::{DisplayList, Paint, ShapeStyle};
 pub use plot::{EventGeometry, Plot};
+use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
 use viewport::ViewWindow;
+
+use crate::selection::hover::HoverTarget;
 
 /// All event categories.
 pub const EVENT_CATEGORIES: [EventCategory; 7] = [
@@ -197,11 +203,6 @@ fn category_of(summary: &EventSummary, heartbeat: impl FnOnce() -> bool) -> Opti
         MessageKind::Request | MessageKind::Response => EventCategory::Clients,
         MessageKind::KeyRequest | MessageKind::KeyReply => return None,
     })
-}
-
-/// Returns the zero-based lane index of a server.
-pub fn lane_of(server: ServerId) -> usize {
-    (server.0 as usize).saturating_sub(1)
 }
 
 /// Returns the end of the run in the window's unit: events or microseconds.

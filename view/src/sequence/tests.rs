@@ -2,13 +2,13 @@
 
 use raftworks_sim::{EventKind, EventTag, MessageKind, Run, Time};
 
-use crate::run_of;
 use super::display_list::{DiagramShape, DisplayList, LabelBackground, PAINTS, Paint};
 use super::viewport::ViewWindow;
 use super::{
     DiagramFilter, DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot,
     draw,
 };
+use crate::run_of;
 
 const FAULTS: &str = "servers 3\nclient pause 20ms\nat 400ms crash leader\n\
                       at 900ms restart down\nat 1200ms partition 1 | rest\nat 1500ms heal\n";

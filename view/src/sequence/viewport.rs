@@ -132,8 +132,8 @@ pub fn axis_step(span: f64, max_ticks: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use crate::run_of;
     use super::*;
+    use crate::run_of;
 
     #[test]
     fn zoom_keeps_anchor_fixed_and_stays_within_run() {

@@ -2,7 +2,12 @@
 //!
 //! Horizontal positions range from 0 to [`WIDTH`]. Tick marks of one kind are at least two units
 //! apart, so their number is bounded however long the run is.
+//!
+//! - `svg`: draws the timeline.
+//! - `playback_rate`: converts wall-clock time to simulated time.
+//! - `caption_pacing`: supplies the reading times by which playback slows down for captions.
 
+pub mod caption_pacing;
 pub mod playback_rate;
 pub mod svg;
 
@@ -11,9 +16,8 @@ use std::fmt::Write as _;
 
 use raftworks_sim::{MarkKind, Run, RunMark, ServerId, Term};
 
-use crate::app::embedding::Clip;
 use crate::markup::number::tenths;
-use super::term_class;
+use crate::markup::term_colours::term_class;
 
 /// Width of the timeline's coordinate space. The renderer scales it to the actual width.
 pub const WIDTH: f64 = 1200.0;
@@ -355,12 +359,35 @@ pub fn end_us(run: &Run) -> u64 {
     }
 }
 
+/// Playback position and state of the player.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Playhead {
+    /// Simulated time on display, in microseconds. It is at or after the time of the last event.
+    pub time_us: u64,
+    /// Whether playback is running.
+    pub playing: bool,
+    /// Playback speed, in simulated seconds per wall-clock second.
+    pub speed: f64,
+}
+
+/// The time range to which playback and the timeline are limited. The default is unlimited.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Clip {
+    /// Start time, in microseconds.
+    pub start_us: u64,
+    /// End time, in microseconds.
+    pub end_us: Option<u64>,
+    /// Whether playback starts over at the end.
+    pub looping: bool,
+}
+
 #[cfg(test)]
 mod tests {
-    use super::super::run_of;
-    use super::*;
     use raftworks_sim::Action;
     use raftworks_sim::scenario::parse_action;
+
+    use super::super::run_of;
+    use super::*;
 
     fn timeline(run: &Run) -> TimelineView {
         TimelineBuilder::default().update(run, 0)

@@ -3,6 +3,9 @@
 //! Speeds are in simulated seconds per wall-clock second. The functions are pure, so they can be
 //! tested without a browser.
 
+use crate::i18n::{decimal, speed};
+use crate::t;
+
 /// Minimum playback speed, five orders of magnitude below [`MAX_SPEED`].
 pub const MIN_SPEED: f64 = 0.001;
 /// Maximum playback speed.
@@ -101,6 +104,20 @@ pub fn next_speed(speed: f64, faster: bool) -> f64 {
     } else {
         let next = STEPS.into_iter().rev().find(|&step| step < speed - epsilon);
         next.unwrap_or(MIN_SPEED)
+    }
+}
+
+/// How fast time passes.
+pub fn rate_label(pace: PlaybackRate) -> String {
+    match pace {
+        PlaybackRate::Reading => t!("player-reading-pace").to_owned(),
+        PlaybackRate::Fixed(fast) if (fast - 1.0).abs() < 0.01 => t!("player-real-time").to_owned(),
+        PlaybackRate::Fixed(fast) if fast < 1.0 => {
+            let times = 1.0 / fast;
+            let digits = u32::from(times < 3.0);
+            t!("player-slower", times = decimal(times, digits))
+        }
+        PlaybackRate::Fixed(fast) => t!("player-faster", speed = speed(fast).trim_end_matches('×')),
     }
 }
 

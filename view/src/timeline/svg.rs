@@ -1,11 +1,9 @@
 //! Renders the timeline as SVG, in CSS pixels: a band for each term, labels for notable events, and
 //! a tick for each commit.
 
-use crate::cluster::Point;
-use crate::markup::svg::{Anchor, Drawing};
+use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::t;
 use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
-use crate::describe;
 
 /// The y coordinate of the top of the term bands.
 const BAND_TOP: f64 = 22.0;
@@ -60,7 +58,7 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
             } else {
                 "beat"
             };
-            name(&mut drawing, class, x, describe::beat(milestone.kind));
+            name(&mut drawing, class, x, milestone_label(milestone.kind));
         }
     } else {
         let whole = view.end_us.max(1) as f64;
@@ -106,7 +104,7 @@ pub fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f6
     let mut placed_labels: Vec<(Milestone, f64, f64)> = Vec::new();
     for milestone in order {
         let from = milestone.x / WIDTH * width;
-        let chars = describe::beat(milestone.kind).chars().count() as f64;
+        let chars = milestone_label(milestone.kind).chars().count() as f64;
         let to = from + 7.0 + chars * CHAR_WIDTH + 4.0;
         let is_free = placed_labels.iter().all(|(_, a, b)| to <= *a || from >= *b);
         if is_free && to <= width {
@@ -128,10 +126,23 @@ pub fn milestone_at(view: &TimelineView, width: f64, (x, y): (f64, f64)) -> Opti
     }
     let mut placed = placed_labels(&view.milestones, width).into_iter().rev();
     let found = placed.find(|(milestone, from)| {
-        let chars = describe::beat(milestone.kind).chars().count() as f64;
+        let chars = milestone_label(milestone.kind).chars().count() as f64;
         (from - 4.0..from + 11.0 + chars * CHAR_WIDTH).contains(&x)
     });
     found.map(|(milestone, _)| milestone.number)
+}
+
+/// The name of an event on the bar of time.
+fn milestone_label(kind: MilestoneKind) -> &'static str {
+    match kind {
+        MilestoneKind::FirstLeader => t!("player-first-leader"),
+        MilestoneKind::Crash => t!("player-crash"),
+        MilestoneKind::Election => t!("player-election"),
+        MilestoneKind::Restart => t!("player-restart"),
+        MilestoneKind::Partition => t!("player-network-cut"),
+        MilestoneKind::Heal => t!("player-network-healed"),
+        MilestoneKind::Violation => t!("player-violation"),
+    }
 }
 
 #[cfg(test)]
@@ -151,7 +162,7 @@ mod tests {
             let placed_labels = placed_labels(&view.milestones, width);
             assert!(placed_labels.len() >= 2, "{width}: {placed_labels:?}");
             for pair in placed_labels.windows(2) {
-                let chars = describe::beat(pair[0].0.kind).len() as f64;
+                let chars = milestone_label(pair[0].0.kind).len() as f64;
                 assert!(
                     pair[0].1 + 7.0 + chars * CHAR_WIDTH + 2.0 <= pair[1].1,
                     "{placed_labels:?}"

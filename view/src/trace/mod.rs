@@ -6,7 +6,12 @@
 //!
 //! The viewer is for traces from other Raft implementations. A Raftworks trace is replayed as a run
 //! instead, and needs the viewer only if the replay diverges.
+//!
+//! - `reader`: reads a trace file incrementally.
+//! - `viewer`: view models of the trace viewer.
+//! - `labels`: text for observations, check results and errors.
 
+pub mod labels;
 pub mod reader;
 pub mod viewer;
 

@@ -8,10 +8,9 @@ use raftworks_sim::trace::{
     Invariant, ObservedRole, ObservedServer, ServerName, ViolationEvidence,
 };
 
-use super::Trace;
+use super::{Trace, labels};
 use crate::i18n;
-use crate::term_class;
-use crate::describe;
+use crate::markup::term_colours::term_class;
 
 /// Maximum number of servers to show.
 pub const MAX_SERVERS: usize = 100;
@@ -142,7 +141,7 @@ pub fn trace_state(
         time: observation
             .and_then(|observation| observation.observation.time_us)
             .map(i18n::time),
-        summary: observation.map(describe::told).unwrap_or_default(),
+        summary: observation.map(labels::told).unwrap_or_default(),
         evidence: trace.evidence(line),
         first,
         columns,
@@ -167,7 +166,7 @@ pub fn observation_rows(
         index,
         line: observation.line,
         server: observation.observation.server.clone(),
-        summary: describe::told(observation),
+        summary: labels::told(observation),
         is_violation: trace.violations.binary_search(&index).is_ok(),
         is_future: index > playhead,
         is_current: index == playhead,
@@ -222,9 +221,9 @@ mod tests {
     use std::fmt::Write as _;
     use std::rc::Rc;
 
-    use crate::trace::reader::{LoadedTrace, read};
     use super::*;
     use crate::i18n::Language;
+    use crate::trace::reader::{LoadedTrace, read};
 
     fn trace(text: &str) -> Rc<Trace> {
         match read(text) {

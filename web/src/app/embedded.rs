@@ -3,19 +3,19 @@
 use std::rc::Rc;
 
 use raftworks_view::app::embedding::{EmbedControls, EmbedView, Embedding};
+use raftworks_view::app::header;
 use raftworks_view::app::state::{MainView, UiChange};
-use raftworks_view::describe;
 use yew::prelude::*;
 
-use crate::player::UpdateRate;
-use crate::tabs::lazy::{LazyModule, use_lazy};
+use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
 use crate::components::icons::{Icon, icon};
 use crate::components::invitation::{BetOutcome, InvitationButtons, Prompt};
-use crate::components::timeline::Timeline;
 use crate::components::playback_controls::PlaybackControls;
-use crate::components::caption::CaptionPane;
+use crate::components::timeline::Timeline;
 use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+use crate::tabs::lazy::{LazyModule, use_lazy};
 
 /// Properties of [`EmbeddedPlayer`].
 #[derive(PartialEq, Properties)]
@@ -68,7 +68,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     <PlaybackControls ..ui.clone() />
                     <Timeline ui={ui.clone()} />
                     if has_playground {
-                        <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ describe::NAME }{ icon(Icon::ExternalLink) }</a>
+                        <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ header::NAME }{ icon(Icon::ExternalLink) }</a>
                     }
                 }
             </main>

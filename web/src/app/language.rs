@@ -5,13 +5,13 @@
 //! no storage.
 
 use form_urlencoded::{Serializer, parse};
+use raftworks_view::app::share_link::{LANGUAGE_PARAMETER, language as asked_for};
+use raftworks_view::i18n::{self, Language};
+use raftworks_view::t;
 
 use super::AppMode;
 use crate::platform;
 use crate::player::Player;
-use raftworks_view::i18n::{self, Language};
-use raftworks_view::app::share_link::{LANGUAGE_PARAMETER, language as asked_for};
-use raftworks_view::t;
 
 /// Returns the language in the query, else the first supported one in `preferred`, else English.
 pub(crate) fn first(query: &str, preferred: &[String]) -> Language {

@@ -2,49 +2,54 @@
 //!
 //! All UI state is one `AppState` value, updated by a reducer. Components never change it directly:
 //! they emit commands, which are executed here.
+//!
+//! - `shortcuts`: keyboard shortcuts.
+//! - `url_sync`: keeps the URL in sync with the UI.
+//! - `language`: selects and loads the language.
+//! - `embedded`: the embedded player.
+//! - `js_api`: `window.raftworks`.
 
 mod embedded;
-pub(crate) mod language;
 pub mod js_api;
-pub(crate) mod url_sync;
+pub(crate) mod language;
 mod shortcuts;
+pub(crate) mod url_sync;
 
 use std::cell::Cell;
 use std::rc::Rc;
 
+use embedded::EmbeddedPlayer;
 use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
 use raftworks_labs::{LabParameters, crdt, quorum};
 use raftworks_view::app::commands::{ImageFormat, PlaybackCommand, UiCommand};
-use raftworks_view::explain::preflight::preflight;
-use raftworks_view::i18n;
-use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
 use raftworks_view::app::state::{AppState, MainView, Panel, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
+use raftworks_view::explain::preflight::preflight;
+use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
+use raftworks_view::{i18n, selection};
+use shortcuts::use_shortcuts;
+use url_sync::use_url_sync;
 use yew::prelude::*;
 
-use crate::platform;
-use crate::player::{Player, UpdateRate as ViewPace};
-use crate::tabs::explore::Explore;
-use crate::tabs::counterexample::use_failure;
-use crate::tabs::lazy;
-use crate::tabs::lazy::{LazyModule, use_lazy};
-use crate::tabs::learn;
-use crate::tabs::learn::Learn;
+use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
+use crate::components::cluster_svg::DisplayOptions;
 use crate::components::file_drop::use_dropped_file;
 use crate::components::header::header;
-use crate::components::menu::use_menu_dismissal;
-use crate::components::cluster_svg::DisplayOptions;
 use crate::components::hover::use_hover_highlighting;
-use crate::components::status_bar::StatusBar;
+use crate::components::menu::use_menu_dismissal;
 use crate::components::mobile_action_bar::MobileActionBar;
-use crate::components::timeline::Timeline;
 use crate::components::playback_controls::PlaybackControls;
-use crate::components::caption::CaptionPane;
+use crate::components::status_bar::StatusBar;
+use crate::components::timeline::Timeline;
 use crate::components::{UiContext, use_view_model};
-use url_sync::use_url_sync;
-use embedded::EmbeddedPlayer;
-use shortcuts::use_shortcuts;
+use crate::platform;
+use crate::player::{Player, UpdateRate as ViewPace};
+use crate::tabs::counterexample::use_failure;
+use crate::tabs::explore::Explore;
+use crate::tabs::lazy::{LazyModule, use_lazy};
+use crate::tabs::learn::Learn;
+use crate::tabs::{lazy, learn};
 
 /// Mode in which the application runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -192,7 +197,7 @@ fn execute_command(
         UiCommand::CycleLanguage => language::select(player, i18n::language().next()),
         UiCommand::SaveImage(subject, file) => save(player, subject, file),
         UiCommand::OpenWriteForm => {
-            change.dispatch(UiChange::ShowControls(raftworks_view::Selection::Client(0)))
+            change.dispatch(UiChange::ShowControls(selection::Selection::Client(0)))
         }
     }
 }

@@ -7,16 +7,16 @@
 use std::rc::Rc;
 
 use raftworks_sim::ServerId;
-use raftworks_view::Selection;
 use raftworks_view::app::commands::{UiCommand, context_commands, global_commands};
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
+use raftworks_view::selection::Selection;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
+use crate::components::UiContext;
 use crate::platform;
 use crate::platform::Listener;
-use crate::components::UiContext;
 
 /// Selectors for messages and links. There are too many of these for the Tab order, so they have
 /// their own shortcuts.

@@ -14,11 +14,11 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HashChangeEvent;
 use yew::prelude::*;
 
+use crate::components::UiContext;
 use crate::platform;
 use crate::platform::{BRANCHES_KEY, Listener, REDO_KEY, Turns};
 use crate::player::{Notice, Player, UpdateRate};
 use crate::tabs::learn;
-use crate::components::UiContext;
 
 /// Delay between a change and the URL update, in milliseconds.
 ///

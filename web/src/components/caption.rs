@@ -2,20 +2,18 @@
 //! notices.
 
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
-use raftworks_view::command_name;
-use raftworks_view::explain::narration::{Audience, CaptionPiece, Narration, narration};
+use raftworks_view::app::header;
+use raftworks_view::app::header::HeaderView;
 use raftworks_view::app::state::Tab;
-use raftworks_view::t;
-use raftworks_view::describe;
-use raftworks_view::describe::Shape;
-use raftworks_view::{HeaderView, scenarios};
+use raftworks_view::explain::narration::{Audience, CaptionPiece, Narration, Shape, narration};
+use raftworks_view::{command_name, describe, scenarios, t};
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
 use super::menu::menu;
 use super::{UiContext, use_view_model};
-use crate::player::{Player, UpdateRate};
 use crate::components::question::use_question;
+use crate::player::{Player, UpdateRate};
 
 /// Length in characters above which a headline uses a smaller font.
 const LONG_HEADLINE_CHARS: usize = 74;
@@ -55,7 +53,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 player.notice(),
                 run.world().abort_reason().map(describe::finding),
             );
-            let header = raftworks_view::header(run);
+            let header = header::header(run);
             // A link to a caption shows that caption, not the last event of the same instant.
             let audience = match audience {
                 Audience::Explorer if player.is_at_linked_caption(run) => Audience::Guest,

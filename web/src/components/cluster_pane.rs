@@ -3,19 +3,20 @@
 
 use std::rc::Rc;
 
-use raftworks_view::Selection;
-use raftworks_view::app::commands::{CommandItem, UiCommand, context_commands, next_write, select_global_commands};
-use raftworks_view::command_name;
-use raftworks_view::explain::preflight::PreflightWarning;
+use raftworks_view::app::commands::{
+    CommandItem, UiCommand, context_commands, next_write, select_global_commands,
+};
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
+use raftworks_view::explain::preflight::PreflightWarning;
 use raftworks_view::explain::status::describe_request;
-use raftworks_view::t;
+use raftworks_view::selection::Selection;
+use raftworks_view::{command_name, t};
 use yew::prelude::*;
 
+use super::cluster_svg::{ClusterSvg, DisplayOptions};
 use super::icons::{Icon, icon};
 use super::invitation::InvitationButtons;
 use super::menu::{item, menu};
-use super::cluster_svg::{ClusterSvg, DisplayOptions};
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 

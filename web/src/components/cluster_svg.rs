@@ -8,10 +8,14 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use raftworks_sim::{Run, ServerId, World};
-use raftworks_view::Selection;
-use raftworks_view::i18n::{self, Language};
 use raftworks_view::cluster::layout::LabelSide;
-use raftworks_view::cluster::{AnimationFrame, ClusterLayout, DrawOptions, Painter, Point, Viewport, WhatIfOverlay, nearest, poses, visible_clients};
+use raftworks_view::cluster::{
+    AnimationFrame, ClusterLayout, DrawOptions, Painter, Viewport, WhatIfOverlay, nearest, poses,
+    visible_clients,
+};
+use raftworks_view::i18n::{self, Language};
+use raftworks_view::markup::svg::Point;
+use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};

@@ -1,6 +1,8 @@
 //! Opens a file that is dropped anywhere on the page as a trace.
 
 use gloo_events::EventListenerOptions;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Dialog, UiChange};
 use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Event, File};
 use yew::prelude::*;
@@ -8,8 +10,6 @@ use yew::prelude::*;
 use super::UiContext;
 use crate::platform;
 use crate::platform::Listener;
-use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{Dialog, UiChange};
 
 /// Opens the Traces dialog when a file is dropped. Returns the last dropped file.
 #[hook]

@@ -1,10 +1,9 @@
 //! The page header: tabs, command palette button, sharing and the main menu.
 
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
-use raftworks_view::command_name;
+use raftworks_view::app::header::NAME;
 use raftworks_view::app::state::{Dialog, HEADER_TABS, UiChange};
-use raftworks_view::t;
-use raftworks_view::describe;
+use raftworks_view::{app, command_name, t};
 use yew::prelude::*;
 
 use super::UiContext;
@@ -18,7 +17,7 @@ pub fn header(ui: &UiContext) -> Html {
         let is_active = ui.page.tab.belongs_to(room);
         html! {
             <button type="button" key={room.key()} class="room" data-room={room.key()}
-                aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(room))}>{ describe::room(room) }</button>
+                aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(room))}>{ app::labels::room(room) }</button>
         }
     });
     let more: Vec<CommandItem> = select_global_commands(&[
@@ -33,7 +32,7 @@ pub fn header(ui: &UiContext) -> Html {
     ]);
     html! {
         <header class="header">
-            <p class="brand">{ logo() }<span>{ describe::NAME }</span></p>
+            <p class="brand">{ logo() }<span>{ NAME }</span></p>
             <nav class="rooms" aria-label={t!("player-tabs")}>{ for tabs }</nav>
             <div class="rest">
                 <button type="button" class="find" data-does="find" aria-label={t!("player-find")} onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Palette))}>

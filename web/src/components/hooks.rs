@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use raftworks_sim::Run;
+use raftworks_view::i18n::{self, Language};
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::platform::SizeWatcher;
 use crate::player::{Player, Playhead, UpdateRate};
-use raftworks_view::i18n::{self, Language};
 
 /// Derives a view model from the run by calling `make`.
 ///

@@ -7,6 +7,7 @@
 
 use std::cell::Cell;
 
+use raftworks_view::selection::hover::HoverTarget;
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, Event};
 use yew::prelude::*;
@@ -14,7 +15,6 @@ use yew::prelude::*;
 use crate::platform;
 use crate::platform::Listener;
 use crate::player::{Player, UpdateRate};
-use raftworks_view::selection::hover::HoverTarget;
 
 const SUBJECT_ATTRIBUTE: &str = "data-of";
 pub(super) const HIGHLIGHT_ATTRIBUTE: &str = "data-lit";

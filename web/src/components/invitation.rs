@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use raftworks_sim::{Action, Invitation, ServerId, World};
-use raftworks_view::app::commands::action_label;
 use raftworks_view::cluster::CaptionTopic;
+use raftworks_view::describe::action_label;
+use raftworks_view::explain::prompts;
 use raftworks_view::t;
-use raftworks_view::describe;
 use yew::prelude::*;
 
 use super::use_view_model;
@@ -49,7 +49,7 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
         |player, run, _| {
             let caption = run.world().caption()?;
             let bet = player.bet(caption.number.checked_sub(1)?)?;
-            (!caption.winners.is_empty()).then(|| describe::bet_outcome(bet, &caption.winners))
+            (!caption.winners.is_empty()).then(|| prompts::bet_outcome(bet, &caption.winners))
         },
     );
     html! {

@@ -1,8 +1,8 @@
 //! Action bar for phones. The style sheet hides it on larger screens.
 
-use raftworks_view::Selection;
 use raftworks_view::app::commands::context_commands;
 use raftworks_view::app::state::{Panel, Tab, UiChange};
+use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
 

@@ -5,33 +5,33 @@
 //! it.
 
 mod button;
+pub mod caption;
+pub mod cluster_pane;
+pub mod cluster_svg;
+pub mod file_drop;
 pub mod header;
 mod hooks;
+pub mod hover;
 pub mod icons;
 pub mod invitation;
 pub mod menu;
-mod question;
-pub mod cluster_pane;
-pub mod file_drop;
-mod svg_patch;
-pub mod cluster_svg;
-pub mod hover;
-pub mod status_bar;
 pub mod mobile_action_bar;
-pub mod timeline;
 pub mod playback_controls;
-pub mod caption;
+mod question;
+pub mod status_bar;
+mod svg_patch;
+pub mod timeline;
 
 use std::rc::Rc;
 
-use raftworks_view::Selection;
+pub use button::{button, button_if};
+pub use hooks::{use_language, use_size, use_view_model};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, UiChange};
+use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
 use crate::player::Player;
-pub use button::{button, button_if};
-pub use hooks::{use_language, use_size, use_view_model};
 
 /// Context passed to components: the player, the UI state and the command dispatcher.
 #[derive(Clone, PartialEq, Properties)]

@@ -1,15 +1,14 @@
 //! Playback controls: step back, play or pause, step forward, clock and speed menu.
 
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
-use raftworks_view::i18n;
-use raftworks_view::t;
-use raftworks_view::describe;
+use raftworks_view::timeline::playback_rate;
+use raftworks_view::{i18n, t};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
-use web_sys::HtmlInputElement;
 
 /// The playback buttons and the clock.
 #[component]
@@ -52,8 +51,14 @@ pub fn PlaybackControls(ui: &UiContext) -> Html {
 }
 
 /// Renders the speed menu. Its label shows the playback rate, or that playback is paused.
-fn speed_menu(ui: &UiContext, pace: raftworks_view::timeline::playback_rate::PlaybackRate, playing: bool) -> Html {
-    use raftworks_view::timeline::playback_rate::{PRESET_SPEEDS, PlaybackRate, SLIDER_STEPS, slider_to_speed, speed_to_slider};
+fn speed_menu(
+    ui: &UiContext,
+    pace: raftworks_view::timeline::playback_rate::PlaybackRate,
+    playing: bool,
+) -> Html {
+    use raftworks_view::timeline::playback_rate::{
+        PRESET_SPEEDS, PlaybackRate, SLIDER_STEPS, slider_to_speed, speed_to_slider,
+    };
     let choose = |to: PlaybackRate| {
         let player = ui.player.clone();
         Callback::from(move |_: MouseEvent| {
@@ -62,7 +67,7 @@ fn speed_menu(ui: &UiContext, pace: raftworks_view::timeline::playback_rate::Pla
         })
     };
     let one = |to: PlaybackRate| {
-        let name = describe::pace(to);
+        let name = playback_rate::rate_label(to);
         html! {
             <button type="button" key={name.clone()} data-pace={name.clone()} aria-pressed={(to == pace).to_string()} onclick={choose(to)}>{ name }</button>
         }
@@ -79,7 +84,7 @@ fn speed_menu(ui: &UiContext, pace: raftworks_view::timeline::playback_rate::Pla
     };
     let speed = ui.player.playhead().speed;
     let now = if playing {
-        describe::pace(pace)
+        playback_rate::rate_label(pace)
     } else {
         t!("picture-paused").to_owned()
     };

@@ -4,15 +4,14 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::QuizQuestion;
+use raftworks_view::explain::prompts;
+use raftworks_view::{i18n, t};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::{button, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
-use raftworks_view::t;
-use raftworks_view as view;
-use raftworks_view::describe;
 
 /// Renders the choices for the current caption's question, if any. The question's text is the
 /// caption itself.
@@ -26,7 +25,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
             let caption = run.world().caption()?;
             let question = caption.question.clone()?;
             let chosen = player.answer(&question);
-            let localize = |text: &String| view::localize(run.world(), text);
+            let localize = |text: &String| i18n::localize(run.world(), text);
             let choices: Vec<Arc<str>> = question.choices.iter().map(localize).collect();
             let because = localize(&question.explanation);
             // No Continue button is needed during playback, or if an invited action will resume it.
@@ -65,7 +64,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 <div role="status" class="verdict">
                     if let Some(chosen) = chosen {
                         <p data-part="verdict">
-                            <b>{ describe::verdict(*chosen == question.correct_index) }</b>{ " " }{ &**because }
+                            <b>{ prompts::verdict(*chosen == question.correct_index) }</b>{ " " }{ &**because }
                         </p>
                     }
                 </div>
@@ -108,7 +107,7 @@ fn choice(
             <span class="letter" aria-hidden="true">{ if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }</span>
             <span>{ text.to_owned() }</span>
             if is_chosen || (chosen.is_some() && is_right) {
-                <span class="mine">{ describe::choice_note(is_chosen, is_right) }</span>
+                <span class="mine">{ prompts::choice_note(is_chosen, is_right) }</span>
             }
         </button>
     }

@@ -1,10 +1,10 @@
 //! The status bar: progress of downloads and replays.
 
+use raftworks_view::t;
 use yew::prelude::*;
 
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
-use raftworks_view::t;
 
 /// Shows a floating status message while a module downloads or a link is replayed.
 #[component]

@@ -7,10 +7,10 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use raftworks_view::Selection;
+use raftworks_view::cluster::{Motion, Pose, SvgPart, translate};
 use raftworks_view::markup::number::Fixed;
 use raftworks_view::markup::svg::{SvgEdit, edits};
-use raftworks_view::cluster::{Motion, Pose, SvgPart, translate};
+use raftworks_view::selection::Selection;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 

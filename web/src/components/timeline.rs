@@ -7,11 +7,9 @@ use std::rc::Rc;
 
 use raftworks_sim::Run;
 use raftworks_view::markup::number::tenths;
-use raftworks_view::i18n;
-use raftworks_view::t;
-use raftworks_view::timeline::svg::{StepMarker, draw, milestone_at};
 use raftworks_view::timeline::TimelineBuilder;
-use raftworks_view::describe;
+use raftworks_view::timeline::svg::{StepMarker, draw, milestone_at};
+use raftworks_view::{describe, i18n, t};
 use web_sys::Element;
 use yew::prelude::*;
 

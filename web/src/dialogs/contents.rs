@@ -6,13 +6,12 @@ use raftworks_view::cluster::thumbnail::{SIZE, thumbnail};
 use raftworks_view::scenarios::{
     SCENARIO_CATEGORIES, ScenarioCategory, ScenarioFile, chapter, in_category,
 };
-use raftworks_view::t;
-use raftworks_view::describe;
+use raftworks_view::{scenarios, t};
 use yew::prelude::*;
 
-use crate::platform;
 use crate::components::UiContext;
 use crate::components::icons::{Icon, icon};
+use crate::platform;
 
 /// Lists every built-in scenario as a button that opens it.
 #[component]
@@ -40,8 +39,8 @@ pub(crate) fn Contents(ui: &UiContext) -> Html {
     html! {
         <div class="toc" data-part="contents">
             { for SCENARIO_CATEGORIES.into_iter().map(|shelf| html! {
-                <section key={describe::shelf(shelf)} class={classes!("shelf", (shelf == ScenarioCategory::Course).then_some("course"))}>
-                    <h3>{ describe::shelf(shelf) }</h3>
+                <section key={scenarios::category_label(shelf)} class={classes!("shelf", (shelf == ScenarioCategory::Course).then_some("course"))}>
+                    <h3>{ scenarios::category_label(shelf) }</h3>
                     <ol>{ for in_category(shelf).map(entry) }</ol>
                     if shelf == ScenarioCategory::Course {
                         <p class="quiet">{ t!("page-easier-first") }</p>

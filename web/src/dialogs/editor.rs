@@ -9,21 +9,20 @@ use std::rc::Rc;
 use raftworks_sim::Scenario;
 use raftworks_sim::replay::export::{as_scenario, as_test};
 use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError, format};
+use raftworks_view::app::state::Dialog;
+use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
+use raftworks_view::editor::{
+    EditorView, completion_suffix, completions, editor, error_range_utf16, labels,
+};
+use raftworks_view::{describe, t};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use crate::trace::io::{TraceIo, TraceTask};
+use crate::components::{button, button_if};
 use crate::platform;
 use crate::player::Player;
-use crate::components::{button, button_if};
-use raftworks_view::editor::{
-    EditorView, completion_suffix, completions, editor, error_range_utf16,
-};
-use raftworks_view::app::state::Dialog;
-use raftworks_view::t;
-use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
-use raftworks_view::describe;
+use crate::trace::io::{TraceIo, TraceTask};
 
 /// Maximum number of errors listed.
 const MAX_LISTED_ERRORS: usize = 6;
@@ -202,7 +201,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     html! {
         <div class="editor">
             <p class="quiet">{ t!("editor-hint") }{ " " }
-                { for describe::editor_help().into_iter().map(|(page, text)| html! {
+                { for labels::editor_help().into_iter().map(|(page, text)| html! {
                     <><a href={page} target="_blank" rel="noopener">{ text }</a>{ " " }</>
                 }) }</p>
             <div class="editor-box">
@@ -248,7 +247,7 @@ fn use_announcement(view: &Rc<EditorView>) -> String {
     let announcement = use_state_eq(String::new);
     let setter = announcement.setter();
     use_effect_with(Rc::clone(view), move |view| {
-        let text = describe::errors(&view.errors);
+        let text = labels::errors(&view.errors);
         let wait = platform::Timeout::new(ANNOUNCE_AFTER_MS, move || setter.set(text));
         move || drop(wait)
     });
@@ -314,7 +313,7 @@ fn errors(field: &EditorState, view: &EditorView) -> Html {
                 html! { <li key={error.line}><button type="button" class="bare" {onclick}>{ describe::mistake(error) }</button></li> }
             }) }
             if count > MAX_LISTED_ERRORS {
-                <li class="quiet">{ describe::more_errors(count - MAX_LISTED_ERRORS) }</li>
+                <li class="quiet">{ labels::more_errors(count - MAX_LISTED_ERRORS) }</li>
             }
         </ul>
     }
@@ -338,7 +337,7 @@ fn actions(field: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
     let save = {
         let field = field.clone();
         Callback::from(move |()| {
-            platform::save_text(describe::SCENARIO_FILE, "text/plain", &field.text());
+            platform::save_text(labels::SCENARIO_FILE, "text/plain", &field.text());
         })
     };
     html! {
@@ -367,7 +366,7 @@ fn export_buttons(field: &EditorState, props: &EditorProps) -> Html {
         let player = player.clone();
         Callback::from(move |()| {
             let test = player.with(|run, _| as_test(run, &run.scenario().title));
-            platform::save_text(describe::TEST_FILE, "text/plain", &test);
+            platform::save_text(labels::TEST_FILE, "text/plain", &test);
         })
     };
     let open_trace = props.open.reform(|()| Dialog::Traces);
@@ -412,7 +411,7 @@ fn on_file_selected(field: &EditorState) -> Callback<Event> {
 async fn read_file(file: &web_sys::File) -> Result<String, String> {
     let (bytes, max_bytes) = (file.size() as u64, MAX_TEXT_BYTES as u64);
     if bytes > max_bytes {
-        return Err(describe::file_too_large(bytes, max_bytes));
+        return Err(labels::file_too_large(bytes, max_bytes));
     }
     let text = wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text());
     let text = text.await.ok().and_then(|text| text.as_string());

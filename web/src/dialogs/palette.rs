@@ -4,14 +4,13 @@
 
 use raftworks_view::app::commands::{CommandItem, UiCommand, all_commands, matching_commands};
 use raftworks_view::app::state::UiChange;
-use raftworks_view::t;
-use raftworks_view::describe;
+use raftworks_view::{app, t};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use crate::platform;
 use crate::components::UiContext;
 use crate::components::icons::{Icon, icon};
+use crate::platform;
 
 /// The command palette component.
 #[component]
@@ -83,7 +82,7 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         html! {
             <>
                 if heading {
-                    <li class="heading" role="presentation">{ describe::heading(offer.category) }</li>
+                    <li class="heading" role="presentation">{ app::labels::heading(offer.category) }</li>
                 }
                 <li id={format!("found-{index}")} role="option" aria-selected={selected.to_string()} {onclick}>
                     <span>{ &offer.name }</span><kbd aria-hidden="true">{ if selected && offer.shortcut.is_empty() { "↵" } else { offer.shortcut } }</kbd>

@@ -14,18 +14,16 @@ use raftworks_labs::crdt::view::{
 };
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::i18n;
-use raftworks_view::timeline::playback_rate::PlaybackRate as Speed;
-use raftworks_view::timeline::playback_rate::application_speed;
-use raftworks_view::t;
+use raftworks_view::timeline::playback_rate::{PlaybackRate as Speed, application_speed};
+use raftworks_view::{i18n, t};
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::{Notice, questions};
-use crate::platform::{prefers_reduced_motion, scroll_into_view};
-use crate::player::{Player, UpdateRate};
 use crate::components::caption::{CaptionPane, headline};
 use crate::components::{UiContext, use_size, use_view_model};
+use crate::platform::{prefers_reduced_motion, scroll_into_view};
+use crate::player::{Player, UpdateRate};
 
 /// Renders the Raft vs. CRDTs lab.
 pub(crate) fn render(ui: &UiContext) -> Html {

@@ -13,9 +13,9 @@ use yew::prelude::*;
 use super::export::SaveMenu;
 use super::scheduler::use_experiment;
 use super::{Notice, questions};
-use crate::player::{Player, UpdateRate};
 use crate::components::caption::headline;
 use crate::components::{UiContext, use_size, use_view_model};
+use crate::player::{Player, UpdateRate};
 
 /// The parts of the page that are specific to one lab.
 pub(super) trait LabControls: MeasuringLab + Sized {

@@ -24,8 +24,8 @@ use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::experiment::{ExperimentPage, LabControls};
-use crate::platform::value_unless_focused;
 use crate::components::UiContext;
+use crate::platform::value_unless_focused;
 
 /// Renders the measuring lab that is open.
 pub(super) fn page(ui: &UiContext) -> Html {

@@ -2,25 +2,25 @@
 
 pub(crate) mod crdt;
 mod experiment;
+mod export;
 mod measuring;
 mod proof;
 pub(crate) mod quorum;
 mod scheduler;
 mod security;
-mod export;
 
 use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LabParameters, recall};
 use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::share_link;
 use raftworks_view::app::state::UiChange;
-use raftworks_view::describe;
 use yew::prelude::*;
 
-use crate::player::UpdateRate;
+use crate::components::caption::notices;
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::menu;
-use crate::components::caption::notices;
 use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
 
 /// Renders the open lab, which must be one that replaces the cluster view.
 pub(crate) fn page(ui: &UiContext) -> Html {
@@ -52,7 +52,7 @@ fn Notice(ui: &UiContext) -> Html {
         let Some(link) = followed else { return };
         let asks = player.with(|run, _| recall(link, run.world()));
         let asks = asks.unwrap_or_else(|refused| {
-            player.notify(move || describe::link_refused(&refused));
+            player.notify(move || share_link::errors::link_refused(&refused));
             UiChange::SetPendingLabQuery(None)
         });
         run.emit(UiCommand::Ui(asks));

@@ -12,16 +12,15 @@ use raftworks_labs::quorum::view::{
 };
 use raftworks_sim::Quorums;
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::i18n;
-use raftworks_view::t;
+use raftworks_view::{i18n, t};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::{Notice, questions};
-use crate::platform;
-use crate::player::UpdateRate;
 use crate::components::caption::headline;
 use crate::components::{UiContext, use_view_model};
+use crate::platform;
+use crate::player::UpdateRate;
 
 /// Selectable fractions of time for which each server is down.
 const DOWN_FRACTIONS: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];

@@ -4,26 +4,24 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_labs::LabParameters;
-use raftworks_labs::security;
 use raftworks_labs::security::view::{
     AttackCase, AttackOutcome, AttackResult, Attacker, FEATURED_THREATS, THREATS, Threat,
     captioned_scenario, describe_precondition, run_attack, view,
 };
+use raftworks_labs::{LabParameters, security};
 use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::i18n;
 use raftworks_view::app::state::{Tab, UiChange};
-use raftworks_view::t;
+use raftworks_view::{i18n, t};
 use yew::prelude::*;
 
 use super::proof::{ProofView, prove_equivocation};
 use super::{Notice, questions};
+use crate::components::UiContext;
+use crate::components::caption::headline;
 use crate::platform;
 use crate::platform::{Turns, now_ms, prefers_reduced_motion};
 use crate::player::Player;
-use crate::components::UiContext;
-use crate::components::caption::headline;
 
 /// Time budget for running attacks before yielding to the browser, in milliseconds.
 const SLICE_MS: f64 = 10.0;

@@ -3,18 +3,19 @@
 use std::rc::Rc;
 
 use raftworks_sim::Run;
+use raftworks_view::app::branches::comparison;
+use raftworks_view::app::branches::comparison::{
+    BranchView, CompareView, branches, compare, variants,
+};
+use raftworks_view::controls::SetupChange;
+use raftworks_view::selection::Selection;
+use raftworks_view::{describe, i18n, sequence, t};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::player::{Player, UpdateRate};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::{button, use_view_model};
-use raftworks_view::Selection;
-use raftworks_view::app::branches::comparison::{BranchView, CompareView, branches, compare, variants};
-use raftworks_view::controls::SetupChange;
-use raftworks_view::i18n;
-use raftworks_view::t;
-use raftworks_view::describe;
+use crate::player::{Player, UpdateRate};
 
 /// Properties of [`BranchComparison`].
 #[derive(Properties, PartialEq)]
@@ -73,7 +74,7 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
             <div class="compare-views">
                 <div class="compare-stages">
                     <div class="compare-side" data-part="compare-here">
-                        <h2>{ describe::here(&name) }</h2>
+                        <h2>{ comparison::current_label(&name) }</h2>
                         <ClusterSvg player={player.clone()} looks={looks.clone()} select={props.select.clone()} />
                     </div>
                     <div class="compare-side" data-part="compare-there">
@@ -153,7 +154,7 @@ fn Differences(props: &DifferencesProps) -> Html {
     let about = (*first, props.other.clone(), i18n::language());
     let descriptions = use_memo(about, |(first, other, _)| {
         let of = |player: &Player| {
-            player.with(|run, _| Some(describe::at_event(&run.event_at((*first)?)?)))
+            player.with(|run, _| Some(sequence::labels::at_event(&run.event_at((*first)?)?)))
         };
         of(&props.player).zip(of(other))
     });

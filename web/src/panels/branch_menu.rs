@@ -1,15 +1,14 @@
 //! Menu for switching, renaming and deleting branches of the run.
 
+use raftworks_view::app::branches::comparison::{BranchView, branches};
+use raftworks_view::app::state::{MainView, UiChange};
+use raftworks_view::{app, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::components::{UiContext, button, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
-use crate::components::{UiContext, button, use_view_model};
-use raftworks_view::app::branches::comparison::{BranchView, branches};
-use raftworks_view::app::state::{MainView, UiChange};
-use raftworks_view::t;
-use raftworks_view::describe;
 
 /// The branch menu. Renders nothing until there are at least two branches.
 #[component]
@@ -31,7 +30,7 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
     html! {
         <details class="menu branches" data-part="branches">
             <summary data-action="branches" title={t!("branch-title")}>
-                <span class="clipped">{ describe::branch_count(&name, list.len()) }</span>
+                <span class="clipped">{ app::branches::branch_count(&name, list.len()) }</span>
             </summary>
             <div class="menu-body branch-list">
                 <h2>{ t!("branch-title") }</h2>
@@ -66,7 +65,7 @@ fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
     let left = branch
         .forked_from
         .as_ref()
-        .map(|(name, at)| describe::branch_left(name, *at));
+        .map(|(name, at)| app::branches::branch_left(name, *at));
     html! {
         <li key={id} class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}>
             <label><span class="hidden">{ t!("branch-name") }</span>

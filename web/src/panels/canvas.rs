@@ -5,13 +5,15 @@
 use std::rc::Rc;
 
 use raftworks_sim::Run;
+use raftworks_view::sequence::display_list::{
+    DiagramShape, DisplayList, LabelBackground, PAINTS, Paint, TextLabel,
+};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 use yew::Callback;
 
 use crate::platform;
 use crate::player::{Player, Subscription, UpdateRate};
-use raftworks_view::sequence::display_list::{DiagramShape, DisplayList, LabelBackground, PAINTS, Paint, TextLabel};
 
 const FONT: &str = "600 11px Inter, \"Segoe UI\", system-ui, sans-serif";
 

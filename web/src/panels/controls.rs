@@ -4,17 +4,17 @@
 
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, UiChange};
+use raftworks_view::controls::{
+    Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, hints,
+    slider_values,
+};
+use raftworks_view::{controls, describe, t};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use crate::components::UiContext;
 use crate::platform;
 use crate::platform::Timeout;
-use crate::components::UiContext;
-use raftworks_view::controls::{
-    Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, slider_values,
-};
-use raftworks_view::t;
-use raftworks_view::describe;
 
 /// Debounce interval for sliders, so that repeated arrow keys produce one action.
 const DEBOUNCE_MS: u32 = 250;
@@ -52,7 +52,7 @@ pub(crate) fn groups(ui: &UiContext, groups: &[ControlGroup], open: bool) -> Htm
             None => html! { <div key={index}>{ body }</div> },
             Some(topic) => html! {
                 <details class="folded" key={index} {open} data-group={topic.key()}>
-                    <summary>{ describe::topic(topic) }</summary>
+                    <summary>{ controls::labels::topic(topic) }</summary>
                     { body }
                 </details>
             },
@@ -216,7 +216,7 @@ fn consequence(control: &Control) -> Html {
             if warns {
                 <span aria-hidden="true">{ "⚠ " }</span>
             }
-            { describe::consequence(consequence) }
+            { hints::consequence(consequence) }
         </p>
     }
 }

@@ -6,19 +6,20 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use raftworks_view::panels::events::query::{
+    FILTER_KEYS, FilterKey, QueryError, classes, complete, decisions, reasons, value_of, with_value,
+};
+use raftworks_view::panels::events::{CaptionCache, EventRow, EventsView, events, query, search};
+use raftworks_view::selection::Selection;
+use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::upcoming::SelectablePanelProps;
 use super::virtual_list::{ListHandle, use_list, use_scroll_sync};
+use crate::components::{button, button_if, use_view_model};
 use crate::platform;
 use crate::player::{Player, SearchStatus, UpdateRate};
-use crate::components::{button, button_if, use_view_model};
-use raftworks_view::Selection;
-use raftworks_view::panels::events::{CaptionCache, EventRow, EventsView, events};
-use raftworks_view::panels::events::query::{FILTER_KEYS, FilterKey, QueryError, classes, complete, decisions, reasons, value_of, with_value};
-use raftworks_view::t;
-use raftworks_view::describe;
 
 /// Row height in CSS pixels, which must match the style sheet. It fits two lines and a touch
 /// target.
@@ -283,8 +284,8 @@ fn found_nothing(view: &SearchStatus) -> bool {
 
 fn status(view: &SearchStatus) -> String {
     match &view.error {
-        Some(error) => describe::query_error(error),
-        None if view.active => describe::found_events(view.match_count, view.percent),
+        Some(error) => query::query_error(error),
+        None if view.active => search::found_events(view.match_count, view.percent),
         None => t!("panel-all-events").to_owned(),
     }
 }
@@ -337,7 +338,7 @@ fn example_menu(write: &Callback<String>) -> Html {
         <details class="menu">
             <summary class="button" data-action="searches" title={t!("panel-examples-title")}>{ t!("panel-examples") }</summary>
             <div class="menu-body wide">
-                { for describe::searches().into_iter().map(|(line, title)| html! {
+                { for search::searches().into_iter().map(|(line, title)| html! {
                     <button type="button" key={line} class="bare search-example" data-search={line}
                         onclick={write.reform(|_: MouseEvent| line.to_owned())}>
                         <b>{ title }</b><br /><code>{ line }</code>
@@ -374,7 +375,7 @@ fn filter_form(view: &SearchStatus, write: &Callback<String>, player: &Player) -
             move |value: &str| write.emit(with_value(&line, name, value))
         };
         html! {
-            <label key={name}><span>{ describe::query_key(key) }</span>{ filter_input(name, &value, values, set) }</label>
+            <label key={name}><span>{ query::query_key(key) }</span>{ filter_input(name, &value, values, set) }</label>
         }
     };
     html! {

@@ -1,15 +1,14 @@
 //! The inspector: details and controls for the selected server, client, message or link.
 
 use raftworks_sim::ServerId;
-use yew::prelude::*;
-
-use crate::player::UpdateRate;
-use crate::components::{UiContext, use_view_model};
 use raftworks_view::controls::{self, ControlGroup, LINK_SCOPES, LinkScope};
 use raftworks_view::panels::inspector;
 use raftworks_view::panels::inspector::{InspectorField, InspectorView};
-use raftworks_view::t;
-use raftworks_view::describe;
+use raftworks_view::{cluster, t};
+use yew::prelude::*;
+
+use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
 
 /// The inspector panel.
 #[component]
@@ -108,7 +107,7 @@ fn scope_selector(chosen: &UseStateHandle<LinkScope>, a: ServerId, b: ServerId) 
                 { for LINK_SCOPES.into_iter().map(|scope| {
                     let setter = chosen.setter();
                     let onclick = Callback::from(move |_: MouseEvent| setter.set(scope));
-                    let label = describe::scope(scope, a.0, b.0);
+                    let label = controls::labels::scope(scope, a.0, b.0);
                     html! {
                         <button type="button" key={label.clone()} class="button" data-scope={scope.key()}
                             aria-pressed={(**chosen == scope).to_string()} {onclick}>{ label }</button>
@@ -147,7 +146,7 @@ fn state_list(state: &[(String, String)]) -> Html {
 
 /// Renders the legend entries whose CSS class passes the filter.
 pub(crate) fn legend_entries(filter: impl Fn(&str) -> bool) -> Html {
-    let all = describe::legend().into_iter();
+    let all = cluster::legend::legend().into_iter();
     html! {
         <ul class="legend">
             { for all.filter(|(class, _)| filter(class)).map(|(class, text)| html! {

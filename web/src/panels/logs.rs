@@ -3,21 +3,21 @@
 //! Only the visible rows and columns are rendered. Hovering over an entry shows when each server
 //! received it and when it was committed.
 
+use raftworks_view::panels::entry_replication::{
+    EntryReplica, EntryReplicationView, entry_replication,
+};
+use raftworks_view::panels::logs;
+use raftworks_view::panels::logs::{LogCell, LogRow, LogsView};
+use raftworks_view::selection::hover::HoverTarget;
+use raftworks_view::selection::{Selection, lane_of};
+use raftworks_view::{panels, t};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::inspector::legend_entries;
+use crate::components::{button, button_if, use_size, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
-use crate::components::{button, button_if, use_size, use_view_model};
-use raftworks_view::Selection;
-use raftworks_view::sequence::lane_of;
-use raftworks_view::panels::entry_replication::{EntryReplica, EntryReplicationView, entry_replication};
-use raftworks_view::panels::logs;
-use raftworks_view::panels::logs::{LogCell, LogRow, LogsView};
-use raftworks_view::selection::hover::HoverTarget;
-use raftworks_view::t;
-use raftworks_view::describe;
 
 /// Row height in CSS pixels, which must match the style sheet.
 const ROW_PX: f64 = 30.0;
@@ -318,7 +318,7 @@ fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> 
     let stop = |stop: &EntryReplica| {
         html! {
             <span key={stop.id.0.to_string()} class="journey-stop"><b>{ format!("S{} ", stop.id) }</b>
-                { stop.since.as_ref().map_or_else(|| html! { { describe::stand(stop.status) } }, moment) }
+                { stop.since.as_ref().map_or_else(|| html! { { panels::entry_replication::status_label(stop.status) } }, moment) }
             </span>
         }
     };

@@ -1,14 +1,13 @@
 //! Form for changing the cluster's membership and quorum sizes by joint consensus.
 
 use raftworks_sim::{Action, MemberChange, ServerId};
+use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
+use raftworks_view::{panels, t};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::player::{Player, UpdateRate};
 use crate::components::{button, button_if, use_view_model};
-use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
-use raftworks_view::t;
-use raftworks_view::describe;
+use crate::player::{Player, UpdateRate};
 
 /// Properties of [`MembersForm`].
 #[derive(Properties, PartialEq)]
@@ -53,7 +52,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     };
     html! {
         <div class="members" data-part="members">
-            <p>{ describe::governs(&view) }</p>
+            <p>{ panels::members::governs(&view) }</p>
             <table>
                 <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-is-to-be") }</th></tr></thead>
                 <tbody>
@@ -115,7 +114,7 @@ fn row(id: ServerId, part: MemberRole, set: &Callback<MemberRole>) -> Html {
             <th scope="row">{ format!("S{id}") }</th>
             <td><select aria-label={t!("members-server-is-to-be", server = id)} data-member={id.0.to_string()} {onchange}>
                 { for MEMBER_ROLES.iter().map(|&other| html! {
-                    <option key={describe::part_name(other)} selected={other == part}>{ describe::part_name(other) }</option>
+                    <option key={panels::members::part_name(other)} selected={other == part}>{ panels::members::part_name(other) }</option>
                 }) }
             </select></td>
         </tr>

@@ -3,17 +3,19 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use raftworks_view::markup::number::tenths;
+use raftworks_view::panels::metrics;
+use raftworks_view::panels::metrics::{
+    HEIGHT, MetricChart, MetricsCollector as Counts, MetricsView,
+};
+use raftworks_view::t;
+use raftworks_view::timeline::{WIDTH, end_us};
 use yew::prelude::*;
 
 use super::events::PanelProps;
-use crate::player::UpdateRate;
 use crate::components::timeline::{use_playhead_marker, use_scrubbing};
 use crate::components::use_view_model;
-use raftworks_view::markup::number::tenths;
-use raftworks_view::panels::metrics::{HEIGHT, MetricChart, MetricsCollector as Counts, MetricsView};
-use raftworks_view::t;
-use raftworks_view::timeline::{WIDTH, end_us};
-use raftworks_view::describe;
+use crate::player::UpdateRate;
 
 /// The metrics panel. Dragging across the charts scrubs through the run.
 #[component]
@@ -55,7 +57,7 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
 }
 
 fn name(view: &MetricChart) -> Html {
-    let (name, meaning) = describe::chart(view.metric);
+    let (name, meaning) = metrics::chart_labels(view.metric);
     html! {
         <dl key={name} title={meaning} data-chart={name}>
             <dt>{ name }</dt>
@@ -66,7 +68,7 @@ fn name(view: &MetricChart) -> Html {
 }
 
 fn chart_svg(view: &MetricChart) -> Html {
-    let (name, meaning) = describe::chart(view.metric);
+    let (name, meaning) = metrics::chart_labels(view.metric);
     html! {
         <div key={name} class="metrics-chart">
             <svg viewBox={format!("0 0 {} {}", tenths(WIDTH), tenths(HEIGHT))} preserveAspectRatio="none" role="img" aria-label={meaning}>

@@ -1,50 +1,50 @@
-//! Lazily loaded panels and dialogs.
+//! Lazily loaded panels, and the views that can replace the cluster drawing. A panel's view model
+//! has the same name in `view/src/panels/`.
 //!
-//! To add a panel, create its module and add a match arm to [`panel`]. Dialogs are registered in
-//! the `Dialogs` component in the same way.
+//! To add a panel, create its module and add a match arm to [`panel`].
 
+mod branch_comparison;
+mod branch_menu;
 mod canvas;
 mod controls;
 pub(crate) mod events;
+mod image_export;
 pub(crate) mod inspector;
 mod logs;
 mod members;
 mod metrics;
 mod operations;
+mod options;
 mod properties;
-mod state;
-mod branch_menu;
-mod branch_comparison;
+mod request_form;
+mod run_checks;
 mod sequence;
+mod state;
 mod upcoming;
 pub(crate) mod virtual_list;
-mod image_export;
-mod options;
-mod run_checks;
-mod request_form;
 
 use std::rc::Rc;
 
-use raftworks_sim::analysis::causes::CausalQuery;
-use raftworks_view::app::state::{MainView, Panel};
-use raftworks_view::app::branches::BranchTree;
-use raftworks_view::explain::why::{WhyAnswer, answer};
-use yew::prelude::*;
-
-use crate::player::Player;
-use crate::components::UiContext;
 use branch_comparison::BranchComparison;
-use sequence::SequenceDiagram;
 use events::EventList;
+pub(crate) use image_export::export_image;
 use inspector::Inspector;
 use logs::Logs;
 use members::MembersForm;
 use metrics::MetricsPanel;
-use upcoming::UpcomingEvents;
 use operations::OperationsPanel;
-pub(crate) use image_export::export_image;
 use options::SettingsForm;
+use raftworks_sim::analysis::causes::CausalQuery;
+use raftworks_view::app::branches::BranchTree;
+use raftworks_view::app::state::{MainView, Panel};
+use raftworks_view::explain::why::{WhyAnswer, answer};
+use sequence::SequenceDiagram;
 use state::StateMachinePanel;
+use upcoming::UpcomingEvents;
+use yew::prelude::*;
+
+use crate::components::UiContext;
+use crate::player::Player;
 
 /// Number of log columns that fit next to the cluster view.
 const LOG_COLUMNS: u64 = 9;
@@ -90,11 +90,6 @@ pub(crate) fn projection(ui: &UiContext) -> Html {
 /// Renders the branch menu, if there are at least two branches.
 pub(crate) fn branch_menu(ui: &UiContext) -> Html {
     html! { <branch_menu::BranchMenu ..ui.clone() /> }
-}
-
-/// Renders the open dialog, if any.
-pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>) -> Html {
-    html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} /> }
 }
 
 /// Pauses playback and answers a "why" question about the current state.

@@ -6,6 +6,12 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use raftworks_sim::Run;
+use raftworks_view::panels::operations::{
+    HistoryDiagram as View, HistoryHighlight, describe_operation, seek_target,
+};
+use raftworks_view::selection::Selection;
+use raftworks_view::sequence::viewport::ViewWindow;
+use raftworks_view::{describe, i18n, t};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent};
 use yew::prelude::*;
 
@@ -13,15 +19,9 @@ use super::canvas::{
     self, DRAG_THRESHOLD_PX, PAN_STEP, PaletteCache, RedrawSubscriptions, ZOOM_STEP,
 };
 use super::upcoming::SelectablePanelProps;
+use crate::components::button;
 use crate::platform;
 use crate::player::Player;
-use crate::components::button;
-use raftworks_view::Selection;
-use raftworks_view::sequence::viewport::ViewWindow;
-use raftworks_view::i18n;
-use raftworks_view::panels::operations::{HistoryDiagram as View, HistoryHighlight, describe_operation, seek_target};
-use raftworks_view::t;
-use raftworks_view::describe;
 
 /// Hit-test radius for a mouse, in CSS pixels.
 const HIT_RADIUS_PX: f64 = 4.0;

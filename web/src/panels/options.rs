@@ -1,14 +1,13 @@
 //! Form for the Raft options, each shown with its consequence.
 
+use raftworks_view::controls::options;
+use raftworks_view::controls::timer_check::timer_warning;
+use raftworks_view::{controls, t};
 use yew::prelude::*;
 
 use super::controls::ControlRow;
-use crate::player::UpdateRate;
 use crate::components::{UiContext, use_view_model};
-use raftworks_view::controls::options;
-use raftworks_view::panels::members::timer_warning;
-use raftworks_view::t;
-use raftworks_view::describe;
+use crate::player::UpdateRate;
 
 /// The options panel.
 #[component]
@@ -23,12 +22,12 @@ pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
             { apply_mode_toggle(&beside) }
             <div role="status">
                 if let Some(warning) = warning {
-                    <p class="notice" data-part="timer-warning">{ describe::timer_warning(*warning) }</p>
+                    <p class="notice" data-part="timer-warning">{ controls::labels::timer_warning(*warning) }</p>
                 }
             </div>
             { for groups.iter().map(|(group, options)| html! {
-                <section key={describe::option_group(*group)} class="setting-group">
-                    <h3>{ describe::option_group(*group) }</h3>
+                <section key={controls::labels::option_group(*group)} class="setting-group">
+                    <h3>{ controls::labels::option_group(*group) }</h3>
                     { for options.iter().enumerate().map(|(index, option)| html! {
                         <div class="setting" key={option.control.key.clone()}>
                             <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*beside} />

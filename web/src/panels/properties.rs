@@ -1,20 +1,21 @@
 //! The properties panel: the status of every checked property, followed by the whole-run checks.
 
-use raftworks_view::PropertyView;
+use raftworks_view::panels::properties;
+use raftworks_view::panels::properties::PropertyView;
 use raftworks_view::t;
 use yew::prelude::*;
 
 use super::run_checks::Verdicts;
-use crate::player::{Player, UpdateRate};
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
+use crate::player::{Player, UpdateRate};
 
 /// The properties panel.
 #[component]
 pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
     let player = &ui.player;
     let views = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
-        raftworks_view::properties(run.world())
+        properties::properties(run.world())
     });
     html! {
         <>

@@ -2,8 +2,8 @@
 //! server.
 
 use raftworks_sim::{Action, ReadMode, Selector, ServerId};
-use raftworks_view::Selection;
 use raftworks_view::app::commands::UiCommand;
+use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;

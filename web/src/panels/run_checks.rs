@@ -1,11 +1,15 @@
 //! What can be said of a whole run: linearizability, recovery, coverage.
 
+use raftworks_view::panels::run_checks;
+use raftworks_view::panels::run_checks::{
+    CoverageGroupView, LinearizabilityView, RecoveryOutcome, RecoveryView, check_linearizability,
+    coverage_groups,
+};
+use raftworks_view::t;
 use yew::prelude::*;
 
-use crate::player::{Player, UpdateRate};
 use crate::components::{button, use_view_model};
-use raftworks_view::panels::run_checks::{CoverageGroupView, LinearizabilityView, RecoveryOutcome, RecoveryView, check_linearizability, coverage_groups};
-use raftworks_view::{t, describe};
+use crate::player::{Player, UpdateRate};
 
 /// Properties of [`Verdicts`].
 #[derive(Properties, PartialEq)]
@@ -55,10 +59,10 @@ fn linearizability_result(player: &Player, view: &LinearizabilityView) -> Html {
     let broken = view.result == raftworks_sim::LinearizabilityResult::NotLinearizable;
     html! {
         <div data-part="linearizability">
-            <p class={broken.then_some("broken")}>{ describe::linear(view) }</p>
+            <p class={broken.then_some("broken")}>{ run_checks::linearizability_text(view) }</p>
             { for view.keys.iter().map(|key| html! {
                 <p key={key.key.to_string()}>
-                    { describe::key_order(key) }
+                    { run_checks::key_order(key) }
                     if let Some(stuck) = &key.stuck {
                         { " " }{ seek_button(player, stuck.event) }
                     }
@@ -75,18 +79,18 @@ fn seek_button(player: &Player, event: u64) -> Html {
         player.pause();
         player.seek(event + 1);
     });
-    html! { <button type="button" class="moment" {onclick}>{ describe::to_event(event) }</button> }
+    html! { <button type="button" class="moment" {onclick}>{ run_checks::to_event(event) }</button> }
 }
 
 fn recovery_result(view: &RecoveryView) -> Html {
     let broken = matches!(view.end, RecoveryOutcome::Failed(_));
     html! {
         <>
-            <p class={broken.then_some("broken")}>{ describe::recovery(view) }</p>
+            <p class={broken.then_some("broken")}>{ run_checks::recovery_text(view) }</p>
             <ul class="demands">
                 { for view.requirements.iter().map(|&(demand, bound, took)| html! {
-                    <li key={describe::demand(demand)}>
-                        { if took.is_some() { "✓ " } else { "✗ " } }{ describe::demand(demand) }{ ": " }{ describe::demanded(bound, took) }
+                    <li key={run_checks::requirement_label(demand)}>
+                        { if took.is_some() { "✓ " } else { "✗ " } }{ run_checks::requirement_label(demand) }{ ": " }{ run_checks::demanded(bound, took) }
                     </li>
                 }) }
             </ul>
@@ -99,7 +103,7 @@ fn coverage(group: &CoverageGroupView) -> Html {
     let (seen, missing) = (group.seen.len(), group.missing.len());
     html! {
         <details key={group.group} class="folded coverage" data-coverage={group.group}>
-            <summary>{ describe::exercised(group.group, seen, seen + missing) }</summary>
+            <summary>{ run_checks::exercised(group.group, seen, seen + missing) }</summary>
             <meter min="0" max={(seen + missing).to_string()} value={seen.to_string()}></meter>
             <ul class="chips" lang="en">{ for group.seen.iter().map(|(name, count)| html! {
                 <li key={name.clone()} class="seen">{ name }{ " " }<b>{ *count }</b></li>

@@ -1,17 +1,15 @@
 //! The state machine panel: key-value data and client sessions, with one row per server as in the
 //! log table.
 
+use raftworks_view::panels::state::{ServerHeading, StateCell, StateRow, state};
+use raftworks_view::selection::hover::HoverTarget;
+use raftworks_view::selection::{Selection, lane_of};
+use raftworks_view::{describe, panels, t};
 use yew::prelude::*;
 
 use super::upcoming::SelectablePanelProps;
-use crate::player::UpdateRate;
 use crate::components::use_view_model;
-use raftworks_view::Selection;
-use raftworks_view::sequence::lane_of;
-use raftworks_view::selection::hover::HoverTarget;
-use raftworks_view::panels::state::{ServerHeading, StateCell, StateRow, state};
-use raftworks_view::t;
-use raftworks_view::describe;
+use crate::player::UpdateRate;
 
 /// Compares the state machines of all servers.
 #[component]
@@ -89,7 +87,7 @@ fn cell(cell: &StateCell) -> Html {
             <span>{ cell.value.as_deref().unwrap_or(describe::NO_VALUE) }</span>
             if cell.differs { <span class="hidden">{ t!("panel-differs") }</span> }
             if let Some(pending) = &cell.pending {
-                <span class={classes!("pending", pending.committed.then_some("sure"))} title={describe::pending_title(pending.index, pending.committed)}>
+                <span class={classes!("pending", pending.committed.then_some("sure"))} title={panels::state::pending_title(pending.index, pending.committed)}>
                     { "→ " }{ &pending.text }
                 </span>
             }

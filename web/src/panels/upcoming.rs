@@ -1,13 +1,13 @@
 //! Panel of upcoming events, for single-stepping. Buttons trigger, hold, release or drop each one.
 
+use raftworks_view::panels::upcoming;
+use raftworks_view::panels::upcoming::{UpcomingButton, UpcomingRow, upcoming_events};
+use raftworks_view::selection::Selection;
+use raftworks_view::t;
 use yew::prelude::*;
 
-use crate::player::{Player, UpdateRate};
 use crate::components::{button, use_view_model};
-use raftworks_view::Selection;
-use raftworks_view::panels::upcoming::{UpcomingButton, UpcomingRow, upcoming_events};
-use raftworks_view::t;
-use raftworks_view::describe;
+use crate::player::{Player, UpdateRate};
 
 /// Properties of panels that can change the selection.
 #[derive(Properties, PartialEq)]
@@ -42,7 +42,7 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
     let is_selected = selection != Selection::Nothing && selection == props.selection;
     let when = row
         .in_us
-        .map_or(t!("panel-waits").to_owned(), describe::in_time);
+        .map_or(t!("panel-waits").to_owned(), upcoming::in_time);
     let class = classes!("next-row", row.class, is_selected.then_some("selected"));
     let text = html! {
         <>
@@ -62,7 +62,7 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
             { line }
             <span class="next-acts">
                 { for row.buttons.iter().map(|(act, action)| {
-                    let (label, title) = describe::next_act(*act);
+                    let (label, title) = upcoming::next_act(*act);
                     let (player, action) = (props.player.clone(), action.clone());
                     button(label, action_name(*act), title, Callback::from(move |()| player.act(action.clone())))
                 }) }

@@ -7,11 +7,11 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use raftworks_view::panels::virtual_list::VirtualList;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::platform::SizeWatcher;
-use raftworks_view::panels::virtual_list::VirtualList;
 
 /// Padding below the last row, in CSS pixels.
 ///

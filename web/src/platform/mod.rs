@@ -3,24 +3,16 @@
 //! Listeners, timers and observers are RAII guards that unregister when dropped. In native tests
 //! there is no window, so lookups return `None` or a default.
 
+mod deferred;
 mod focus;
 mod storage;
 mod workers;
-mod deferred;
 
 use std::cell::Cell;
 use std::panic::PanicHookInfo;
 use std::rc::Rc;
 
-use js_sys::{Array, Function, Reflect};
-use wasm_bindgen::closure::Closure;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{
-    Blob, BlobPropertyBag, Document, Element, HtmlCanvasElement, HtmlDocument, HtmlElement,
-    IntersectionObserver, IntersectionObserverEntry, ResizeObserver, ResizeObserverEntry, Url,
-    Window,
-};
-
+pub use deferred::{Turns, soon};
 pub use focus::{
     blur_focused_button, close_menus, cycle_focus, focus, has_focus_elsewhere, has_visible_focus,
     is_typing_ahead, push_type_ahead, start_type_ahead, take_type_ahead, value_unless_focused,
@@ -28,10 +20,17 @@ pub use focus::{
 pub use gloo_events::EventListener as Listener;
 pub use gloo_timers::callback::Timeout;
 pub use gloo_timers::future::TimeoutFuture;
+use js_sys::{Array, Function, Reflect};
 pub use storage::{
     BRANCHES_KEY, CHAPTER_KEY, REDO_KEY, load, load_for_session, remove, store, store_for_session,
 };
-pub use deferred::{Turns, soon};
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{
+    Blob, BlobPropertyBag, Document, Element, HtmlCanvasElement, HtmlDocument, HtmlElement,
+    IntersectionObserver, IntersectionObserverEntry, ResizeObserver, ResizeObserverEntry, Url,
+    Window,
+};
 pub use workers::{WorkerPool, serve_request};
 
 /// URL of the book, relative to the playground.

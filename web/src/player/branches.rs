@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{Action, Run, Scenario, Time};
+use raftworks_view::app::branches::{Branch, BranchTree, SavedRun};
+use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
+use raftworks_view::controls::SetupChange;
+use raftworks_view::panels::run_checks::{RecoveryOutcome, RecoveryView, check_recovery};
+use raftworks_view::scenarios::ScenarioFile;
+use raftworks_view::{markup, t};
 
 use super::Player;
-use raftworks_view::controls::SetupChange;
-use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
-use raftworks_view::scenarios::ScenarioFile;
-use raftworks_view::t;
-use raftworks_view::app::branches::{Branch, BranchTree, SavedRun};
-use raftworks_view::panels::run_checks::{RecoveryOutcome, RecoveryView, check_recovery};
 
 /// Maximum length of a branch name, in characters.
 const MAX_NAME_CHARS: usize = 40;
@@ -255,16 +255,17 @@ impl Player {
 }
 
 fn shorten(name: String) -> String {
-    raftworks_view::shorten(&name, MAX_NAME_CHARS)
+    markup::shorten(&name, MAX_NAME_CHARS)
 }
 
 #[cfg(test)]
 pub(super) mod tests {
-    use super::*;
     use raftworks_sim::Setting;
     use raftworks_sim::scenario::parse_action;
     use raftworks_view::app::branches::comparison::{CompareView, branches, compare};
     use raftworks_view::app::share_link::encode;
+
+    use super::*;
 
     const TEXT: &str = "servers 3\nclient pause 10ms\nuntil 3s\n";
 

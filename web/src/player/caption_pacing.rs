@@ -7,8 +7,10 @@
 use std::cell::Cell;
 
 use raftworks_sim::{MarkKind, Run};
-use raftworks_view::localize;
-use raftworks_view::explain::narration::{reading_ms, until_next_caption, until_next_caption_or_violation};
+use raftworks_view::i18n::localize;
+use raftworks_view::timeline::caption_pacing::{
+    reading_ms, until_next_caption, until_next_caption_or_violation,
+};
 use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, reading_speed};
 
 use super::Player;

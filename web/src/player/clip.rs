@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use raftworks_sim::{Run, RunAction, Time};
-use raftworks_view::app::embedding::Clip;
-use raftworks_view::app::share_link::EmbedSettings;
 use raftworks_view::app::branches::BranchTree;
+use raftworks_view::app::share_link::EmbedSettings;
+use raftworks_view::timeline::Clip;
 
 use super::Player;
 

@@ -6,10 +6,11 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use super::Player;
-use crate::platform::Turns;
 use raftworks_view::panels::events::query::{QueryError, parse_query};
 use raftworks_view::panels::events::search::EventSearch;
+
+use super::Player;
+use crate::platform::Turns;
 
 /// Work units per scan slice, which amount to a few milliseconds.
 const SLICE_WORK: u64 = 150_000;
@@ -233,8 +234,9 @@ impl Player {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raftworks_sim::scenario::parse_action;
+
+    use super::*;
 
     fn player() -> Player {
         let player = Player::new();

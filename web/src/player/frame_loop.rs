@@ -6,11 +6,11 @@
 
 use std::rc::Rc;
 
+use raftworks_view::timeline::playback_rate;
 use yew::Callback;
 
 use super::{FrameSink, MAX_EVENTS, Player, UpdateRate};
 use crate::platform;
-use raftworks_view::timeline::playback_rate;
 
 /// Time budget for simulating in one frame, in milliseconds.
 const SIMULATION_BUDGET_MS: f64 = 4.0;
@@ -82,7 +82,10 @@ impl Player {
             let limit = self.0.cues.borrow_mut().tick(now_us as u64, wall_ms);
             let limit = limit.into_iter().chain(self.clip().end_us).min();
             let max_us = limit.map_or(f64::MAX, |us| (us as f64 - now_us).max(0.0));
-            self.advance(playback_rate::advance_us(wall_ms, speed).min(max_us), started);
+            self.advance(
+                playback_rate::advance_us(wall_ms, speed).min(max_us),
+                started,
+            );
             self.finish_clip();
         }
         self.notify_listeners(time_ms);

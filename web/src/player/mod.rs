@@ -6,36 +6,35 @@
 //! to the DOM. The frame loop stops when there is nothing left to update.
 
 pub mod branches;
+mod caption_pacing;
 mod clip;
 mod cues;
 mod downloads;
-mod replay;
-mod source;
-mod undo;
+mod event_search;
 mod frame_loop;
 mod notable_events;
 mod prompts;
-mod caption_pacing;
-mod event_search;
+mod replay;
+mod source;
+mod undo;
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
+pub use downloads::Downloads;
+pub use event_search::SearchStatus;
 use raftworks_sim::{Run, RunAction, Scenario, Time};
-
+use raftworks_view::app::branches::{BranchTree, SavedRun};
+use raftworks_view::app::share_link::ScenarioSource;
+pub use raftworks_view::timeline::Playhead;
+use raftworks_view::timeline::playback_rate;
+pub(crate) use replay::SLICE_MS;
 use yew::Callback;
 
 use crate::platform;
 use crate::platform::{FrameScheduler, Listener, Turns, VisibilityWatcher};
-pub use downloads::Downloads;
-pub use raftworks_view::Playhead;
-use raftworks_view::app::share_link::ScenarioSource;
-use raftworks_view::timeline::playback_rate;
-use raftworks_view::app::branches::{BranchTree, SavedRun};
-pub(crate) use replay::SLICE_MS;
-pub use event_search::SearchStatus;
 
 /// Time budget for simulating during one scrub movement, in milliseconds.
 const SCRUB_BUDGET_MS: f64 = 10.0;
@@ -157,7 +156,9 @@ impl Player {
             redo_stack: RefCell::default(),
             time_us: Cell::new(0.0),
             playing: Cell::new(false),
-            playback_rate: Cell::new(raftworks_view::timeline::playback_rate::PlaybackRate::Reading),
+            playback_rate: Cell::new(
+                raftworks_view::timeline::playback_rate::PlaybackRate::Reading,
+            ),
             reading: caption_pacing::CaptionPacer::default(),
             visible: Cell::new(true),
             in_view: Cell::new(true),
@@ -344,9 +345,11 @@ impl Player {
 
     /// Sets a fixed speed in simulated seconds per real second, clamped to the supported range.
     pub fn set_speed(&self, speed: f64) {
-        self.set_playback_rate(raftworks_view::timeline::playback_rate::PlaybackRate::Fixed(
-            playback_rate::clamp_speed(speed),
-        ));
+        self.set_playback_rate(
+            raftworks_view::timeline::playback_rate::PlaybackRate::Fixed(
+                playback_rate::clamp_speed(speed),
+            ),
+        );
     }
 
     /// Pauses and steps forward by one event.

@@ -1,9 +1,9 @@
 //! Seeks to notable events: elections, leader changes, commits, actions, violations and captions.
 
 use raftworks_sim::{EventFlags, EventSummary, Time};
+use raftworks_view::t;
 
 use super::Player;
-use raftworks_view::t;
 
 /// Maximum simulated time to search beyond the playhead or the scenario's end, whichever is later.
 /// A healthy cluster can go hours without a notable event.

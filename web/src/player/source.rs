@@ -4,16 +4,15 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{Action, EventKind, Run, Scenario, SkipReason, Time, World};
+use raftworks_view::app::branches::BranchTree;
+use raftworks_view::app::embedding::EmbedControls;
+use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{EmbedSettings, LinkError, ScenarioSource, ShareLink};
+use raftworks_view::{describe, scenarios, t};
 
 use super::replay::ReplayTarget;
 use super::{Notice, Player};
 use crate::platform;
-use raftworks_view::app::embedding::EmbedControls;
-use raftworks_view::app::share_link;
-use raftworks_view::app::share_link::{EmbedSettings, LinkError, ScenarioSource, ShareLink};
-use raftworks_view::t;
-use raftworks_view::app::branches::BranchTree;
-use raftworks_view::{scenarios, describe};
 
 /// Reason why a user's action was not performed.
 pub enum ActionError {
@@ -282,6 +281,6 @@ impl Player {
     /// Opens the share link in a URL fragment. Returns a notice for the user if it is invalid.
     pub fn open_fragment(&self, fragment: &str) -> Result<(), Notice> {
         let opened = self.open_link(fragment);
-        opened.map_err(|error| Box::new(move || describe::link_refused(&error)) as Notice)
+        opened.map_err(|error| Box::new(move || share_link::errors::link_refused(&error)) as Notice)
     }
 }

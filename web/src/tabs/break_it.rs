@@ -9,27 +9,29 @@ use std::sync::Arc;
 use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
 use raftworks_sim::scenario::Directive;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
-use raftworks_view::explain::counterexample::{Counterexample, find_counterexample, property_violated_without};
+use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::i18n;
 use raftworks_view::app::counterexample_search::{CounterexampleProgress, CounterexampleQuery};
 use raftworks_view::app::share_link::ScenarioSource;
-use raftworks_view::controls::rule_switches::{example, rules};
+use raftworks_view::controls::rule_switches::rules;
+use raftworks_view::explain::counterexample::{
+    Counterexample, find_counterexample, property_violated_without,
+};
+use raftworks_view::i18n::localize;
 use raftworks_view::scenarios::chapter;
-use raftworks_view::t;
-use raftworks_view::app::branches::SavedRun;
-use raftworks_view::{localize, describe};
+use raftworks_view::scenarios::rule_examples::example;
+use raftworks_view::{describe, i18n, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::components::caption::CaptionPane;
+use crate::components::icons::{Icon, icon};
+use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::platform::WorkerPool;
 use crate::player::{Player, UpdateRate};
 use crate::tabs::counterexample::render_counterexample;
 use crate::tabs::learn;
-use crate::components::icons::{Icon, icon};
-use crate::components::caption::CaptionPane;
-use crate::components::{UiContext, use_view_model};
 
 /// Wall-clock playback time until the violation, in seconds.
 const PLAYBACK_SECS: f64 = 6.0;
@@ -342,7 +344,9 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
                 rerun_with_rule(&player, rule);
                 put_back.emit(rule);
             } else {
-                player.set_playback_rate(raftworks_view::timeline::playback_rate::PlaybackRate::Reading);
+                player.set_playback_rate(
+                    raftworks_view::timeline::playback_rate::PlaybackRate::Reading,
+                );
                 player.act(Action::Switch(Setting::Rule(rule, true)));
             }
         })

@@ -7,16 +7,16 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use raftworks_sim::Run;
+use raftworks_view::app::state::Tab;
 use raftworks_view::explain::counterexample::Counterexample;
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::app::state::Tab;
 use raftworks_view::timeline::svg::StepMarker;
 use yew::prelude::*;
 
-use crate::player::{Player, UpdateRate};
-use crate::tabs::lazy::LazyModule;
 use crate::components::cluster_svg::DisplayOptions;
 use crate::components::{UiContext, use_view_model};
+use crate::player::{Player, UpdateRate};
+use crate::tabs::lazy::LazyModule;
 
 /// View state for a violation.
 #[derive(Clone, Default)]
@@ -142,7 +142,10 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
 
 /// Renders a counterexample: its headline, and a button for each step that seeks to it.
 pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexample) -> Html {
-    let step = |(index, step): (usize, &raftworks_view::explain::counterexample::CounterexampleStep)| {
+    let step = |(index, step): (
+        usize,
+        &raftworks_view::explain::counterexample::CounterexampleStep,
+    )| {
         let (player, event) = (player.clone(), step.event);
         let onclick = Callback::from(move |_: MouseEvent| {
             player.pause();

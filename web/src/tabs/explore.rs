@@ -6,20 +6,19 @@
 use std::rc::Rc;
 
 use raftworks_sim::analysis::causes::CausalQuery;
-use raftworks_view::Selection;
-use raftworks_view::i18n;
-use raftworks_view::panels::inspector::InfoCard;
 use raftworks_view::app::state::{Panel, TABBED_PANELS, UiChange};
 use raftworks_view::explain::action_report::ActionReporter;
-use raftworks_view::t;
+use raftworks_view::explain::why;
 use raftworks_view::explain::why::WhyAnswer;
-use raftworks_view::describe;
+use raftworks_view::panels::inspector::InfoCard;
+use raftworks_view::selection::Selection;
+use raftworks_view::{app, i18n, t};
 use yew::prelude::*;
 
-use crate::player::UpdateRate;
-use crate::tabs::lazy::use_lazy;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_language, use_view_model};
+use crate::player::UpdateRate;
+use crate::tabs::lazy::use_lazy;
 
 /// Maximum number of questions suggested for the selection.
 const MAX_QUESTIONS: usize = 2;
@@ -58,7 +57,7 @@ pub fn Explore(ui: &UiContext) -> Html {
                 { panel_tabs(ui) }
             } else {
                 <div class="panel-title">
-                    <h2>{ describe::panel(page.panel, page.selection) }</h2>
+                    <h2>{ app::labels::panel(page.panel, page.selection) }</h2>
                     <button type="button" data-does="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
                 </div>
             }
@@ -76,7 +75,7 @@ fn panel_tabs(ui: &UiContext) -> Html {
         <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
             { for TABBED_PANELS.into_iter().map(|panel| html! {
                 <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
-                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ describe::panel(panel, Selection::Nothing) }</button>
+                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ app::labels::panel(panel, Selection::Nothing) }</button>
             }) }
         </div>
     }
@@ -137,7 +136,7 @@ fn fields(about: &InfoCard) -> Html {
 }
 
 fn question_item(ui: &UiContext, question: CausalQuery) -> Html {
-    let label = t!("why-asked", question = describe::question(question));
+    let label = t!("why-asked", question = why::question_text(question));
     let is_open = ui.page.question == Some(question);
     let next = if is_open { None } else { Some(question) };
     html! {

@@ -8,20 +8,21 @@ use std::rc::Rc;
 use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
 use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::{Rule, Run, World};
-use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
 use raftworks_view::app::commands::{ImageFormat, UiCommand};
-use raftworks_view::panels::inspector::{InfoCard, selection_summary};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::explain::action_report::{ActionReporter, action_report};
+use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
 use raftworks_view::explain::why::{WhyAnswer, questions};
-use raftworks_view::{Playhead, Selection};
+use raftworks_view::panels::inspector::{InfoCard, selection_summary};
+use raftworks_view::selection::Selection;
+use raftworks_view::timeline::Playhead;
 use yew::prelude::*;
 
+use crate::components::UiContext;
 use crate::player::Player;
 use crate::tabs::{break_it, counterexample};
-use crate::components::UiContext;
-use crate::{labs, panels};
+use crate::{dialogs, labs, panels};
 
 /// Entry points of the lazily loaded module.
 ///
@@ -77,7 +78,7 @@ impl PartialEq for LazyModule {
 fn entry_points() -> LazyModule {
     LazyModule {
         panel: panels::panel,
-        dialog: panels::dialog,
+        dialog: dialogs::dialog,
         projection: panels::projection,
         summarize_selection: |run, head, selection| {
             selection_summary(run.world(), head.time_us, selection)

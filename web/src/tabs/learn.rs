@@ -7,16 +7,15 @@ use raftworks_sim::{MarkKind, Rule, Run, World};
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
-use raftworks_view::t;
-use raftworks_view::describe;
+use raftworks_view::{describe, t};
 use yew::prelude::*;
 
+use crate::components::caption::CaptionPane;
+use crate::components::invitation::{BetOutcome, Prompt};
+use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::platform::CHAPTER_KEY;
 use crate::player::{Player, UpdateRate};
-use crate::components::invitation::{BetOutcome, Prompt};
-use crate::components::caption::CaptionPane;
-use crate::components::{UiContext, use_view_model};
 
 /// Prepares the player for a switch to the given tab.
 ///

@@ -1,16 +1,15 @@
 //! The trace dialog: imports a trace, exports the current run as one, and shows the results.
 
 use raftworks_sim::trace::{InvariantResult, InvariantStatus};
+use raftworks_view::{t, trace};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::viewer::TraceViewer;
 use super::io::{ReplaySummary, TraceInput, TraceIo, TraceIoState, TraceTask};
+use super::viewer::TraceViewer;
+use crate::components::{button, button_if, use_language};
 use crate::platform;
 use crate::player::Player;
-use crate::components::{button, button_if, use_language};
-use raftworks_view::t;
-use raftworks_view::describe;
 
 /// Selector for the element that shows an imported trace.
 const RESULT_SELECTOR: &str =
@@ -79,7 +78,7 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
             <div role="status" data-part="trace-status">{ status(&state, &props.tracing) }</div>
             <div class="error-place" role="alert">
                 if let TraceIoState::Failed(refusal) = &state {
-                    <p class="notice" data-part="trace-error">{ describe::trace_refused(refusal) }</p>
+                    <p class="notice" data-part="trace-error">{ trace::labels::trace_refused(refusal) }</p>
                 }
             </div>
         </div>
@@ -126,7 +125,7 @@ fn status(state: &TraceIoState, tracing: &TraceIo) -> Html {
         TraceIoState::Reading(percent, lines) => (percent, t!("trace-reading", lines)),
         TraceIoState::Writing(percent, events) => (percent, t!("trace-saving", events)),
         TraceIoState::Saved(events) => {
-            return html! { <p>{ t!("trace-saved", events, file = describe::TRACE_FILE) }</p> };
+            return html! { <p>{ t!("trace-saved", events, file = trace::labels::TRACE_FILE) }</p> };
         }
         TraceIoState::Cancelled => return html! { <p>{ t!("trace-stopped") }</p> },
         _ => return Html::default(),
@@ -162,8 +161,8 @@ fn replay_result(props: &TraceDialogProps, own: &ReplaySummary) -> Html {
     let differs = replay.mismatch.as_ref().map(|it| it.line);
     html! {
         <div class="trace-outcome" data-part="trace-outcome" tabindex="-1">
-            <p><b>{ describe::traced_run(replay) }</b>{ " " }<span class="quiet">{ t!("trace-opened") }</span></p>
-            <p role="status" class={differs.is_some().then_some("broken")}>{ describe::replayed(replay) }</p>
+            <p><b>{ trace::labels::traced_run(replay) }</b>{ " " }<span class="quiet">{ t!("trace-opened") }</span></p>
+            <p role="status" class={differs.is_some().then_some("broken")}>{ trace::labels::replayed(replay) }</p>
             if differs.is_some() && !replay.same_engine { <p>{ t!("trace-other-engine") }</p> }
             if let Some(line) = differs {
                 <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", go.reform(move |()| line)) }</div>
@@ -203,9 +202,12 @@ fn claim(judgement: &InvariantResult, go: &Callback<u64>) -> Html {
             t!("trace-held", count = looks),
             Html::default(),
         ),
-        InvariantStatus::NotChecked => {
-            item("quiet", "–", describe::not_judged(claim), Html::default())
-        }
+        InvariantStatus::NotChecked => item(
+            "quiet",
+            "–",
+            trace::labels::not_judged(claim),
+            Html::default(),
+        ),
         InvariantStatus::Violated {
             violations: breaches,
         } => {
@@ -215,7 +217,7 @@ fn claim(judgement: &InvariantResult, go: &Callback<u64>) -> Html {
                 html! {
                     <li key={index}>
                         <button type="button" class="moment" data-line={line.to_string()} {onclick}>{ t!("trace-line", line) }</button>
-                        { " " }{ describe::evidence(&breach.detail) }
+                        { " " }{ trace::labels::evidence(&breach.detail) }
                     </li>
                 }
             });

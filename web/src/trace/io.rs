@@ -9,15 +9,15 @@ use std::sync::Arc;
 use raftworks_sim::Run;
 use raftworks_sim::trace::InvariantResult;
 use raftworks_sim::trace::json::{MAX_EVENTS, ReplayResult, TraceWriter};
+use raftworks_view::trace;
+use raftworks_view::trace::Trace;
+use raftworks_view::trace::reader::{LoadedTrace, MAX_FILE_BYTES, TraceFileError, TraceReader};
 use web_sys::File;
 use yew::Callback;
 
 use crate::platform;
 use crate::platform::{TimeoutFuture, now_ms};
 use crate::player::Player;
-use raftworks_view::trace::Trace;
-use raftworks_view::trace::reader::{LoadedTrace, MAX_FILE_BYTES, TraceFileError, TraceReader};
-use raftworks_view::describe;
 
 /// Time budget of one slice, in milliseconds.
 const SLICE_MS: f64 = 8.0;
@@ -184,7 +184,7 @@ impl TraceIo {
         wasm_bindgen_futures::spawn_local(async move {
             match write(&tracing, task_id).await {
                 Some(Ok((text, events))) => {
-                    platform::save_text(describe::TRACE_FILE, "text/plain", &text);
+                    platform::save_text(trace::labels::TRACE_FILE, "text/plain", &text);
                     tracing.set(TraceIoState::Saved(events));
                 }
                 Some(Err(refusal)) => tracing.set(TraceIoState::Failed(refusal)),

@@ -1,5 +1,9 @@
-//! TODO-DOC
+//! Import, export and viewing of traces.
+//!
+//! - `dialog`: the trace dialog.
+//! - `io`: reads and writes traces without blocking the page.
+//! - `viewer`: steps through a trace from another Raft implementation.
 
-mod viewer;
 pub(crate) mod dialog;
 pub(crate) mod io;
+mod viewer;

@@ -7,19 +7,21 @@ use std::rc::Rc;
 
 use raftworks_sim::Role;
 use raftworks_sim::trace::json::TraceFormat;
+use raftworks_view::markup::number::tenths;
+use raftworks_view::trace::Trace;
+use raftworks_view::trace::viewer::{
+    ObservationRow, TraceCell, TraceCellContent, TraceServerRow, TraceStateView, observation_rows,
+    trace_state,
+};
+use raftworks_view::{describe, t, trace};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
+use super::dialog::invariant_list;
+use crate::components::{button, button_if};
 use crate::panels::events::EVENT_ROW_PX;
 use crate::panels::virtual_list::{ListHandle, use_list, use_scroll_sync};
-use super::dialog::invariant_list;
 use crate::platform;
-use crate::components::{button, button_if};
-use raftworks_view::markup::number::tenths;
-use raftworks_view::t;
-use raftworks_view::trace::Trace;
-use raftworks_view::trace::viewer::{ObservationRow, TraceCell, TraceCellContent, TraceServerRow, TraceStateView, observation_rows, trace_state};
-use raftworks_view::describe;
 
 /// Number of log columns in the wide, single-column and phone layouts.
 const LOG_COLUMNS: [u64; 3] = [13, 9, 5];
@@ -161,7 +163,7 @@ fn current_line(view: &TraceStateView) -> Html {
             </p>
             <p>{ for subject.map(|row| html! { <b>{ &row.name }{ " " }</b> }) }{ &view.summary }</p>
             { for view.evidence.iter().map(|(claim, evidence)| html! {
-                <p key={claim.name()} class="broken">{ "✗ " }<span lang="en">{ claim.name() }</span>{ ": " }{ describe::evidence(evidence) }</p>
+                <p key={claim.name()} class="broken">{ "✗ " }<span lang="en">{ claim.name() }</span>{ ": " }{ trace::labels::evidence(evidence) }</p>
             }) }
         </div>
     }
@@ -229,7 +231,7 @@ fn paging_buttons(view: &TraceStateView, first: &UseStateHandle<Option<u64>>) ->
 }
 
 fn server_row(row: &TraceServerRow) -> Html {
-    let role = row.role.map(|role| describe::observed_role(role).0);
+    let role = row.role.map(|role| trace::labels::observed_role(role).0);
     let name = role.map_or(t!("trace-unknown-role"), describe::role_name);
     let mut known = vec![name.to_owned()];
     known.extend(row.vote.as_ref().map(|vote| {

@@ -14,9 +14,8 @@ mod simulation;
 
 pub use app::{APPS, AppRequest, AppResponse, ConfigVersion, DisplayValue, ExampleApp};
 pub use outcome::{CrdtComparison, PartitionPeriod, RequestCounts, SyncTraffic, SystemReport};
-pub use simulation::{compare, compare_sync_protocols};
-
 use raftworks_sim::{ServerId, Time};
+pub use simulation::{compare, compare_sync_protocols};
 
 /// The requests, responses and server values recorded for one of the two systems.
 #[derive(Clone, PartialEq, Debug, Default)]

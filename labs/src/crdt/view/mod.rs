@@ -10,19 +10,19 @@ mod verdicts;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub use crate::crdt::comparison::{CrdtComparison, ExampleApp};
-use crate::crdt::comparison::{DisplayValue, PartitionPeriod, RequestCounts, compare};
-use raftworks_sim::{ClientId, Run, ServerId, Time};
-
 pub use picture::draw;
+use raftworks_sim::{ClientId, Run, ServerId, Time};
+use raftworks_view::describe;
+use raftworks_view::describe::{capital, number};
+use raftworks_view::timeline::caption_pacing::reading_ms;
+use raftworks_view::timeline::playback_rate::APPLICATION_PLAYBACK_S;
 pub use verdicts::conflicts;
 
+pub use crate::crdt::comparison::{CrdtComparison, ExampleApp};
+use crate::crdt::comparison::{DisplayValue, PartitionPeriod, RequestCounts, compare};
 use crate::crdt::messages;
 use crate::crdt::messages::AppWords;
 use crate::t;
-use raftworks_view::explain::narration::reading_ms;
-use raftworks_view::timeline::playback_rate::APPLICATION_PLAYBACK_S;
-use raftworks_view::describe::situations::{capital, number};
 
 /// The applications in display order, starting with one that needs Raft and one that does not.
 pub const APP_ORDER: [ExampleApp; 6] = [
@@ -455,7 +455,10 @@ fn client_label(client: ClientId) -> String {
     let index = (client.0 as usize).checked_sub(1);
     let people = [t!("crdt-person-first"), t!("crdt-person-second")];
     let person = index.and_then(|index| people.get(index));
-    person.map_or_else(|| messages::client_name(client.0), |name| (*name).to_owned())
+    person.map_or_else(
+        || describe::client_name(client.0),
+        |name| (*name).to_owned(),
+    )
 }
 
 fn format_value(value: &DisplayValue) -> String {

@@ -5,12 +5,12 @@
 
 use std::f64::consts::TAU;
 
+use raftworks_view::markup::number::tenths;
+use raftworks_view::markup::svg::{Anchor, Drawing, Point};
+
 use super::{ComparisonCell, ComparisonView, SystemView};
 use crate::experiment::charts::Chart;
 use crate::t;
-use raftworks_view::markup::number::tenths;
-use raftworks_view::cluster::Point;
-use raftworks_view::markup::svg::{Anchor, Drawing};
 
 /// Target number of servers to draw. In larger clusters, each side shows only its first few.
 const MAX_SERVERS: usize = 9;

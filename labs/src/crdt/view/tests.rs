@@ -1,8 +1,9 @@
 //! Tests of the CRDT lab's captions, tables and drawing.
 
+use raftworks_view::i18n::{LANGUAGES, Language, set_language};
+
 use super::*;
 use crate::t;
-use raftworks_view::i18n::{LANGUAGES, Language, set_language};
 
 fn run_builtin(app: ExampleApp) -> CrdtComparison {
     let scenario = app.scenario().unwrap();

@@ -1,11 +1,11 @@
 //! Final results of the CRDT lab: the comparison table and the list of conflicts in the CRDT run.
 
-use crate::crdt::comparison::{CrdtComparison, SystemReport};
+use raftworks_view::i18n;
 
 use super::{ComparisonCell, ComparisonRow, client_label};
+use crate::crdt::comparison::{CrdtComparison, SystemReport};
 use crate::crdt::messages;
 use crate::t;
-use raftworks_view::i18n;
 
 /// Maximum number of conflicts that are listed individually.
 const MAX_LISTED_CONFLICTS: usize = 5;

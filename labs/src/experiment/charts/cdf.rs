@@ -1,7 +1,6 @@
 //! Charts of cumulative distribution functions (CDFs), with one curve per sample.
 
-use raftworks_view::cluster::Point;
-use raftworks_view::markup::svg::{Anchor, Drawing, polyline};
+use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
 use super::{
     AxisScale, Chart, ChartSize, LABEL_FONT, TICK_FONT, TITLE_POSITION, ellipsize, text_width,

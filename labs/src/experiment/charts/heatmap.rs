@@ -1,7 +1,6 @@
 //! The heatmap of a two-parameter sweep.
 
-use raftworks_view::cluster::Point;
-use raftworks_view::markup::svg::Anchor;
+use raftworks_view::markup::svg::{Anchor, Point};
 
 use super::{
     AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,

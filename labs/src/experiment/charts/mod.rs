@@ -5,12 +5,11 @@ mod heatmap;
 mod scale;
 mod sweep;
 
-use raftworks_view::markup::escape;
-use raftworks_view::markup::svg::{Anchor, Drawing};
-use raftworks_view::cluster::{Point, export_style};
-
 pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
 pub use heatmap::heatmap;
+use raftworks_view::cluster::export_style;
+use raftworks_view::markup::escape;
+use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 pub use scale::{AxisScale, AxisUnit};
 pub use sweep::{SweepPoint, sweep_chart};
 

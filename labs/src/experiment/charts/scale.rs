@@ -1,8 +1,8 @@
 //! Linear and logarithmic axis scales, with ticks at round values.
 
+use raftworks_view::{describe, i18n};
+
 use crate::experiment::metric::Metric;
-use crate::experiment::messages;
-use raftworks_view::i18n;
 
 /// The ratio of the largest to the smallest value above which a scale is logarithmic.
 const LOG_THRESHOLD: f64 = 30.0;
@@ -31,7 +31,7 @@ impl AxisUnit {
     /// Formats a value in the current language.
     pub fn format(self, value: f64) -> String {
         match self {
-            _ if value.is_nan() => messages::NO_VALUE.to_owned(),
+            _ if value.is_nan() => describe::NO_VALUE.to_owned(),
             _ if value == 0.0 => "0".to_owned(),
             _ if value.is_infinite() => "\u{221e}".to_owned(),
             AxisUnit::Milliseconds if value < 1_000.0 => {

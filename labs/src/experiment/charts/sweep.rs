@@ -1,7 +1,6 @@
 //! The line chart of a one-parameter sweep, with a confidence band.
 
-use raftworks_view::cluster::Point;
-use raftworks_view::markup::svg::{Anchor, Drawing, polyline};
+use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
 use super::{
     AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,

@@ -6,9 +6,9 @@
 mod parameters;
 mod replay;
 
-use raftworks_sim::{Action, Run};
-
 pub use parameters::{ElectionParameters, TimingSlider};
+use raftworks_sim::{Action, Run};
+use raftworks_view::i18n;
 pub use replay::{CrashMarker, CrashReplay};
 
 use super::case::{ElectionTiming, FailoverCase, FailoverResults};
@@ -21,7 +21,6 @@ use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
 use crate::t;
-use raftworks_view::i18n;
 
 /// The ticks of the time axis. They are fixed, so that moving a slider visibly moves the curve.
 const TICKS_MS: [f64; 7] = [10.0, 30.0, 100.0, 300.0, 1_000.0, 3_000.0, 10_000.0];

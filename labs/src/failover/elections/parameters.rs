@@ -2,9 +2,9 @@
 
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use raftworks_sim::{DelayDistribution, World};
-use raftworks_view::i18n;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
+use raftworks_view::i18n;
 
 use crate::failover::case::ElectionTiming;
 use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};

@@ -1,7 +1,7 @@
 //! Maps points of the chart to measured crashes, so that the user can replay them.
 
 use raftworks_sim::{Scenario, Time};
-use raftworks_view::cluster::Point;
+use raftworks_view::markup::svg::Point;
 
 use super::{ElectionReport, format_failover, time_scale};
 use crate::experiment::charts::{CdfPlot, ChartSize};

@@ -2,9 +2,10 @@
 
 use std::cell::RefCell;
 
+use raftworks_sim::{Configuration, ServerId, World};
+
 use crate::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, plan};
 use crate::quorum::tolerance::{Connectivity, FaultTolerance, QuorumSystem, TooManyVoters};
-use raftworks_sim::{Configuration, ServerId, World};
 
 /// Cache of the most recent quorum system, fault tolerance and membership plan. It is safe to
 /// discard at any time.

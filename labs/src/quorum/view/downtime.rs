@@ -1,25 +1,21 @@
 //! Annual downtime by cluster size, and advice on improving the current cluster's availability.
 
+use raftworks_sim::{Action, Host, Members, ServerId, World};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::describe::{number, servers};
+use raftworks_view::i18n::decimal;
+use raftworks_view::panels::members::effective_configuration;
+
+use super::{LabButton, QuorumQuestion};
+use crate::experiment::statistics::SECONDS_PER_YEAR;
+use crate::parameters::LabParameters;
 use crate::quorum::advice::recommend_voters;
 use crate::quorum::plan::{ChangeStrategy, plan};
 use crate::quorum::tolerance::QuorumSystem;
-use raftworks_sim::{Action, Host, Members, ServerId, World};
-
-use super::{LabButton, QuorumQuestion};
-use crate::parameters::LabParameters;
-use crate::quorum::messages;
-use crate::quorum::messages::servers;
-use crate::t;
-use raftworks_view::app::commands::UiCommand;
-use raftworks_view::i18n::decimal;
-use raftworks_view::panels::members::effective_configuration;
-use raftworks_view::describe::situations::number;
+use crate::{experiment, t};
 
 /// Cluster sizes in the downtime table.
 const CLUSTER_SIZES: std::ops::RangeInclusive<u64> = 3..=7;
-
-/// Number of seconds in an average year of 365.25 days.
-pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;
 
 /// The expected downtime per year for one cluster size.
 #[derive(Clone, PartialEq, Debug)]
@@ -49,7 +45,7 @@ pub fn annual_downtimes(failure_probability: f64) -> Vec<AnnualDowntime> {
         let before = index.checked_sub(1).and_then(|index| all.get(index));
         AnnualDowntime {
             servers,
-            duration: messages::length(seconds),
+            duration: experiment::messages::length(seconds),
             log_fraction: (seconds.max(1.0).log10() / SECONDS_PER_YEAR.log10()).clamp(0.0, 1.0),
             worse_than: before.filter(|it| it.1 < seconds).map(|it| it.0),
         }

@@ -1,10 +1,10 @@
 //! Fault tolerance view: shows how many more servers can fail after the user has hypothetically
 //! stopped servers or cut links.
 
-use crate::quorum::overlap::disjoint_excluding_unreachable;
-use crate::quorum::tolerance::TooManyVoters;
 use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::cluster::WhatIfOverlay;
 
 use super::{
     LabButton, LabDetails, QuorumCache, QuorumLabView, QuorumQuestion, WhatIf,
@@ -12,9 +12,9 @@ use super::{
 };
 use crate::parameters::LabParameters;
 use crate::quorum::messages;
+use crate::quorum::overlap::disjoint_excluding_unreachable;
+use crate::quorum::tolerance::TooManyVoters;
 use crate::t;
-use raftworks_view::app::commands::UiCommand;
-use raftworks_view::cluster::WhatIfOverlay;
 
 /// Returns the actions that would apply `what_if` to the cluster.
 fn actions(world: &World, what_if: &WhatIf) -> Vec<Action> {

@@ -1,21 +1,20 @@
 //! Membership change view: the user picks the target voters, sees the plan and executes it step by
 //! step.
 
-use crate::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning};
 use raftworks_sim::{
     Action, AdminRefusal, Configuration, EventKind, Host, MemberChange, Selector, ServerId,
     SkipReason, World,
 };
-
-use super::{LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion};
-use crate::parameters::LabParameters;
-use crate::quorum::messages;
-use crate::quorum::messages::servers;
-use crate::t;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, UiChange};
 use raftworks_view::cluster::WhatIfOverlay;
-use raftworks_view::describe::situations::{capital, number};
+use raftworks_view::describe;
+use raftworks_view::describe::{capital, number, servers};
+
+use super::{LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion};
+use crate::parameters::LabParameters;
+use crate::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning};
+use crate::t;
 
 /// Fraction of the time that each server is assumed to be down when evaluating a step.
 const FAILURE_PROBABILITY: f64 = 0.01;
@@ -97,7 +96,7 @@ pub(super) fn view(
             view.explanation = match reason {
                 PlanError::InvalidConfiguration(error) => {
                     let refusal = AdminRefusal::Members(error.clone());
-                    messages::why_skipped(&SkipReason::Refused(refusal))
+                    describe::why_skipped(&SkipReason::Refused(refusal))
                 }
                 PlanError::TooManyVoters(too_many) => t!("quorum-too-many", count = too_many.0),
             };
@@ -134,7 +133,7 @@ fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) 
 fn refusal_reason(world: &World, action: &Action) -> Option<String> {
     let mut dry_run = world.clone();
     match &dry_run.act(dry_run.now(), action.clone()).kind {
-        EventKind::Acted { skipped, .. } => skipped.as_ref().map(messages::why_skipped),
+        EventKind::Acted { skipped, .. } => skipped.as_ref().map(describe::why_skipped),
         _ => None,
     }
 }

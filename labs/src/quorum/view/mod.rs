@@ -11,18 +11,17 @@ mod placement;
 mod question;
 mod sizes;
 
-pub use crate::quorum::plan::ChangeStrategy;
 pub use cache::QuorumCache;
-pub use downtime::{AnnualDowntime, SECONDS_PER_YEAR, annual_downtimes, voter_advice};
+pub use downtime::{AnnualDowntime, annual_downtimes, voter_advice};
 pub use question::{QuorumQuestion, WhatIf, lab_commands};
-
-use crate::quorum::overlap::{DisjointPair, SafetyRisk};
 use raftworks_sim::{Quorums, Rule, World};
-
-use crate::quorum::messages;
-use crate::t;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
+use raftworks_view::describe;
+
+use crate::quorum::overlap::{DisjointPair, SafetyRisk};
+pub use crate::quorum::plan::ChangeStrategy;
+use crate::t;
 
 /// The quorum lab's answer to one question about a cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -105,7 +104,8 @@ pub fn quorum_lab_view(
     question: &QuorumQuestion,
     cache: &QuorumCache,
 ) -> QuorumLabView {
-    let Some(configuration) = raftworks_view::panels::members::effective_configuration(world) else {
+    let Some(configuration) = raftworks_view::panels::members::effective_configuration(world)
+    else {
         return QuorumLabView {
             question: t!("quorum-title"),
             headline: t!("quorum-nobody").to_owned(),
@@ -129,7 +129,10 @@ pub fn quorum_lab_view(
 /// Highlights two disjoint quorums in `view`, and adds a button that demonstrates the resulting
 /// violation.
 fn show_disjoint_quorums(mut view: QuorumLabView, disjoint: &DisjointPair) -> QuorumLabView {
-    let [first, second] = disjoint.quorums.each_ref().map(|ids| messages::servers(ids));
+    let [first, second] = disjoint
+        .quorums
+        .each_ref()
+        .map(|ids| describe::servers(ids));
     let (headline, explanation) = match disjoint.risk {
         SafetyRisk::TwoLeaders => (
             t!("quorum-two-leaders"),

@@ -1,15 +1,14 @@
 //! Leader placement view: shows the estimated commit latency for each possible leader.
 
-use crate::quorum::placement::rank_leaders;
 use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::cluster::WhatIfOverlay;
+use raftworks_view::describe::{action_label, capital, servers};
+use raftworks_view::i18n::span;
 
 use super::{LabButton, LabDetails, QuorumLabView};
-use crate::quorum::messages::servers;
+use crate::quorum::placement::rank_leaders;
 use crate::t;
-use raftworks_view::app::commands::{UiCommand, action_label};
-use raftworks_view::i18n::span;
-use raftworks_view::cluster::WhatIfOverlay;
-use raftworks_view::describe::situations::capital;
 
 /// Minimum relative reduction in latency that justifies a leadership transfer.
 const MIN_IMPROVEMENT: f64 = 0.1;

@@ -1,15 +1,15 @@
 //! Questions that the user can ask in the quorum lab, and the command palette entries for the labs.
 
-use crate::quorum::plan::ChangeStrategy;
 use raftworks_sim::{Members, Quorums, ServerId, World};
-
-use crate::parameters::LabParameters;
-use crate::quorum::messages::Named;
-use crate::t;
-use raftworks_view::Selection;
 use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::state::{Tab, UiChange, toggle_server};
+use raftworks_view::describe::Named;
 use raftworks_view::panels::members::effective_configuration;
+use raftworks_view::selection::Selection;
+
+use crate::parameters::LabParameters;
+use crate::quorum::plan::ChangeStrategy;
+use crate::t;
 
 /// A question about the user's cluster, with its hypothetical inputs.
 #[derive(Clone, PartialEq, Eq, Debug)]

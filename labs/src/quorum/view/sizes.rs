@@ -1,13 +1,13 @@
 //! Quorum size view: shows whether given election and commit quorum sizes are safe.
 
-use crate::quorum::overlap::disjoint_for_sizes;
-use crate::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums as Sizes};
+use raftworks_view::app::commands::UiCommand;
 
 use super::{LabButton, LabDetails, QuorumLabView, show_disjoint_quorums};
 use crate::quorum::messages;
+use crate::quorum::overlap::disjoint_for_sizes;
+use crate::quorum::tolerance::QuorumSystem;
 use crate::t;
-use raftworks_view::app::commands::UiCommand;
 
 /// Builds the view for `sizes`: two disjoint quorums if the sizes are unsafe, and otherwise their
 /// fault tolerance.

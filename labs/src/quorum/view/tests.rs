@@ -1,9 +1,11 @@
 //! Tests of the quorum lab's answers and of the actions behind its buttons.
 
-use super::*;
-use crate::run_of;
 use raftworks_sim::{Action, Run, Selector, ServerId};
 use raftworks_view::app::state::UiChange;
+use raftworks_view::selection;
+
+use super::*;
+use crate::run_of;
 
 fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
     ids.into_iter().map(ServerId).collect()
@@ -75,7 +77,7 @@ fn clicking_a_link_cycles_through_hypothetical_cuts() {
     let after_clicks = |times: usize, ends: [(u64, u64); 2]| {
         let mut question = QuorumQuestion::default();
         for (a, b) in ends {
-            let link = raftworks_view::Selection::Link(ServerId(a.min(b)), ServerId(a.max(b)));
+            let link = selection::Selection::Link(ServerId(a.min(b)), ServerId(a.max(b)));
             (0..times).for_each(|_| question.on_click(link));
         }
         view_for(&run, &question)

@@ -3,9 +3,8 @@
 
 use raftworks_sim::{ClusterSettings, DelayDistribution, Host, Run, ServerId, Setting};
 
-use crate::t;
 use crate::app::branches::{Branch, BranchTree, SavedRun};
-use crate::describe;
+use crate::{describe, t};
 
 /// An entry in the list of branches.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -113,7 +112,7 @@ fn fields(host: &Host) -> Vec<(&'static str, String)> {
         ("votedFor", voted),
         (
             t!("branch-log-end"),
-            describe::position(last.index.0, last.term.0),
+            position_label(last.index.0, last.term.0),
         ),
         ("commitIndex", server.commit_index().to_string()),
         ("lastApplied", server.last_applied().to_string()),
@@ -136,6 +135,16 @@ pub fn variants(settings: &ClusterSettings) -> Vec<Setting> {
         Setting::ElectionTimeout(scaled(1, 2)),
         Setting::Batch(if options.batch == 1 { 64 } else { 1 }),
     ]
+}
+
+/// The end of a log.
+fn position_label(index: u64, term: u64) -> String {
+    t!("branch-position", index, term)
+}
+
+/// The side that is played.
+pub fn current_label(name: &str) -> String {
+    t!("branch-here").to_owned() + name
 }
 
 #[cfg(test)]

@@ -7,10 +7,11 @@
 pub mod comparison;
 mod persistence;
 
-
 use raftworks_sim::{Run, RunAction};
 
 use crate::app::share_link::ScenarioSource;
+use crate::i18n::time;
+use crate::t;
 
 /// Maximum number of branches. Beyond it, forking evicts the oldest branch other than the new
 /// branch's parent.
@@ -202,6 +203,20 @@ impl<R> BranchTree<R> {
         }
         depth
     }
+}
+
+/// The branch that is played, and how many there are.
+pub fn branch_count(name: &str, count: usize) -> String {
+    if count > 1 {
+        t!("branch-count", name, count)
+    } else {
+        t!("branch-only", name)
+    }
+}
+
+/// Where a branch left another.
+pub fn branch_left(name: &str, time_us: u64) -> String {
+    t!("branch-left", name, time = time(time_us))
 }
 
 #[cfg(test)]

@@ -6,17 +6,14 @@
 
 mod palette;
 
-
 pub use palette::{all_commands, matching_commands};
-
 use raftworks_sim::{Action, Fault, Host, LinkChange, Rule, Selector, ServerId, World};
 
-use crate::Selection;
-use crate::command_name;
 use crate::app::state::{Dialog, MainView, Panel, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
-use crate::describe;
+use crate::command_name;
 use crate::describe::Named;
+use crate::selection::Selection;
 
 /// An operation that the user can trigger.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -385,24 +382,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiChange::OpenDialog(Dialog::Help),
         ),
     ]
-}
-
-/// Returns the button label for `action`.
-pub fn action_label(action: &Action) -> String {
-    let named = match action {
-        Action::Crash(_) => command_name!("command-crash"),
-        Action::Restart(_) => command_name!("command-restart"),
-        Action::Pause(_) => command_name!("command-pause"),
-        Action::Resume(_) => command_name!("command-resume"),
-        Action::Campaign(_) | Action::TimeOut(_) => command_name!("command-start-election"),
-        Action::Transfer { .. } => command_name!("command-transfer"),
-        Action::Snapshot(_) => command_name!("command-snapshot"),
-        Action::Heal => command_name!("command-reconnect"),
-        Action::Write { key, value, .. } => return describe::write_it(key, value),
-        Action::Read { key, .. } => return describe::read_it(key),
-        other => return describe::do_action(&other.to_string()),
-    };
-    named.name.to_owned()
 }
 
 /// Returns the global commands whose labels `choose` selects, in the selected order.

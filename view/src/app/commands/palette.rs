@@ -2,15 +2,15 @@
 
 use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Rule, Run, Setting, World};
+use raftworks_sim::{Action, Rule, Run, ServerId, Setting, World};
 
 use super::{CommandCategory, CommandItem, UiCommand, context_commands, global_commands};
-use crate::controls::{ControlEffect, ControlInput, LinkScope, controls};
-use crate::i18n;
 use crate::app::state::{Tab, UiChange};
-use crate::t;
-use crate::{Selection, scenarios, describe};
+use crate::controls::{ControlEffect, ControlInput, LinkScope, controls};
 use crate::explain::why;
+use crate::scenarios::{ScenarioCategory, ScenarioFile};
+use crate::selection::Selection;
+use crate::{describe, i18n, scenarios, t};
 
 /// Returns every command that the palette can offer for the current state of `run` and `selection`.
 pub fn all_commands(
@@ -41,7 +41,7 @@ fn localized_commands(
     for host in world.hosts() {
         let server_items = context_commands(world, Selection::Server(host.id())).into_iter();
         all_commands.extend(server_items.map(|item| CommandItem {
-            name: describe::to_server(&item.name, host.id()),
+            name: to_server(&item.name, host.id()),
             shortcut: "",
             ..item
         }));
@@ -67,7 +67,7 @@ fn localized_commands(
     );
     let questions = why::questions(run, selection).into_iter();
     all_commands.extend(questions.map(|question| CommandItem {
-        name: t!("why-asked", question = describe::question(question)),
+        name: t!("why-asked", question = why::question_text(question)),
         keywords: if question == CausalQuery::NoProgress {
             t!("why-no-progress")
         } else {
@@ -178,4 +178,19 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
         matching_commands.insert(0, item);
     }
     matching_commands
+}
+
+/// The name of something that is done to a server, for a list in which others are, too.
+fn to_server(name: &str, id: ServerId) -> String {
+    t!("command-to-server", command = name, server = id)
+}
+
+impl ScenarioFile {
+    /// Returns the category under which the command palette lists this scenario.
+    pub fn command_category(&self) -> CommandCategory {
+        match self.category {
+            ScenarioCategory::Course => CommandCategory::Chapter,
+            _ => CommandCategory::Scenario,
+        }
+    }
 }

@@ -1,13 +1,14 @@
 //! Tests that commands can be found by common search terms and that offered commands succeed.
 
 use super::*;
-use crate::command_name;
-use crate::i18n;
-use crate::run_of;
-use crate::t;
+use crate::{command_name, i18n, run_of, selection, t};
 
 fn palette_items(text: &str) -> Vec<CommandItem> {
-    all_commands(&run_of(text, 1_000_000), Selection::Nothing, |_| Vec::new())
+    all_commands(
+        &run_of(text, 1_000_000),
+        selection::Selection::Nothing,
+        |_| Vec::new(),
+    )
 }
 
 #[test]
@@ -90,11 +91,11 @@ fn shortcuts_are_unique_within_each_menu() {
     let leader = run.world().leader().unwrap();
     let flight = run.world().in_flight_messages().next().unwrap().id;
     for selection in [
-        Selection::Nothing,
-        Selection::Server(leader),
-        Selection::Link(ServerId(1), ServerId(2)),
-        Selection::Message(flight),
-        Selection::Client(0),
+        selection::Selection::Nothing,
+        selection::Selection::Server(leader),
+        selection::Selection::Link(ServerId(1), ServerId(2)),
+        selection::Selection::Message(flight),
+        selection::Selection::Client(0),
     ] {
         let verbs = context_commands(run.world(), selection);
         assert!(verbs.len() <= 4, "{verbs:?}");
@@ -119,7 +120,7 @@ fn offered_server_actions_are_not_skipped() {
     let text = "servers 3\nclient pause 20ms\nat 900ms crash 2\nat 900ms pause 3\n";
     let run = run_of(text, 1_000_000);
     for id in 1..=3 {
-        for item in context_commands(run.world(), Selection::Server(ServerId(id))) {
+        for item in context_commands(run.world(), selection::Selection::Server(ServerId(id))) {
             let UiCommand::Act(actions) = &item.command else {
                 continue;
             };
@@ -140,7 +141,8 @@ fn offered_server_actions_are_not_skipped() {
 #[test]
 fn delivered_message_has_no_commands() {
     let mut run = crate::run_of("servers 3\nat 1ms campaign 1\n", 6_000);
-    let message = Selection::Message(run.world().in_flight_messages().next().unwrap().id);
+    let message =
+        selection::Selection::Message(run.world().in_flight_messages().next().unwrap().id);
     assert_eq!(context_commands(run.world(), message).len(), 4);
     run.seek_time(raftworks_sim::Time(100_000));
     assert_eq!(context_commands(run.world(), message).len(), 0);

@@ -9,9 +9,12 @@ use super::{
     ExpectedValue, LinkError, Pairs, ScenarioSource, ShareLink, decode, number, pairs, shorten,
     source, value,
 };
-use crate::app::embedding::{CONTROLS, Clip, EmbedControls, EmbedView, Embedding, VIEWS, find, seek_caption_with_pauses, without_pauses};
+use crate::app::embedding::{
+    CONTROLS, EmbedControls, EmbedView, Embedding, VIEWS, find, seek_caption_with_pauses,
+    without_pauses,
+};
 use crate::i18n;
-use crate::timeline::playback_rate;
+use crate::timeline::{Clip, playback_rate};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
@@ -99,7 +102,9 @@ pub async fn decode_embed_with_pauses(
         ));
     }
     let speed = match value(&pairs, "speed") {
-        None if shows_crdt_view => playback_rate::clamp_speed(playback_rate::application_speed(&scenario)),
+        None if shows_crdt_view => {
+            playback_rate::clamp_speed(playback_rate::application_speed(&scenario))
+        }
         None => playback_rate::DEFAULT_SPEED,
         Some(text) => match parse_thousandths(text) {
             Some(speed) if speed > 0 => playback_rate::clamp_speed(f64::from(speed) / 1000.0),

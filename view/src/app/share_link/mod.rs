@@ -16,19 +16,18 @@
 //! ```
 
 mod embed;
+pub mod errors;
 
 use std::fmt;
 use std::sync::Arc;
 
+pub use embed::{EmbedSettings, decode_embed, decode_embed_with_pauses};
 use form_urlencoded::{Serializer, parse};
 use raftworks_sim::scenario::{ParseError, parse_run_action};
 use raftworks_sim::{Run, RunAction, Scenario};
 
-use crate::i18n;
 use crate::app::state::Tab;
-use crate::{scenarios, describe};
-
-pub use embed::{EmbedSettings, decode_embed, decode_embed_with_pauses};
+use crate::{i18n, scenarios};
 
 /// The format version that [`encode`] writes.
 pub const VERSION: &str = "2";
@@ -201,7 +200,7 @@ pub enum ExpectedValue {
 
 impl fmt::Display for LinkError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&describe::link_error(self))
+        f.write_str(&errors::link_error(self))
     }
 }
 
@@ -404,10 +403,11 @@ pub fn shorten(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proptest::prelude::*;
     use raftworks_sim::Time;
     use raftworks_sim::scenario::parse_action;
+
+    use super::*;
 
     fn error_message(fragment: &str) -> String {
         decode(fragment).expect_err(fragment).to_string()

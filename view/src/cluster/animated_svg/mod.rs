@@ -10,20 +10,20 @@ mod sprite;
 use std::fmt::Write as _;
 
 use raftworks_sim::{Run, Time, World};
-
-use crate::markup::svg::{Anchor, Drawing, split_in_half};
-use super::{
-    CaptionTopic, DrawOptions, Motion, Point, SvgPart, Viewport, election_timeout_left,
-    message_opacity, topic_class,
-};
-use crate::explain::narration::{reading_ms, split_first_sentence, until_next_caption};
-use crate::timeline::playback_rate::{DEFAULT_SPEED, reading_speed};
-use crate::t;
-use crate::markup::escape;
-use crate::localize;
 pub use scene::ImageSubject;
 use scene::Scene;
 use sprite::{AnimationSheet, Keyframe, Sprite};
+
+use super::{
+    CaptionTopic, DrawOptions, Motion, SvgPart, Viewport, election_timeout_left, message_opacity,
+    topic_class,
+};
+use crate::i18n::localize;
+use crate::markup::escape;
+use crate::markup::svg::{Anchor, Drawing, Point, split_in_half};
+use crate::t;
+use crate::timeline::caption_pacing::{reading_ms, split_first_sentence, until_next_caption};
+use crate::timeline::playback_rate::{DEFAULT_SPEED, reading_speed};
 
 /// Height reserved for the caption below the drawing, in CSS pixels.
 const CAPTION_HEIGHT: f64 = 64.0;

@@ -6,11 +6,15 @@ use std::sync::Arc;
 use raftworks_sim::{Run, Time, World};
 
 use crate::cluster::logs::LogTable;
-use crate::cluster::{AnimationFrame, ClusterLayout, DrawOptions, Point, SvgPart, Viewport, draw_cluster, position_of, visible_clients};
+use crate::cluster::{
+    AnimationFrame, ClusterLayout, DrawOptions, SvgPart, Viewport, draw_cluster, position_of,
+    visible_clients,
+};
+use crate::describe;
+use crate::markup::svg::Point;
 use crate::sequence::display_list::{LabelBackground, PAINTS, Paint, TextLabel};
 use crate::sequence::viewport::ViewWindow;
 use crate::sequence::{DiagramFilter, DiagramPlayhead, Highlight, Plot, draw};
-use crate::describe;
 
 /// Width reserved for the lane names, in CSS pixels.
 const LANE_NAMES_WIDTH: f64 = 64.0;

@@ -2,8 +2,9 @@
 
 use std::fmt::Write as _;
 
-use crate::cluster::{Point, translate};
+use crate::cluster::translate;
 use crate::markup::number::{Fixed, tenths};
+use crate::markup::svg::Point;
 
 /// Tolerance for dropping a keyframe that interpolation would reproduce, in CSS pixels.
 const TOLERANCE_PX: f64 = 0.3;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{Property, Rule, Run, Scenario, Time, Violation, World};
 
-use crate::controls::rule_switches::example;
+use crate::scenarios::rule_examples::example;
 
 /// How far to simulate past the first violation in search of a harmful one, in virtual
 /// microseconds.

@@ -7,18 +7,19 @@
 
 mod decisive;
 mod failure;
-mod steps;
 mod stall;
+mod steps;
 
 pub use failure::{property_violated_without, worst_violation};
-
 use raftworks_sim::{
-    Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
+    Event, EventKind, MessageKind, Note, Property, Rule, Run, ServerId, Term, Violation,
+    ViolationDetail,
 };
-
-use crate::t;
-use crate::{localize, describe};
 use steps::{KeyEvent, ViolationFocus};
+
+use crate::describe::{detail, rule_text};
+use crate::i18n::localize;
+use crate::{describe, t};
 
 /// An explanation of a failed run, ready for display.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -79,7 +80,7 @@ pub fn failure_event(run: &Run) -> Option<u64> {
 ///
 /// use raftworks_sim::{Rule, Run, Scenario};
 /// use raftworks_view::explain::counterexample::broken;
-/// use raftworks_view::controls::rule_switches::example;
+/// use raftworks_view::scenarios::rule_examples::example;
 ///
 /// // In this scenario, a server may vote twice in one term.
 /// let rule = Rule::find("one-vote").unwrap();
@@ -116,7 +117,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         decisive_event,
         violation.event,
     );
-    let (headline, consequence) = describe::failure(&violation.detail);
+    let (headline, consequence) = failure_text(&violation.detail);
     let mut highlighted_servers = servers_to_highlight(&violation.detail);
     let lied = events
         .iter()
@@ -131,7 +132,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
             {
                 highlighted_servers.push((server, mark));
             }
-            (describe::prevents(rule), fault, describe::rule_says_no(rule))
+            (prevents(rule), fault, rule_says_no(rule))
         }
         (None, Some(lied)) => (
             meaning.to_owned(),
@@ -143,8 +144,8 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         ),
         (None, None) => (
             meaning.to_owned(),
-            describe::sentence(&describe::detail(&first.detail)),
-            describe::raft_says_no(first.property),
+            failure_sentence(&describe::detail(&first.detail)),
+            raft_says_no(first.property),
         ),
     };
     let mut steps = steps(&events, decisive_event, &fault, &objection);
@@ -174,7 +175,7 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         last_scenario_event(run)?,
     );
     let (server, fault, mark) = fault(&events, decisive_event, rule);
-    let mut steps = steps(&events, decisive_event, &fault, &describe::rule_says_no(rule));
+    let mut steps = steps(&events, decisive_event, &fault, &rule_says_no(rule));
     if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
         t!("counterexample-stays-so").clone_into(&mut last.sentence);
     }
@@ -182,7 +183,7 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
     let about = localize(run.world(), &scenario.description);
     Some(Counterexample {
         headline: format!("{}.", localize(run.world(), &scenario.title)),
-        details: format!("{about} {}", describe::prevents(rule)),
+        details: format!("{about} {}", prevents(rule)),
         property: t!("counterexample-stands-still").to_owned(),
         arrows: arrows(&events, decisive_event),
         steps,
@@ -307,6 +308,99 @@ fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, 
         }
     }
     arrows
+}
+
+/// What is wrong, and what comes of it.
+fn failure_text(seen: &ViolationDetail) -> (String, &'static str) {
+    match seen {
+        ViolationDetail::TwoLeaders { term, .. } => (
+            t!("counterexample-two-leaders", term),
+            t!("counterexample-two-leaders.consequence"),
+        ),
+        ViolationDetail::LeaderLacks { index, .. } => (
+            t!("counterexample-leader-lacks", index),
+            t!("counterexample-leader-lacks.consequence"),
+        ),
+        ViolationDetail::AppliedDifferently { index, .. }
+        | ViolationDetail::StatesDiffer { index, .. }
+        | ViolationDetail::CommittedTwice { index, .. } => (
+            t!("counterexample-disagree", index),
+            t!("counterexample-disagree.consequence"),
+        ),
+        ViolationDetail::CommittedRemoved { index, .. }
+        | ViolationDetail::LostByForcedReconfiguration { first: index, .. } => (
+            t!("counterexample-committed-removed", index),
+            t!("counterexample-committed-removed.consequence"),
+        ),
+        ViolationDetail::CommitUnjustified { server, .. } => (
+            t!("counterexample-committed-early", server),
+            t!("counterexample-committed-early.consequence"),
+        ),
+        ViolationDetail::LogsDiffer { index, .. } => (
+            t!("counterexample-logs-differ", index),
+            t!("counterexample-logs-differ.consequence"),
+        ),
+        ViolationDetail::LeaderRemoved { leader, .. } => (
+            t!("counterexample-leader-removed", leader),
+            t!("counterexample-leader-removed.consequence"),
+        ),
+        ViolationDetail::FalseAck { server, .. } => (
+            t!("counterexample-copy-missing", follower = server),
+            t!("counterexample-copy-missing.consequence"),
+        ),
+        ViolationDetail::MatchUnacknowledged { follower, .. } => (
+            t!("counterexample-copy-missing", follower),
+            t!("counterexample-copy-missing.consequence"),
+        ),
+        ViolationDetail::MatchDecreased { follower, .. }
+        | ViolationDetail::NextOutOfRange { follower, .. } => (
+            t!("counterexample-loses-track", follower),
+            t!("counterexample-loses-track.consequence"),
+        ),
+        ViolationDetail::StaleRead { .. } => (
+            t!("counterexample-old-value").to_owned(),
+            t!("counterexample-old-value.consequence"),
+        ),
+        ViolationDetail::WrongResponse { .. } | ViolationDetail::NotLinearizable { .. } => (
+            t!("counterexample-impossible").to_owned(),
+            t!("counterexample-impossible.consequence"),
+        ),
+        ViolationDetail::AppliedTwice { .. } => (
+            t!("counterexample-twice").to_owned(),
+            t!("counterexample-twice.consequence"),
+        ),
+        other => (failure_sentence(&detail(other)), ""),
+    }
+}
+
+/// What was seen, as a sentence of its own.
+pub fn failure_sentence(seen: &str) -> String {
+    let mut letters = seen.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).chain(['.']).collect()
+}
+
+/// That this rule prevents it.
+fn prevents(rule: Rule) -> String {
+    let rule = rule_text(rule).sentence;
+    let mut lowercase_rule = rule.to_owned();
+    if let Some(first) = lowercase_rule.get_mut(..1) {
+        first.make_ascii_lowercase();
+    }
+    t!("counterexample-prevents", rule, lowercase_rule)
+}
+
+/// That the rule would have said no.
+fn rule_says_no(rule: Rule) -> String {
+    t!(
+        "counterexample-rule-forbids",
+        section = rule_text(rule).section
+    )
+}
+
+/// That Raft would have said no, which has this property.
+fn raft_says_no(property: Property) -> String {
+    t!("counterexample-raft-forbids", property = property.source())
 }
 
 #[cfg(test)]

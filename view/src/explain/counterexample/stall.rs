@@ -9,7 +9,7 @@ use std::sync::Arc;
 use raftworks_sim::scenario::ExpectationChecker;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, World};
 
-use crate::controls::rule_switches::example;
+use crate::scenarios::rule_examples::example;
 
 /// Returns the disabled rule that stalls the run, and the last event at which re-enabling it would
 /// have helped.

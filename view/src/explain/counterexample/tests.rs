@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use raftworks_sim::{Action, Scenario, Setting, Time};
+
 use super::*;
 use crate::i18n::{self, LANGUAGES, Language};
-use crate::controls::rule_switches::example;
 use crate::run_of;
-use raftworks_sim::{Action, Scenario, Setting, Time};
+use crate::scenarios::rule_examples::example;
 
 /// Runs the example scenario of `rule` to its end.
 fn run_example(rule: Rule) -> Run {

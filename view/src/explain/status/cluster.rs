@@ -4,7 +4,7 @@
 use raftworks_sim::check::availability::{Availability, Contribution, Obstacle, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Members, Quorums, Role, ServerId, World};
 
-use crate::describe::situations::Trouble;
+use super::labels::Trouble;
 
 /// The cluster's state as seen from a reference server.
 pub(super) struct ClusterPerspective<'a> {

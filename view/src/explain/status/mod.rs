@@ -5,19 +5,19 @@
 //! the current state, so it can be recomputed at any time.
 
 mod cluster;
+pub mod labels;
 mod request;
 
+use cluster::ClusterPerspective;
+use labels::{Trouble, leader_trouble, remedy, server_trouble, shared_trouble};
 use raftworks_sim::check::availability::Availability;
 use raftworks_sim::{
     Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
 };
-
-use crate::about_servers;
-use crate::t;
-use crate::describe::rule_text;
-use crate::describe::situations::{Trouble, capital, leader_trouble, number, remedy, server_trouble, shared_trouble, who};
-use cluster::ClusterPerspective;
 pub use request::describe_request;
+
+use crate::describe::{capital, number, rule_text, who};
+use crate::{about_servers, t};
 
 /// A plain-language summary of the cluster's status.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -8,9 +8,7 @@ use raftworks_sim::{
 
 use super::ClusterStatus;
 use super::cluster::ClusterPerspective;
-use crate::i18n;
-use crate::t;
-use crate::describe;
+use crate::{describe, i18n, t};
 
 /// Maximum number of characters of a request to quote in a headline.
 const MAX_REQUEST_CHARS: usize = 24;
@@ -122,7 +120,10 @@ fn next_retry_us(client: &Client) -> Option<u64> {
 pub fn describe_request(invocation: &Invocation) -> String {
     match invocation {
         Invocation::Command(command) => {
-            t!("status-write", write = truncate(&describe::command(command)))
+            t!(
+                "status-write",
+                write = truncate(&describe::command(command))
+            )
         }
         Invocation::Read { key, .. } => t!("status-read", key = truncate(key)),
     }

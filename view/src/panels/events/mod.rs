@@ -8,14 +8,14 @@ pub mod search;
 
 use std::collections::BTreeMap;
 
+use query::class_of;
 use raftworks_sim::Run;
 
-use crate::Selection;
-use crate::selection::hover::HoverTarget;
-use query::class_of;
 use super::virtual_list::VirtualList;
-use crate::i18n::{self, Language};
 use crate::describe;
+use crate::i18n::{self, Language};
+use crate::selection::Selection;
+use crate::selection::hover::HoverTarget;
 
 /// The caption cache is cleared when it grows beyond this size.
 const MAX_CACHED_CAPTIONS: usize = 400;
@@ -156,9 +156,9 @@ pub fn events(
 #[cfg(test)]
 mod tests {
     use super::query::parse_query;
-    use crate::run_of;
     use super::search::EventSearch;
     use super::*;
+    use crate::run_of;
 
     const WINDOW: (Option<u64>, u64, f64) = (None, 12, 28.0);
 

@@ -7,7 +7,7 @@
 use raftworks_sim::{Run, RunCursor};
 
 use super::query::Query;
-use crate::describe;
+use crate::{describe, t};
 
 /// Cost of replaying one event, relative to checking one summary.
 const REPLAY_COST: u64 = 60;
@@ -106,11 +106,44 @@ impl EventSearch {
     }
 }
 
+/// Searches to begin with: the line, and what it finds.
+pub fn searches() -> [(&'static str, &'static str); 8] {
+    [
+        (
+            "kind:vote-refused refusal:log-behind",
+            t!("panel-example-longer-log"),
+        ),
+        ("kind:leader", t!("panel-example-elected")),
+        ("kind:commit", t!("panel-example-committed")),
+        ("kind:removed", t!("panel-example-removed")),
+        (
+            "kind:append-refused refusal:too-short",
+            t!("panel-example-too-short"),
+        ),
+        ("reason:cut-off", t!("panel-example-cut-off")),
+        (
+            "kind:stepped-down reason:higher-term",
+            t!("panel-example-higher-term"),
+        ),
+        ("kind:fault", t!("panel-example-interventions")),
+    ]
+}
+
+/// How many were found.
+pub fn found_events(found: usize, percent: u64) -> String {
+    let told = t!("panel-found", count = found);
+    if percent < 100 {
+        t!("panel-searched", result = told, percent)
+    } else {
+        told
+    }
+}
+
 #[cfg(test)]
 mod tests {
+    use super::*;
     use crate::panels::events::query::parse_query;
     use crate::run_of;
-    use super::*;
 
     #[test]
     fn search_is_incremental_and_follows_the_run() {

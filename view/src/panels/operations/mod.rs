@@ -4,11 +4,15 @@
 //! on the bar marks the linearization point, at which the operation took effect.
 
 use raftworks_sim::check::history::{OperationRecord, OperationStatus};
-use raftworks_sim::{CommandResult, Index, Invocation, LinearizabilityResult, Run, World};
+use raftworks_sim::{
+    CommandResult, Index, Invocation, LinearizabilityResult, ResponseBody, Run, World,
+};
 
+use crate::describe::{client_name, outcome};
+use crate::i18n::time;
 use crate::sequence::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
 use crate::sequence::viewport::{ViewWindow, axis_step};
-use crate::describe;
+use crate::{describe, t};
 
 /// Height of the time axis above the lanes, in pixels.
 pub const AXIS_HEIGHT: f64 = 22.0;
@@ -438,10 +442,53 @@ pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
 pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
     let record = run.latest().history().get(number)?;
     let effects = effects(run.latest().history().records());
-    Some(describe::operation(
+    Some(operation_label(
         record,
         linearization_point(&effects, record),
     ))
+}
+
+/// An operation in one sentence; `point` is when it took effect.
+fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
+    let effect = match (point, &record.effect) {
+        (Some(at), Some(effect)) => t!("panel-took-effect", time = time(at), index = effect.index),
+        (Some(at), None) => t!("panel-saw", time = time(at)),
+        (None, _) => String::new(),
+    };
+    let end = match &record.status {
+        OperationStatus::Pending => t!("panel-no-answer").to_owned(),
+        OperationStatus::Abandoned { at } => t!("panel-given-up", time = time(at.time.0)),
+        OperationStatus::Failed { at, by } => {
+            let failed = describe::answer_name(&ResponseBody::Failed);
+            t!(
+                "panel-answered",
+                server = by,
+                time = time(at.time.0),
+                outcome = failed
+            )
+        }
+        OperationStatus::Completed {
+            at,
+            by,
+            outcome: told,
+            ..
+        } => t!(
+            "panel-answered",
+            server = by,
+            time = time(at.time.0),
+            outcome = outcome(told)
+        ),
+    };
+    let who = client_name(record.client.0);
+    let asked = time(record.invoked.time.0);
+    t!(
+        "panel-operation",
+        client = who,
+        invocation = record.invocation,
+        asked,
+        effect,
+        end
+    )
 }
 
 #[cfg(test)]

@@ -5,10 +5,10 @@ mod peers;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raftworks_sim::{ClientId, Host, Index, Run, ServerId, World};
+use raftworks_sim::{ClientId, CommandKind, Host, Index, Run, ServerId, World};
 
 use crate::panels::logs::role_label;
-use crate::describe;
+use crate::{describe, t};
 
 /// Maximum number of keys to show.
 const MAX_KEYS: usize = 100;
@@ -150,7 +150,7 @@ fn pending_writes(host: &Host) -> BTreeMap<String, UnappliedWrite> {
             continue;
         };
         let view = UnappliedWrite {
-            text: describe::pending(command.kind()),
+            text: pending_label(command.kind()),
             index,
             committed: index <= server.commit_index().0,
         };
@@ -168,7 +168,7 @@ fn sessions(world: &World, reference: Option<&Host>) -> Vec<StateRow> {
         let (_, last) = sessions.find(|(id, _)| *id == client)?;
         let answer = host.store().cached_results(client).last();
         let answer = answer.map(|(_, outcome)| describe::outcome(outcome));
-        Some(describe::session(last, answer.as_deref()))
+        Some(session_label(last, answer.as_deref()))
     };
     let rows = clients.into_iter().map(|client| StateRow {
         name: describe::client_name(client.0),
@@ -182,11 +182,38 @@ fn sessions(world: &World, reference: Option<&Host>) -> Vec<StateRow> {
     rows.collect()
 }
 
+/// What a write that is not applied yet will do.
+fn pending_label(change: &CommandKind) -> String {
+    match change {
+        CommandKind::Set { value } => value.to_string(),
+        CommandKind::CompareAndSet { value, .. } => format!("{value}?"),
+        CommandKind::Get => t!("panel-pending-read").to_owned(),
+    }
+}
+
+/// About a write that is not applied yet.
+pub fn pending_title(index: u64, committed: bool) -> String {
+    if committed {
+        t!("panel-pending-committed", index)
+    } else {
+        t!("panel-pending", index)
+    }
+}
+
+/// A session on a server: the last command, and what it came to.
+fn session_label(last: u64, answer: Option<&str>) -> String {
+    match answer {
+        Some(answer) => format!("{last}: {answer}"),
+        None => last.to_string(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use crate::run_of;
-    use super::*;
     use raftworks_sim::scenario::parse_action;
+
+    use super::*;
+    use crate::run_of;
 
     #[test]
     fn write_is_pending_until_applied() {

@@ -6,9 +6,7 @@ use raftworks_sim::{
 };
 
 use super::{StateCell, StateRow};
-use crate::i18n;
-use crate::t;
-use crate::describe;
+use crate::{describe, i18n, t};
 
 /// Builds a row of plain values, with no comparison between servers.
 fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> StateRow {

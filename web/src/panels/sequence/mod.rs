@@ -10,20 +10,19 @@ use std::sync::Arc;
 
 use raftworks_sim::trace::{SHIVIZ_HEADER, ShiViz};
 use raftworks_sim::{EventKind, MessageId, Run};
+use raftworks_view::i18n::{self, Language};
+use raftworks_view::selection::hover::HoverTarget;
+use raftworks_view::selection::{Selection, lane_of};
+use raftworks_view::sequence::EventCategory;
+use raftworks_view::{describe, sequence, t};
+use surface::{DiagramSurface, highlight_for};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
 use super::canvas::{DRAG_THRESHOLD_PX, RedrawSubscriptions};
+use crate::components::hover;
 use crate::platform;
 use crate::player::Player;
-use crate::components::hover;
-use raftworks_view::Selection;
-use raftworks_view::sequence::{EventCategory, lane_of};
-use raftworks_view::i18n::{self, Language};
-use raftworks_view::selection::hover::HoverTarget;
-use raftworks_view::t;
-use raftworks_view::describe;
-use surface::{DiagramSurface, highlight_for};
 
 /// Hit-test radius for a mouse, in CSS pixels.
 const HIT_RADIUS_PX: f64 = 9.0;
@@ -211,7 +210,7 @@ impl Component for SequenceDiagram {
                         onpointerup={link.callback(DiagramMsg::PointerUp)} onpointercancel={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)}
                         onpointerleave={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)} onwheel={link.callback(wheel)}>
                         <canvas ref={self.surface.canvas.clone()} role="img"
-                            aria-label={describe::diagram_name(servers + clients, events)}></canvas>
+                            aria-label={sequence::labels::diagram_name(servers + clients, events)}></canvas>
                     </div>
                 </div>
                 <p class="diagram-hint quiet" data-part="diagram-hint">{ hint }</p>
@@ -308,7 +307,7 @@ impl SequenceDiagram {
                 .map(HoverTarget::from_event)
         }));
         self.hovered = found.and_then(|number| {
-            player.with(|run, _| Some((number, describe::at_event(&run.event_at(number)?))))
+            player.with(|run, _| Some((number, sequence::labels::at_event(&run.event_at(number)?))))
         });
         true
     }

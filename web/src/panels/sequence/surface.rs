@@ -6,19 +6,22 @@
 use std::cell::{Cell, RefCell};
 
 use raftworks_sim::{Address, DeliveryOutcome, MessageId, Run};
+use raftworks_view::describe;
+use raftworks_view::selection::{Selection, lane_of};
+use raftworks_view::sequence::display_list::{DisplayList, LabelBackground, Paint, TextLabel};
+use raftworks_view::sequence::viewport::ViewWindow;
+use raftworks_view::sequence::{
+    DiagramFilter, DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot,
+    axis_end, draw,
+};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlCanvasElement;
 use yew::NodeRef;
 
 use super::receiver_lane;
-use crate::platform;
 use crate::panels::canvas;
+use crate::platform;
 use crate::player::Playhead;
-use raftworks_view::Selection;
-use raftworks_view::sequence::display_list::{DisplayList, LabelBackground, Paint, TextLabel};
-use raftworks_view::sequence::viewport::ViewWindow;
-use raftworks_view::sequence::{DiagramFilter, DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot, axis_end, draw, lane_of};
-use raftworks_view::describe;
 
 /// Height of the axis above the lanes, in CSS pixels.
 pub(super) const AXIS_HEIGHT_PX: f64 = 22.0;

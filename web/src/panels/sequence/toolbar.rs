@@ -1,14 +1,13 @@
 //! Toolbar of the sequence diagram: zoom, pan, axis, filters and export.
 
+use raftworks_view::sequence::EVENT_CATEGORIES;
+use raftworks_view::{describe, sequence, t};
 use yew::html::Scope;
 use yew::prelude::*;
 
 use super::{DiagramMsg, SequenceDiagram};
-use crate::panels::canvas::{PAN_STEP, ZOOM_STEP};
 use crate::components::button;
-use raftworks_view::sequence::EVENT_CATEGORIES;
-use raftworks_view::t;
-use raftworks_view::describe;
+use crate::panels::canvas::{PAN_STEP, ZOOM_STEP};
 
 pub(super) fn bar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html {
     let window = diagram.surface.window.get();
@@ -69,7 +68,7 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
                 <h2>{ t!("sequence-kinds") }</h2>
                 <div class="checks">
                     { for EVENT_CATEGORIES.into_iter().map(|kind| checkbox(
-                        format!("kind-{}", kind as u8), describe::kind(kind).to_owned(), diagram.surface.shows(kind),
+                        format!("kind-{}", kind as u8), sequence::labels::kind(kind).to_owned(), diagram.surface.shows(kind),
                         link.callback(move |_| DiagramMsg::ToggleCategory(kind)))) }
                 </div>
                 <h2>{ t!("sequence-lanes") }</h2>
@@ -83,7 +82,7 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
                 </div>
                 <h2>{ t!("sequence-shapes-title") }</h2>
                 <ul class="shapes">
-                    { for describe::shapes().into_iter().map(|(shape, what)| html! { <li key={shape}><b>{ shape }</b>{ what }</li> }) }
+                    { for sequence::labels::shapes().into_iter().map(|(shape, what)| html! { <li key={shape}><b>{ shape }</b>{ what }</li> }) }
                 </ul>
             </div>
         </details>

@@ -10,7 +10,6 @@ mod operations;
 pub use deltas::{DeltaSync, FullStateSync};
 pub use merkle::MerkleSync;
 pub use operations::OperationSync;
-
 use raftworks_sim::ServerId;
 
 use super::Merge;

@@ -19,15 +19,14 @@
 
 mod parse;
 
-
+pub use parse::{QueryError, QueryErrorKind, complete, parse_query, value_of, with_value};
 use raftworks_sim::check::coverage::{all_decisions, decision_labels};
 use raftworks_sim::{
     Body, Event, EventFlags, EventKind, EventSummary, EventTag, LossReason, Note, Packet,
 };
 
 use crate::i18n::fold_case;
-
-pub use parse::{QueryError, QueryErrorKind, complete, parse_query, value_of, with_value};
+use crate::t;
 
 /// The attribute of an event that a condition tests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -432,6 +431,39 @@ fn involves_index(event: &Event, value: &FilterValue) -> bool {
         .into_iter()
         .chain(noted)
         .any(|(first, last)| overlaps(first, last))
+}
+
+/// A key of the form.
+pub fn query_key(key: FilterKey) -> &'static str {
+    match key {
+        FilterKey::Kind => t!("panel-query-key-kind"),
+        FilterKey::Server => t!("panel-query-key-server"),
+        FilterKey::Partner => t!("panel-query-key-partner"),
+        FilterKey::Client => t!("panel-query-key-client"),
+        FilterKey::Term => t!("panel-query-key-term"),
+        FilterKey::Index => t!("panel-query-key-index"),
+        FilterKey::Reason => t!("panel-query-key-reason"),
+        FilterKey::Refusal => t!("panel-query-key-refusal"),
+    }
+}
+
+/// What is wrong with a line, and where.
+pub fn query_error(error: &QueryError) -> String {
+    let (at, part) = (error.from + 1, &error.part);
+    let expected = match error.kind {
+        QueryErrorKind::UnknownKey => {
+            let keys = FILTER_KEYS.map(|(name, _)| name).join(", ");
+            return t!("panel-no-such-key", column = at, input = part, keys);
+        }
+        QueryErrorKind::UnknownValue(key) => {
+            return t!("panel-no-such-value", column = at, input = part, key);
+        }
+        QueryErrorKind::ExpectedNumber => t!("panel-a-number"),
+        QueryErrorKind::MissingValue => t!("panel-a-value"),
+        QueryErrorKind::UnclosedQuote => t!("panel-a-quotation-mark"),
+        QueryErrorKind::TooLong => t!("panel-a-shorter-line"),
+    };
+    t!("panel-expected", column = at, expected)
 }
 
 #[cfg(test)]

@@ -2,10 +2,10 @@
 
 use raftworks_sim::{MESSAGE_KINDS, MessageKind, Run};
 
-use crate::run_of;
 use super::*;
+use crate::panels::events::search;
 use crate::panels::events::search::EventSearch;
-use crate::describe;
+use crate::{describe, run_of};
 
 /// Returns the numbers of all events that match `line`.
 fn matching_events(run: &Run, line: &str) -> Vec<u32> {
@@ -144,7 +144,9 @@ const CASES: [(&str, Predicate); 14] = [
     (
         "\"asks for votes\" kind:election,vote-refused",
         |event, summary| {
-            describe::event_sentence(event).text.contains("asks for votes")
+            describe::event_sentence(event)
+                .text
+                .contains("asks for votes")
                 && (summary.flags.intersects(EventFlags::ELECTION)
                     || event
                         .notes
@@ -301,7 +303,7 @@ fn keys_can_be_read_set_and_removed() {
 
 #[test]
 fn suggested_filters_parse() {
-    for (line, _) in describe::searches() {
+    for (line, _) in search::searches() {
         parse_query(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
     }
 }

@@ -1,4 +1,4 @@
-//! What is going to be done to the cluster, as long as nobody knows whom it will meet.
+//! Describes scheduled actions, whose target servers are not yet known.
 
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, Selector};
@@ -89,16 +89,16 @@ fn whom(who: &Selector) -> String {
 mod tests {
     use raftworks_sim::scenario::parse_action;
 
-    use crate::describe::tests::in_german;
     use super::*;
-    use crate::run_of;
+    use crate::describe::tests::in_german;
+    use crate::{i18n, run_of};
 
     #[test]
     fn what_scenarios_plan_is_said_in_all_languages() {
         for file in crate::scenarios::LIST {
             let run = run_of(file.text(), 0);
             for step in &run.scenario().steps {
-                let say = || planned_step(step, |text| crate::localize(run.world(), text));
+                let say = || planned_step(step, |text| i18n::localize(run.world(), text));
                 let (english, german) = (say(), in_german(say));
                 assert_ne!(english, german, "{}", file.key);
                 for said in [english, german] {

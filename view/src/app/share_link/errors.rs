@@ -1,10 +1,9 @@
-//! Why a link or the address of an embed cannot be read.
+//! Error messages for invalid share links and embed URLs.
 
-use super::mistake;
+use super::{ExpectedValue, LinkError, MAX_ACTIONS, MAX_BYTES, VERSION};
+use crate::describe::mistake;
 use crate::i18n::span;
-use crate::app::share_link::{ExpectedValue, LinkError, MAX_ACTIONS, MAX_BYTES, VERSION};
-use crate::scenarios;
-use crate::t;
+use crate::{scenarios, t};
 
 /// Why a link cannot be read.
 pub fn link_error(error: &LinkError) -> String {
@@ -47,4 +46,14 @@ fn wanted(expected: ExpectedValue) -> String {
         ExpectedValue::NumberLike(example) => t!("link-number-like", example),
         ExpectedValue::ActionsInOrder => t!("link-in-order").to_owned(),
     }
+}
+
+/// A link that was refused.
+pub fn link_refused(error: &LinkError) -> String {
+    t!("label-link-refused", error = link_error(error))
+}
+
+/// An embed whose address cannot be read.
+pub fn embed_refused(error: &LinkError) -> String {
+    t!("label-embed-refused", error = link_error(error))
 }

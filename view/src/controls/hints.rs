@@ -1,7 +1,6 @@
-//! What follows from the value of a control, in a sentence.
+//! Text of the hint that explains the effect of a control's value.
 
-use crate::controls::Consequence;
-
+use super::{Consequence, labels};
 use crate::i18n::span;
 use crate::t;
 
@@ -159,7 +158,7 @@ fn of_servers(consequence: &Consequence) -> String {
                 t!("consequence-writes", write = us, commit)
             }
         }
-        Consequence::Disk(condition) => super::disk_condition(condition).consequence.to_owned(),
+        Consequence::Disk(condition) => labels::disk_condition(condition).consequence.to_owned(),
         Consequence::ProcessingDelay { us: 0 } => t!("consequence-handles-at-once").to_owned(),
         Consequence::ProcessingDelay { us } => {
             t!("consequence-handles", count = 1_000_000 / us.max(1))

@@ -1,61 +1,31 @@
-//! What is going on in the cluster, in one sentence, and what would help.
-//!
-//! Which of them is true is decided in `crate::explain::status`.
+//! Phrases for what is wrong with a server, and for the actions that would repair it.
 
 use raftworks_sim::{Action, DiskFault, Fault, MemberChange, Selector, ServerId};
 
-use super::servers;
+use crate::describe::{capital, number};
 use crate::t;
-
-/// More servers than these are counted, and not named.
-const MOST_NAMED: usize = 4;
 
 /// What is wrong with a server, as others see it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Trouble {
+    /// It has crashed.
     Down,
+    /// It is paused.
     Paused,
+    /// It cannot be reached.
     CutOff,
     /// It does not hear the leader, who hears it.
     Deaf,
     /// The leader does not hear it; it hears the leader.
     Mute,
+    /// Its disk does not complete writes.
     DiskStuck,
+    /// Its disk is full.
     DiskFull,
+    /// It has lost entries that it had acknowledged.
     Forgetful,
     /// Not the same with each.
     Missing,
-}
-
-/// A number within a sentence.
-pub fn number(number: usize) -> String {
-    t!("format-number-word", count = number)
-}
-
-/// A text as the beginning of a sentence.
-pub fn capital(text: &str) -> String {
-    let mut letters = text.chars();
-    let first = letters.next().map(|letter| letter.to_ascii_uppercase());
-    first.into_iter().chain(letters).collect()
-}
-
-/// Servers by their names, or only their number.
-pub fn who(ids: &[ServerId]) -> String {
-    if ids.len() <= MOST_NAMED {
-        servers(ids)
-    } else {
-        t!("status-count", count = number(ids.len()))
-    }
-}
-
-/// Formats a sentence whose subject is the servers `$ids`, in the singular or plural.
-#[macro_export]
-macro_rules! about_servers {
-    ($ids:expr, $id:literal) => {{
-        let ids: &[raftworks_sim::ServerId] = $ids;
-        let servers = $crate::describe::situations::who(ids);
-        $crate::describe::situations::capital(&$crate::t!($id, count = ids.len(), servers))
-    }};
 }
 
 /// Says that the leader has `trouble`.

@@ -1,4 +1,4 @@
-//! What the keys do, and what the shapes mean.
+//! Legend of the shapes in the cluster view and the log table.
 
 use crate::t;
 

@@ -1,19 +1,22 @@
-//! Traces: what their lines say, what came of them, and what is wrong with them.
-
-mod wrong;
+//! Describes the observations in a trace, the results of checking it, and import errors.
 
 use std::fmt::Display;
 
 use raftworks_sim::Role;
-use raftworks_sim::trace::json::{ImportedObservation, MismatchKind, ReplayResult};
+use raftworks_sim::trace::json::{
+    ImportedObservation, MAX_ACTIONS, MAX_EVENTS, MismatchKind, ReplayResult, TraceErrorKind,
+    VERSION,
+};
 use raftworks_sim::trace::{AppliedCommand, Invariant, ObservedRole, ViolationEvidence};
 
+use super::MAX_OBSERVATIONS;
+use super::reader::{MAX_FILE_BYTES, TraceFileError};
+use crate::describe::{mistake, problem};
 use crate::t;
-
-pub use self::wrong::trace_refused;
 
 /// The name under which a trace is saved.
 pub const TRACE_FILE: &str = "raftworks-trace.jsonl";
+
 /// So many terms or values of one line are told.
 const MOST_TOLD: usize = 12;
 
@@ -263,5 +266,209 @@ fn differs(what: &MismatchKind) -> String {
     }
 }
 
+/// Why a trace was not read, or not written.
+pub fn trace_refused(refusal: &TraceFileError) -> String {
+    let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
+    match refusal {
+        TraceFileError::Malformed(error) if error.line == 0 => wrong(&error.kind),
+        TraceFileError::Malformed(error) => t!(
+            "trace-wrong",
+            line = error.line,
+            problem = wrong(&error.kind)
+        ),
+        TraceFileError::TooLarge(bytes) => t!(
+            "trace-too-large",
+            bytes = mebibytes(*bytes),
+            limit = mebibytes(MAX_FILE_BYTES)
+        ),
+        TraceFileError::TooManyObservations => t!("trace-too-many", limit = MAX_OBSERVATIONS),
+        TraceFileError::NoObservations => t!("trace-nothing-said").to_owned(),
+        TraceFileError::Unreadable => t!("trace-unreadable").to_owned(),
+        TraceFileError::RunTooLong => t!("trace-run-too-long", limit = mebibytes(MAX_FILE_BYTES)),
+    }
+}
+
+/// What is wrong with a line.
+fn wrong(wrong: &TraceErrorKind) -> String {
+    match wrong {
+        TraceErrorKind::Empty => t!("trace-empty").to_owned(),
+        TraceErrorKind::LineTooLong => t!("trace-line-too-long").to_owned(),
+        TraceErrorKind::TooManyLines => t!("trace-too-many-lines", limit = MAX_EVENTS + 2),
+        TraceErrorKind::TooDeep => t!("trace-too-deep").to_owned(),
+        TraceErrorKind::InvalidJson { column, .. } => t!("trace-not-json", column),
+        TraceErrorKind::NotAnObject => t!("trace-no-object").to_owned(),
+        TraceErrorKind::MissingField(name) => t!("trace-lacks", name),
+        TraceErrorKind::InvalidField { name, found } => t!("trace-invalid-value", name, found),
+        TraceErrorKind::UnknownRole(role) => t!("trace-no-role", role),
+        TraceErrorKind::NeitherEventNorEnd => t!("trace-neither").to_owned(),
+        TraceErrorKind::AfterEnd => t!("trace-after-end").to_owned(),
+        TraceErrorKind::UnknownFormat => t!("trace-other-program").to_owned(),
+        TraceErrorKind::UnsupportedVersion(version) => {
+            t!("trace-other-version", version, supported = VERSION)
+        }
+        TraceErrorKind::Scenario(error) => t!("trace-in-scenario", error = mistake(error)),
+        TraceErrorKind::TooManyActions => t!("trace-too-many-actions", limit = MAX_ACTIONS),
+        TraceErrorKind::ActionNotString => t!("trace-actions-no-text").to_owned(),
+        TraceErrorKind::Action(error) => t!("trace-in-actions", problem = problem(error)),
+        TraceErrorKind::InvalidSeed => t!("trace-seed-no-digits").to_owned(),
+    }
+}
+
 #[cfg(test)]
-mod tests;
+mod tests {
+    use raftworks_sim::Scenario;
+    use raftworks_sim::trace::json::TraceError;
+
+    use super::*;
+    use crate::describe::tests::{in_german, numbers};
+
+    /// English is the language of the command line: what it says and what the page says
+    /// of a breach is the same.
+    #[test]
+    fn a_breach_is_said_alike_on_the_command_line_and_in_all_languages() {
+        let name = |text: &str| text.into();
+        let (server, other) = (name("s7"), name("s8"));
+        for seen in [
+            ViolationEvidence::TwoLeaders {
+                term: 3,
+                first: name("s7"),
+                second: name("s8"),
+            },
+            ViolationEvidence::TwoVotes {
+                server: name("s1"),
+                term: 3,
+                first: name("s7"),
+                second: name("s8"),
+            },
+            ViolationEvidence::TermDecreased {
+                server: name("s7"),
+                before: 5,
+                term: 4,
+            },
+            ViolationEvidence::LeaderRemovedEntry {
+                server: name("s7"),
+                term: 3,
+                index: 9,
+            },
+            ViolationEvidence::LogsDiffer {
+                server: name("s7"),
+                index: 9,
+                term: 3,
+                before: 1,
+                elsewhere: 2,
+            },
+            ViolationEvidence::LeaderMissingEntry {
+                server: name("s7"),
+                term: 3,
+                index: 9,
+                in_term: 2,
+            },
+            ViolationEvidence::CommitsDiffer {
+                server,
+                index: 9,
+                term: 3,
+                other,
+                other_term: 2,
+            },
+            ViolationEvidence::CommitDecreased {
+                server: name("s7"),
+                before: 5,
+                commit: 4,
+            },
+            ViolationEvidence::CommitBeyondLog {
+                server: name("s7"),
+                commit: 5,
+                last: 4,
+            },
+            ViolationEvidence::AppliedNotCommitted {
+                server: name("s7"),
+                applied: 5,
+                commit: 4,
+            },
+            ViolationEvidence::NotElected {
+                server: name("s7"),
+                term: 3,
+                without: vec![name("s8")],
+                voters: 2,
+            },
+            ViolationEvidence::NotOnMajority {
+                server: name("s7"),
+                index: 4,
+                without: vec![name("s8")],
+                voters: 2,
+            },
+            ViolationEvidence::AppliedDecreased {
+                server: name("s7"),
+                before: 5,
+                applied: 4,
+            },
+            ViolationEvidence::AppliedDiffer {
+                server: name("s7"),
+                index: 9,
+                other: name("s8"),
+            },
+        ] {
+            assert_eq!(evidence(&seen), seen.to_string());
+            let german = in_german(|| evidence(&seen));
+            assert_ne!(german, seen.to_string());
+            assert_eq!(numbers(&german), numbers(&seen.to_string()), "{german}");
+        }
+        for claim in raftworks_sim::trace::INVARIANTS {
+            assert!(
+                not_judged(claim).ends_with(claim.required_data()),
+                "{}",
+                claim.name()
+            );
+        }
+    }
+
+    fn problems() -> Vec<TraceErrorKind> {
+        let parse = Scenario::parse("srvers 3").expect_err("no word");
+        vec![
+            TraceErrorKind::Empty,
+            TraceErrorKind::LineTooLong,
+            TraceErrorKind::TooManyLines,
+            TraceErrorKind::TooDeep,
+            TraceErrorKind::InvalidJson {
+                column: 17,
+                message: "expected value".to_owned(),
+            },
+            TraceErrorKind::NotAnObject,
+            TraceErrorKind::MissingField("server"),
+            TraceErrorKind::InvalidField {
+                name: "term",
+                found: "-1".to_owned(),
+            },
+            TraceErrorKind::UnknownRole("king".to_owned()),
+            TraceErrorKind::NeitherEventNorEnd,
+            TraceErrorKind::AfterEnd,
+            TraceErrorKind::UnknownFormat,
+            TraceErrorKind::UnsupportedVersion("2".to_owned()),
+            TraceErrorKind::Scenario(parse.clone()),
+            TraceErrorKind::TooManyActions,
+            TraceErrorKind::ActionNotString,
+            TraceErrorKind::Action(parse),
+            TraceErrorKind::InvalidSeed,
+        ]
+    }
+
+    #[test]
+    fn what_is_wrong_is_said_with_its_line_in_all_languages() {
+        for problem in problems() {
+            let refusal = TraceFileError::Malformed(TraceError {
+                line: 1234,
+                kind: problem,
+            });
+            let english = trace_refused(&refusal);
+            let german = in_german(|| trace_refused(&refusal));
+            assert_ne!(english, german);
+            assert_eq!(numbers(&english), numbers(&german), "{german}");
+            assert!(english.starts_with("Line 1234: ") && german.starts_with("Zeile 1234: "));
+        }
+        let empty = TraceFileError::Malformed(TraceError {
+            line: 0,
+            kind: TraceErrorKind::Empty,
+        });
+        assert!(in_german(|| trace_refused(&empty)).starts_with("Erwartet"));
+    }
+}

@@ -1,10 +1,10 @@
-//! The space-time diagram.
+//! Labels and legend of the sequence diagram.
 
 use raftworks_sim::{Event, EventFlags, EventSummary, MessageKind};
 
-use super::event_sentence;
-use crate::sequence::EventCategory;
-use crate::i18n::{decimal, time};
+use super::EventCategory;
+use crate::describe::event_sentence;
+use crate::i18n::time;
 use crate::t;
 
 /// The shapes of the diagram, and what each means.
@@ -35,17 +35,6 @@ pub fn leads(term: u64) -> String {
 /// A mark of an axis that counts events.
 pub fn event_number(number: u64) -> String {
     format!("#{number}")
-}
-
-/// A mark of an axis of time, in seconds, as exact as the step asks for.
-pub fn axis_time(time_us: u64, step_us: u64) -> String {
-    let digits = match step_us {
-        0..1_000 => 4,
-        1_000..10_000 => 3,
-        10_000..1_000_000 => 2,
-        _ => 0,
-    };
-    decimal(time_us as f64 / 1e6, digits) + " s"
 }
 
 /// What a message carries, along its arrow. Heartbeats carry nothing.
@@ -104,22 +93,6 @@ pub fn kind(kind: EventCategory) -> &'static str {
         EventCategory::Reads => t!("sequence-reads"),
         EventCategory::Clients => t!("sequence-clients"),
         EventCategory::Disks => t!("sequence-disks"),
-    }
-}
-
-/// The name of a lane.
-pub fn lane(lane: usize, servers: usize) -> String {
-    match lane.checked_sub(servers) {
-        None => format!("S{}", lane + 1),
-        Some(client) => client_lane(client as u32),
-    }
-}
-
-/// What a client is called where there is little room.
-pub fn client_lane(client: u32) -> String {
-    match client {
-        0 => t!("sequence-you").to_owned(),
-        client => t!("sequence-client", client),
     }
 }
 

@@ -1,0 +1,29 @@
+//! View model of the playground's header.
+
+use raftworks_sim::Run;
+
+use crate::controls::rule_switches;
+use crate::i18n::localize;
+
+/// Contents of the playground's header.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HeaderView {
+    /// The scenario's title, localized.
+    pub title: String,
+    /// The run's seed.
+    pub seed: u64,
+    /// Warning label for a run that deviates from Raft, for example because a rule is disabled.
+    pub modified: Option<String>,
+}
+
+/// Returns the header contents for `run`.
+pub fn header(run: &Run) -> HeaderView {
+    HeaderView {
+        title: localize(run.world(), &run.scenario().title).to_string(),
+        seed: run.seed(),
+        modified: rule_switches::modified_badge(run.world()),
+    }
+}
+
+/// The product.
+pub const NAME: &str = "Raftworks";

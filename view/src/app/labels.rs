@@ -1,0 +1,57 @@
+//! Names of the tabs, the panels and the sections of the command palette.
+
+use super::commands::CommandCategory;
+use super::state::{Panel, Tab};
+use crate::selection::Selection;
+use crate::{describe, t};
+
+/// The name of a room.
+pub fn room(room: Tab) -> &'static str {
+    match room {
+        Tab::Learn => t!("player-learn"),
+        Tab::Explore => t!("player-explore"),
+        Tab::BreakIt => t!("player-break-it"),
+        _ => t!("player-labs"),
+    }
+}
+
+/// The name of a panel; that of all controls says whose they are.
+pub fn panel(panel: Panel, selection: Selection) -> String {
+    let name = match panel {
+        Panel::Logs => t!("player-logs"),
+        Panel::Events => t!("player-events"),
+        Panel::Values => t!("player-values"),
+        Panel::Requests => t!("player-requests"),
+        Panel::Next => t!("player-coming"),
+        Panel::Metrics => t!("player-metrics"),
+        Panel::Members => t!("player-members"),
+        Panel::Options => t!("player-options"),
+        Panel::Properties => t!("player-properties"),
+        Panel::Controls => {
+            return match selection {
+                Selection::Server(id) => t!("inspector-server", server = id),
+                Selection::Link(a, b) => t!("inspector-link-title", a, b),
+                Selection::Message(id) => describe::message(id),
+                Selection::Client(id) => describe::client_lane(id),
+                Selection::Cluster | Selection::Nothing => t!("controls-cluster").to_owned(),
+            };
+        }
+    };
+    name.to_owned()
+}
+
+/// A heading in the search.
+pub fn heading(kind: CommandCategory) -> &'static str {
+    match kind {
+        CommandCategory::Action => t!("player-to-do"),
+        CommandCategory::View => t!("player-to-show"),
+        CommandCategory::Chapter => t!("player-learn"),
+        CommandCategory::Rule => t!("player-break-it"),
+        CommandCategory::Scenario => t!("player-scenarios"),
+    }
+}
+
+/// The name of the command that opens the list of all.
+pub fn contents() -> &'static str {
+    t!("command-contents")
+}

@@ -1,0 +1,28 @@
+//! Assigns each term a colour, as a CSS class.
+
+use raftworks_sim::Term;
+
+/// Number of term colours. Colours repeat, so views always print the term number as well.
+const TERM_COLOURS: u64 = 8;
+
+/// Returns the CSS class that gives an element the colour of `term`.
+pub fn term_class(term: Term) -> String {
+    match term.0 {
+        0 => "t0".to_owned(),
+        n => format!("t{}", (n - 1) % TERM_COLOURS + 1),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn term_colours_repeat_every_eight_terms() {
+        assert_eq!(term_class(Term(0)), "t0");
+        let classes: std::collections::BTreeSet<String> =
+            (1..=8).map(|n| term_class(Term(n))).collect();
+        assert_eq!(classes.len(), 8);
+        assert_eq!(term_class(Term(9)), "t1");
+    }
+}

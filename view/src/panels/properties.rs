@@ -1,0 +1,74 @@
+//! View model of the properties panel: every checked property and its first violation.
+
+use raftworks_sim::World;
+
+use crate::describe;
+
+/// A checked property and its status, for display.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PropertyView {
+    /// The property's identifying number.
+    pub number: &'static str,
+    /// The property's name.
+    pub name: &'static str,
+    /// Localized explanation of the property.
+    pub meaning: &'static str,
+    /// Additional search keywords.
+    pub keywords: &'static str,
+    /// Whether this is one of the guarantees that the Raft paper names. These are shown by name;
+    /// the supporting invariants are shown by number.
+    pub is_theorem: bool,
+    /// Whether a violation is only a warning.
+    pub is_warning: bool,
+    /// The first violation, as the index of the event that caused it and a description.
+    pub first_violation: Option<(u64, String)>,
+}
+
+/// Returns every property with its status in `world`.
+pub fn properties(world: &World) -> Vec<PropertyView> {
+    let properties = raftworks_sim::PROPERTIES.into_iter();
+    properties
+        .map(|property| {
+            let mut found = world.violations().iter().chain(world.warnings());
+            let first = found.find(|v| v.property == property);
+            let text = describe::property_text(property);
+            PropertyView {
+                number: property.number(),
+                is_theorem: property.is_theorem(),
+                is_warning: property.severity() == raftworks_sim::Severity::Warning,
+                name: property.name(),
+                meaning: text.meaning,
+                keywords: text.also,
+                first_violation: first.map(|v| (v.event, describe::detail(&v.detail))),
+            }
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+
+    #[test]
+    fn properties_hold_until_one_is_violated() {
+        let run = run_of("servers 3\n", 1_000_000);
+        assert_eq!(
+            properties(run.world()).len(),
+            raftworks_sim::PROPERTIES.len()
+        );
+        assert!(
+            properties(run.world())
+                .iter()
+                .all(|p| p.first_violation.is_none())
+        );
+        // No Raft execution can produce these two initial logs.
+        let broken = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
+        let views = properties(broken.world());
+        let bad = views
+            .iter()
+            .filter(|p| p.first_violation.is_some())
+            .map(|p| p.name);
+        assert_eq!(bad.collect::<Vec<_>>(), ["Log Matching"]);
+    }
+}

@@ -1,0 +1,73 @@
+//! The share dialog.
+
+use raftworks_view::app::share_link::{decode, from_start, with_tab};
+use raftworks_view::app::state::Tab;
+use raftworks_view::markup::escape;
+use raftworks_view::t;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::components::{UiContext, button};
+use crate::platform;
+
+/// The share dialog: links and embed code for the current state. Copies the link on opening, if the
+/// browser allows it.
+#[component]
+pub(super) fn ShareDialog(ui: &UiContext) -> Html {
+    // Embeds have no tabs, so their snippets use the link without one.
+    let bare = use_memo((), |()| ui.player.link());
+    let link = use_memo((), |()| match bare.split_once('#') {
+        Some((address, moment)) if ui.page.tab.belongs_to(Tab::Labs) => {
+            let moment = with_tab(ui.page.tab, ui.page.lab_query(), moment);
+            [address, "#", &moment].concat()
+        }
+        _ => (*bare).clone(),
+    });
+    let copied = use_state(|| None::<bool>);
+    let copy = {
+        let (link, copied) = (link.clone(), copied.clone());
+        Callback::from(move |()| {
+            let copied = copied.clone();
+            platform::copy_to_clipboard(&link, move |worked| copied.set(Some(worked)));
+        })
+    };
+    {
+        let copy = copy.clone();
+        use_effect_with((), move |()| copy.emit(()));
+    }
+    let status = match *copied {
+        Some(true) => t!("page-copied"),
+        Some(false) => t!("page-copy-this"),
+        None => "",
+    };
+    let select_all = Callback::from(|event: FocusEvent| {
+        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+            input.select();
+        }
+    });
+    let (page, moment) = bare.split_once('#').unwrap_or((&bare, ""));
+    let from_start = decode(moment).map(|link| from_start(ui.page.tab, link));
+    let from_start = [page, "#", &from_start.unwrap_or_default()].concat();
+    let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
+    let (folder, moment) = (escape::html(folder), escape::html(moment));
+    let element = format!(
+        "<script type=\"module\" src=\"{folder}/raft-playground.js\"></script> <raft-playground link=\"#{moment}\"></raft-playground>"
+    );
+    let frame = format!(
+        "<iframe src=\"{folder}/embed.html?autoplay=0#{moment}\" title=\"Raft\" width=\"100%\" height=\"480\" loading=\"lazy\" allow=\"fullscreen\"></iframe>"
+    );
+    let snippet = |label: &'static str, part: &'static str, text: String| {
+        let onfocus = select_all.clone();
+        html! { <label>{ label }<input type="text" readonly=true data-part={part} value={text} {onfocus} /></label> }
+    };
+    html! {
+        <div class="share-form">
+            <p aria-live="polite" data-part="copied">{ status }</p>
+            { snippet(t!("page-link"), "link", (*link).clone()) }
+            <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
+            { snippet(t!("page-link-from-start"), "link-from-start", from_start) }
+            { snippet(t!("page-for-your-page"), "embed-code", element) }
+            { snippet(t!("page-without-script"), "frame-code", frame) }
+        </div>
+    }
+}
