@@ -2,11 +2,11 @@
 //! types, and compares the outcomes.
 
 pub mod comparison;
+pub mod messages;
 pub mod types;
 pub mod view;
-pub mod words;
 
-use raftworks_view::page::Tab;
+use raftworks_view::app::state::Tab;
 
 /// The id of this lab.
 pub const ROOM: Tab = Tab::Lab("worlds");

@@ -1,8 +1,9 @@
 //! Tests of the CRDT lab's captions, tables and drawing.
 
+use raftworks_view::i18n::{LANGUAGES, Language, set_language};
+
 use super::*;
 use crate::t;
-use raftworks_view::i18n::{LANGUAGES, Language, set_language};
 
 fn run_builtin(app: ExampleApp) -> CrdtComparison {
     let scenario = app.scenario().unwrap();
@@ -113,7 +114,7 @@ fn lessons_hold_on_every_built_in_cluster() {
             let view = at(&super::comparison(&run).expect(file.key), 3_600_000);
             assert_eq!(
                 view.explanation,
-                words::app_words(app).lesson,
+                messages::app_words(app).lesson,
                 "{}",
                 file.key
             );

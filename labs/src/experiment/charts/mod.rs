@@ -5,12 +5,11 @@ mod heatmap;
 mod scale;
 mod sweep;
 
-use raftworks_view::escape;
-use raftworks_view::picture::svg::{Anchor, Drawing};
-use raftworks_view::picture::{Point, style};
-
 pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
 pub use heatmap::heatmap;
+use raftworks_view::cluster::export_style;
+use raftworks_view::markup::escape;
+use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 pub use scale::{AxisScale, AxisUnit};
 pub use sweep::{SweepPoint, sweep_chart};
 
@@ -54,7 +53,7 @@ impl Chart {
              <rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>\n",
             escape::xml(&self.name),
             escape::xml(description),
-            style::chart_css(),
+            export_style::chart_css(),
             self.drawing
         )
     }

@@ -1,20 +1,20 @@
 //! Fault tolerance view: shows how many more servers can fail after the user has hypothetically
 //! stopped servers or cut links.
 
-use crate::quorum::overlap::disjoint_excluding_unreachable;
-use crate::quorum::tolerance::TooManyVoters;
 use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::cluster::WhatIfOverlay;
 
 use super::{
     LabButton, LabDetails, QuorumCache, QuorumLabView, QuorumQuestion, WhatIf,
     show_disjoint_quorums,
 };
 use crate::parameters::LabParameters;
-use crate::quorum::words;
+use crate::quorum::messages;
+use crate::quorum::overlap::disjoint_excluding_unreachable;
+use crate::quorum::tolerance::TooManyVoters;
 use crate::t;
-use raftworks_view::command::UiCommand;
-use raftworks_view::picture::WhatIfOverlay;
 
 /// Returns the actions that would apply `what_if` to the cluster.
 fn actions(world: &World, what_if: &WhatIf) -> Vec<Action> {
@@ -94,7 +94,7 @@ pub(super) fn view(
     };
     if tolerance.is_available {
         let all = down_voters.len() + running_voters.len();
-        view.headline = words::may_fail(
+        view.headline = messages::may_fail(
             all,
             down_voters.len(),
             tolerance.remaining,

@@ -1,0 +1,48 @@
+//! Messages that all measuring labs share.
+
+use raftworks_view::i18n::decimal;
+
+use super::metric::Metric;
+use crate::t;
+
+/// Returns a metric's name, and the title of its CDF chart.
+pub fn measured(metric: Metric) -> (&'static str, &'static str) {
+    match metric {
+        Metric::Failover => (
+            t!("experiment-measures-without-leader"),
+            t!("experiment-measures-without-leader.description"),
+        ),
+        Metric::Latency => (
+            t!("experiment-measures-latency"),
+            t!("experiment-measures-latency.description"),
+        ),
+        Metric::Throughput => (
+            t!("experiment-measures-throughput"),
+            t!("experiment-measures-throughput.description"),
+        ),
+        Metric::Elections => (
+            t!("experiment-measures-elections"),
+            t!("experiment-measures-elections.description"),
+        ),
+        Metric::Messages => (
+            t!("experiment-measures-messages"),
+            t!("experiment-measures-messages.description"),
+        ),
+    }
+}
+
+/// So long, in the unit that people would take.
+pub fn length(seconds: f64) -> String {
+    let units = [1.0, 60.0, 3_600.0, 86_400.0];
+    let place = units.iter().rposition(|unit| seconds >= *unit);
+    let place = place.unwrap_or(0);
+    let value = seconds / units[place];
+    let digits = u32::from(value < 9.95 && place > 1);
+    let value = decimal(value, digits);
+    match place {
+        0 => t!("quorum-in-seconds", value),
+        1 => t!("quorum-in-minutes", value),
+        2 => t!("quorum-in-hours", value),
+        _ => t!("quorum-in-days", value),
+    }
+}

@@ -1,0 +1,149 @@
+//! Tests that commands can be found by common search terms and that offered commands succeed.
+
+use super::*;
+use crate::{command_name, i18n, run_of, selection, t};
+
+fn palette_items(text: &str) -> Vec<CommandItem> {
+    all_commands(
+        &run_of(text, 1_000_000),
+        selection::Selection::Nothing,
+        |_| Vec::new(),
+    )
+}
+
+#[test]
+fn search_matches_common_terms_and_symptoms() {
+    let all = palette_items("servers 3\nclient pause 20ms\nat 900ms crash 2\n");
+    let first = |query: &str| {
+        matching_commands(&all, query)
+            .into_iter()
+            .next()
+            .map(|item| item.name)
+    };
+    for (query, named) in [
+        ("partition", command_name!("command-partition")),
+        ("RECONNECT ALL", command_name!("command-reconnect")),
+        ("seed", command_name!("command-other-timing")),
+        ("prevote", command_name!("command-options")),
+    ] {
+        assert_eq!(first(query).as_deref(), Some(named.name), "{query}");
+    }
+    let restart = matching_commands(&all, "restart 2");
+    let is_restart = |item: &CommandItem| matches!(&item.command, UiCommand::Act(actions) if actions[0].to_string() == "restart 2");
+    assert!(restart.iter().any(is_restart), "{restart:?}");
+    for query in [
+        "two leaders",
+        "stale read",
+        "lost write",
+        "stuck",
+        "power loss",
+    ] {
+        let rules = matching_commands(&all, query);
+        let rule = rules
+            .iter()
+            .find(|item| item.category == CommandCategory::Rule);
+        assert!(rule.is_some(), "{query}");
+        let plays = |item: &CommandItem| matches!(item.command, UiCommand::OpenScenario(_));
+        assert!(rules.iter().any(plays), "{query}");
+        assert_ne!(rules[0].category, CommandCategory::Action, "{query}");
+    }
+    let cuts = |item: &CommandItem| item.name == t!("command-partition");
+    assert!(matching_commands(&all, "split brain").iter().any(cuts));
+    assert_eq!(first("stuck").as_deref(), Some("Why does nothing happen?"));
+    for query in [
+        "kill",
+        "crash",
+        "stop",
+        "disconnect",
+        "partition",
+        "freeze",
+        "reboot",
+        "heal",
+    ] {
+        let first = matching_commands(&all, query).into_iter().next();
+        assert!(
+            first.is_none_or(|first| first.category == CommandCategory::Action),
+            "{query}"
+        );
+    }
+    let query = matching_commands(&all, "partition 1 | 2 3");
+    assert_eq!(query[0].name, "partition 1 | 2 3");
+    assert!(matching_commands(&all, "no such thing").is_empty());
+}
+
+#[test]
+fn english_terms_match_in_every_language() {
+    i18n::set_language(i18n::Language::German);
+    let all = palette_items("servers 3\n");
+    for query in ["stale read", "veraltete Antwort", "one candidate per term"] {
+        let is_rule = |item: &CommandItem| item.category == CommandCategory::Rule;
+        assert!(
+            matching_commands(&all, query).iter().any(is_rule),
+            "{query}"
+        );
+    }
+    i18n::set_language(i18n::Language::English);
+}
+
+#[test]
+fn shortcuts_are_unique_within_each_menu() {
+    let run = run_of("servers 3\nclient pause 20ms\n", 1_000_000);
+    let leader = run.world().leader().unwrap();
+    let flight = run.world().in_flight_messages().next().unwrap().id;
+    for selection in [
+        selection::Selection::Nothing,
+        selection::Selection::Server(leader),
+        selection::Selection::Link(ServerId(1), ServerId(2)),
+        selection::Selection::Message(flight),
+        selection::Selection::Client(0),
+    ] {
+        let verbs = context_commands(run.world(), selection);
+        assert!(verbs.len() <= 4, "{verbs:?}");
+        let mut keys: Vec<&str> = verbs.iter().map(|item| item.shortcut).collect();
+        keys.retain(|key| !key.is_empty());
+        let count = keys.len();
+        keys.sort_unstable();
+        keys.dedup();
+        assert_eq!(keys.len(), count, "{verbs:?}");
+    }
+    let always = global_commands();
+    let mut keys: Vec<&str> = always.iter().map(|item| item.shortcut).collect();
+    keys.retain(|key| !key.is_empty());
+    let count = keys.len();
+    keys.sort_unstable();
+    keys.dedup();
+    assert_eq!(keys.len(), count);
+}
+
+#[test]
+fn offered_server_actions_are_not_skipped() {
+    let text = "servers 3\nclient pause 20ms\nat 900ms crash 2\nat 900ms pause 3\n";
+    let run = run_of(text, 1_000_000);
+    for id in 1..=3 {
+        for item in context_commands(run.world(), selection::Selection::Server(ServerId(id))) {
+            let UiCommand::Act(actions) = &item.command else {
+                continue;
+            };
+            let mut run = run.fork();
+            let now = run.world().now();
+            for action in actions {
+                let event = run.act(now, action.clone()).unwrap();
+                let done = matches!(
+                    &event.kind,
+                    raftworks_sim::EventKind::Acted { skipped: None, .. }
+                );
+                assert!(done, "{}: {action}", item.name);
+            }
+        }
+    }
+}
+
+#[test]
+fn delivered_message_has_no_commands() {
+    let mut run = crate::run_of("servers 3\nat 1ms campaign 1\n", 6_000);
+    let message =
+        selection::Selection::Message(run.world().in_flight_messages().next().unwrap().id);
+    assert_eq!(context_commands(run.world(), message).len(), 4);
+    run.seek_time(raftworks_sim::Time(100_000));
+    assert_eq!(context_commands(run.world(), message).len(), 0);
+}

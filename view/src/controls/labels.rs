@@ -1,0 +1,289 @@
+//! Labels and descriptions of the controls, their values and the Raft options.
+
+use raftworks_sim::{Limit, Rule, ServerOverride, Setting};
+
+use super::timer_check::TimerWarning;
+use super::{ControlId, ControlTopic, DiskCondition, LatencyModel, LinkScope, OptionGroup};
+use crate::describe::rule_text;
+use crate::i18n::span;
+use crate::t;
+
+/// What a control is called.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ControlText {
+    /// The label on the control.
+    pub label: &'static str,
+    /// What it does, in a few words.
+    pub title: &'static str,
+    /// What people type to find it, besides its label.
+    pub also: &'static str,
+}
+
+/// Looks up a [`ControlText`] by message id.
+macro_rules! control_text {
+    ($id:literal) => {
+        ControlText {
+            label: t!($id),
+            title: t!(concat!($id, ".title")),
+            also: t!(concat!($id, ".also")),
+        }
+    };
+}
+
+/// What a control is called, what it does, and what people type to find it.
+pub fn control_text(id: ControlId) -> ControlText {
+    match id {
+        ControlId::Crash => control_text!("control-crash"),
+        ControlId::CrashKeeping => control_text!("control-crash-keeping"),
+        ControlId::CrashTorn => control_text!("control-crash-torn"),
+        ControlId::Restart => control_text!("control-restart"),
+        ControlId::Pause => control_text!("control-pause"),
+        ControlId::Resume => control_text!("control-resume"),
+        ControlId::StartElection => control_text!("control-start-election"),
+        ControlId::Isolate => control_text!("control-isolate"),
+        ControlId::Transfer => control_text!("control-transfer"),
+        ControlId::AddVoter => control_text!("control-add-voter"),
+        ControlId::AddLearner => control_text!("control-add-learner"),
+        ControlId::AddWitness => control_text!("control-add-witness"),
+        ControlId::Remove => control_text!("control-remove"),
+        ControlId::Snapshot => control_text!("control-snapshot"),
+        ControlId::Wipe => control_text!("control-wipe"),
+        ControlId::Readmit => control_text!("control-readmit"),
+        ControlId::ForceMembers => control_text!("control-force-members"),
+        ControlId::MayLead => control_text!("control-may-lead"),
+        ControlId::OwnTimeout => control_text!("control-own-timeout"),
+        ControlId::Backup => control_text!("control-backup"),
+        ControlId::RollBack => control_text!("control-roll-back"),
+        ControlId::DiskState => control_text!("control-disk-state"),
+        ControlId::DiskTakes => control_text!("control-disk-takes"),
+        ControlId::DiskLoses => control_text!("control-disk-loses"),
+        ControlId::Slow => control_text!("control-slow"),
+        ControlId::ClockRate => control_text!("control-clock-rate"),
+        ControlId::ClockAhead => control_text!("control-clock-ahead"),
+        ControlId::ClockBack => control_text!("control-clock-back"),
+        ControlId::ClockRight => control_text!("control-clock-right"),
+        ControlId::Priority => control_text!("control-priority"),
+        ControlId::Drop => control_text!("control-drop"),
+        ControlId::Duplicate => control_text!("control-duplicate"),
+        ControlId::Hold => control_text!("control-hold"),
+        ControlId::Release => control_text!("control-release"),
+        ControlId::Delay => control_text!("control-delay"),
+        ControlId::Deliver => control_text!("control-deliver"),
+        ControlId::Cut => control_text!("control-cut"),
+        ControlId::Restore => control_text!("control-restore"),
+        ControlId::Clog => control_text!("control-clog"),
+        ControlId::Unclog => control_text!("control-unclog"),
+        ControlId::Flap => control_text!("control-flap"),
+        ControlId::LatencyModel => control_text!("control-latency-model"),
+        ControlId::Latency => control_text!("control-latency"),
+        ControlId::Jitter => control_text!("control-jitter"),
+        ControlId::Loss => control_text!("control-loss"),
+        ControlId::Repeat => control_text!("control-repeat"),
+        ControlId::Corrupt => control_text!("control-corrupt"),
+        ControlId::Stragglers => control_text!("control-stragglers"),
+        ControlId::Bandwidth => control_text!("control-bandwidth"),
+        ControlId::Capacity => control_text!("control-capacity"),
+        ControlId::PlainLink => control_text!("control-plain-link"),
+        ControlId::IsolateLeader => control_text!("control-isolate-leader"),
+        ControlId::Majority => control_text!("control-majority"),
+        ControlId::LeaderMute => control_text!("control-leader-mute"),
+        ControlId::LeaderDeaf => control_text!("control-leader-deaf"),
+        ControlId::LeaderFlaps => control_text!("control-leader-flaps"),
+        ControlId::Bridge => control_text!("control-bridge"),
+        ControlId::Ring => control_text!("control-ring"),
+        ControlId::Chain => control_text!("control-chain"),
+        ControlId::HealAll => control_text!("control-heal-all"),
+        ControlId::TimersTogether => control_text!("control-timers-together"),
+        ControlId::TimersApart => control_text!("control-timers-apart"),
+        ControlId::AllStartElection => control_text!("control-all-start-election"),
+        ControlId::SendAgain => control_text!("control-send-again"),
+        ControlId::Abandon => control_text!("control-abandon"),
+        ControlId::Servers => control_text!("control-servers"),
+        ControlId::AddClient => control_text!("control-add-client"),
+        ControlId::RemoveClient => control_text!("control-remove-client"),
+        ControlId::ClientLoop => control_text!("control-client-loop"),
+        ControlId::ClientPause => control_text!("control-client-pause"),
+        ControlId::ClientOpen => control_text!("control-client-open"),
+        ControlId::ClientTimeout => control_text!("control-client-timeout"),
+        ControlId::ClientKeys => control_text!("control-client-keys"),
+        ControlId::ClientSpread => control_text!("control-client-spread"),
+        ControlId::ClientReads => control_text!("control-client-reads"),
+        ControlId::ClientReadMode => control_text!("control-client-read-mode"),
+        ControlId::ClientCas => control_text!("control-client-cas"),
+        ControlId::ClientRetry => control_text!("control-client-retry"),
+        ControlId::ClientDuplicate => control_text!("control-client-duplicate"),
+        ControlId::ClientGivesUp => control_text!("control-client-gives-up"),
+    }
+}
+
+/// A condition of a disk, and what follows from it.
+#[derive(Clone, Copy)]
+pub struct DiskText {
+    /// The name of the condition.
+    pub name: &'static str,
+    /// Its effect on the server.
+    pub consequence: &'static str,
+}
+
+/// Looks up a [`DiskText`] by message id.
+macro_rules! disk_text {
+    ($id:literal) => {
+        DiskText {
+            name: t!($id),
+            consequence: t!(concat!($id, ".consequence")),
+        }
+    };
+}
+
+/// What controls that belong together are about.
+pub fn topic(topic: ControlTopic) -> &'static str {
+    match topic {
+        ControlTopic::Network => t!("controls-topic-network"),
+        ControlTopic::Partitions => t!("controls-topic-partitions"),
+        ControlTopic::Damage => t!("controls-topic-damage"),
+        ControlTopic::Disk => t!("controls-topic-disk"),
+        ControlTopic::Clock => t!("controls-topic-clock"),
+        ControlTopic::Timers => t!("controls-topic-timers"),
+        ControlTopic::Setup => t!("controls-topic-setup"),
+    }
+}
+
+/// The condition of a disk.
+pub fn disk_condition(condition: DiskCondition) -> DiskText {
+    match condition {
+        DiskCondition::Healthy => disk_text!("controls-disk-healthy"),
+        DiskCondition::Stuck => disk_text!("controls-disk-stuck"),
+        DiskCondition::Full => disk_text!("controls-disk-full"),
+        DiskCondition::Failing => disk_text!("controls-disk-failing"),
+        DiskCondition::Lying => disk_text!("controls-disk-lying"),
+        DiskCondition::Corrupt => disk_text!("controls-disk-rotten"),
+    }
+}
+
+/// Which links the dials turn, of a link between these two.
+pub fn scope(scope: LinkScope, a: u64, b: u64) -> String {
+    match scope {
+        LinkScope::Forward => format!("{a} → {b}"),
+        LinkScope::Reverse => format!("{b} → {a}"),
+        LinkScope::Both => t!("controls-both-ways").to_owned(),
+        LinkScope::All => t!("controls-all-links").to_owned(),
+    }
+}
+
+/// How latencies are drawn.
+pub fn latency_model(model: LatencyModel) -> &'static str {
+    match model {
+        LatencyModel::Constant => t!("controls-latency-constant"),
+        LatencyModel::Uniform => t!("controls-latency-uniform"),
+        LatencyModel::LogNormal => t!("controls-latency-log-normal"),
+    }
+}
+
+/// What an option is called.
+#[derive(Clone, Copy)]
+pub struct OptionText {
+    /// The label on the option.
+    pub label: &'static str,
+    /// What it is good for.
+    pub purpose: &'static str,
+    /// What people type to find it, besides its label.
+    pub also: &'static str,
+}
+
+/// Looks up a [`OptionText`] by message id.
+macro_rules! option_text {
+    ($id:literal) => {
+        OptionText {
+            label: t!($id),
+            purpose: t!(concat!($id, ".purpose")),
+            also: t!(concat!($id, ".also")),
+        }
+    };
+}
+
+/// What an option is called, and what it is good for. A rule is called by its sentence.
+pub fn option_text(setting: Setting) -> OptionText {
+    match setting {
+        Setting::PreVote(_) => option_text!("option-pre-vote"),
+        Setting::CheckQuorum(_) => option_text!("option-check-quorum"),
+        Setting::CheckDisk(_) => option_text!("option-check-disk"),
+        Setting::Stickiness(_) => option_text!("option-stickiness"),
+        Setting::CatchUp(_) => option_text!("option-catch-up"),
+        Setting::Lease(_) => option_text!("option-lease"),
+        Setting::Backoff(_) => option_text!("option-backoff"),
+        Setting::Batch(_) => option_text!("option-batch"),
+        Setting::Window(_) => option_text!("option-window"),
+        Setting::Snapshots(_) => option_text!("option-snapshots"),
+        Setting::Trailing(_) => option_text!("option-trailing"),
+        Setting::Chunk(_) => option_text!("option-chunk"),
+        Setting::Priority(..) => option_text!("option-priority"),
+        Setting::ReadTimeout(_) => option_text!("option-read-timeout"),
+        Setting::Limit(limit, _) => match limit {
+            Limit::UncommittedEntries => option_text!("option-limit-uncommitted-entries"),
+            Limit::UncommittedBytes => option_text!("option-limit-uncommitted-bytes"),
+            Limit::LogEntries => option_text!("option-limit-log-entries"),
+            Limit::CommandBytes => option_text!("option-limit-command-bytes"),
+            Limit::MessageBytes => option_text!("option-limit-message-bytes"),
+            Limit::InFlightBytes => option_text!("option-limit-flight-bytes"),
+            Limit::Reads => option_text!("option-limit-reads"),
+            Limit::Snapshots => option_text!("option-limit-snapshots-sent"),
+            Limit::SnapshotBytes => option_text!("option-limit-snapshot-bytes"),
+            Limit::SnapshotParts => option_text!("option-limit-snapshot-parts"),
+            Limit::MessagesPerSecond => option_text!("option-limit-messages-per-second"),
+        },
+        Setting::ElectionTimeout(_) => option_text!("option-election-timeout"),
+        Setting::Heartbeat(_) => option_text!("option-heartbeat"),
+        Setting::Apply(_) => option_text!("option-apply"),
+        Setting::Load(_) => option_text!("option-load"),
+        Setting::Protection(_) => option_text!("option-protection"),
+        Setting::Override(_, own) => match own {
+            ServerOverride::ElectionTimeout(_) => option_text!("option-election-timeout"),
+            ServerOverride::Heartbeat(_) => option_text!("option-heartbeat"),
+            ServerOverride::PreVote(_) => option_text!("option-pre-vote"),
+            ServerOverride::CheckQuorum(_) => option_text!("option-check-quorum"),
+            ServerOverride::Stickiness(_) => option_text!("option-stickiness"),
+            ServerOverride::Campaign(_) => option_text!("option-campaign"),
+            ServerOverride::Apply(_) => option_text!("option-apply"),
+            ServerOverride::Load(_) => option_text!("option-load"),
+            ServerOverride::Rule(which, _) => rule_option(Rule::Raft(which)),
+        },
+        Setting::Rule(which, _) => rule_option(which),
+    }
+}
+
+fn rule_option(which: Rule) -> OptionText {
+    let text = rule_text(which);
+    OptionText {
+        label: text.sentence,
+        purpose: "",
+        also: text.also,
+    }
+}
+
+/// What a group of options is about.
+pub fn option_group(group: OptionGroup) -> &'static str {
+    match group {
+        OptionGroup::Elections => t!("options-group-elections"),
+        OptionGroup::Replication => t!("options-group-replication"),
+        OptionGroup::SnapshotsAndReads => t!("options-group-snapshots-and-reads"),
+        OptionGroup::Priorities => t!("options-group-priorities"),
+        OptionGroup::Limits => t!("options-group-limits"),
+    }
+}
+
+/// Timers that cannot work.
+pub fn timer_warning(warning: TimerWarning) -> String {
+    match warning {
+        TimerWarning::Heartbeat => t!("options-few-heartbeats").to_owned(),
+        TimerWarning::RoundTrip {
+            round_trip_us,
+            min_timeout_us: shortest_us,
+        } => {
+            t!(
+                "options-slow-votes",
+                round_trip = span(round_trip_us),
+                timeout = span(shortest_us)
+            )
+        }
+    }
+}

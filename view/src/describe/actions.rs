@@ -1,0 +1,154 @@
+//! Describes the actions that the user or the scenario applies to the cluster.
+
+use std::fmt::Display;
+
+use raftworks_sim::{Action, Attack, MemberChange, ReadMode, Selector, ServerId, SkipReason};
+
+use super::names::value_or_nothing;
+use super::refusals::why_skipped;
+use super::sentence::sentence;
+use super::{Sentence, servers};
+use crate::t;
+
+pub(super) fn acted(
+    action: &Action,
+    groups: &[Vec<ServerId>],
+    skipped: Option<&SkipReason>,
+) -> Sentence {
+    if let Some(skipped) = skipped {
+        return sentence!("action-skipped", action, reason = why_skipped(skipped));
+    }
+    let [first, second] = meant(action);
+    let named = |place: usize, who: Option<&Selector>| match (who, groups.get(place)) {
+        (Some(Selector::All), Some(group)) if group.len() > 1 => {
+            t!("action-all-servers").to_owned()
+        }
+        (_, Some(group)) => servers(group),
+        _ => String::new(),
+    };
+    let sides: Vec<String> = groups.iter().map(|group| servers(group)).collect();
+    let text = done(action, [&named(0, first), &named(1, second)], &sides);
+    sentence!("action-from-outside", text)
+}
+
+/// Whom an action means, in the order of its sentence.
+pub(super) fn meant(action: &Action) -> [Option<&Selector>; 2] {
+    match action {
+        Action::Attack(attack) => attacked(attack),
+        _ => action.selectors(),
+    }
+}
+
+/// What an action does to those whom it means, or to the sides of a partition.
+pub(super) fn done(
+    action: &Action,
+    [first, second]: [&dyn Display; 2],
+    sides: &[String],
+) -> String {
+    let all = meant(action) == [Some(&Selector::All); 2];
+    match action {
+        Action::Crash(_) => t!("action-crash", servers = first),
+        Action::Restart(_) => t!("action-restart", servers = first),
+        Action::Pause(_) => t!("action-pause", servers = first),
+        Action::Resume(_) => t!("action-resume", servers = first),
+        Action::TimeOut(_) => t!("action-time-out", servers = first),
+        Action::Campaign(_) => t!("action-campaign", servers = first),
+        Action::Cut { .. } if all => t!("action-cut-all").to_owned(),
+        Action::Cut { .. } => t!("action-cut", from = first, to = second),
+        Action::Restore { .. } if all => t!("action-restore-all").to_owned(),
+        Action::Restore { .. } => t!("action-restore", from = first, to = second),
+        Action::SetLink { change, .. } if all => t!("action-set-all-links", change),
+        Action::SetLink { change, .. } => t!("action-set-link", from = first, to = second, change),
+        Action::Partition(_) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),
+        Action::Partition(_) => t!("action-partition", sides = sides.join(t!("action-and"))),
+        Action::Heal => t!("action-heal").to_owned(),
+        Action::Settle => t!("action-settle", servers = first),
+        Action::TakeOver => t!("action-take-over").to_owned(),
+        Action::Write { key, value, to } => match to {
+            Some(Selector::Server(_)) => t!("action-write-to", key, value, servers = first),
+            _ => t!("action-write", key, value),
+        },
+        Action::CompareAndSet {
+            key,
+            expected,
+            value,
+            ..
+        } => {
+            let expected = value_or_nothing(expected.as_deref());
+            t!("action-compare-and-set", key, value, expected)
+        }
+        Action::SendAgain { .. } => t!("action-send-again").to_owned(),
+        Action::Abandon => t!("action-abandon").to_owned(),
+        Action::Read { key, mode, .. } => match mode {
+            ReadMode::Log => t!("action-read-log", key),
+            ReadMode::Index => t!("action-read", key),
+            ReadMode::Lease => t!("action-read-lease", key),
+            ReadMode::Stale => t!("action-read-stale", key),
+        },
+        Action::Transfer { .. } => t!("action-transfer", servers = first),
+        Action::Change { change, .. } => member_change(change, first),
+        Action::Snapshot(_) => t!("action-snapshot", servers = first),
+        Action::Wipe(_) => t!("action-wipe", servers = first),
+        Action::Readmit(_) => t!("action-readmit", servers = first),
+        Action::ForceMembers { members, .. } => {
+            t!("action-force-members", members, servers = first)
+        }
+        Action::Switch(setting) => t!("action-switch", setting),
+        Action::Drop(id) => t!("action-dropped", message = id),
+        Action::Duplicate(id) => t!("action-duplicated", message = id),
+        Action::Hold(id) => t!("action-held", message = id),
+        Action::Release(id) => t!("action-released", message = id),
+        Action::Fault(fault) if fault.is_outside_fault_model() => {
+            t!("action-outside-contract", fault)
+        }
+        Action::Fault(fault) => t!("action-fault", fault),
+        Action::Attack(Attack::Tap { .. }) if all => t!("action-attack-tap-all").to_owned(),
+        Action::Attack(attack) => attack_text(attack, [first, second]),
+    }
+}
+
+/// Whom an attack concerns: a sender and a receiver, or who loses its keys.
+fn attacked(attack: &Attack) -> [Option<&Selector>; 2] {
+    match attack {
+        Attack::Tap { from, to } => [Some(from), Some(to)],
+        Attack::Replay(message)
+        | Attack::Redirect { message, .. }
+        | Attack::Alter { message, .. }
+        | Attack::Forge { message, .. }
+        | Attack::Hold(message)
+        | Attack::Release(message) => [Some(&message.from), Some(&message.to)],
+        Attack::StealKeys(who) => [Some(who), None],
+        Attack::ForgeChange(_) | Attack::RenewKeys => [None, None],
+    }
+}
+
+fn attack_text(attack: &Attack, [from, to]: [&dyn Display; 2]) -> String {
+    match attack {
+        Attack::Tap { .. } => t!("action-attack-tap", from, to),
+        Attack::Replay(_) => t!("action-attack-replay", from, to),
+        Attack::Redirect { .. } => t!("action-attack-redirect", from, to),
+        Attack::Alter { .. } => t!("action-attack-alter", from, to),
+        Attack::Forge { .. } => t!("action-attack-forge", from, to),
+        Attack::Hold(_) => t!("action-attack-hold", from, to),
+        Attack::Release(_) => t!("action-attack-release", from, to),
+        Attack::ForgeChange(_) => t!("action-attack-forge-change").to_owned(),
+        Attack::StealKeys(_) => t!("action-attack-steal-keys", from),
+        Attack::RenewKeys => t!("action-attack-renew-keys").to_owned(),
+    }
+}
+
+fn member_change(change: &MemberChange, who: &dyn Display) -> String {
+    match change {
+        MemberChange::AddVoter(_) => t!("action-add-voter", servers = who),
+        MemberChange::AddLearner(_) => t!("action-add-learner", servers = who),
+        MemberChange::AddWitness(_) => t!("action-add-witness", servers = who),
+        MemberChange::Remove(_) => t!("action-remove", servers = who),
+        MemberChange::Replace { members, .. } => t!("action-replace", members),
+        MemberChange::Leave => t!("action-leave").to_owned(),
+        MemberChange::Quorums(quorums) => t!(
+            "action-quorums",
+            election = quorums.election,
+            commit = quorums.commit
+        ),
+    }
+}

@@ -1,0 +1,63 @@
+//! Labels and search keywords of commands.
+
+use raftworks_sim::Action;
+
+use crate::{describe, t};
+
+/// The name of something, and what else people would call it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Named {
+    /// Its name.
+    pub name: &'static str,
+    /// Other words for it, in small letters or as they are written.
+    pub also: &'static str,
+}
+
+/// Looks up a [`Named`](crate::describe::Named) by message id.
+#[macro_export]
+macro_rules! command_name {
+    ($id:literal) => {
+        $crate::describe::Named {
+            name: $crate::t!($id),
+            also: $crate::t!(concat!($id, ".also")),
+        }
+    };
+}
+
+/// A write, on a button.
+pub fn write_it(key: &str, value: &str) -> String {
+    t!("command-write-it", key, value)
+}
+
+/// A read, on a button.
+pub fn read_it(key: &str) -> String {
+    t!("command-read-it", key)
+}
+
+/// Returns the button label for `action`.
+pub fn action_label(action: &Action) -> String {
+    let named = match action {
+        Action::Crash(_) => command_name!("command-crash"),
+        Action::Restart(_) => command_name!("command-restart"),
+        Action::Pause(_) => command_name!("command-pause"),
+        Action::Resume(_) => command_name!("command-resume"),
+        Action::Campaign(_) | Action::TimeOut(_) => command_name!("command-start-election"),
+        Action::Transfer { .. } => command_name!("command-transfer"),
+        Action::Snapshot(_) => command_name!("command-snapshot"),
+        Action::Heal => command_name!("command-reconnect"),
+        Action::Write { key, value, .. } => return describe::write_it(key, value),
+        Action::Read { key, .. } => return describe::read_it(key),
+        other => return do_action(&other.to_string()),
+    };
+    named.name.to_owned()
+}
+
+/// An action of the scenario language.
+pub fn do_action(text: &str) -> String {
+    let mut text = text.to_owned();
+    // The words of the language are plain letters.
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
+}

@@ -1,0 +1,310 @@
+//! Describes the decisions that a server makes, including those of the dissertation's extensions.
+
+use raftworks_sim::{
+    AppendRefusal, CommitReason, ElectionReason, Note, ServerId, StepDownReason, TransferEnd,
+    VoteRefusal,
+};
+
+use super::Sentence;
+use super::names::role_name;
+use super::refusals::read_refusal;
+use super::sentence::sentence;
+use crate::t;
+
+/// How much a decision matters to the reader.
+pub(super) fn weight(note: &Note) -> u8 {
+    match note {
+        Note::FollowerRegressed { .. } => 17,
+        Note::LeaderElected { .. } => 16,
+        Note::SteppedDown { .. } => 15,
+        Note::ConfigurationFellBack { .. } | Note::SnapshotInstalled { .. } => 14,
+        Note::TransferStarted { .. }
+        | Note::TransferAsked { .. }
+        | Note::TransferEnded { .. }
+        | Note::ConfigurationCommitted { .. } => 13,
+        Note::EntriesRemoved { .. } => 12,
+        Note::CommitWithheld { .. } => 11,
+        Note::ElectionStarted { .. }
+        | Note::PreElectionStarted { .. }
+        | Note::ConfigurationAppended { .. }
+        | Note::CaughtUp { .. }
+        | Note::SnapshotTaken { .. }
+        | Note::SnapshotStarted { .. }
+        | Note::SnapshotSent { .. }
+        | Note::ReadRefused { .. } => 10,
+        Note::VoteRefused { .. } | Note::PreVoteRefused { .. } => 9,
+        Note::AppendRefused { .. } => 8,
+        Note::NextMovedBack { .. } => 7,
+        Note::CommitAdvanced { .. } => 6,
+        Note::VoteGranted { .. } | Note::PreVoteGranted { .. } => 5,
+        Note::VoteCounted { .. } | Note::PreVoteCounted { .. } | Note::ReadConfirmed { .. } => 4,
+        Note::ReadWaits { .. } | Note::EntriesAppended { .. } => 3,
+        Note::LeaderRecognized { .. } => 2,
+        Note::MatchAdvanced { .. } => 1,
+        Note::TermAdopted { .. } | Note::TimerReset { .. } => 0,
+    }
+}
+
+pub(super) fn election_reason(reason: ElectionReason) -> &'static str {
+    match reason {
+        ElectionReason::TimedOut => t!("note-timed-out"),
+        ElectionReason::NoWinner => t!("note-no-winner"),
+        ElectionReason::Asked => t!("note-asked"),
+        ElectionReason::PreVoteWon => t!("note-pre-vote-won"),
+        ElectionReason::Transfer { .. } => t!("note-transfer"),
+    }
+}
+
+pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
+    match note {
+        Note::ElectionStarted { term, reason } => {
+            let why = election_reason(*reason);
+            sentence!("note-election", server, reason = why, term)
+        }
+        Note::VoteGranted { candidate, term } => {
+            sentence!("note-vote-granted", server, candidate, term)
+        }
+        Note::VoteRefused {
+            candidate, reason, ..
+        } => why_refused(&t!("note-refuses-vote", server, candidate), reason),
+        Note::VoteCounted {
+            voter,
+            granted,
+            votes,
+            needed,
+        } => match (*voter == server, granted) {
+            (true, _) => sentence!("note-own-vote", server, votes, needed),
+            (false, true) => sentence!("note-vote-received", server, voter, votes, needed),
+            (false, false) => sentence!("note-vote-denied", server, voter, votes, needed),
+        },
+        Note::LeaderElected { term, .. } => sentence!("note-elected", server, term),
+        Note::LeaderRecognized { leader, term } => {
+            sentence!("note-recognized", server, leader, term)
+        }
+        Note::TermAdopted { from, new, .. } => {
+            sentence!("note-term-adopted", server, term = new, from)
+        }
+        Note::SteppedDown { was, reason } => {
+            let why = match reason {
+                StepDownReason::HigherTerm { term, from } => {
+                    t!("note-higher-term", server = from, term)
+                }
+                StepDownReason::LeaderExists { leader } => t!("note-leader-exists", leader),
+                StepDownReason::NoQuorum => t!("note-no-quorum").to_owned(),
+                StepDownReason::DiskStalled => t!("note-disk-stalled").to_owned(),
+                StepDownReason::Removed { index } => t!("note-removed", index),
+                StepDownReason::OthersCanLead => t!("note-others-can-lead").to_owned(),
+            };
+            sentence!(
+                "note-stepped-down",
+                server,
+                role = role_name(*was),
+                reason = why
+            )
+        }
+        Note::EntriesAppended { first, last } => {
+            sentence!("note-appended", server, entries = entries(first.0, last.0))
+        }
+        Note::EntriesRemoved { first, last } => {
+            let what = entries(first.0, last.0);
+            sentence!("note-entries-removed", server, entries = what)
+        }
+        Note::AppendRefused { leader, reason } => append_refused(server, *leader, reason),
+        Note::MatchAdvanced {
+            follower,
+            match_index,
+        } => sentence!("note-match-advanced", server, follower, match_index),
+        Note::NextMovedBack {
+            follower,
+            next_index,
+        } => sentence!("note-next-moved-back", server, next_index, follower),
+        Note::CommitAdvanced { index, reason } => match reason {
+            CommitReason::Majority => sentence!("note-committed", index, server),
+            CommitReason::LeaderSaid { .. } => sentence!("note-learned-commit", server, index),
+        },
+        Note::CommitWithheld { index, term } => sentence!("note-withheld", index, term, server),
+        Note::TimerReset { .. } => sentence!("note-timer-reset", server),
+        other => extension_sentence(server, other),
+    }
+}
+
+fn entries(first: u64, last: u64) -> String {
+    if first == last {
+        t!("note-one-entry", index = first)
+    } else {
+        t!("note-many-entries", first, last)
+    }
+}
+
+pub(super) fn why_refused(start: &str, reason: &VoteRefusal) -> Sentence {
+    match reason {
+        VoteRefusal::StaleTerm { current } => {
+            sentence!("note-stale-term", refusal = start, current)
+        }
+        VoteRefusal::AlreadyVoted { for_candidate } => {
+            sentence!(
+                "note-already-voted",
+                refusal = start,
+                candidate = for_candidate
+            )
+        }
+        VoteRefusal::LogBehind {
+            candidate: theirs,
+            voter,
+        } => {
+            let theirs = (theirs.index, theirs.term);
+            sentence!(
+                "note-log-behind",
+                refusal = start,
+                candidate_index = theirs.0,
+                candidate_term = theirs.1,
+                index = voter.index,
+                term = voter.term
+            )
+        }
+        VoteRefusal::Leading => sentence!("note-leading", refusal = start),
+        VoteRefusal::LeaderAlive { leader, .. } => {
+            sentence!("note-leader-alive", refusal = start, leader)
+        }
+        VoteRefusal::LowerPriority { candidate, voter } => {
+            sentence!(
+                "note-lower-priority",
+                refusal = start,
+                priority = voter,
+                candidate_priority = candidate
+            )
+        }
+        VoteRefusal::LeasePromised { .. } => sentence!("note-lease-promised", refusal = start),
+    }
+}
+
+fn append_refused(server: ServerId, leader: ServerId, reason: &AppendRefusal) -> Sentence {
+    let start = t!("note-refuses-entries", server, leader);
+    match reason {
+        AppendRefusal::StaleTerm { current } => {
+            sentence!("note-stale-term", refusal = start, current)
+        }
+        AppendRefusal::TooShort { probed, last } => {
+            sentence!(
+                "note-too-short",
+                refusal = start,
+                probed,
+                index = last.index
+            )
+        }
+        AppendRefusal::TermMismatch { leader, follower } => {
+            sentence!(
+                "note-term-mismatch",
+                refusal = start,
+                index = leader.index,
+                term = follower,
+                leader_term = leader.term
+            )
+        }
+    }
+}
+
+/// PreVote, members, transfers, snapshots and reads.
+pub(super) fn extension_sentence(server: ServerId, note: &Note) -> Sentence {
+    match note {
+        Note::PreElectionStarted { term, reason } => {
+            let why = election_reason(*reason);
+            sentence!("extension-pre-election", server, reason = why, term)
+        }
+        Note::PreVoteGranted { candidate, .. } => {
+            sentence!("extension-pre-vote-granted", server, candidate)
+        }
+        Note::PreVoteRefused {
+            candidate, reason, ..
+        } => why_refused(&t!("extension-refuses-pre-vote", server, candidate), reason),
+        Note::PreVoteCounted {
+            voter,
+            granted,
+            votes,
+            needed,
+        } => {
+            if *granted {
+                sentence!("extension-would-vote", server, voter, votes, needed)
+            } else {
+                sentence!("extension-would-not-vote", server, voter, votes, needed)
+            }
+        }
+        Note::FollowerRegressed {
+            follower,
+            match_index,
+            ..
+        } => sentence!("extension-regressed", server, follower, match_index),
+        Note::ConfigurationAppended { index } => {
+            sentence!("extension-configuration-appended", server, index)
+        }
+        Note::ConfigurationFellBack { index } => {
+            sentence!("extension-configuration-fell-back", server, index)
+        }
+        Note::ConfigurationCommitted { index } => {
+            sentence!("extension-configuration-committed", server, index)
+        }
+        Note::CaughtUp { follower, rounds } => {
+            sentence!("extension-caught-up", server, follower, rounds)
+        }
+        other => more(server, other),
+    }
+}
+
+fn more(server: ServerId, note: &Note) -> Sentence {
+    match note {
+        Note::TransferStarted { target } => sentence!("extension-transfer-started", server, target),
+        Note::TransferAsked { target } => sentence!("extension-transfer-asked", server, target),
+        Note::TransferEnded { target, end } => {
+            let why = match end {
+                TransferEnd::TimedOut => t!("extension-took-too-long"),
+                TransferEnd::Replaced => t!("extension-replaced"),
+            };
+            sentence!("extension-transfer-ended", server, target, reason = why)
+        }
+        Note::SnapshotTaken { last, compacted_to } => {
+            sentence!(
+                "extension-snapshot-taken",
+                server,
+                index = last.index,
+                compacted_to
+            )
+        }
+        Note::SnapshotStarted { follower, last } => {
+            sentence!(
+                "extension-snapshot-started",
+                follower,
+                server,
+                index = last.index
+            )
+        }
+        Note::SnapshotSent { follower, last } => {
+            sentence!(
+                "extension-snapshot-sent",
+                follower,
+                server,
+                index = last.index
+            )
+        }
+        Note::SnapshotInstalled { last, kept_log } => {
+            if *kept_log {
+                sentence!("extension-installed-log-kept", server, index = last.index)
+            } else {
+                sentence!(
+                    "extension-installed-log-dropped",
+                    server,
+                    index = last.index
+                )
+            }
+        }
+        Note::ReadWaits { index, .. } => sentence!("extension-read-waits", server, index),
+        Note::ReadConfirmed { index, .. } => sentence!("extension-read-confirmed", server, index),
+        Note::ReadRefused { reason, .. } => {
+            sentence!(
+                "extension-read-refused",
+                server,
+                reason = read_refusal(reason)
+            )
+        }
+        _ => sentence!("extension-decides", server),
+    }
+}

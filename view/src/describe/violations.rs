@@ -1,0 +1,381 @@
+//! Describes property violations, and why a run was stopped.
+
+use raftworks_sim::{
+    AbortReason, ConfigurationRule, Property, SnapshotFault, Violation, ViolationDetail,
+};
+
+use super::address;
+use crate::t;
+
+/// A property that failed, and what was seen.
+pub fn violation(violation: &Violation) -> String {
+    let name = Property::name(violation.property);
+    format!("{name}: {}", detail(&violation.detail))
+}
+
+/// What was seen when a property failed.
+pub fn detail(detail: &ViolationDetail) -> String {
+    match detail {
+        ViolationDetail::Aborted(finding) => stopped(finding),
+        ViolationDetail::TwoLeaders { .. }
+        | ViolationDetail::TwoVotes { .. }
+        | ViolationDetail::VoteNotDurable { .. }
+        | ViolationDetail::VoteForOutdated { .. }
+        | ViolationDetail::LeadsWithoutQuorum { .. }
+        | ViolationDetail::TermWrong { .. }
+        | ViolationDetail::TermNotDurable { .. } => of_elections(detail),
+        ViolationDetail::LeaderRemoved { .. }
+        | ViolationDetail::LogsDiffer { .. }
+        | ViolationDetail::LeaderLacks { .. }
+        | ViolationDetail::LostByForcedReconfiguration { .. }
+        | ViolationDetail::CommittedTwice { .. }
+        | ViolationDetail::CommitUnjustified { .. }
+        | ViolationDetail::CommittedRemoved { .. }
+        | ViolationDetail::IndicesOutOfOrder { .. }
+        | ViolationDetail::IndexDecreased { .. } => of_logs(detail),
+        ViolationDetail::FalseAck { .. }
+        | ViolationDetail::MatchUnacknowledged { .. }
+        | ViolationDetail::MatchDecreased { .. }
+        | ViolationDetail::NextOutOfRange { .. }
+        | ViolationDetail::AppendFromNonLeader { .. }
+        | ViolationDetail::AppendNotInLog { .. } => of_replication(detail),
+        ViolationDetail::ConfigurationBreaksRule { .. }
+        | ViolationDetail::DisjointQuorums { .. }
+        | ViolationDetail::SnapshotWrong { .. } => of_members(detail),
+        ViolationDetail::AppliedDifferently { .. }
+        | ViolationDetail::StatesDiffer { .. }
+        | ViolationDetail::AppliedOutOfOrder { .. }
+        | ViolationDetail::AppliedTwice { .. }
+        | ViolationDetail::ResponsesDiffer { .. }
+        | ViolationDetail::AcknowledgedButNotApplied { .. }
+        | ViolationDetail::WriteOutOfOrder { .. }
+        | ViolationDetail::WrongResponse { .. }
+        | ViolationDetail::NotLinearizable { .. }
+        | ViolationDetail::StaleRead { .. } => of_clients(detail),
+    }
+}
+
+fn of_elections(detail: &ViolationDetail) -> String {
+    match detail {
+        ViolationDetail::TwoLeaders {
+            term,
+            first,
+            second,
+        } => t!("violation-two-leaders", first, second, term),
+        ViolationDetail::TwoVotes {
+            voter,
+            term,
+            first,
+            second,
+        } => t!("violation-two-votes", voter, first, second, term),
+        ViolationDetail::VoteNotDurable {
+            voter,
+            candidate,
+            term,
+        } => t!("violation-vote-not-durable", voter, candidate, term),
+        ViolationDetail::VoteForOutdated {
+            voter,
+            candidate,
+            theirs,
+            own,
+        } => t!(
+            "violation-vote-for-outdated",
+            voter,
+            index = own.index,
+            term = own.term,
+            candidate,
+            candidate_index = theirs.index,
+            candidate_term = theirs.term
+        ),
+        ViolationDetail::LeadsWithoutQuorum {
+            leader,
+            term,
+            votes,
+        } => {
+            let voters = (0..128_u32).filter(|place| votes >> place & 1 == 1);
+            let voters: Vec<String> = voters.map(|place| (place + 1).to_string()).collect();
+            if voters.is_empty() {
+                t!("violation-no-votes", leader, term)
+            } else {
+                t!(
+                    "violation-few-votes",
+                    leader,
+                    term,
+                    voters = voters.join(", ")
+                )
+            }
+        }
+        ViolationDetail::TermWrong {
+            server,
+            term,
+            before,
+        } => t!("violation-term-wrong", server, term, before),
+        ViolationDetail::TermNotDurable {
+            server,
+            term,
+            durable,
+        } => t!("violation-term-not-durable", server, term, durable),
+        _ => String::new(),
+    }
+}
+
+fn of_logs(detail: &ViolationDetail) -> String {
+    match detail {
+        ViolationDetail::LeaderRemoved {
+            leader,
+            term,
+            index,
+        } => t!("violation-leader-removed", leader, term, index),
+        ViolationDetail::LogsDiffer {
+            server,
+            index,
+            term,
+        } => t!("violation-logs-differ", server, index, term),
+        ViolationDetail::LeaderLacks {
+            leader,
+            term,
+            index,
+            committed_in,
+        } => t!("violation-leader-lacks", leader, term, index, committed_in),
+        ViolationDetail::CommittedTwice { index, term } => {
+            t!("violation-committed-twice", index, term)
+        }
+        ViolationDetail::CommitUnjustified {
+            server,
+            commit,
+            committed,
+        } => t!("violation-commit-unjustified", server, commit, committed),
+        ViolationDetail::LostByForcedReconfiguration {
+            server,
+            first,
+            last,
+        } => t!("violation-given-up", first = first.previous(), last, server),
+        ViolationDetail::CommittedRemoved {
+            server,
+            index,
+            commit,
+            committed,
+        } => {
+            t!(
+                "violation-committed-removed",
+                server,
+                index,
+                commit,
+                committed
+            )
+        }
+        ViolationDetail::IndicesOutOfOrder {
+            server,
+            applied,
+            commit,
+            last,
+        } => t!("violation-out-of-order", server, applied, commit, last),
+        ViolationDetail::IndexDecreased { server, from, to } => {
+            t!("violation-went-back", server, from, to)
+        }
+        _ => String::new(),
+    }
+}
+
+fn of_replication(detail: &ViolationDetail) -> String {
+    match detail {
+        ViolationDetail::FalseAck {
+            server,
+            leader,
+            term,
+            claimed,
+        } => t!("violation-ack-untrue", server, leader, term, claimed),
+        ViolationDetail::MatchUnacknowledged {
+            leader,
+            follower,
+            match_index,
+            acknowledged,
+        } => {
+            t!(
+                "violation-match-untrue",
+                leader,
+                follower,
+                match_index,
+                acknowledged
+            )
+        }
+        ViolationDetail::MatchDecreased {
+            leader,
+            follower,
+            from,
+            to,
+        } => t!("violation-match-went-back", leader, follower, from, to),
+        ViolationDetail::NextOutOfRange {
+            leader,
+            follower,
+            next_index,
+            match_index,
+            last,
+        } => {
+            t!(
+                "violation-next-out-of-range",
+                leader,
+                last,
+                follower,
+                next_index,
+                match_index
+            )
+        }
+        ViolationDetail::AppendFromNonLeader { server, term } => {
+            t!("violation-append-from-stranger", server, term)
+        }
+        ViolationDetail::AppendNotInLog {
+            server,
+            term,
+            index,
+        } => t!("violation-append-not-in-log", server, term, index),
+        _ => String::new(),
+    }
+}
+
+fn of_members(detail: &ViolationDetail) -> String {
+    match detail {
+        ViolationDetail::ConfigurationBreaksRule {
+            server,
+            index,
+            rule,
+        } => {
+            let wrong = match rule {
+                ConfigurationRule::OneAtATime => t!("violation-one-at-a-time"),
+                ConfigurationRule::OwnTermFirst => t!("violation-own-term-first"),
+                ConfigurationRule::OneVoter => t!("violation-one-voter"),
+                ConfigurationRule::JointCommitted => t!("violation-joint-committed"),
+                ConfigurationRule::EffectiveOnAppend => t!("violation-counts-when-appended"),
+            };
+            t!(
+                "violation-configuration-wrong",
+                index,
+                server,
+                problem = wrong
+            )
+        }
+        ViolationDetail::DisjointQuorums {
+            server,
+            index,
+            other,
+            other_index,
+        } => {
+            t!(
+                "violation-disjoint-quorums",
+                index,
+                server,
+                other_index,
+                other
+            )
+        }
+        ViolationDetail::SnapshotWrong {
+            server,
+            last,
+            fault: what,
+        } => {
+            let wrong = match what {
+                SnapshotFault::LastEntry => t!("violation-last-entry"),
+                SnapshotFault::Configuration => t!("violation-configuration"),
+                SnapshotFault::State => t!("violation-state"),
+                SnapshotFault::LowersIndices => t!("violation-lowers-indices"),
+                SnapshotFault::Suffix => t!("violation-suffix"),
+            };
+            t!(
+                "violation-snapshot-wrong",
+                server,
+                index = last.index,
+                term = last.term,
+                problem = wrong
+            )
+        }
+        _ => String::new(),
+    }
+}
+
+fn of_clients(detail: &ViolationDetail) -> String {
+    match detail {
+        ViolationDetail::AppliedDifferently { server, index } => {
+            t!("violation-applied-differently", server, index)
+        }
+        ViolationDetail::StatesDiffer { server, index } => {
+            t!("violation-states-differ", server, index)
+        }
+        ViolationDetail::AppliedOutOfOrder {
+            server,
+            index,
+            before,
+        } => t!("violation-applied-out-of-turn", server, index, before),
+        ViolationDetail::AppliedTwice {
+            client,
+            sequence,
+            index,
+        } => t!(
+            "violation-changed-twice",
+            client = client.0,
+            sequence,
+            index
+        ),
+        ViolationDetail::ResponsesDiffer {
+            client,
+            sequence,
+            index,
+        } => t!(
+            "violation-answered-differently",
+            client = client.0,
+            sequence,
+            index
+        ),
+        ViolationDetail::AcknowledgedButNotApplied { client, sequence } => {
+            t!(
+                "violation-answered-without-effect",
+                client = client.0,
+                sequence
+            )
+        }
+        ViolationDetail::WriteOutOfOrder {
+            client,
+            sequence,
+            index,
+            after,
+        } => {
+            t!(
+                "violation-write-out-of-order",
+                client = client.0,
+                sequence,
+                index,
+                after
+            )
+        }
+        ViolationDetail::WrongResponse {
+            client,
+            sequence,
+            index,
+        } => t!("violation-wrong-answer", client = client.0, sequence, index),
+        ViolationDetail::NotLinearizable { client, sequence } => {
+            t!("violation-no-order", client = client.0, sequence)
+        }
+        ViolationDetail::StaleRead {
+            client,
+            missed,
+            applied,
+        } => t!("violation-stale-read", client = client.0, applied, missed),
+        _ => String::new(),
+    }
+}
+
+/// Why a run was stopped.
+pub fn finding(finding: &AbortReason) -> String {
+    detail(&ViolationDetail::Aborted(*finding))
+}
+
+fn stopped(finding: &AbortReason) -> String {
+    match finding {
+        AbortReason::TimeStalled { time, events } => {
+            t!("violation-stands-still", events, time = time.0)
+        }
+        AbortReason::LinkFlooded { from, to, messages } => {
+            let (from, to) = (address(*from), address(*to));
+            t!("violation-link-flooded", messages, from, to)
+        }
+    }
+}

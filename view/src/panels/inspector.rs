@@ -1,0 +1,580 @@
+//! View model of the inspector panel, which lists the fields of the selected server, message or
+//! client.
+
+use std::borrow::Cow;
+
+use raftworks_sim::{
+    Body, Command, Host, InFlightMessage, Index, Invocation, Packet, Role, ServerId, Time, World,
+};
+
+use crate::markup::term_colours::term_class;
+use crate::selection::Selection;
+use crate::{describe, i18n, t};
+
+/// A named value in the inspector.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InspectorField {
+    /// The field's name. Fields that appear in the Raft paper use the paper's name.
+    pub name: Cow<'static, str>,
+    /// The formatted value.
+    pub value: String,
+}
+
+fn field(name: &'static str, value: &(impl ToString + ?Sized)) -> InspectorField {
+    InspectorField {
+        name: name.into(),
+        value: value.to_string(),
+    }
+}
+
+/// The contents of the inspector panel.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum InspectorView {
+    /// Nothing is selected.
+    Nothing,
+    /// The selected message is no longer in flight.
+    Gone {
+        /// Description of the message.
+        title: String,
+    },
+    /// A server.
+    Server {
+        /// The server's id.
+        id: ServerId,
+        /// Heading with the server's id and status.
+        title: String,
+        /// CSS class for the color of the server's term.
+        term_class: String,
+        /// The server's Raft state.
+        fields: Vec<InspectorField>,
+        /// The key-value pairs in the server's state machine.
+        state: Vec<(String, String)>,
+    },
+    /// An in-flight message.
+    Message {
+        /// Heading with the message's kind and number.
+        title: String,
+        /// The message's fields.
+        fields: Vec<InspectorField>,
+    },
+    /// A link between two servers.
+    Link {
+        /// The first endpoint.
+        a: ServerId,
+        /// The second endpoint.
+        b: ServerId,
+    },
+    /// A client.
+    Client {
+        /// The client's name.
+        title: String,
+        /// The client's state.
+        fields: Vec<InspectorField>,
+    },
+    /// The whole cluster.
+    Cluster,
+}
+
+/// A compact card with a title and a few fields.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InfoCard {
+    /// The card's heading.
+    pub title: String,
+    /// CSS class for the term color, or empty if no term applies.
+    pub term_class: String,
+    /// The fields to show.
+    pub fields: Vec<InspectorField>,
+}
+
+/// Maximum number of fields in an [`InfoCard`] for a selection.
+const MAX_SUMMARY_FIELDS: usize = 6;
+
+/// Returns a short summary of the selected server, message or client, or `None` for any other
+/// selection.
+pub fn selection_summary(world: &World, now_us: u64, selection: Selection) -> Option<InfoCard> {
+    let (title, term_class, mut fields) = match inspector(world, now_us, selection) {
+        InspectorView::Server {
+            title,
+            term_class,
+            fields,
+            ..
+        } => {
+            let in_summary = |field: &InspectorField| SUMMARY_FIELDS.contains(&&*field.name);
+            let (first, _): (Vec<InspectorField>, Vec<InspectorField>) =
+                fields.into_iter().partition(in_summary);
+            (title, term_class, first)
+        }
+        InspectorView::Message { title, fields } | InspectorView::Client { title, fields } => {
+            (title, String::new(), fields)
+        }
+        InspectorView::Gone { title } => (title, String::new(), Vec::new()),
+        InspectorView::Link { .. } | InspectorView::Nothing | InspectorView::Cluster => {
+            return None;
+        }
+    };
+    fields.truncate(MAX_SUMMARY_FIELDS);
+    Some(InfoCard {
+        title,
+        term_class,
+        fields,
+    })
+}
+
+/// The server fields included in a summary. The paper's names are not translated, so they can be
+/// matched in any language.
+const SUMMARY_FIELDS: [&str; 4] = ["currentTerm", "votedFor", "commitIndex", "lastApplied"];
+
+/// Returns the inspector's contents for `selection` at virtual time `now_us`.
+pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorView {
+    match selection {
+        Selection::Nothing => InspectorView::Nothing,
+        Selection::Server(id) => match world.host(id) {
+            Some(host) => server(host, now_us),
+            None => InspectorView::Nothing,
+        },
+        Selection::Message(id) => match world.in_flight_message(id) {
+            Some(flight) => message(flight, now_us),
+            None => InspectorView::Gone {
+                title: describe::message(id),
+            },
+        },
+        Selection::Link(a, b) => InspectorView::Link { a, b },
+        Selection::Cluster => InspectorView::Cluster,
+        Selection::Client(id) => client(world, id),
+    }
+}
+
+fn server(host: &Host, now_us: u64) -> InspectorView {
+    let core = host.node();
+    let or_none =
+        |id: Option<ServerId>| id.map_or(t!("inspector-nobody").to_owned(), |id| id.to_string());
+    // Volatile state is lost in a crash.
+    let in_memory = |index: Index| {
+        if host.is_up() {
+            index.to_string()
+        } else {
+            t!("inspector-lost").to_owned()
+        }
+    };
+    let last = core.log().last();
+    let mut fields = vec![
+        field("currentTerm", &core.term()),
+        field("votedFor", &or_none(core.voted_for())),
+        field(t!("inspector-leader"), &or_none(core.leader())),
+        field(
+            t!("inspector-log"),
+            &t!("inspector-position", index = last.index, term = last.term),
+        ),
+        field("commitIndex", &in_memory(core.commit_index())),
+        field("lastApplied", &in_memory(core.last_applied())),
+        field(
+            t!("inspector-on-disk"),
+            &t!("inspector-to-index", index = core.stable_index()),
+        ),
+        field(t!("inspector-pending"), &host.disk().pending().count()),
+        field(t!("inspector-starts"), &(host.incarnation() + 1)),
+        field(
+            t!("inspector-voters"),
+            &describe::configuration(core.configuration()),
+        ),
+    ];
+    if let Some(snapshot) = core.snapshot() {
+        let (last, size) = (snapshot.last.index, snapshot.size_bytes);
+        fields.push(field(
+            t!("inspector-snapshot"),
+            &&t!("inspector-snapshot-to", last, size),
+        ));
+    }
+    if let Some(snapshot) = core.incoming_snapshot() {
+        let (received, size) = (snapshot.received_bytes, snapshot.size_bytes);
+        fields.push(field(
+            t!("inspector-receives"),
+            &&t!("inspector-bytes-of", received, size),
+        ));
+    }
+    if let Some(target) = core.transfer_target() {
+        fields.push(field(
+            t!("inspector-transfers-to"),
+            &t!("inspector-server", server = target),
+        ));
+    }
+    if let Some(until) = core.lease_until() {
+        let remaining = until.0.saturating_sub(now_us) / 10_000 * 10;
+        fields.push(field(
+            t!("inspector-lease"),
+            &t!("inspector-lease-for", ms = remaining),
+        ));
+    }
+    if host.is_up() && !host.is_paused() {
+        fields.extend(timer(host, now_us));
+    }
+    if core.role() == Role::Leader && host.is_up() {
+        for progress in core.followers() {
+            fields.push(InspectorField {
+                name: t!("inspector-server", server = progress.id).into(),
+                value: t!(
+                    "inspector-progress",
+                    match_index = progress.match_index,
+                    next_index = progress.next_index,
+                    mode = describe::mode(&progress)
+                ),
+            });
+        }
+    }
+    let state = match (host.is_up(), host.is_paused()) {
+        (false, _) => t!("inspector-down").to_owned(),
+        (true, true) => t!("inspector-paused", role = describe::role_name(core.role())),
+        (true, false) => t!(
+            "inspector-in-term",
+            role = describe::role_name(core.role()),
+            term = core.term()
+        ),
+    };
+    let values = host.store().values();
+    InspectorView::Server {
+        id: host.id(),
+        title: t!("inspector-server-title", server = host.id(), state),
+        term_class: term_class(core.term()),
+        fields,
+        state: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
+    }
+}
+
+/// Returns the time until the next heartbeat or election timeout, or `None` if the server has no
+/// timer running.
+fn timer(host: &Host, now_us: u64) -> Option<InspectorField> {
+    let core = host.node();
+    let now = host.clock().local_time(Time(now_us));
+    let remaining = core.timer()?.0.saturating_sub(now.0);
+    let name = if core.is_leader() {
+        t!("inspector-next-heartbeat")
+    } else {
+        t!("inspector-election-timeout")
+    };
+    // Round down to 10 ms. The ring around the server shows finer progress.
+    Some(field(
+        name,
+        &t!("inspector-in-ms", ms = remaining / 10_000 * 10),
+    ))
+}
+
+fn client(world: &World, id: u32) -> InspectorView {
+    let Some(client) = world.clients().get(id as usize) else {
+        return InspectorView::Nothing;
+    };
+    let hint = t!("inspector-server", server = client.leader_hint());
+    let mut fields = vec![
+        field(t!("inspector-completed"), &client.completed()),
+        field(t!("inspector-assumed-leader"), &hint),
+    ];
+    if let Some(operation) = client.current() {
+        fields.push(field(t!("inspector-waits-for"), &operation.invocation));
+        fields.push(field(
+            t!("inspector-asked"),
+            &t!("inspector-server", server = operation.target),
+        ));
+        fields.push(field(t!("inspector-attempts"), &operation.attempts));
+    }
+    if let Some((invocation, answer)) = client.last_completed() {
+        fields.push(field(
+            t!("inspector-last"),
+            &&format!("{invocation}: {}", describe::answer_name(answer)),
+        ));
+    }
+    let waiting = client.queued().count();
+    if waiting > 0 {
+        fields.push(field(
+            t!("inspector-after-that"),
+            &t!("inspector-more", count = waiting),
+        ));
+    }
+    InspectorView::Client {
+        title: describe::client_name(id),
+        fields,
+    }
+}
+
+fn message(flight: &InFlightMessage, now_us: u64) -> InspectorView {
+    let id = flight.id;
+    let mut fields = vec![
+        field(t!("inspector-from"), &describe::address(id.from)),
+        field(t!("inspector-to"), &describe::address(id.to)),
+    ];
+    match &flight.packet {
+        Packet::Raft(message) => {
+            fields.push(field(t!("inspector-term"), &message.term));
+            body_fields(&message.body, &mut fields);
+        }
+        Packet::Request(request) => {
+            fields.push(match &request.invocation {
+                Invocation::Command(command) => {
+                    field(t!("inspector-command"), &describe::command(command))
+                }
+                Invocation::Read { key, mode, .. } => field(
+                    t!("inspector-read"),
+                    &format!("{key}, {}", describe::read_mode(*mode)),
+                ),
+            });
+            fields.push(field(
+                t!("inspector-sequence"),
+                &request.invocation.sequence(),
+            ));
+        }
+        Packet::Response(response) => {
+            fields.push(field(t!("inspector-sequence"), &response.sequence));
+            fields.push(field(
+                t!("inspector-answer"),
+                &describe::answer_name(&response.body),
+            ));
+        }
+        Packet::Key { .. } => {}
+    }
+    let transit_us = flight.arrives_at.0.saturating_sub(flight.sent_at.0);
+    let elapsed_us = now_us.min(flight.held_at.map_or(now_us, |at| at.0));
+    let elapsed_us = elapsed_us.saturating_sub(flight.sent_at.0).min(transit_us);
+    fields.push(field(
+        t!("inspector-sent-at"),
+        &i18n::time(flight.sent_at.0),
+    ));
+    let part = elapsed_us * 10 / transit_us.max(1) * 10;
+    fields.push(field(
+        t!("inspector-travels"),
+        &t!(
+            "inspector-percent-done",
+            duration = i18n::span(transit_us),
+            percent = part
+        ),
+    ));
+    fields.push(field(
+        t!("inspector-fate"),
+        &describe::fate_name(flight.outcome),
+    ));
+    if let Some(original) = flight.copy_of {
+        fields.push(field(
+            t!("inspector-copy-of"),
+            &t!("inspector-number", number = original),
+        ));
+    }
+    let held = flight.held_at.is_some();
+    let name = describe::message_name(id.kind);
+    InspectorView::Message {
+        title: format!(
+            "{name} {}{}",
+            id.number,
+            if held { t!("inspector-held") } else { "" }
+        ),
+        fields,
+    }
+}
+
+fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
+    match body {
+        Body::RequestVote {
+            last,
+            priority,
+            transfer,
+        } => {
+            fields.push(field("lastLogIndex", &last.index));
+            fields.push(field("lastLogTerm", &last.term));
+            if *priority > 0 {
+                fields.push(field(t!("inspector-priority"), &priority));
+            }
+            if *transfer {
+                fields.push(field(t!("inspector-transfer"), &t!("inspector-yes")));
+            }
+        }
+        Body::RequestVoteReply { granted } => {
+            fields.push(field("voteGranted", &yes_or_no(*granted)));
+        }
+        Body::AppendEntries {
+            previous,
+            entries,
+            commit,
+            round,
+        } => {
+            fields.push(field("prevLogIndex", &previous.index));
+            fields.push(field("prevLogTerm", &previous.term));
+            let list: Vec<String> = entries
+                .iter()
+                .take(4)
+                .map(|entry| describe::payload(&entry.payload))
+                .collect();
+            let more = if entries.len() > 4 { ", …" } else { "" };
+            let description = match entries.len() {
+                0 => t!("inspector-no-entries").to_owned(),
+                n => format!("{n}: {}{more}", list.join(", ")),
+            };
+            fields.push(field(t!("inspector-entries"), &description));
+            fields.push(field("leaderCommit", &commit));
+            fields.push(field(t!("inspector-round"), &round.0));
+        }
+        Body::AppendEntriesAccepted {
+            match_index,
+            round,
+            lacks_commands,
+        } => {
+            fields.push(field(t!("inspector-success"), &t!("inspector-yes")));
+            fields.push(field("matchIndex", &match_index));
+            fields.push(field(t!("inspector-round"), &round.0));
+            if *lacks_commands {
+                fields.push(field(t!("inspector-lacks-commands"), &t!("inspector-yes")));
+            }
+        }
+        Body::AppendEntriesRejected {
+            probed,
+            hint,
+            round,
+        } => {
+            fields.push(field(t!("inspector-round"), &round.0));
+            fields.push(field(t!("inspector-success"), &t!("inspector-no")));
+            fields.push(field(t!("inspector-probed"), &probed));
+            let position = t!("inspector-of-term", index = hint.index, term = hint.term);
+            fields.push(field(t!("inspector-hint"), &position));
+        }
+        other => extension_fields(other, fields),
+    }
+}
+
+/// Appends the fields of pre-vote, snapshot and read-index messages.
+fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
+    match body {
+        Body::RequestPreVote { term, last, .. } => {
+            fields.push(field("nextTerm", &term));
+            fields.push(field("lastLogIndex", &last.index));
+            fields.push(field("lastLogTerm", &last.term));
+        }
+        Body::RequestPreVoteReply { term, granted } => {
+            fields.push(field("nextTerm", &term));
+            fields.push(field("voteGranted", &yes_or_no(*granted)));
+        }
+        Body::InstallSnapshot {
+            snapshot,
+            offset,
+            data,
+            done,
+            ..
+        } => {
+            fields.push(field("lastIncludedIndex", &snapshot.last.index));
+            fields.push(field("lastIncludedTerm", &snapshot.last.term));
+            fields.push(field(t!("inspector-offset"), &offset));
+            let part = t!(
+                "inspector-bytes-of",
+                received = data.len(),
+                size = snapshot.size_bytes
+            );
+            fields.push(field(t!("inspector-data"), &part));
+            fields.push(field(t!("inspector-done"), &yes_or_no(*done)));
+        }
+        Body::InstallSnapshotReply {
+            received,
+            installed,
+            ..
+        } => {
+            fields.push(field(
+                t!("inspector-received"),
+                &t!("inspector-bytes", count = received),
+            ));
+            fields.push(field(t!("inspector-installed"), &yes_or_no(*installed)));
+        }
+        Body::ReadIndexReply { index, .. } => {
+            let index = index.map_or(t!("inspector-refused").to_owned(), |index| {
+                index.to_string()
+            });
+            fields.push(field("readIndex", &index));
+        }
+        _ => {}
+    }
+}
+
+/// Yes or no.
+fn yes_or_no(yes: bool) -> &'static str {
+    if yes {
+        t!("inspector-yes")
+    } else {
+        t!("inspector-no")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::MessageId;
+
+    use super::*;
+    use crate::run_of;
+
+    fn value(fields: &[InspectorField], name: &str) -> Option<String> {
+        fields
+            .iter()
+            .find(|f| f.name == name)
+            .map(|f| f.value.clone())
+    }
+
+    #[test]
+    fn a_server_shows_its_whole_state() {
+        let run = run_of("servers 3\nclient pause 50ms\n", 1_000_000);
+        let leader = run.world().leader().unwrap();
+        let view = inspector(run.world(), 1_000_000, Selection::Server(leader));
+        let InspectorView::Server {
+            title,
+            fields,
+            state,
+            ..
+        } = view
+        else {
+            panic!("no server");
+        };
+        assert!(title.contains("leader of term 1"), "{title}");
+        assert_eq!(value(&fields, "currentTerm").as_deref(), Some("1"));
+        assert_eq!(value(&fields, "votedFor"), Some(leader.to_string()));
+        assert!(value(&fields, "next heartbeat").is_some());
+        assert_eq!(
+            fields
+                .iter()
+                .filter(|f| f.value.starts_with("match "))
+                .count(),
+            2
+        );
+        assert!(!state.is_empty());
+    }
+
+    #[test]
+    fn in_flight_messages_show_the_papers_fields() {
+        let mut run = run_of(crate::scenarios::LIST[0].text(), 0);
+        let mut names = std::collections::BTreeSet::new();
+        for _ in 0..600 {
+            run.step_forward();
+            let world = run.world();
+            for flight in world.in_flight_messages() {
+                let selection = Selection::Message(flight.id);
+                match inspector(world, world.now().0, selection) {
+                    InspectorView::Message { fields, .. } => {
+                        names.extend(fields.into_iter().map(|f| f.name));
+                    }
+                    other => panic!("{other:?}"),
+                }
+            }
+        }
+        for name in [
+            "lastLogIndex",
+            "voteGranted",
+            "prevLogTerm",
+            "leaderCommit",
+            "matchIndex",
+            "answer",
+        ] {
+            assert!(names.contains(name), "{name} was never shown");
+        }
+    }
+
+    #[test]
+    fn message_no_longer_in_flight_is_shown_as_gone() {
+        let run = run_of("servers 3\n", 1_100_000);
+        let flight = run.world().in_flight_messages().next().unwrap().id;
+        let gone = MessageId {
+            number: 9_999,
+            ..flight
+        };
+        let view = inspector(run.world(), 0, Selection::Message(gone));
+        assert!(matches!(view, InspectorView::Gone { .. }));
+    }
+}

@@ -1,0 +1,36 @@
+//! Example scenarios from `scenarios/rules/`, one per rule, each showing what goes wrong when that
+//! rule is disabled.
+
+use raftworks_scenarios::RULES;
+use raftworks_sim::Rule;
+
+/// Returns the scenario that fails when `rule` is disabled.
+pub fn example(rule: Rule) -> &'static str {
+    RULES.get(rule.name()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::Scenario;
+
+    use super::*;
+    use crate::i18n;
+
+    #[test]
+    fn every_rule_has_a_fully_translated_example() {
+        assert_eq!(RULES.names().len(), Rule::all().len());
+        for rule in Rule::all() {
+            let scenario = Scenario::parse(example(rule)).unwrap();
+            let off = &scenario.cluster.options.rules.disabled();
+            assert_eq!(*off, [rule], "{}", rule.name());
+            assert!(scenario.title.len() <= 56, "{}", scenario.title);
+            for language in i18n::LANGUAGES.into_iter().skip(1) {
+                for text in scenario.texts() {
+                    let translation = scenario.translation(language.code(), text);
+                    let other = translation.is_some_and(|other| other != text);
+                    assert!(other, "{}: {text}", rule.name());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,474 @@
+//! Describes the observations in a trace, the results of checking it, and import errors.
+
+use std::fmt::Display;
+
+use raftworks_sim::Role;
+use raftworks_sim::trace::json::{
+    ImportedObservation, MAX_ACTIONS, MAX_EVENTS, MismatchKind, ReplayResult, TraceErrorKind,
+    VERSION,
+};
+use raftworks_sim::trace::{AppliedCommand, Invariant, ObservedRole, ViolationEvidence};
+
+use super::MAX_OBSERVATIONS;
+use super::reader::{MAX_FILE_BYTES, TraceFileError};
+use crate::describe::{mistake, problem};
+use crate::t;
+
+/// The name under which a trace is saved.
+pub const TRACE_FILE: &str = "raftworks-trace.jsonl";
+
+/// So many terms or values of one line are told.
+const MOST_TOLD: usize = 12;
+
+/// The role that a trace means, and what a server is in it.
+pub fn observed_role(role: ObservedRole) -> (Role, &'static str) {
+    match role {
+        ObservedRole::Follower => (Role::Follower, t!("trace-a-follower")),
+        ObservedRole::Candidate => (Role::Candidate, t!("trace-a-candidate")),
+        ObservedRole::Leader => (Role::Leader, t!("trace-the-leader")),
+    }
+}
+
+/// The start of a list.
+fn some<T: Display>(all: &[T]) -> String {
+    let mut words: Vec<String> = all.iter().take(MOST_TOLD).map(T::to_string).collect();
+    if all.len() > MOST_TOLD {
+        words.push("\u{2026}".to_owned());
+    }
+    words.join(" ")
+}
+
+/// What a line says, without the server, whose name stands before it.
+pub fn told(told: &ImportedObservation) -> String {
+    let seen = &told.observation;
+    let mut all: Vec<String> = Vec::new();
+    if seen.wiped {
+        all.push(t!("trace-wiped").to_owned());
+    }
+    if seen.started {
+        all.push(t!("trace-starts").to_owned());
+    }
+    if let Some(role) = seen.role {
+        all.push(t!("trace-is-role", role = observed_role(role).1));
+    }
+    all.extend(seen.term.map(|term| t!("trace-in-term", term)));
+    all.extend(seen.voted_for.as_ref().map(|vote| match vote {
+        Some(candidate) => t!("trace-voted", candidate),
+        None => t!("trace-no-vote").to_owned(),
+    }));
+    let snapshot = seen.snapshot.as_ref();
+    all.extend(snapshot.map(|end| t!("trace-snapshot", index = end.index, term = end.term)));
+    all.extend(seen.log.as_ref().map(|log| {
+        if log.terms.is_empty() {
+            t!("trace-log-ends", last = log.from.saturating_sub(1))
+        } else {
+            t!("trace-log", from = log.from, terms = some(&log.terms))
+        }
+    }));
+    all.extend(seen.last_index.map(|last| t!("trace-log-ends", last)));
+    let has = seen.has.iter().take(MOST_TOLD);
+    all.extend(has.map(|(index, term)| t!("trace-has", index, term)));
+    all.extend(
+        seen.commit_index
+            .map(|commit| t!("trace-committed", commit)),
+    );
+    all.extend(seen.last_applied.map(|last| t!("trace-applied-to", last)));
+    if !seen.applied.is_empty() {
+        let value = |entry: &AppliedCommand| {
+            let value: String = entry.value.chars().take(40).collect();
+            format!("{}: {value}", entry.index)
+        };
+        let values: Vec<String> = seen.applied.iter().take(MOST_TOLD + 1).map(value).collect();
+        all.push(t!("trace-applies", values = some(&values)));
+    }
+    let all = all.join(", ");
+    match &told.event {
+        Some(event) => format!("{event}: {all}"),
+        None => all,
+    }
+}
+
+/// What was seen where a claim did not hold.
+pub fn evidence(evidence: &ViolationEvidence) -> String {
+    match evidence {
+        ViolationEvidence::TwoLeaders {
+            term,
+            first,
+            second,
+        } => t!("evidence-two-leaders", term, first, second),
+        ViolationEvidence::NotElected {
+            server,
+            term,
+            without,
+            voters,
+        } => {
+            let (names, count) = (without.join(", "), without.len());
+            t!("evidence-not-elected", server, term, names, count, voters)
+        }
+        ViolationEvidence::NotOnMajority {
+            server,
+            index,
+            without,
+            voters,
+        } => {
+            let (names, count) = (without.join(", "), without.len());
+            t!(
+                "evidence-not-on-majority",
+                server,
+                index,
+                names,
+                count,
+                voters
+            )
+        }
+        ViolationEvidence::TwoVotes {
+            server,
+            term,
+            first,
+            second,
+        } => t!("evidence-two-votes", server, term, first, second),
+        ViolationEvidence::TermDecreased {
+            server,
+            before,
+            term,
+        } => t!("evidence-older-term", server, before, term),
+        ViolationEvidence::LeaderRemovedEntry {
+            server,
+            term,
+            index,
+        } => t!("evidence-leader-removed", server, term, index),
+        ViolationEvidence::LogsDiffer {
+            server,
+            index,
+            term,
+            before,
+            elsewhere,
+        } => t!(
+            "evidence-logs-differ",
+            server,
+            index,
+            term,
+            previous_index = index.saturating_sub(1),
+            before,
+            elsewhere
+        ),
+        ViolationEvidence::LeaderMissingEntry {
+            server,
+            term,
+            index,
+            in_term,
+        } => t!("evidence-leader-lacks", server, term, index, in_term),
+        ViolationEvidence::CommitsDiffer {
+            server,
+            index,
+            term,
+            other,
+            other_term,
+        } => t!(
+            "evidence-commits-differ",
+            server,
+            index,
+            term,
+            other,
+            other_term
+        ),
+        ViolationEvidence::CommitDecreased {
+            server,
+            before,
+            commit,
+        } => t!("evidence-commit-fell", server, before, commit),
+        ViolationEvidence::CommitBeyondLog {
+            server,
+            commit,
+            last,
+        } => t!("evidence-committed-not-there", server, commit, last),
+        ViolationEvidence::AppliedNotCommitted {
+            server,
+            applied,
+            commit,
+        } => t!("evidence-applied-not-committed", server, applied, commit),
+        ViolationEvidence::AppliedDecreased {
+            server,
+            before,
+            applied,
+        } => t!("evidence-applied-fell", server, before, applied),
+        ViolationEvidence::AppliedDiffer {
+            server,
+            index,
+            other,
+        } => t!("evidence-applied-differ", server, index, other),
+    }
+}
+
+/// What a trace would have to say for a claim to be judged.
+pub fn not_judged(claim: Invariant) -> String {
+    t!(
+        "trace-not-checked",
+        requirement = match claim {
+            Invariant::ElectionSafety => t!("trace-needs-election-safety"),
+            Invariant::ElectedByMajority => t!("trace-needs-elected-by-majority"),
+            Invariant::OneVote => t!("trace-needs-one-vote"),
+            Invariant::TermMonotonic => t!("trace-needs-terms-grow"),
+            Invariant::LeaderAppendOnly => t!("trace-needs-leader-append-only"),
+            Invariant::LogMatching => t!("trace-needs-log-matching"),
+            Invariant::LeaderCompleteness => t!("trace-needs-leader-completeness"),
+            Invariant::CommittedByMajority => t!("trace-needs-committed-by-majority"),
+            Invariant::CommitsAgree => t!("trace-needs-commits-agree"),
+            Invariant::CommitIndexMonotonic => t!("trace-needs-commit-grows"),
+            Invariant::IndicesInOrder => t!("trace-needs-indices-in-order"),
+            Invariant::StateMachineSafety => t!("trace-needs-state-machine-safety"),
+        }
+    )
+}
+
+/// Which run a trace is of.
+pub fn traced_run(replay: &ReplayResult) -> String {
+    let title = match replay.title.as_str() {
+        "" => t!("trace-untitled"),
+        title => title,
+    };
+    t!("trace-run", title, seed = replay.seed)
+}
+
+/// What came of replaying it.
+pub fn replayed(replay: &ReplayResult) -> String {
+    match &replay.mismatch {
+        None => t!("trace-same", events = replay.events),
+        Some(difference) => {
+            let what = differs(&difference.kind);
+            t!(
+                "trace-differs",
+                line = difference.line,
+                events = replay.events,
+                difference = what
+            )
+        }
+    }
+}
+
+fn differs(what: &MismatchKind) -> String {
+    match what {
+        MismatchKind::Truncated => t!("trace-breaks-off").to_owned(),
+        MismatchKind::ReplayEnded => t!("trace-run-is-over").to_owned(),
+        MismatchKind::TraceEnded => t!("trace-event-follows").to_owned(),
+        MismatchKind::Value {
+            path,
+            found,
+            expected,
+        } => {
+            let or_nothing = |value: &Option<String>| match value {
+                Some(value) => value.clone(),
+                None => t!("trace-nothing").to_owned(),
+            };
+            let (found, expected) = (or_nothing(found), or_nothing(expected));
+            t!("trace-value-differs", path, found, expected)
+        }
+    }
+}
+
+/// Why a trace was not read, or not written.
+pub fn trace_refused(refusal: &TraceFileError) -> String {
+    let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
+    match refusal {
+        TraceFileError::Malformed(error) if error.line == 0 => wrong(&error.kind),
+        TraceFileError::Malformed(error) => t!(
+            "trace-wrong",
+            line = error.line,
+            problem = wrong(&error.kind)
+        ),
+        TraceFileError::TooLarge(bytes) => t!(
+            "trace-too-large",
+            bytes = mebibytes(*bytes),
+            limit = mebibytes(MAX_FILE_BYTES)
+        ),
+        TraceFileError::TooManyObservations => t!("trace-too-many", limit = MAX_OBSERVATIONS),
+        TraceFileError::NoObservations => t!("trace-nothing-said").to_owned(),
+        TraceFileError::Unreadable => t!("trace-unreadable").to_owned(),
+        TraceFileError::RunTooLong => t!("trace-run-too-long", limit = mebibytes(MAX_FILE_BYTES)),
+    }
+}
+
+/// What is wrong with a line.
+fn wrong(wrong: &TraceErrorKind) -> String {
+    match wrong {
+        TraceErrorKind::Empty => t!("trace-empty").to_owned(),
+        TraceErrorKind::LineTooLong => t!("trace-line-too-long").to_owned(),
+        TraceErrorKind::TooManyLines => t!("trace-too-many-lines", limit = MAX_EVENTS + 2),
+        TraceErrorKind::TooDeep => t!("trace-too-deep").to_owned(),
+        TraceErrorKind::InvalidJson { column, .. } => t!("trace-not-json", column),
+        TraceErrorKind::NotAnObject => t!("trace-no-object").to_owned(),
+        TraceErrorKind::MissingField(name) => t!("trace-lacks", name),
+        TraceErrorKind::InvalidField { name, found } => t!("trace-invalid-value", name, found),
+        TraceErrorKind::UnknownRole(role) => t!("trace-no-role", role),
+        TraceErrorKind::NeitherEventNorEnd => t!("trace-neither").to_owned(),
+        TraceErrorKind::AfterEnd => t!("trace-after-end").to_owned(),
+        TraceErrorKind::UnknownFormat => t!("trace-other-program").to_owned(),
+        TraceErrorKind::UnsupportedVersion(version) => {
+            t!("trace-other-version", version, supported = VERSION)
+        }
+        TraceErrorKind::Scenario(error) => t!("trace-in-scenario", error = mistake(error)),
+        TraceErrorKind::TooManyActions => t!("trace-too-many-actions", limit = MAX_ACTIONS),
+        TraceErrorKind::ActionNotString => t!("trace-actions-no-text").to_owned(),
+        TraceErrorKind::Action(error) => t!("trace-in-actions", problem = problem(error)),
+        TraceErrorKind::InvalidSeed => t!("trace-seed-no-digits").to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::Scenario;
+    use raftworks_sim::trace::json::TraceError;
+
+    use super::*;
+    use crate::describe::tests::{in_german, numbers};
+
+    /// English is the language of the command line: what it says and what the page says
+    /// of a breach is the same.
+    #[test]
+    fn a_breach_is_said_alike_on_the_command_line_and_in_all_languages() {
+        let name = |text: &str| text.into();
+        let (server, other) = (name("s7"), name("s8"));
+        for seen in [
+            ViolationEvidence::TwoLeaders {
+                term: 3,
+                first: name("s7"),
+                second: name("s8"),
+            },
+            ViolationEvidence::TwoVotes {
+                server: name("s1"),
+                term: 3,
+                first: name("s7"),
+                second: name("s8"),
+            },
+            ViolationEvidence::TermDecreased {
+                server: name("s7"),
+                before: 5,
+                term: 4,
+            },
+            ViolationEvidence::LeaderRemovedEntry {
+                server: name("s7"),
+                term: 3,
+                index: 9,
+            },
+            ViolationEvidence::LogsDiffer {
+                server: name("s7"),
+                index: 9,
+                term: 3,
+                before: 1,
+                elsewhere: 2,
+            },
+            ViolationEvidence::LeaderMissingEntry {
+                server: name("s7"),
+                term: 3,
+                index: 9,
+                in_term: 2,
+            },
+            ViolationEvidence::CommitsDiffer {
+                server,
+                index: 9,
+                term: 3,
+                other,
+                other_term: 2,
+            },
+            ViolationEvidence::CommitDecreased {
+                server: name("s7"),
+                before: 5,
+                commit: 4,
+            },
+            ViolationEvidence::CommitBeyondLog {
+                server: name("s7"),
+                commit: 5,
+                last: 4,
+            },
+            ViolationEvidence::AppliedNotCommitted {
+                server: name("s7"),
+                applied: 5,
+                commit: 4,
+            },
+            ViolationEvidence::NotElected {
+                server: name("s7"),
+                term: 3,
+                without: vec![name("s8")],
+                voters: 2,
+            },
+            ViolationEvidence::NotOnMajority {
+                server: name("s7"),
+                index: 4,
+                without: vec![name("s8")],
+                voters: 2,
+            },
+            ViolationEvidence::AppliedDecreased {
+                server: name("s7"),
+                before: 5,
+                applied: 4,
+            },
+            ViolationEvidence::AppliedDiffer {
+                server: name("s7"),
+                index: 9,
+                other: name("s8"),
+            },
+        ] {
+            assert_eq!(evidence(&seen), seen.to_string());
+            let german = in_german(|| evidence(&seen));
+            assert_ne!(german, seen.to_string());
+            assert_eq!(numbers(&german), numbers(&seen.to_string()), "{german}");
+        }
+        for claim in raftworks_sim::trace::INVARIANTS {
+            assert!(
+                not_judged(claim).ends_with(claim.required_data()),
+                "{}",
+                claim.name()
+            );
+        }
+    }
+
+    fn problems() -> Vec<TraceErrorKind> {
+        let parse = Scenario::parse("srvers 3").expect_err("no word");
+        vec![
+            TraceErrorKind::Empty,
+            TraceErrorKind::LineTooLong,
+            TraceErrorKind::TooManyLines,
+            TraceErrorKind::TooDeep,
+            TraceErrorKind::InvalidJson {
+                column: 17,
+                message: "expected value".to_owned(),
+            },
+            TraceErrorKind::NotAnObject,
+            TraceErrorKind::MissingField("server"),
+            TraceErrorKind::InvalidField {
+                name: "term",
+                found: "-1".to_owned(),
+            },
+            TraceErrorKind::UnknownRole("king".to_owned()),
+            TraceErrorKind::NeitherEventNorEnd,
+            TraceErrorKind::AfterEnd,
+            TraceErrorKind::UnknownFormat,
+            TraceErrorKind::UnsupportedVersion("2".to_owned()),
+            TraceErrorKind::Scenario(parse.clone()),
+            TraceErrorKind::TooManyActions,
+            TraceErrorKind::ActionNotString,
+            TraceErrorKind::Action(parse),
+            TraceErrorKind::InvalidSeed,
+        ]
+    }
+
+    #[test]
+    fn what_is_wrong_is_said_with_its_line_in_all_languages() {
+        for problem in problems() {
+            let refusal = TraceFileError::Malformed(TraceError {
+                line: 1234,
+                kind: problem,
+            });
+            let english = trace_refused(&refusal);
+            let german = in_german(|| trace_refused(&refusal));
+            assert_ne!(english, german);
+            assert_eq!(numbers(&english), numbers(&german), "{german}");
+            assert!(english.starts_with("Line 1234: ") && german.starts_with("Zeile 1234: "));
+        }
+        let empty = TraceFileError::Malformed(TraceError {
+            line: 0,
+            kind: TraceErrorKind::Empty,
+        });
+        assert!(in_german(|| trace_refused(&empty)).starts_with("Erwartet"));
+    }
+}

@@ -1,0 +1,156 @@
+//! Modal dialogs: command palette, contents, scenario editor, sharing, help and traces.
+//!
+//! Opening a dialog pauses playback.
+
+mod contents;
+mod editor;
+mod help;
+mod palette;
+mod share;
+
+use contents::Contents;
+use editor::{Draft, Editor};
+use help::help;
+use palette::CommandPalette;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Dialog, UiChange};
+use raftworks_view::{app, t};
+use share::ShareDialog;
+use web_sys::HtmlDialogElement;
+use yew::prelude::*;
+
+use crate::components::icons::{Icon, icon};
+use crate::components::{UiContext, use_language};
+use crate::platform;
+use crate::trace::dialog::TraceDialog;
+use crate::trace::io::{TraceInput, TraceIo, TraceTask};
+
+/// Properties of [`Dialogs`].
+#[derive(Properties, PartialEq)]
+pub(crate) struct DialogsProps {
+    pub(crate) ui: UiContext,
+    /// The file that was last dropped on the page.
+    pub(crate) dropped: Option<web_sys::File>,
+}
+
+/// Renders the open dialog, if any, in a single `<dialog>` element.
+#[component]
+pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
+    let DialogsProps { ui, dropped } = props;
+    let player = &ui.player;
+    use_language(player);
+    let dialog_ref = use_node_ref();
+    let draft = use_state(Draft::default);
+    let tracing = use_memo(player.clone(), |player| TraceIo::new(player.clone()));
+    let open = ui
+        .run
+        .reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
+    let close = ui.run.reform(|()| UiCommand::Ui(UiChange::CloseDialog));
+    {
+        let tracing = (*tracing).clone();
+        use_effect_with(dropped.clone(), move |dropped| {
+            if let Some(file) = dropped {
+                tracing.queue(TraceTask::Read(TraceInput::File(file.clone())));
+            }
+        });
+    }
+    let shown = ui.page.dialog;
+    // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
+    let closing = use_mut_ref(|| false);
+    {
+        let (dialog_ref, player, closing) = (dialog_ref.clone(), player.clone(), closing.clone());
+        use_effect_with(shown, move |shown| {
+            let Some(dialog) = dialog_ref.cast::<HtmlDialogElement>() else {
+                return;
+            };
+            if shown.is_some() && !dialog.open() {
+                player.pause();
+                if !platform::has_visible_focus() {
+                    // The browser would restore the focus to this button when the dialog closes.
+                    platform::blur_focused_button();
+                }
+                let _ = dialog.show_modal();
+            } else if shown.is_none() && dialog.open() {
+                *closing.borrow_mut() = true;
+                dialog.close();
+            }
+        });
+    }
+    // Route Escape through our own close command, so that the state is already updated if another
+    // dialog is opened at once. Ignore `cancel` events that bubble from file inputs.
+    let oncancel = {
+        let (dialog_ref, close) = (dialog_ref.clone(), close.clone());
+        Callback::from(move |event: Event| {
+            let from = event.target_dyn_into::<HtmlDialogElement>();
+            if from.is_some() && from == dialog_ref.cast::<HtmlDialogElement>() {
+                event.prevent_default();
+                close.emit(());
+            }
+        })
+    };
+    // The browser can close the dialog on its own. Ignore the event if we closed it, because
+    // another dialog may have been requested since.
+    let onclose = {
+        let close = close.clone();
+        Callback::from(move |_: Event| {
+            if !closing.take() {
+                close.emit(());
+            }
+        })
+    };
+    // A click on the backdrop closes the dialog.
+    let onclick = {
+        let (dialog_ref, close) = (dialog_ref.clone(), close.clone());
+        Callback::from(move |event: MouseEvent| {
+            let target = event.target_dyn_into::<web_sys::Element>();
+            if target.is_some() && target == dialog_ref.cast::<web_sys::Element>() {
+                close.emit(());
+            }
+        })
+    };
+    let title = shown.map_or("", title);
+    let inside = match shown {
+        Some(Dialog::Palette) => html! { <CommandPalette ..ui.clone() /> },
+        Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
+        Some(Dialog::Edit) => {
+            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} tracing={(*tracing).clone()} {open} /> }
+        }
+        Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
+        Some(Dialog::Help) => help(),
+        Some(Dialog::Traces) => {
+            html! { <TraceDialog player={player.clone()} tracing={(*tracing).clone()} close={close.clone()} /> }
+        }
+        None => Html::default(),
+    };
+    let class = classes!(
+        "dialog",
+        (shown == Some(Dialog::Palette)).then_some("is-find")
+    );
+    html! {
+        <dialog ref={dialog_ref} {class} data-part="dialog" aria-label={title} {oncancel} {onclose} {onclick}>
+            if shown != Some(Dialog::Palette) {
+                <div class="panel-title">
+                    <h2>{ title }</h2>
+                    <button type="button" data-action="close-dialog" aria-label={t!("page-close")} onclick={close.reform(|_: MouseEvent| ())}>{ icon(Icon::Cross) }</button>
+                </div>
+            }
+            <div class="dialog-body">{ inside }</div>
+        </dialog>
+    }
+}
+
+fn title(dialog: Dialog) -> &'static str {
+    match dialog {
+        Dialog::Palette => t!("palette-title"),
+        Dialog::Contents => app::labels::contents(),
+        Dialog::Edit => t!("editor-title"),
+        Dialog::Share => t!("page-share-moment"),
+        Dialog::Help => t!("help-title"),
+        Dialog::Traces => t!("trace-title"),
+    }
+}
+
+/// Renders the open dialog, if any.
+pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>) -> Html {
+    html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} /> }
+}
