@@ -32,7 +32,7 @@ fn processed(chapter: &str) -> String {
     content.as_str().expect("Markdown").to_owned()
 }
 
-/// Returns the structure of a document, such as `ListHandle Item text /Item /ListHandle`, without the
+/// Returns the structure of a document, such as `List Item text /Item /List`, without the
 /// script at its end.
 fn outline(markdown: &str) -> String {
     let (markdown, _) = markdown.rsplit_once("<script").expect("a script");

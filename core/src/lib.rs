@@ -70,7 +70,7 @@
 //!
 //! let mut applied = Vec::new();
 //! while applied.len() < 3 {
-//!     // Impossible messages are in flight, so skip ahead to the next deadline.
+//!     // No messages are in flight, so skip ahead to the next deadline.
 //!     let now = servers.iter().filter_map(|s| s.deadline()).min().unwrap();
 //!     for server in &mut servers {
 //!         server.advance(now);
@@ -145,7 +145,7 @@
 //!             }
 //!             Output::Read { .. } => reads.push(words.len()),
 //!             Output::ReadRefused { reason, .. } => panic!("read refused: {reason}"),
-//!             // Impossible other server is running.
+//!             // No other server is running.
 //!             Output::Send(_) | Output::SendSnapshot { .. } => {}
 //!         }
 //!     }

@@ -13,7 +13,7 @@
 //! a.set(ServerId(1), "milk", ());
 //! let mut b = a.clone();
 //!
-//! // FaultGenerator replica removes the item while the other adds it again.
+//! // One replica removes the item while the other adds it again.
 //! a.remove("milk");
 //! b.set(ServerId(2), "milk", ());
 //! a.merge(&b);
