@@ -1,7 +1,7 @@
 //! `raftworks run --explain`: prints a timeline of the scenario's captions, changes in the
 //! cluster's status, and the cause of each prolonged outage.
 //!
-//! The text comes from [`situation`], so it matches what the playground shows.
+//! The text comes from [`cluster_status`], so it matches what the playground shows.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -51,7 +51,7 @@ struct Suggestion {
 #[derive(Default)]
 pub(crate) struct RunExplainer {
     last_caption_number: u32,
-    /// Captions, each with the number of situations that preceded it and its time.
+    /// Captions, each with the number of statuses that preceded it and its time.
     captions: Vec<(usize, Time, String)>,
     situations: Vec<(Time, ClusterStatus)>,
 }
@@ -70,7 +70,7 @@ impl RunExplainer {
             self.captions.push((before, world.now(), text));
         }
         match self.situations.last_mut() {
-            // Overwrite the last situation if its headline is unchanged or it lasted no time.
+            // Overwrite the last status if its headline is unchanged or it lasted no time.
             Some((since, latest)) if latest.headline == now.headline || *since == world.now() => {
                 *latest = now;
             }

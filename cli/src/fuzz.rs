@@ -152,7 +152,7 @@ fn failure_count(count: usize) -> String {
     }
 }
 
-/// Shrinks the first failure of each kind and writes the scenarios to `folder`.
+/// Shrinks the first failure of each kind and writes the scenarios to `dir`.
 fn shrink_all(
     source: &FuzzSource,
     failures: &[FuzzFailure],

@@ -79,7 +79,7 @@ impl LineReader {
         self.error_at(0, 1, title, None)
     }
 
-    /// Formats a problem with the line that was read last, marking its position where possible.
+    /// Formats a trace error in the line that was read last, marking its position where possible.
     pub(crate) fn format_problem(&self, problem: &TraceErrorKind) -> String {
         let title = problem.to_string();
         let header = || serde_json::from_slice::<Value>(&self.last_line).unwrap_or_default();

@@ -55,7 +55,6 @@ struct Config<'a> {
     player: &'a str,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &MdbookArguments) -> Result<u8, String> {
     if let Some(Query::Supports { renderer }) = &arguments.query {
         return Ok(success_if(renderer == "html"));

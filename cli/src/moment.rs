@@ -4,7 +4,7 @@ use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 use raftworks_view::app::embedding::seek_caption;
 
-/// Parses a time, or advances the run to the next caption that starts with `words`.
+/// Parses `text` as a time, or else advances the run to the next caption that starts with it.
 pub(crate) fn resolve_time(run: &mut Run, words: &str) -> Result<Time, String> {
     let time = parse_time(words).or_else(|| seek_caption(run, words));
     time.ok_or_else(|| {
@@ -14,7 +14,7 @@ pub(crate) fn resolve_time(run: &mut Run, words: &str) -> Result<Time, String> {
     })
 }
 
-/// Like [`moment`], for the option `--name`. Rejects times after `end`.
+/// Like [`resolve_time`], for the option `--name`. Rejects times after `end`.
 pub(crate) fn resolve_time_option(
     run: &mut Run,
     end: Time,

@@ -55,7 +55,7 @@ pub(crate) struct RenderArguments {
     no_text: bool,
 }
 
-/// The names match the element's `views` attribute.
+/// The view to render. The names match the `views` attribute of `<raft-playground>`.
 #[derive(Clone, Copy, ValueEnum)]
 enum RenderView {
     /// The servers and the messages in flight
@@ -131,7 +131,6 @@ fn time_range(
     .to_owned())
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
     i18n::set_language(arguments.lang);
     let (mut run, link_time) = arguments.played.open()?;

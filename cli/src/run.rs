@@ -52,7 +52,7 @@ pub(crate) struct RunResult {
     pub(crate) run: Run,
     /// The time at which the run ended.
     pub(crate) until: Time,
-    /// One verdict for each expectation.
+    /// One result for each expectation.
     pub(crate) verdicts: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,

@@ -44,11 +44,11 @@ use security::view::AttackCase;
 /// An entry of [`LABS`].
 struct LabEntry {
     room: Tab,
-    /// The name and keywords in the command search.
+    /// Returns the lab's name and keywords in the command palette.
     command: fn() -> Named,
-    /// The label in the menu of labs, or `None` if the menu omits the lab.
+    /// Returns the label in the menu of labs. `None` if the menu omits the lab.
     question: Option<fn() -> &'static str>,
-    /// Converts URL parameters to the page change that sets them.
+    /// Converts URL parameters to the UI change that sets them.
     restore: fn(&Pairs, &World) -> Result<Option<UiChange>, LinkError>,
 }
 
@@ -92,7 +92,7 @@ const LABS: [LabEntry; 6] = [
     },
 ];
 
-/// The ids of the labs. They are copied out at compile time, so that routing a URL does not pull
+/// The tabs of the labs. They are copied out at compile time, so that routing a URL does not pull
 /// the labs' code into the main WebAssembly module.
 pub const LAB_ROOMS: [Tab; LABS.len()] = {
     let mut rooms = [Tab::Labs; LABS.len()];
@@ -127,17 +127,18 @@ pub fn menu(world: &World) -> Vec<CommandItem> {
     offers
 }
 
-/// Returns the commands that the labs add to the command search.
+/// Returns the commands that the labs add to the command palette.
 pub fn commands(world: &World) -> Vec<CommandItem> {
     let openers = LABS.iter().map(|lab| lab.offer((lab.command)().name));
     let questions = quorum::view::lab_commands(world).into_iter();
-    // The search already has the command that opens the Labs tab.
+    // The palette already has the command that opens the Labs tab.
     let questions = questions
         .filter(|offer| matches!(offer.command, UiCommand::Ui(UiChange::OpenQuorumLab(_))));
     openers.chain(questions).collect()
 }
 
-/// Returns the page change that restores the lab parameters in a URL fragment.
+/// Returns the UI change that restores the lab parameters in a URL fragment. Fails if the fragment
+/// is malformed, or a parameter is invalid for the cluster in `world`.
 pub fn recall(fragment: &str, world: &World) -> Result<UiChange, LinkError> {
     let query = share_link::pairs(fragment)?;
     let room = share_link::tab(fragment, &LAB_ROOMS);

@@ -1,4 +1,4 @@
-//! The parameters of a lab, and how they are kept in the page state and in URLs.
+//! The parameters of a lab, and how they are stored in the application state and in URLs.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ pub(crate) const ASK: &str = "ask";
 
 /// The inputs that the user can set in a lab.
 pub trait LabParameters: Default + Clone + PartialEq + 'static {
-    /// The lab that these parameters belong to.
+    /// The tab of the lab that these parameters belong to.
     const ROOM: Tab;
 
     /// Returns the names and values of the URL parameters.
@@ -22,14 +22,14 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
     /// `None` to leave the lab as it is.
     fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError>;
 
-    /// Returns the parameters that are set on this page.
+    /// Returns the parameters stored in the application state, or the defaults if there are none.
     fn of(page: &AppState) -> Self {
         let state = page.lab_state(Self::ROOM);
         let parameters = state.and_then(|state| state.parameters.downcast_ref());
         parameters.cloned().unwrap_or_default()
     }
 
-    /// Wraps the parameters for the page state.
+    /// Wraps the parameters for storage in the application state.
     fn into_state(self) -> LabState {
         let query = if self == Self::default() {
             String::new()
@@ -43,7 +43,7 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
         }
     }
 
-    /// Returns the page change that sets these parameters.
+    /// Returns the UI change that sets these parameters.
     fn into_change(self) -> UiChange {
         UiChange::OpenQuorumLab(self.into_state())
     }

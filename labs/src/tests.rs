@@ -1,4 +1,4 @@
-//! Tests of the labs' URLs, page state and search entries.
+//! Tests of the labs' URL parameters, UI state and command palette entries.
 
 use raftworks_sim::{Protection, Quorums, ServerId};
 use raftworks_view::app::commands::{all_commands, matching_commands};
@@ -15,7 +15,7 @@ use crate::quorum::reduce;
 use crate::quorum::view::{QuorumQuestion, WhatIf};
 use crate::security::Threat;
 
-/// Returns the typed parameters of all labs, which comparing pages ignores.
+/// Returns the typed parameters of all labs, which `AppState`'s equality ignores.
 fn parameters(page: &AppState) -> impl PartialEq + std::fmt::Debug + use<> {
     (
         QuorumQuestion::of(page),

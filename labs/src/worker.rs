@@ -1,7 +1,7 @@
 //! The protocol between the playground and its Web Workers.
 //!
-//! The page sends a [`WorkerRequest`], and the worker passes it to [`handle`]. The protocol does
-//! not depend on a serialization format, but the format must preserve `u64` seeds and infinite
+//! The main thread sends a [`WorkerRequest`], and the worker passes it to [`handle`]. The protocol
+//! does not depend on a serialization format, but the format must preserve `u64` seeds and infinite
 //! `f64` values, which rules out JSON.
 
 use raftworks_view::app::counterexample_search;
@@ -10,16 +10,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::{BatchResults, TrialBatch};
 
-/// A message from the page to a worker.
+/// A message from the main thread to a worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum WorkerRequest {
     /// Runs trials of an experiment. The worker responds once.
     RunTrials(TrialBatch),
-    /// Searches for a run that fails without a rule. The worker responds until the search ends.
+    /// Searches for a run that fails when a rule is disabled. The worker reports progress until the
+    /// search ends.
     FindCounterexample(CounterexampleQuery),
 }
 
-/// A message from a worker to the page.
+/// A message from a worker to the main thread.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum WorkerResponse {
     /// The response to [`WorkerRequest::RunTrials`].
@@ -30,7 +31,7 @@ pub enum WorkerResponse {
     Failed,
 }
 
-/// Performs a request to its end, and calls `respond` with each response.
+/// Runs a request to completion, calling `respond` with each response.
 pub fn handle(request: &WorkerRequest, respond: &mut dyn FnMut(WorkerResponse)) {
     match request {
         WorkerRequest::RunTrials(batch) => respond(WorkerResponse::Trials(batch.run())),

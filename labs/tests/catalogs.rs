@@ -1,4 +1,4 @@
-//! Checks of the Fluent catalogs that the build cannot make.
+//! Checks that every Fluent message is used and that every language has a catalog.
 
 #![cfg(not(target_arch = "wasm32"))]
 

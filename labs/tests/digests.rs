@@ -1,9 +1,9 @@
-//! Every shipped scenario, and every seed of a swarm, gives the same events natively
-//! and in WebAssembly, for ever: the digests stand in `digests.txt`, which both read,
-//! and so does `sim/tests/digests.rs`, which CI runs in a release build, too.
+//! Determinism test: the built-in scenarios, a set of fuzzer seeds and the CRDT comparisons must
+//! produce the digests in `digests.txt`, both natively and in WebAssembly. The simulator's own
+//! digest test reads the same file and also runs in release builds.
 //!
-//! When a change of the core or the simulator is meant to change what happens,
-//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-labs --test digests` writes them anew.
+//! After an intended change in behavior, regenerate the file with
+//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-labs --test digests`.
 
 use std::fmt::Write as _;
 use std::sync::Arc;

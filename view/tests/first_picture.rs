@@ -3,7 +3,7 @@
 //! One is the placeholder that the playground shows while the WebAssembly module loads, after which
 //! the app resumes from the same point. The other is the election shown in the README.
 //!
-//! Regenerate them with `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test placeholder`.
+//! Regenerate them with `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test first_picture`.
 
 #![cfg(not(target_arch = "wasm32"))]
 

@@ -1,4 +1,5 @@
-//! Share links of the current version stay readable. The golden file covers many kinds of action.
+//! Checks that share links of the current version still decode. The golden file covers many kinds
+//! of action.
 
 use raftworks_view::app::share_link::{ScenarioSource, decode, encode};
 

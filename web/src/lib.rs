@@ -1,7 +1,7 @@
-//! The Raftworks page and embed.
+//! The web front end of Raftworks: the playground and the embedded player, built with Yew.
 //!
-//! This crate owns pixels and browser resources, and nothing about Raft. The cluster lives
-//! outside Yew, in a [`player::Player`]; what is shown and said comes from `raftworks_view`.
+//! This crate handles rendering and browser APIs, and contains no Raft logic. The simulation lives
+//! outside Yew, in a [`player::Player`]. View models and UI strings come from `raftworks_view`.
 //!
 //! Each module imports only those listed after it, which `cargo xtask check` enforces.
 //!

@@ -1,5 +1,6 @@
-//! The page in a real browser: it mounts, and answers to JavaScript; and it asks for frames
-//! only when there is something to draw. What readers do is tested end to end (`tools/e2e/`).
+//! Browser tests: the app mounts, responds to the JavaScript API, and requests animation frames
+//! only when it has something to draw. User interactions are covered by the end-to-end tests in
+//! `tools/e2e/`.
 
 #![cfg(target_arch = "wasm32")]
 

@@ -26,17 +26,15 @@ pub(crate) fn parse_seeds(text: &str) -> Result<SeedRange, String> {
 }
 
 impl SeedRange {
-    /// Returns the seeds as a range.
     pub(crate) fn range(self) -> std::ops::Range<u64> {
         self.from..self.to
     }
 
-    /// Returns the number of seeds.
     pub(crate) fn count(self) -> u64 {
         self.to - self.from
     }
 
-    /// Subtracts the sorted ranges in `known`.
+    /// Subtracts the sorted ranges in `done`.
     pub(crate) fn without(self, known: &[SeedRange]) -> SeedRanges {
         let mut remaining = Vec::new();
         let mut from = self.from;
@@ -54,7 +52,7 @@ impl SeedRange {
     }
 }
 
-/// Ranges in order, without overlaps.
+/// Sorted, non-overlapping seed ranges.
 pub(crate) struct SeedRanges(pub(crate) Vec<SeedRange>);
 
 impl SeedRanges {

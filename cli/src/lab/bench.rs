@@ -75,7 +75,6 @@ pub(super) fn sweep_parameter(text: &str) -> Result<SweepParameter, String> {
     SweepParameter::parse(text).ok_or_else(|| expected.to_owned())
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
     let is_selected = |it: &FailoverPreset| arguments.preset.as_deref() == Some(it.name());
     if let Some(preset) = FailoverPreset::ALL.into_iter().find(is_selected) {

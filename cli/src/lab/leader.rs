@@ -23,7 +23,6 @@ pub(crate) struct LeaderArguments {
     json: bool,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = scenario.seed;

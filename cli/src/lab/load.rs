@@ -32,7 +32,6 @@ pub(crate) struct LoadArguments {
     json: bool,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &LoadArguments) -> Result<u8, String> {
     let test = LoadTest {
         scenario: Arc::new(input::scenario(&arguments.file)?),

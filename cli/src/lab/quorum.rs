@@ -122,7 +122,6 @@ struct QuorumReport {
     voting_power: Vec<usize>,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     if let Some(disjoint) = find_disjoint_quorums(arguments)? {
         return overlap::run(&disjoint, arguments.json);

@@ -73,7 +73,6 @@ struct AttackRow {
     trials: Vec<AttackResult>,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
     if let Some(path) = &arguments.verify {
         return verify(path);

@@ -52,7 +52,6 @@ fn parse_timeout_range(text: &str) -> Result<TimeoutRange, String> {
         .ok_or_else(|| "expected a range of durations, such as 150ms..300ms".to_owned())
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     let conditions = conditions(arguments)?;
     let (label, candidates) = match arguments.election_timeout {

@@ -38,7 +38,6 @@ pub(crate) struct TuneArguments {
     json: bool,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &TuneArguments) -> Result<u8, String> {
     let metric = arguments.measured.metric;
     let (_, text) = read_measurable(&arguments.file, metric)?;

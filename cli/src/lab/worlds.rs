@@ -45,7 +45,6 @@ pub(crate) struct CrdtArguments {
     json: bool,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
     let custom = arguments
         .scenario

@@ -1,32 +1,34 @@
-//! Messages of the CRDT lab.
+//! Localized texts of the CRDT lab's example applications.
 
 use crate::crdt::comparison::ExampleApp;
 use crate::t;
 
-/// What is said of an application.
+/// The localized captions and labels of one example application.
 #[derive(Clone, Copy)]
 pub struct AppWords {
-    /// What it is.
+    /// Short description of the application, such as "a bank account".
     pub is: &'static str,
-    /// Before anything happens.
+    /// Headline shown before the partition begins.
     pub before: &'static str,
-    /// Both sides of the cut have asked.
+    /// Headline shown once both sides of the partition have sent requests.
     pub during: &'static str,
-    /// All agree again.
+    /// Headline shown once the replicas have converged.
     pub after: &'static str,
-    /// What to take away.
+    /// The conclusion: whether the application needs consensus, and why.
     pub lesson: &'static str,
-    /// What must always be so.
+    /// Name of the application's invariant, such as "Never overdrawn".
     pub rule: &'static str,
-    /// What a client did that has to be put right, where that can happen.
+    /// Describes a conflicting or undone request, given its client's name. `None` if the
+    /// application has no such requests.
     pub conflict: Option<fn(&str) -> String>,
-    /// What a client gets.
+    /// The result of a successful request, such as "gets 80 €". `None` if clients do not compete
+    /// for a resource.
     pub gets: Option<&'static str>,
-    /// Goes there.
+    /// Label of the button that switches to this application.
     pub go: &'static str,
 }
 
-/// Returns the texts of an application.
+/// Returns the texts of `app` in the current language.
 pub fn app_words(app: ExampleApp) -> AppWords {
     macro_rules! app_words {
         ($id:literal, $conflict:expr, $gets:expr) => {

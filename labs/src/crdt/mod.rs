@@ -8,5 +8,5 @@ pub mod view;
 
 use raftworks_view::app::state::Tab;
 
-/// The id of this lab.
+/// The tab that shows the CRDT lab.
 pub const ROOM: Tab = Tab::Lab("worlds");

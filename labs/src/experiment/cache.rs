@@ -10,7 +10,7 @@ const MAX_SERIES: usize = 200;
 /// The results of all series so far, and the trials that are missing from the requested ones.
 #[derive(Default)]
 pub struct TrialCache {
-    /// Ordered by id.
+    /// The cached series, ordered by ID.
     entries: Vec<CachedSeries>,
     /// Indexes into `entries`, in the order in which they were requested and will be run.
     requested: Vec<usize>,
@@ -22,7 +22,7 @@ pub struct TrialCache {
 pub struct TrialProgress {
     /// The number of finished trials.
     pub finished: u64,
-    /// The number of all trials.
+    /// The total number of trials.
     pub total: u64,
 }
 
@@ -70,7 +70,7 @@ impl TrialCache {
         requested.find_map(|&index| self.entries[index].next_batch(max_size))
     }
 
-    /// Queues all trials again that were handed out but have not finished.
+    /// Requeues the trials that were handed out but have not finished.
     pub fn requeue_unfinished(&mut self) {
         for entry in &mut self.entries {
             entry.next_seed = entry.series.seeds.start;

@@ -59,7 +59,7 @@ impl DelaySource {
         DelaySource::Idle,
     ];
 
-    /// Returns its name in JSON and CSV output.
+    /// Returns the source's name in JSON and CSV output.
     pub fn name(self) -> &'static str {
         match self {
             DelaySource::Clients => "clients",
@@ -78,9 +78,9 @@ impl DelaySource {
 /// The largest source of delay.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Bottleneck {
-    /// The source.
+    /// The resource or wait that contributes the most delay.
     pub source: DelaySource,
-    /// Its share of the time, from 0 to 1.
+    /// The source's share of the total time, from 0 to 1.
     pub share: f64,
 }
 
@@ -103,7 +103,7 @@ impl Bottleneck {
     }
 }
 
-/// A number for each [`DelaySource`], indexed by its discriminant.
+/// One value per [`DelaySource`], indexed by discriminant.
 type BySource = [f64; DelaySource::ALL.len()];
 
 /// The delays of one or more runs, by source.
@@ -215,7 +215,7 @@ struct CausalNode {
 /// The events of a run, each linked to its cause.
 #[derive(Default)]
 struct CausalGraph {
-    /// Indexed by event number.
+    /// The events, indexed by event number.
     nodes: Vec<CausalNode>,
     /// For each message in flight, the times at which it is fully transmitted and due to arrive.
     in_flight: BTreeMap<MessageId, (u64, u64)>,

@@ -1,4 +1,4 @@
-//! Messages that all measuring labs share.
+//! Localized texts that the measuring labs share.
 
 use raftworks_view::i18n::decimal;
 
@@ -31,7 +31,7 @@ pub fn measured(metric: Metric) -> (&'static str, &'static str) {
     }
 }
 
-/// So long, in the unit that people would take.
+/// Formats a duration in seconds, minutes, hours or days, using the largest unit that fits.
 pub fn length(seconds: f64) -> String {
     let units = [1.0, 60.0, 3_600.0, 86_400.0];
     let place = units.iter().rposition(|unit| seconds >= *unit);

@@ -34,7 +34,7 @@ impl Metric {
         Metric::Messages,
     ];
 
-    /// Returns its name in URLs and on the command line.
+    /// Returns the metric's name in URLs and on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Metric::Failover => "failover",
@@ -45,13 +45,13 @@ impl Metric {
         }
     }
 
-    /// Returns whether it is a duration. A run yields any number of durations, but exactly one
-    /// value of the other metrics.
+    /// Returns whether the metric is a duration. A run yields any number of durations, but exactly
+    /// one value of any other metric.
     pub fn is_duration(self) -> bool {
         matches!(self, Metric::Failover | Metric::Latency)
     }
 
-    /// Returns whether it measures client requests.
+    /// Returns whether the metric measures client requests.
     pub fn needs_requests(self) -> bool {
         matches!(self, Metric::Latency | Metric::Throughput)
     }

@@ -1,13 +1,14 @@
 //! Experiments: running a scenario with many seeds, and summarizing the measurements.
 //!
-//! - A *trial* is one run with one seed, and a [`Probe`] says what is measured in it.
+//! - A *trial* is one run with one seed, and a [`Probe`] selects the measurement to take.
 //! - A [`Series`] is the trials of one scenario for a range of seeds.
-//! - An [`Experiment`] asks a [`TrialSource`] for series, and turns their results into a report.
+//! - An [`Experiment`] requests series from a [`TrialSource`], and turns their results into a
+//!   report.
 //! - A [`MeasuringLab`] is an experiment that has a page in the playground.
 //!
 //! Experiments do not run trials themselves. The playground's [`Runner`] hands them to Web Workers
 //! and the CLI runs them on threads, both through a [`TrialCache`]. Trials are deterministic, so
-//! the report does not depend on who ran them or in which order.
+//! the report does not depend on where or in which order they ran.
 
 mod cache;
 pub mod charts;
@@ -70,11 +71,12 @@ pub trait Experiment {
     /// The result of the experiment.
     type Report;
 
-    /// Whether to evaluate again as single trials finish, rather than only whole series.
+    /// Whether to re-evaluate as individual trials finish, rather than only when a series is
+    /// complete.
     const USES_PARTIAL_SERIES: bool = false;
 
-    /// Requests the series that it needs, and builds a report from their results. Returns `None`
-    /// if there is nothing to report yet.
+    /// Requests the required series and builds a report from their results. Returns `None` if there
+    /// is nothing to report yet.
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<Self::Report>;
 }
 

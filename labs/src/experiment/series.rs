@@ -79,7 +79,7 @@ impl Series {
     }
 }
 
-/// The results of those trials of a series that have finished. Cloning is cheap.
+/// The results of a series' finished trials. Cloning is cheap.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SeriesResults {
     pub(super) by_seed: Arc<BTreeMap<u64, Vec<f64>>>,
@@ -108,7 +108,7 @@ impl SeriesResults {
 /// Consecutive trials of a series: the unit of work for a thread or a Web Worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct TrialBatch {
-    /// The id of the whole series in the cache.
+    /// The cache ID of the series that the trials belong to.
     pub series_id: u64,
     /// The series, narrowed to the seeds of this batch.
     pub trials: Series,
@@ -135,7 +135,7 @@ impl TrialBatch {
 /// The results of a [`TrialBatch`].
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct BatchResults {
-    /// The id from the batch.
+    /// The [`TrialBatch::series_id`] of the batch.
     pub series_id: u64,
     /// The seed and the values of each trial.
     pub trials: Vec<(u64, Vec<f64>)>,

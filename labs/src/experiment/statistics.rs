@@ -29,7 +29,7 @@ impl Statistic {
 /// Measured values, each tagged with its run. A duration that never ended is infinite.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Sample {
-    /// In ascending order.
+    /// The values in ascending order.
     values: Vec<f64>,
     /// The index of each value's run.
     runs: Vec<u32>,
@@ -154,7 +154,7 @@ impl Ratio {
     }
 }
 
-/// Returns the size of the change that a ratio stands for, in percent and without a sign.
+/// Converts a ratio to an unsigned percentage change. For example, 0.8 gives 20.
 pub fn percent_change(ratio: f64) -> f64 {
     (ratio - 1.0).abs() * 100.0
 }

@@ -21,7 +21,7 @@ pub struct ScenarioVariant {
 /// Overrides that do not parse, or that conflict with the scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OverrideError {
-    /// The overrides.
+    /// The overrides that were rejected.
     pub overrides: String,
     /// The error, with line numbers as if the overrides followed the scenario's text.
     pub error: Box<ParseError>,

@@ -131,7 +131,7 @@ fn latency_p99_us(link: LinkSettings) -> u64 {
     let DelayDistribution { min_us, max_us, .. } = link.latency;
     let latency_us = match link.latency.shape {
         DistributionShape::Uniform => max_us,
-        // The bounds of a log-normal span are one standard deviation from its median.
+        // The bounds of a log-normal delay are one standard deviation from its median.
         DistributionShape::LogNormal => {
             let deviation = (max_us as f64 / min_us.max(1) as f64).sqrt();
             (median_delay_us(link.latency) as f64 * deviation.powf(Z_99)) as u64
@@ -149,9 +149,9 @@ fn latency_p99_us(link: LinkSettings) -> u64 {
 /// The experiment that picks the timeout range with the lowest mean failover time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeoutSearch {
-    /// The deployment.
+    /// The network and disk conditions to simulate.
     pub conditions: NetworkConditions,
-    /// The ranges to choose from. Those that a scenario cannot have are skipped.
+    /// The ranges to choose from. Ranges that give an invalid scenario are skipped.
     pub candidates: Vec<TimeoutRange>,
     /// The range that is in use, which is measured for comparison.
     pub current: Option<TimeoutRange>,
@@ -160,18 +160,18 @@ pub struct TimeoutSearch {
 /// The result of a [`TimeoutSearch`].
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeoutReport {
-    /// The deployment.
+    /// The network and disk conditions that were simulated.
     pub conditions: NetworkConditions,
     /// The best candidate.
     pub best: TimeoutAssessment,
-    /// The range that is in use.
+    /// The assessment of the range in use, if it was measured.
     pub current: Option<TimeoutAssessment>,
 }
 
 /// The behavior of a cluster with one timeout range.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeoutAssessment {
-    /// The range.
+    /// The election timeout range that was assessed.
     pub election_timeout: TimeoutRange,
     /// An upper bound on the elections per year that happen although the leader is healthy.
     pub spurious_per_year: f64,

@@ -81,9 +81,10 @@ pub struct FailoverCase {
     pub name: String,
     /// The text of a scenario that starts without a leader.
     pub text: String,
-    /// The usual number of runs.
+    /// The default number of runs.
     pub runs: u64,
-    /// See [`Probe::FirstElection`].
+    /// The time after its last heartbeat within which the leader crashes. See
+    /// [`Probe::FirstElection`].
     pub crash_window_us: u64,
     /// The event that ends the failover.
     pub end: ElectionEnd,
@@ -94,16 +95,17 @@ pub struct FailoverCase {
 /// A published statistic of the failover time.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct PublishedValue {
-    /// The statistic.
+    /// The statistic that was published.
     pub statistic: Statistic,
-    /// Its value.
+    /// The published value, in milliseconds.
     pub ms: f64,
     /// The largest relative deviation that counts as a match.
     pub tolerance: f64,
 }
 
 impl FailoverCase {
-    /// Returns the trials for these seeds, or by default for the usual number of runs.
+    /// Returns the series for `seeds`, or for the default number of runs if `seeds` is `None`.
+    /// Fails if the scenario does not parse.
     pub fn series(&self, seeds: Option<&Range<u64>>) -> Result<Series, ParseError> {
         Ok(Series {
             scenario: Arc::new(Scenario::parse(&self.text)?),
@@ -132,7 +134,7 @@ impl FailoverCase {
 /// The results of a [`FailoverCase`] so far.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FailoverResults {
-    /// The case.
+    /// The configuration that was measured.
     pub case: FailoverCase,
     /// The failover time of each finished run.
     pub times_ms: Sample,
@@ -151,9 +153,9 @@ pub enum Agreement {
     Matches,
     /// At least one statistic is outside its tolerance.
     Differs,
-    /// There are fewer than half of the usual runs.
+    /// Fewer than half of the default number of runs have finished.
     TooFewRuns,
-    /// There is nothing to compare with.
+    /// The case has no published results.
     NotPublished,
 }
 

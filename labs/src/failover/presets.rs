@@ -23,7 +23,7 @@ impl FailoverPreset {
         FailoverPreset::Backoff,
     ];
 
-    /// Returns its name on the command line.
+    /// Returns the preset's name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             FailoverPreset::Figure16 => "figure-16",
@@ -32,7 +32,7 @@ impl FailoverPreset {
         }
     }
 
-    /// Returns the configurations that it measures.
+    /// Returns the configurations that the preset measures.
     pub fn cases(self) -> Vec<FailoverCase> {
         match self {
             FailoverPreset::Figure16 => (0..FIGURE_16.len()).map(figure_16_case).collect(),

@@ -17,16 +17,16 @@ use crate::experiment::{
 use crate::parameters::LabParameters;
 use crate::t;
 
-/// The experiment that repeats a preset.
+/// The experiment that reproduces a published result.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Reproduction {
-    /// The preset.
+    /// The published experiment to reproduce.
     pub preset: FailoverPreset,
-    /// The seeds to run instead of each case's usual ones.
+    /// The seeds to run, or `None` for each case's default.
     pub seeds: Option<Range<u64>>,
 }
 
-/// The results of a [`Reproduction`] so far.
+/// The results of a [`ReproductionLab`] so far.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ReproductionReport {
     preset: FailoverPreset,
@@ -41,7 +41,7 @@ pub struct Figure16Row {
     pub name: String,
     /// The simulated and the published p50, p90 and p99. Unknown values are empty.
     pub quantiles: [(String, String); 3],
-    /// Whether they match, or `None` until the row is complete.
+    /// Whether the simulated values match the published ones, or `None` until the row is complete.
     pub matches: Option<bool>,
 }
 

@@ -42,7 +42,7 @@ impl ConditionField {
         ConditionField::Heartbeat,
     ];
 
-    /// Returns its name in URLs and on the command line.
+    /// Returns the field's name in URLs and on the command line.
     pub fn name(self) -> &'static str {
         match self {
             ConditionField::RoundTrip => "round-trip",
@@ -52,7 +52,7 @@ impl ConditionField {
         }
     }
 
-    /// Returns its label in the current language.
+    /// Returns the field's label in the current language.
     pub fn label(self) -> &'static str {
         match self {
             ConditionField::RoundTrip => t!("timeouts-fields-round-trip"),
@@ -158,7 +158,7 @@ impl LabParameters for TimeoutParameters {
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeoutLab {
     search: TimeoutSearch,
-    /// The reason why nothing is measured, in the current language.
+    /// A localized error message if the inputs are invalid, in which case nothing is measured.
     pub error: Option<String>,
 }
 

@@ -27,7 +27,7 @@ pub struct Benchmark {
     pub swept: Vec<SweepParameter>,
     /// The seeds that each variant is run with.
     pub seeds: Range<u64>,
-    /// The variants whose bottleneck is needed.
+    /// The variants for which to find the bottleneck.
     pub bottlenecks: BottleneckScope,
 }
 

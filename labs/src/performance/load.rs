@@ -52,7 +52,7 @@ pub struct LoadLevel {
     pub rate: u64,
     /// The latency of each request.
     pub latency_ms: Sample,
-    /// Whether the cluster is not saturated.
+    /// Whether the cluster sustained this rate without saturating.
     pub is_sustained: bool,
 }
 

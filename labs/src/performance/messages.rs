@@ -1,4 +1,4 @@
-//! Messages of the performance lab.
+//! Localized result sentences of the performance lab.
 
 use raftworks_view::i18n::decimal;
 
@@ -6,7 +6,7 @@ use crate::experiment::critical_path::{Bottleneck, DelaySource};
 use crate::experiment::metric::Metric;
 use crate::t;
 
-/// Returns the headline for a metric, with a placeholder for its median or mean.
+/// Returns the headline that reports `value`, the formatted median or mean of `metric`.
 pub fn answers(metric: Metric, value: &str) -> String {
     match metric {
         Metric::Failover => t!("performance-answers-without-leader", value),
@@ -17,7 +17,7 @@ pub fn answers(metric: Metric, value: &str) -> String {
     }
 }
 
-/// Describes a bottleneck.
+/// Returns a sentence that names the bottleneck and its share of the time.
 pub fn bottleneck(bottleneck: &Bottleneck) -> String {
     let percent = decimal(bottleneck.share * 100.0, 0);
     match bottleneck.source {

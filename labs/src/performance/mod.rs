@@ -42,7 +42,7 @@ const MAX_RUNS: u64 = 10_000;
 /// The experiment of the performance lab.
 #[derive(Clone, PartialEq, Debug)]
 pub struct PerformanceLab {
-    /// The inputs.
+    /// The inputs that the user has set.
     pub parameters: PerformanceParameters,
     /// The user's scenario, including their actions.
     text: String,
@@ -309,7 +309,7 @@ fn samples_to_csv<'a>(
     csv.finish()
 }
 
-/// Formats the change that a ratio stands for, in whole percent.
+/// Formats a ratio as an unsigned change in whole percent.
 fn format_change(ratio: f64) -> String {
     i18n::decimal(percent_change(ratio), 0)
 }

@@ -18,7 +18,7 @@ const TUNE: &str = "tune";
 const DEFAULT_TUNING: &str =
     "election-timeout 100ms..200ms,150ms..300ms,300ms..600ms; heartbeat 20ms,50ms";
 
-/// The quantity that the user wants to know.
+/// The quantity that the performance lab measures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PerformanceGoal {
     /// The distribution of a metric.
@@ -34,7 +34,7 @@ impl PerformanceGoal {
         metrics.chain([PerformanceGoal::MaxLoad])
     }
 
-    /// Returns its name in URLs.
+    /// Returns the goal's name in URLs.
     pub fn name(self) -> &'static str {
         match self {
             PerformanceGoal::Metric(metric) => metric.name(),
@@ -42,7 +42,7 @@ impl PerformanceGoal {
         }
     }
 
-    /// Returns its label in the current language.
+    /// Returns the goal's label in the current language.
     pub fn label(self) -> &'static str {
         match self {
             PerformanceGoal::Metric(metric) => experiment::messages::measured(metric).0,

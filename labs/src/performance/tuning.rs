@@ -34,7 +34,7 @@ pub struct TuningReport {
     pub metric: Metric,
     /// The changes that were tried, in order.
     pub attempts: Vec<TuningAttempt>,
-    /// The scenario lines of the best settings. It is empty if nothing beat the baseline.
+    /// The scenario lines of the best settings. Empty if nothing beat the baseline.
     pub best_lines: Vec<String>,
     /// The values with the scenario's own settings, and with the best ones.
     pub samples: [Sample; 2],
@@ -45,7 +45,7 @@ pub struct TuningReport {
 pub struct TuningAttempt {
     /// The scenario line that was changed.
     pub line: String,
-    /// The ratio to the best settings until then.
+    /// The ratio of the result to the best result before this attempt.
     pub ratio: Ratio,
     /// Whether the change was kept.
     pub is_kept: bool,

@@ -1,5 +1,5 @@
-//! The URL parameter of the quorum lab: `ask=turned 3 1-2`, `ask=voters 1 2 3`, `ask=leader` or
-//! `ask=quorums 2 2`.
+//! Formats and parses the quorum lab's URL parameter: `ask=turned 3 1-2`, `ask=voters 1 2 3`,
+//! `ask=leader` or `ask=quorums 2 2`.
 
 use std::fmt::Display;
 
@@ -11,9 +11,9 @@ use super::plan::ChangeStrategy;
 use super::view::{QuorumQuestion, WhatIf};
 use crate::parameters::{ASK, LabParameters, parse_parameter};
 
-/// How the servers that shall vote are joined to the others in one step.
+/// Keyword that selects joint consensus instead of single-server changes.
 const AT_ONCE: &str = "at-once";
-/// Only those that run are counted.
+/// Keyword that counts majorities among the running servers only.
 const RECOUNTED: &str = "recounted";
 const KNOWN: &str = "turned, voters, leader, quorums";
 

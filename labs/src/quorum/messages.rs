@@ -1,11 +1,12 @@
-//! Messages of the quorum lab.
+//! Localized description of a cluster's fault tolerance.
 
 use raftworks_sim::ServerId;
 use raftworks_view::describe::{capital, number, servers};
 
 use crate::t;
 
-/// What may fail: of so many voters, so many are off, and so many more may fail.
+/// Describes the fault tolerance of a cluster in which `down` of the `voters` have failed and
+/// `remaining` more failures are tolerated. If no more are, it names the `critical` servers.
 pub fn may_fail(voters: usize, off: usize, more: usize, needed: &[ServerId]) -> String {
     let is_off = match off {
         0 => String::new(),

@@ -18,7 +18,7 @@ use view::QuorumQuestion;
 
 use crate::parameters::LabParameters;
 
-/// Applies a change to the page like [`AppState::with_change`], including its effect on the quorum lab.
+/// Applies a UI change like [`AppState::with_change`], and also updates the quorum lab's question.
 #[must_use]
 pub fn reduce(page: &AppState, change: &UiChange) -> AppState {
     let mut next = page.with_change(change);

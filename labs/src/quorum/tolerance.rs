@@ -5,11 +5,11 @@
 //! quorum sizes, at a cost that is exponential in the number of voters.
 //!
 //! ```
-//! use raftworks_labs::quorum::Quorums;
+//! use raftworks_labs::quorum::tolerance::QuorumSystem;
 //! use raftworks_sim::{Configuration, ServerId};
 //!
 //! let configuration = Configuration::new((1..=3).map(ServerId).collect()).unwrap();
-//! let quorums = Quorums::of(&configuration).unwrap();
+//! let quorums = QuorumSystem::of(&configuration).unwrap();
 //! assert_eq!(quorums.fault_tolerance(), 1);
 //!
 //! // Each server is down 1% of the time.

@@ -1,4 +1,4 @@
-//! Messages of the security lab.
+//! Localized names of the security lab's attacks, outcomes, protection levels and alerts.
 
 use raftworks_sim::Protection;
 
@@ -56,7 +56,7 @@ pub fn protection_name(protection: Protection) -> &'static str {
     }
 }
 
-/// Returns what a protection level adds to the previous one.
+/// Describes the defense that a protection level adds to the previous one.
 pub fn protection_description(protection: Protection) -> &'static str {
     match protection {
         Protection::Off => t!("security-adds-nothing"),
@@ -78,7 +78,7 @@ pub fn protection_button(protection: Protection) -> &'static str {
     }
 }
 
-/// Returns the name of an alarm.
+/// Returns the name of an alert.
 pub fn alarm_name(alarm: Alert) -> &'static str {
     match alarm {
         Alert::Forged => t!("security-alarms-forged"),

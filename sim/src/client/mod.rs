@@ -36,15 +36,15 @@ pub(crate) const MAX_QUEUED_WRITES: usize = 16;
 /// Protocol used to serve a read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum ReadMode {
-    /// `ReadIndex`: the leader confirms its leadership with a quorum (dissertation 6.4). A follower
-    /// gets the read index from the leader.
+    /// `ReadIndex`: the leader confirms its leadership with a quorum (dissertation §6.4). A
+    /// follower gets the read index from the leader.
     Index,
     /// Lease read: the leader relies on its lease instead of contacting a quorum (dissertation
-    /// 6.4.1).
+    /// §6.4.1).
     Lease,
     /// Stale read: any server responds from its local state.
     Stale,
-    /// The read is appended to the log and returns the value at its index (dissertation 6.4).
+    /// The read is appended to the log and returns the value at its index (dissertation §6.4).
     Log,
 }
 
@@ -165,7 +165,7 @@ pub struct PendingOperation {
     pub(crate) refused: bool,
     /// Time at which the client retries or gives up.
     pub(crate) wakes_at: Option<Time>,
-    /// Time at which the client abandons the operation, however the attempts have gone until then.
+    /// Time at which the client abandons the operation, regardless of retries.
     pub(crate) abandon_at: Option<Time>,
 }
 
@@ -188,7 +188,7 @@ impl PendingOperation {
 
 /// A simulated client.
 ///
-/// It has at most one operation in flight, unless its settings allow more (dissertation 6.3).
+/// It has at most one operation in flight, unless its settings allow more (dissertation §6.3).
 #[derive(Clone, Debug)]
 pub struct Client {
     pub(crate) id: ClientId,
@@ -243,7 +243,7 @@ impl Client {
         }
     }
 
-    /// Returns the client's id.
+    /// Returns the client's ID.
     pub fn id(&self) -> ClientId {
         self.id
     }

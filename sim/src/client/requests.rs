@@ -397,7 +397,7 @@ fn next_invocation(client: &Client, rng: KeyedRng) -> Invocation {
     )
 }
 
-/// An operation on a key.
+/// A read or write of one key, before it is assigned a sequence number.
 enum KeyOperation {
     Read(ReadMode),
     Change(CommandKind),

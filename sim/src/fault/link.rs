@@ -271,7 +271,6 @@ pub(crate) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)
     from.iter().flat_map(each).collect()
 }
 
-/// Returns the result of `server_pairs` as network addresses.
 fn address_pairs(groups: &[Vec<ServerId>]) -> impl Iterator<Item = (Address, Address)> {
     let address_pairs = server_pairs(groups).into_iter();
     address_pairs.map(|(from, to)| (Address::Server(from), Address::Server(to)))

@@ -1,5 +1,4 @@
-//! Faults of a single in-flight message: dropping, duplicating, holding, delaying and delivering
-//! it early.
+//! Faults that affect a single in-flight message: drop, duplicate, hold, delay or deliver early.
 
 use raftworks_core::Time;
 

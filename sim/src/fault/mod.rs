@@ -138,8 +138,8 @@ pub enum DiskFault {
     Latency(DelayDistribution),
     /// No write completes.
     Stuck,
-    /// A write of log entries or snapshot data blocks, along with all writes behind it. Client
-    /// commands are refused.
+    /// The disk is full. Writes of log entries or snapshot data stall, as do all writes queued
+    /// behind them. Client commands are refused.
     Full,
     /// The next write fails, which stops the server.
     Failing,

@@ -11,11 +11,12 @@ use crate::rng::Purpose;
 use crate::rng::lognormal::LogNormalCache;
 use crate::world::World;
 
-/// Replaces the message kind in RNG keys, so that they never collide with the keys of regular
+/// Stands in for the message kind in RNG keys, so that they never collide with the keys of regular
 /// messages.
 const NO_MESSAGE: u64 = u64::MAX;
 
-/// The time window within which a link treats all messages alike while an application runs.
+/// Width of the time buckets in time-based RNG keys. Messages sent on one link within a bucket
+/// share their random choices.
 const KEY_WINDOW_US: u64 = 10_000;
 
 /// The applications that can run both with Raft and, for comparison, without it.

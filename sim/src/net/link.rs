@@ -134,7 +134,7 @@ pub struct Link {
     /// Whether the link has uniform latency and no faults other than loss, duplication or a cut, so
     /// that sending can take the fast path.
     pub(crate) fast_path: bool,
-    /// The cached distribution of the latency.
+    /// Cached log-normal parameters of the latency.
     curve: LogNormalCache,
     /// The time at which the last queued message finishes transmitting.
     free_at: Time,

@@ -214,7 +214,7 @@ pub struct InFlightMessage {
     pub sent_in: u64,
     /// The time at which the message was sent.
     pub sent_at: Time,
-    /// The nominal arrival time, ignoring loss. It is not updated while the message is held.
+    /// The nominal arrival time, ignoring loss. If the message is held, this is updated on release.
     pub arrives_at: Time,
     /// The time at which the outcome takes effect: on arrival, or halfway for a message that is
     /// lost or on a cut link.

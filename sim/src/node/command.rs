@@ -91,7 +91,7 @@ impl Command {
     /// Creates a command of any kind.
     ///
     /// `first_pending` is the lowest sequence number for which the client has not received a
-    /// response (dissertation 6.3).
+    /// response (dissertation §6.3).
     pub fn with_kind(
         client: ClientId,
         sequence: u64,

@@ -73,7 +73,7 @@ pub struct Disk {
     pub(crate) max_latency_us: Option<u64>,
     /// The write latency, if it differs from the cluster's default.
     pub(crate) latency: Option<DelayDistribution>,
-    /// The cached distribution of the write latency.
+    /// Cached log-normal parameters of the write latency.
     pub(crate) curve: LogNormalCache,
     state: DiskState,
     /// Whether a record fails its checksum, which prevents the server from restarting.
@@ -91,7 +91,8 @@ pub enum DiskState {
     Healthy,
     /// No write completes.
     Stuck,
-    /// A write of log entries or snapshot data blocks, along with all writes behind it.
+    /// The disk is full. Writes of log entries or snapshot data stall, as do all writes queued
+    /// behind them.
     Full,
     /// The next write fails instead of completing.
     Failing,

@@ -42,8 +42,10 @@ impl World {
         );
     }
 
-    /// Handles a node's outputs and reports its new state to the checkers. `led` is the term
-    /// that the node led before the input, if any, and `was` is its previous role.
+    /// Handles a node's outputs and reports its new state to the checkers.
+    ///
+    /// `led_term` is the term in which the node was leader before the input, if any. `old_role` is
+    /// its role before the input.
     fn process_outputs(&mut self, host_index: usize, led_term: Option<Term>, old_role: Role) {
         let id = self.hosts[host_index].id;
         let server = &self.hosts[host_index].node;

@@ -56,8 +56,8 @@ pub struct Host {
     /// have been handled.
     pub(crate) slow_us: u64,
     pub(crate) busy_until: Time,
-    /// The state machine's latency. `applying` holds the completion time and last index of the work
-    /// in progress.
+    /// The state machine's latency. `applying` holds the completion time and last index of the
+    /// entries or snapshot that it is working on.
     pub(crate) apply_latency: ApplyLatency,
     pub(crate) applying: Option<(Time, Index)>,
     pub(crate) backup: Option<Box<Disk>>,

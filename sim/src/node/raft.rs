@@ -43,7 +43,7 @@ pub struct SimNode {
 /// A leader's replication state for one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct FollowerProgress {
-    /// The follower's id.
+    /// The follower's ID.
     pub id: ServerId,
     /// Highest index that the follower is known to have persisted (`matchIndex`).
     pub match_index: Index,
@@ -222,7 +222,7 @@ pub(crate) enum NodeInput {
     TransferLeadership(ServerId),
     /// Starts a membership change.
     ChangeMembership(Change),
-    /// Counts these followers towards quorums again after they lost acknowledged entries.
+    /// Counts these followers toward quorums again after they lost acknowledged entries.
     Readmit(Vec<ServerId>),
     /// Compacts the log, given a snapshot of the state machine at `index`.
     Compact { index: Index, size_bytes: u64 },
@@ -244,7 +244,7 @@ pub(crate) enum NodeReply {
     Ignored,
     /// The command was appended at this position.
     Proposed(Position),
-    /// The read was started under this id.
+    /// The read was started with this ID.
     ReadStarted(ReadId),
     /// The log was compacted. Holds the metadata of the new snapshot.
     Compacted(Arc<Snapshot>),
@@ -254,7 +254,7 @@ pub(crate) enum NodeReply {
     Refused(AdminRefusal),
 }
 
-/// Running the node.
+/// Inputs and outputs, used by the simulator to run the node.
 impl SimNode {
     /// Starts a node from its persistent state. `initial` is the configuration to use if neither
     /// the log nor the snapshot contains one.

@@ -35,7 +35,6 @@ impl<T> ChunkedVec<T> {
         self.shared_len() + self.tail.len()
     }
 
-    /// Returns the number of elements in shared chunks.
     #[inline]
     fn shared_len(&self) -> usize {
         self.chunks.len() * CHUNK_LEN

@@ -86,7 +86,7 @@ pub(crate) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     (close && !found.is_empty()).then(|| word.to_owned())
 }
 
-/// Returns the Levenshtein distance between the first 64 characters of `a` and `b`.
+/// Returns the Levenshtein distance between `b` and the first 64 characters of `a`.
 fn distance(a: &str, b: &str) -> usize {
     let b: Vec<char> = b.chars().collect();
     let mut row: Vec<usize> = (0..=b.len()).collect();

@@ -137,7 +137,7 @@ pub(super) const FAULT_VERBS: [&str; 13] = [
     "rollback", "disk", "clock",
 ];
 
-/// Disk faults.
+/// Disk fault keywords, each with the tag that the parser matches on.
 pub(super) const DISK_WORDS: [(&str, u8); 8] = [
     ("takes", 0),
     ("stuck", 1),
@@ -149,7 +149,7 @@ pub(super) const DISK_WORDS: [(&str, u8); 8] = [
     ("well", 7),
 ];
 
-/// Clock faults.
+/// Clock fault keywords, each with the tag that the parser matches on.
 pub(super) const CLOCK_WORDS: [(&str, u8); 4] =
     [("rate", 0), ("ahead", 1), ("back", 2), ("right", 3)];
 
@@ -211,7 +211,7 @@ pub(super) const READ_MODES: [(&str, ReadMode); 4] = [
     ("log", ReadMode::Log),
 ];
 
-/// Link properties, in canonical order.
+/// Link property keywords in canonical order, each with the tag that the parser matches on.
 pub(super) const LINK_WORDS: [(&str, u8); 8] = [
     ("latency", 0),
     ("loss", 1),

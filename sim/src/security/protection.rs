@@ -83,7 +83,7 @@ pub struct Seal {
     pub intact: bool,
 }
 
-/// Key generation, sequence numbers and rate limits for all links.
+/// The current key generation, and the sequence numbers and rate limiter of every link.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SecureChannels {
     /// Current key generation, which equals the number of rotations so far.
@@ -99,7 +99,8 @@ struct ChannelState {
     highest: u64,
     /// Replay window: bit `i` is set if sequence number `highest - i` has been received.
     replay_window: u64,
-    /// Time until which the sender has used up its rate limit.
+    /// The rate limiter's theoretical arrival time (GCRA). Each accepted message advances it by one
+    /// interval.
     used_until: Time,
 }
 
@@ -131,7 +132,7 @@ impl ChannelState {
         first
     }
 
-    /// Takes a token from a bucket that refills at the given rate per second, and returns whether
+    /// Takes a token from a bucket that refills at `rate_limit` tokens per second. Returns whether
     /// one was available.
     ///
     /// Heartbeats need no separate allowance, because every message from a leader acts as one.

@@ -18,12 +18,11 @@ pub enum Rule {
     /// A server that finds a corrupt log record refuses to start instead of truncating its log
     /// (Figure 2). Without this rule, the server loses entries that it has acknowledged.
     DamageIsNoEnd,
-    /// A command is applied only once, even if the client retries it (§8; dissertation 6.3).
+    /// A command is applied only once, even if the client retries it (§8; dissertation §6.3).
     /// Without this rule, a retried command takes effect twice.
     ApplyOnce,
-    /// Snapshots include the client sessions used to detect duplicate commands (dissertation
-    /// 6.3). Without this rule, a server that restores a snapshot cannot recognize a retried
-    /// command.
+    /// Snapshots include the client sessions used to detect duplicate commands (dissertation §6.3).
+    /// Without this rule, a server that restores a snapshot cannot recognize a retried command.
     SessionsInSnapshot,
     /// A leader that steps down does not report pending writes as failed, because they may
     /// still commit (§8). Without this rule, a write can take effect after the client was told
@@ -84,7 +83,8 @@ impl Rule {
 pub struct Rules {
     /// Disabled core rules.
     pub(crate) core: CoreRules,
-    /// Disabled host rules, one bit each.
+    /// Disabled host rules, one bit each. `ever_disabled` keeps a rule's bit after it is
+    /// re-enabled.
     disabled: u8,
     ever_disabled: u8,
 }
@@ -102,7 +102,8 @@ impl Rules {
         }
     }
 
-    /// Marks the run as modified because `rule` is disabled on a single server.
+    /// Records that `rule` has been disabled on some server, without changing its cluster-wide
+    /// state.
     pub(crate) fn mark_disabled_on_one_server(&mut self, rule: CoreRule) {
         let holds = !self.core.contains(rule);
         self.core.set_enabled(rule, false);
@@ -125,7 +126,7 @@ impl Rules {
         }
     }
 
-    /// Returns `true` if no rule has ever been disabled.
+    /// Returns whether no rule has ever been disabled.
     pub fn never_disabled(self) -> bool {
         self.core.never_disabled() && self.ever_disabled == 0
     }

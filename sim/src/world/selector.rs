@@ -100,7 +100,7 @@ fn configuration(hosts: &[Host]) -> Option<&Configuration> {
     host.map(|host| host.node.configuration())
 }
 
-/// Returns the members that `of` selects, from both halves of a joint configuration.
+/// Returns the members that `select` picks from both halves of a joint configuration.
 fn members(hosts: &[Host], of: &dyn Fn(&Members) -> &[ServerId]) -> Vec<ServerId> {
     let Some(configuration) = configuration(hosts) else {
         return Vec::new();

@@ -154,7 +154,7 @@ pub struct Options {
     pub apply_latency: ApplyLatency,
     /// Per-server overrides of cluster-wide settings.
     pub overrides: Vec<(ServerId, ServerOverride)>,
-    /// The enabled Raft rules. With any rule disabled, the algorithm is no longer Raft.
+    /// The Raft rules that are disabled. With any rule disabled, Raft's guarantees no longer apply.
     pub rules: Rules,
     /// The transport protection for messages between servers.
     pub protection: Protection,

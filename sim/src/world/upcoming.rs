@@ -116,7 +116,7 @@ impl World {
     }
 }
 
-/// Appends a host's pending writes and deadlines to `all`. Writes complete in order and win ties
+/// Appends a host's pending writes and deadlines to `events`. Writes complete in order and win ties
 /// with deadlines.
 fn push_host_events(index: u64, host: &Host, all: &mut Vec<PendingEvent>) {
     let running = !host.paused;

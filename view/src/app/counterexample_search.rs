@@ -12,17 +12,17 @@ use serde::{Deserialize, Serialize};
 use crate::app::share_link;
 use crate::explain::counterexample::property_violated_without;
 
-/// After so many events the cluster does not fail easily.
+/// Number of simulated events after which the search gives up.
 const MOST_EVENTS: u64 = 20_000_000;
-/// A run that is longer takes too long to be repeated many times.
+/// Maximum length of a run to shrink, in events. Shrinking replays the run many times.
 const MOST_TO_SHRINK: u64 = 60_000;
-/// After so many runs it is small enough.
+/// Maximum number of runs that the shrinker may try.
 const MOST_RUNS: u64 = 3_000;
-/// How many events happen in a slice.
+/// Number of events that one search step simulates.
 const AT_ONCE: u64 = 2_000;
-/// How long the cluster has to fail, in virtual microseconds.
+/// Duration of each fork, in simulated microseconds.
 const SPAN_US: u64 = 10_000_000;
-/// Each worker has so many futures of its own.
+/// Size of the range of fork numbers that is reserved for each worker.
 const SHARE: u64 = 1 << 32;
 
 /// The input of a [`search`].
@@ -49,7 +49,7 @@ pub enum CounterexampleProgress {
     Found(String),
 }
 
-/// A job under way.
+/// A search in progress. It fuzzes forks until one fails, then shrinks that one.
 struct Job {
     run: Run,
     property: Property,
@@ -58,7 +58,7 @@ struct Job {
 }
 
 impl Job {
-    /// Begins; `None` when the order cannot be read, or the rule prevents no harm.
+    /// Starts a search. Returns `None` if the query is invalid or the rule protects no property.
     fn new(order: &CounterexampleQuery) -> Option<Job> {
         let rule = Rule::find(&order.rule)?;
         let property = property_violated_without(rule)?;
@@ -85,7 +85,7 @@ impl Job {
         })
     }
 
-    /// Does a little of it, and says how it stands.
+    /// Performs one step of fuzzing or shrinking and returns the progress.
     fn go_on(&mut self) -> CounterexampleProgress {
         if let Some(shrinker) = &mut self.shrinker {
             if shrinker.step(1) || shrinker.runs() >= MOST_RUNS {
@@ -99,7 +99,8 @@ impl Job {
         CounterexampleProgress::Running(self.futures.completed_forks())
     }
 
-    /// Nothing for what cannot be made small: another one is looked for then.
+    /// Creates a shrinker for a failing fork. Returns `None` if the fork is too long or cannot be
+    /// shrunk, in which case the search continues.
     fn begin_to_shrink(&self, found: &FailingFork) -> Option<Shrinker> {
         if found.violation.event > MOST_TO_SHRINK {
             return None;
@@ -107,7 +108,7 @@ impl Job {
         let run = found.replay(&self.run);
         let mut scenario = export::with_actions(&run);
         scenario.until = found.violation.time;
-        // What the scenario tells and expects is not what happens in it any more.
+        // The original scenario's text and expectations do not apply to the fork.
         scenario.expectations.clear();
         scenario.translations.clear();
         scenario.title.clear();
@@ -175,7 +176,7 @@ mod tests {
         let mut all = run.world().violations().iter();
         assert!(all.any(|violation| violation.property == Property::ElectionSafety));
         assert!(run.scenario().steps.len() < 7, "{text}");
-        // Another worker finds another one, or the same by another way.
+        // A worker with a different range of forks also finds a counterexample.
         assert!(matches!(
             done(&order("one-vote", 1)),
             CounterexampleProgress::Found(_)

@@ -25,5 +25,5 @@ pub fn header(run: &Run) -> HeaderView {
     }
 }
 
-/// The product.
+/// The product name, which is the same in all languages.
 pub const NAME: &str = "Raftworks";

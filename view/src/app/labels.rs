@@ -5,7 +5,7 @@ use super::state::{Panel, Tab};
 use crate::selection::Selection;
 use crate::{describe, t};
 
-/// The name of a room.
+/// Returns the name of a tab. All labs share the name of the *Labs* tab.
 pub fn room(room: Tab) -> &'static str {
     match room {
         Tab::Learn => t!("player-learn"),
@@ -15,7 +15,7 @@ pub fn room(room: Tab) -> &'static str {
     }
 }
 
-/// The name of a panel; that of all controls says whose they are.
+/// Returns the title of a panel. The controls panel is named after `selection`.
 pub fn panel(panel: Panel, selection: Selection) -> String {
     let name = match panel {
         Panel::Logs => t!("player-logs"),
@@ -40,7 +40,7 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
     name.to_owned()
 }
 
-/// A heading in the search.
+/// Returns the heading of a category in the command palette.
 pub fn heading(kind: CommandCategory) -> &'static str {
     match kind {
         CommandCategory::Action => t!("player-to-do"),
@@ -51,7 +51,7 @@ pub fn heading(kind: CommandCategory) -> &'static str {
     }
 }
 
-/// The name of the command that opens the list of all.
+/// Returns the title of the table of contents.
 pub fn contents() -> &'static str {
     t!("command-contents")
 }

@@ -228,7 +228,7 @@ pub enum UiChange {
     StartPartition,
     /// Stops defining a partition.
     EndPartition,
-    /// Set the parameters of a lab.
+    /// Sets the parameters of a lab.
     OpenQuorumLab(LabState),
     /// Stores a link's query parameters until the lab can parse them, or clears them.
     SetPendingLabQuery(Option<Rc<str>>),

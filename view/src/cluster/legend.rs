@@ -2,7 +2,7 @@
 
 use crate::t;
 
-/// The shapes: the class that draws each, and what it means.
+/// Returns the legend's entries, each as the CSS class that draws the shape and its description.
 pub fn legend() -> [(&'static str, &'static str); 18] {
     [
         ("legend-leader", t!("help-legend-leader")),

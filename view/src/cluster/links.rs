@@ -173,7 +173,7 @@ pub(super) fn violation_arrows(
     .collect()
 }
 
-/// A link, by its servers: which directions are cut?
+/// Returns the accessible name of a link, which states the directions that are cut.
 fn link_name(a: ServerId, b: ServerId, a_to_b_cut: bool, b_to_a_cut: bool) -> String {
     let state = match (a_to_b_cut, b_to_a_cut) {
         (false, false) => t!("cluster-open").to_owned(),

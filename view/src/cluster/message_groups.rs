@@ -101,7 +101,7 @@ impl MessageGroup {
     }
 }
 
-/// So many messages of one direction.
+/// Returns the accessible name of a group of `count` messages from one sender to one receiver.
 fn group_label(count: usize, (from, to): (Address, Address)) -> String {
     t!(
         "cluster-crowd",

@@ -459,8 +459,8 @@ impl ServerDrawer<'_> {
     }
 }
 
-/// A server for those who hear the page: what it is, what else there is to say of it, and
-/// its log.
+/// Returns the accessible name of a server: its role, term and status, and the last and committed
+/// indexes of its log.
 fn server_name(
     id: ServerId,
     (role, term): (Role, Term),

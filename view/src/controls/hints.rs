@@ -18,7 +18,7 @@ fn chance(ppm: u32) -> String {
     }
 }
 
-/// What follows from a control's value, in a sentence.
+/// Returns a one-sentence hint that explains `consequence`.
 pub fn consequence(consequence: &Consequence) -> String {
     match consequence {
         Consequence::RoundTrip { .. }

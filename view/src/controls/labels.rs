@@ -8,14 +8,14 @@ use crate::describe::rule_text;
 use crate::i18n::span;
 use crate::t;
 
-/// What a control is called.
+/// The localized text of a control.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ControlText {
-    /// The label on the control.
+    /// The visible label.
     pub label: &'static str,
-    /// What it does, in a few words.
+    /// Short description, used as a tooltip.
     pub title: &'static str,
-    /// What people type to find it, besides its label.
+    /// Additional search keywords.
     pub also: &'static str,
 }
 
@@ -30,7 +30,7 @@ macro_rules! control_text {
     };
 }
 
-/// What a control is called, what it does, and what people type to find it.
+/// Returns the label, tooltip and search keywords of a control.
 pub fn control_text(id: ControlId) -> ControlText {
     match id {
         ControlId::Crash => control_text!("control-crash"),
@@ -116,7 +116,7 @@ pub fn control_text(id: ControlId) -> ControlText {
     }
 }
 
-/// A condition of a disk, and what follows from it.
+/// The localized text of a disk condition.
 #[derive(Clone, Copy)]
 pub struct DiskText {
     /// The name of the condition.
@@ -135,7 +135,7 @@ macro_rules! disk_text {
     };
 }
 
-/// What controls that belong together are about.
+/// Returns the heading of a group of controls.
 pub fn topic(topic: ControlTopic) -> &'static str {
     match topic {
         ControlTopic::Network => t!("controls-topic-network"),
@@ -148,7 +148,7 @@ pub fn topic(topic: ControlTopic) -> &'static str {
     }
 }
 
-/// The condition of a disk.
+/// Returns the name of a disk condition and its effect on the server.
 pub fn disk_condition(condition: DiskCondition) -> DiskText {
     match condition {
         DiskCondition::Healthy => disk_text!("controls-disk-healthy"),
@@ -160,7 +160,7 @@ pub fn disk_condition(condition: DiskCondition) -> DiskText {
     }
 }
 
-/// Which links the dials turn, of a link between these two.
+/// Returns the label of `scope` for the link between servers `a` and `b`.
 pub fn scope(scope: LinkScope, a: u64, b: u64) -> String {
     match scope {
         LinkScope::Forward => format!("{a} → {b}"),
@@ -170,7 +170,7 @@ pub fn scope(scope: LinkScope, a: u64, b: u64) -> String {
     }
 }
 
-/// How latencies are drawn.
+/// Returns the name of a latency distribution.
 pub fn latency_model(model: LatencyModel) -> &'static str {
     match model {
         LatencyModel::Constant => t!("controls-latency-constant"),
@@ -179,18 +179,18 @@ pub fn latency_model(model: LatencyModel) -> &'static str {
     }
 }
 
-/// What an option is called.
+/// The localized text of a Raft option.
 #[derive(Clone, Copy)]
 pub struct OptionText {
-    /// The label on the option.
+    /// The visible label.
     pub label: &'static str,
-    /// What it is good for.
+    /// Description of the option's purpose. Empty for rules.
     pub purpose: &'static str,
-    /// What people type to find it, besides its label.
+    /// Additional search keywords.
     pub also: &'static str,
 }
 
-/// Looks up a [`OptionText`] by message id.
+/// Looks up an [`OptionText`] by message id.
 macro_rules! option_text {
     ($id:literal) => {
         OptionText {
@@ -201,7 +201,8 @@ macro_rules! option_text {
     };
 }
 
-/// What an option is called, and what it is good for. A rule is called by its sentence.
+/// Returns the label, purpose and search keywords of an option. For a rule, the label is the
+/// sentence that states the rule.
 pub fn option_text(setting: Setting) -> OptionText {
     match setting {
         Setting::PreVote(_) => option_text!("option-pre-vote"),
@@ -260,7 +261,7 @@ fn rule_option(which: Rule) -> OptionText {
     }
 }
 
-/// What a group of options is about.
+/// Returns the heading of a group of Raft options.
 pub fn option_group(group: OptionGroup) -> &'static str {
     match group {
         OptionGroup::Elections => t!("options-group-elections"),
@@ -271,7 +272,7 @@ pub fn option_group(group: OptionGroup) -> &'static str {
     }
 }
 
-/// Timers that cannot work.
+/// Returns the text of a warning about unstable timer settings.
 pub fn timer_warning(warning: TimerWarning) -> String {
     match warning {
         TimerWarning::Heartbeat => t!("options-few-heartbeats").to_owned(),

@@ -50,7 +50,8 @@ pub fn modified_badge(world: &World) -> Option<String> {
     modified_label(&world.disabled_rules(), &world.ever_disabled_rules())
 }
 
-/// Says that this is not Raft, if it is not: how many rules are off, or ever were.
+/// Returns the badge text that counts the rules that are disabled now (`off`) or, if there are
+/// none, those that were disabled earlier (`ever_off`). Returns `None` if both are empty.
 pub fn modified_label(off: &[Rule], ever_off: &[Rule]) -> Option<String> {
     let name = |rules: &[Rule]| match rules {
         [] => None,

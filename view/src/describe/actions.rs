@@ -31,7 +31,7 @@ pub(super) fn acted(
     sentence!("action-from-outside", text)
 }
 
-/// Whom an action means, in the order of its sentence.
+/// Returns the selectors of an action's targets, in the order in which its sentence names them.
 pub(super) fn meant(action: &Action) -> [Option<&Selector>; 2] {
     match action {
         Action::Attack(attack) => attacked(attack),
@@ -39,7 +39,7 @@ pub(super) fn meant(action: &Action) -> [Option<&Selector>; 2] {
     }
 }
 
-/// What an action does to those whom it means, or to the sides of a partition.
+/// Describes an action, given the names of its targets and, for a partition, of its sides.
 pub(super) fn done(
     action: &Action,
     [first, second]: [&dyn Display; 2],
@@ -107,7 +107,7 @@ pub(super) fn done(
     }
 }
 
-/// Whom an attack concerns: a sender and a receiver, or who loses its keys.
+/// Returns the targets of an attack: a sender and a receiver, or the servers whose keys are stolen.
 fn attacked(attack: &Attack) -> [Option<&Selector>; 2] {
     match attack {
         Attack::Tap { from, to } => [Some(from), Some(to)],

@@ -4,16 +4,16 @@ use raftworks_sim::Action;
 
 use crate::{describe, t};
 
-/// The name of something, and what else people would call it.
+/// The label of a command, with its search keywords.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Named {
-    /// Its name.
+    /// Localized label.
     pub name: &'static str,
-    /// Other words for it, in small letters or as they are written.
+    /// Additional search keywords, matched regardless of case.
     pub also: &'static str,
 }
 
-/// Looks up a [`Named`](crate::describe::Named) by message id.
+/// Looks up a [`CommandName`](crate::describe::CommandName) by message id.
 #[macro_export]
 macro_rules! command_name {
     ($id:literal) => {
@@ -24,12 +24,12 @@ macro_rules! command_name {
     };
 }
 
-/// A write, on a button.
+/// Returns the button label for a write.
 pub fn write_it(key: &str, value: &str) -> String {
     t!("command-write-it", key, value)
 }
 
-/// A read, on a button.
+/// Returns the button label for a read.
 pub fn read_it(key: &str) -> String {
     t!("command-read-it", key)
 }
@@ -52,10 +52,10 @@ pub fn action_label(action: &Action) -> String {
     named.name.to_owned()
 }
 
-/// An action of the scenario language.
+/// Turns an action's text in the scenario language into a label by capitalizing it.
 pub fn do_action(text: &str) -> String {
     let mut text = text.to_owned();
-    // The words of the language are plain letters.
+    // Keywords of the scenario language are ASCII.
     if let Some(first) = text.get_mut(..1) {
         first.make_ascii_uppercase();
     }

@@ -11,7 +11,8 @@ use super::refusals::read_refusal;
 use super::sentence::sentence;
 use crate::t;
 
-/// How much a decision matters to the reader.
+/// Ranks a decision by its importance to the user. Decisions of weight 0 are too minor to describe
+/// their event.
 pub(super) fn weight(note: &Note) -> u8 {
     match note {
         Note::FollowerRegressed { .. } => 17,
@@ -204,7 +205,7 @@ fn append_refused(server: ServerId, leader: ServerId, reason: &AppendRefusal) ->
     }
 }
 
-/// PreVote, members, transfers, snapshots and reads.
+/// Describes a decision about PreVote, membership, leadership transfer, snapshots or reads.
 pub(super) fn extension_sentence(server: ServerId, note: &Note) -> Sentence {
     match note {
         Note::PreElectionStarted { term, reason } => {

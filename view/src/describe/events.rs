@@ -13,18 +13,18 @@ use super::refusals::denial;
 use super::sentence::sentence;
 use crate::t;
 
-/// The sentence before anything has happened.
+/// Returns the sentence shown before the first event.
 pub fn nothing_yet() -> Sentence {
     sentence!("event-nothing-yet")
 }
 
-/// The sentence of a moment's latest event.
+/// Describes the latest event in `world`, or says that nothing has happened yet.
 pub fn event_sentence_or_none(world: &World) -> String {
     let last = world.last_event();
     last.map_or_else(nothing_yet, event_sentence).text
 }
 
-/// What happened in an event. Of several decisions the weightiest is told.
+/// Describes an event. If it led to several decisions, the sentence covers the most important one.
 pub fn event_sentence(event: &Event) -> Sentence {
     let weightiest = event.notes.iter().max_by_key(|(_, note)| weight(note));
     if let Some((server, note)) = weightiest
@@ -33,7 +33,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
         return note_sentence(*server, note);
     }
     match &event.kind {
-        // Every world of the page tells its packets.
+        // The packet is missing only after `World::omit_packets`, which is for bulk runs.
         EventKind::Delivered { message, packet } => packet
             .as_ref()
             .map_or_else(nothing_yet, |packet| delivered(event, *message, packet)),
@@ -136,7 +136,7 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
     }
 }
 
-/// What a client hears.
+/// Describes a response that a client receives.
 fn answered(who: &str, answer: &ResponseBody) -> Sentence {
     match answer {
         ResponseBody::Value { value, applied } => {
@@ -162,7 +162,8 @@ fn answered(who: &str, answer: &ResponseBody) -> Sentence {
     }
 }
 
-/// `An AppendEntries`, `A RequestVote`; a language without articles there keeps the name.
+/// Prepends the indefinite article, as in "An `AppendEntries`" or "A `RequestVote`". A language may
+/// leave the article empty.
 fn with_article(name: &str) -> String {
     let article = if name.starts_with(['A', 'I']) {
         t!("event-article-before-vowel")
@@ -213,7 +214,7 @@ fn client_acted(event: &Event) -> Sentence {
     sentence!("event-client-waits")
 }
 
-/// An end of a link at the beginning of a sentence.
+/// Names a server or client at the start of a sentence.
 fn subject(address: Address) -> String {
     match address {
         Address::Server(id) => t!("event-server", server = id),
@@ -221,7 +222,7 @@ fn subject(address: Address) -> String {
     }
 }
 
-/// An end of a link within a sentence.
+/// Names a server or client in the middle of a sentence.
 pub fn address(address: Address) -> String {
     match address {
         Address::Server(id) => t!("event-one-server", server = id),
@@ -229,7 +230,7 @@ pub fn address(address: Address) -> String {
     }
 }
 
-/// What a client is called at the beginning of a sentence.
+/// Names a client at the start of a sentence. Client 0 is the user's.
 pub fn client_name(client: u32) -> String {
     if client == 0 {
         t!("event-your-client").to_owned()
@@ -238,7 +239,7 @@ pub fn client_name(client: u32) -> String {
     }
 }
 
-/// Several servers: `servers 1, 2 and 3`.
+/// Formats a list of servers, as in "servers 1, 2 and 3".
 pub fn servers(ids: &[ServerId]) -> String {
     match ids {
         [] => t!("event-nobody").to_owned(),

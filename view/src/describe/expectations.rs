@@ -142,7 +142,7 @@ mod tests {
     use super::*;
     use crate::describe::tests::in_german;
 
-    /// What was seen with servers of which one is down.
+    /// Returns a failure in which server 1 has `state` and server 2 is down.
     fn with_states(state: ActualServerState) -> ExpectationFailure {
         let servers = vec![(ServerId(1), Some(state)), (ServerId(2), None)];
         ExpectationFailure::AtEnd(ActualState::Servers(servers))

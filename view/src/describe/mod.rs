@@ -53,7 +53,7 @@ pub(crate) mod tests {
     use crate::i18n::Language;
     use crate::run_of;
 
-    /// The numbers of a text, sorted: languages have them in another order.
+    /// Returns the numbers in `text`, sorted because word order differs between languages.
     pub(crate) fn numbers(text: &str) -> Vec<&str> {
         let digits = |c: char| !c.is_ascii_digit();
         let mut numbers: Vec<&str> = text.split(digits).filter(|n| !n.is_empty()).collect();
@@ -98,7 +98,7 @@ pub(crate) mod tests {
         }
     }
 
-    /// People look for what they see, and not for its name in the paper.
+    /// Users search for the symptom that they see, rather than for the paper's term.
     #[test]
     fn rules_properties_and_controls_are_found_by_what_people_see() {
         let known = || {

@@ -9,7 +9,7 @@ use super::events::address;
 use crate::i18n::decimal;
 use crate::{i18n, t};
 
-/// The word for a role.
+/// Returns the name of a role.
 pub fn role_name(role: Role) -> &'static str {
     match role {
         Role::Follower => t!("label-follower"),
@@ -19,7 +19,7 @@ pub fn role_name(role: Role) -> &'static str {
     }
 }
 
-/// The letter for a role: shape and letter say it twice.
+/// Returns the one-letter abbreviation of a role, shown in addition to the role's shape.
 pub fn role_letter(role: Role) -> &'static str {
     match role {
         Role::Follower => t!("label-letter-follower"),
@@ -29,7 +29,8 @@ pub fn role_letter(role: Role) -> &'static str {
     }
 }
 
-/// The paper's name for a message.
+/// Returns the name of a message kind. Raft requests keep their names from the paper in all
+/// languages.
 pub fn message_name(kind: MessageKind) -> &'static str {
     match kind {
         MessageKind::RequestVote => "RequestVote",
@@ -55,12 +56,12 @@ pub fn message_kind(kind: MessageKind) -> &'static str {
     i18n::with_language(i18n::Language::English, || message_name(kind))
 }
 
-/// A value, or the word for none.
+/// Returns `value`, or the localized word for "nothing".
 pub fn value_or_nothing(value: Option<&str>) -> &str {
     value.unwrap_or(t!("label-nothing"))
 }
 
-/// What a server answers.
+/// Returns a short description of a response to a client.
 pub fn answer_name(answer: &ResponseBody) -> String {
     match answer {
         ResponseBody::Done { index, outcome } => match outcome {
@@ -85,7 +86,7 @@ pub fn answer_name(answer: &ResponseBody) -> String {
     }
 }
 
-/// What a client wants done.
+/// Formats a state machine command, such as `x = 9`.
 pub fn command(command: &Command) -> String {
     let key = command.key();
     match command.kind() {
@@ -98,12 +99,12 @@ pub fn command(command: &Command) -> String {
     }
 }
 
-/// A read of a key.
+/// Returns a short description of a read of `key`.
 pub fn read_of(key: &str) -> String {
     t!("label-read-of", key)
 }
 
-/// What makes the answer to a read current.
+/// Returns the name of a read mode.
 pub fn read_mode(mode: ReadMode) -> &'static str {
     match mode {
         ReadMode::Index => t!("label-by-index"),
@@ -113,7 +114,7 @@ pub fn read_mode(mode: ReadMode) -> &'static str {
     }
 }
 
-/// What an entry carries.
+/// Describes the payload of a log entry.
 pub fn payload(payload: &Payload<Command>) -> String {
     match payload {
         Payload::Noop => t!("label-noop").to_owned(),
@@ -123,7 +124,8 @@ pub fn payload(payload: &Payload<Command>) -> String {
     }
 }
 
-/// Who takes part: `1, 2 and 3; learner 4`.
+/// Formats a configuration, such as `1 2 3; learner 4`. Outgoing voters, witnesses and non-majority
+/// quorum sizes are included if there are any.
 pub fn configuration(configuration: &Configuration) -> String {
     let list = |ids: &[ServerId]| {
         let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
@@ -156,7 +158,8 @@ pub fn configuration(configuration: &Configuration) -> String {
     parts.join("; ")
 }
 
-/// How a leader sends to a follower, where that is not as usual.
+/// Describes a follower's replication mode, as a suffix for another label. Returns an empty string
+/// for normal replication.
 pub fn mode(progress: &FollowerProgress) -> String {
     match (progress.mode, progress.snapshot) {
         (Mode::Replicate, _) => String::new(),
@@ -173,7 +176,7 @@ pub fn mode(progress: &FollowerProgress) -> String {
     }
 }
 
-/// What will become of a message.
+/// Describes the delivery outcome of an in-flight message.
 pub fn fate_name(fate: DeliveryOutcome) -> &'static str {
     match fate {
         DeliveryOutcome::Arrives => t!("label-arrives"),
@@ -184,7 +187,8 @@ pub fn fate_name(fate: DeliveryOutcome) -> &'static str {
     }
 }
 
-/// The name of a lane.
+/// Returns the short name of a lane, such as `S1`. The first `servers` lanes belong to servers, and
+/// the rest to clients.
 pub fn lane(lane: usize, servers: usize) -> String {
     match lane.checked_sub(servers) {
         None => format!("S{}", lane + 1),
@@ -192,7 +196,7 @@ pub fn lane(lane: usize, servers: usize) -> String {
     }
 }
 
-/// What a client is called where there is little room.
+/// Returns the short name of a client. Client 0 is the user's.
 pub fn client_lane(client: u32) -> String {
     match client {
         0 => t!("sequence-you").to_owned(),
@@ -200,7 +204,8 @@ pub fn client_lane(client: u32) -> String {
     }
 }
 
-/// A mark of an axis of time, in seconds, as exact as the step asks for.
+/// Formats a tick label of a time axis in seconds, with enough decimal places for ticks `step_us`
+/// apart.
 pub fn axis_time(time_us: u64, step_us: u64) -> String {
     let digits = match step_us {
         0..1_000 => 4,
@@ -211,16 +216,16 @@ pub fn axis_time(time_us: u64, step_us: u64) -> String {
     decimal(time_us as f64 / 1e6, digits) + " s"
 }
 
-/// No value.
+/// Placeholder for a missing value.
 pub const NO_VALUE: &str = "–";
 
-/// A message, by what it is and where it goes.
+/// Describes a message by its kind, sender and receiver.
 pub fn message(id: MessageId) -> String {
     let (from, to) = (address(id.from), address(id.to));
     t!("cluster-message", message = message_name(id.kind), from, to)
 }
 
-/// What came to an operation, as its client was told.
+/// Describes the result that a client received for a command.
 pub fn outcome(outcome: &CommandResult) -> String {
     let or_nothing = |value: &Option<std::sync::Arc<str>>| match value {
         Some(value) => value.to_string(),

@@ -16,7 +16,7 @@ pub fn mistake(error: &ParseError) -> String {
     )
 }
 
-/// Describes a parse error without its position, for input of a few words.
+/// Describes a parse error without its position, for single-line input.
 pub fn problem(error: &ParseError) -> String {
     let found = match &error.found {
         Some(word) => t!("parse-quoted", word),

@@ -5,22 +5,22 @@ use raftworks_sim::ServerId;
 use super::events::servers;
 use crate::t;
 
-/// More servers than these are counted, and not named.
+/// Maximum number of servers that are listed individually.
 const MOST_NAMED: usize = 4;
 
-/// A number within a sentence.
+/// Formats a number for running text. Small numbers are spelled out.
 pub fn number(number: usize) -> String {
     t!("format-number-word", count = number)
 }
 
-/// A text as the beginning of a sentence.
+/// Capitalizes the first character of `text` if it is an ASCII letter.
 pub fn capital(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().map(|letter| letter.to_ascii_uppercase());
     first.into_iter().chain(letters).collect()
 }
 
-/// Servers by their names, or only their number.
+/// Lists the servers by ID, or gives only their count if there are more than four.
 pub fn who(ids: &[ServerId]) -> String {
     if ids.len() <= MOST_NAMED {
         servers(ids)

@@ -6,17 +6,18 @@ use raftworks_sim::{Action, Selector};
 use super::actions::{done, meant};
 use crate::t;
 
-/// What the reader did in the future of the playhead.
+/// Describes a recorded user action that lies after the playhead.
 pub fn your_action(action: &Action) -> String {
     t!("planned-yours", description = said(action))
 }
 
-/// A line of the scenario; what it tells the reader is `told` in their language.
+/// Describes a scenario step that has not run yet. `localize` translates the scenario's captions
+/// and questions.
 pub fn planned_step(step: &ScenarioStep, told: impl Fn(&str) -> std::sync::Arc<str>) -> String {
     match &step.directive {
         Directive::Act(action) => {
             let said = said(action);
-            // A time stands before the line.
+            // The caller already shows the time of a timed step.
             if matches!(step.when, Schedule::At(_)) {
                 return t!("planned-scenario", description = said);
             }
@@ -44,7 +45,7 @@ fn said(action: &Action) -> String {
     done(action, [&first, &second], &sides)
 }
 
-/// One side of a partition.
+/// Describes a group of servers, such as one side of a partition.
 fn all_of(side: &[Selector]) -> String {
     let ids = side.iter().map(|who| match who {
         Selector::Server(id) => Some(*id),
@@ -57,7 +58,7 @@ fn all_of(side: &[Selector]) -> String {
     each.join(", ")
 }
 
-/// Whom a selector means, in words.
+/// Describes the servers that a selector matches, such as "the leader".
 fn whom(who: &Selector) -> String {
     let name = match who {
         Selector::Server(id) => return t!("event-one-server", server = id),

@@ -4,12 +4,12 @@ use raftworks_sim::Property;
 
 use crate::t;
 
-/// What a property says.
+/// Localized description of a property.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PropertyText {
     /// The property in one sentence.
     pub meaning: &'static str,
-    /// What people type to find it: what they see when it fails.
+    /// Search keywords: the symptoms of a violation.
     pub also: &'static str,
 }
 
@@ -23,7 +23,7 @@ macro_rules! property_text {
     };
 }
 
-/// What a property says.
+/// Returns the description of `property`.
 pub fn property_text(property: Property) -> PropertyText {
     match property {
         Property::ElectionSafety => property_text!("property-election-safety"),

@@ -8,7 +8,7 @@ use raftworks_sim::{
 
 use crate::{i18n, t};
 
-/// Why an action changes nothing.
+/// Explains why an action was skipped.
 pub fn why_skipped(skipped: &SkipReason) -> String {
     match skipped {
         SkipReason::NoMatch(who) => t!("refusal-means-nobody", selector = who),
@@ -90,7 +90,7 @@ fn disjoint(DisjointQuorums(first, second): &DisjointQuorums) -> String {
     )
 }
 
-/// Why these would be no members.
+/// Explains why a configuration is invalid.
 pub(super) fn no_members(error: &ConfigurationError) -> String {
     let text = match error {
         ConfigurationError::NoVoters => t!("refusal-no-voters"),
@@ -117,7 +117,7 @@ fn no_settings(error: ConfigError) -> &'static str {
     }
 }
 
-/// Why a client gets no answer.
+/// Explains why a server refused a client request.
 pub(super) fn denial(why: &RequestRefusal) -> String {
     let text = match why {
         RequestRefusal::Read(refusal) => return read_refusal(refusal),
@@ -140,7 +140,7 @@ pub(super) fn denial(why: &RequestRefusal) -> String {
     text.to_owned()
 }
 
-/// Why a read is refused.
+/// Explains why a server refused a read.
 pub(super) fn read_refusal(reason: &ReadRefusal) -> String {
     let text = match reason {
         ReadRefusal::NotLeader { leader } => return not_leader(*leader),

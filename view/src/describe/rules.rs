@@ -5,14 +5,14 @@ use raftworks_sim::{Rule, RuleGroup, ServerId};
 
 use crate::t;
 
-/// What a rule asks for.
+/// Localized description of a rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RuleText {
-    /// It is called so.
+    /// The rule in one sentence.
     pub sentence: &'static str,
-    /// The section that it is from.
+    /// The section of the paper or dissertation that states the rule.
     pub section: &'static str,
-    /// What people type to find it: what they see without it.
+    /// Search keywords: the symptoms of disabling the rule.
     pub also: &'static str,
 }
 
@@ -27,7 +27,7 @@ macro_rules! rule_text {
     };
 }
 
-/// What a rule asks for.
+/// Returns the description of `rule`.
 pub fn rule_text(rule: Rule) -> RuleText {
     match rule {
         Rule::Raft(RaftRule::VoteUpToDate) => rule_text!("rule-vote-up-to-date"),
@@ -204,12 +204,12 @@ pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
     }
 }
 
-/// The heading over the rules that the chapters show.
+/// Returns the heading for the rules that the course teaches, which are listed first.
 pub fn first_rules() -> &'static str {
     t!("rules-first")
 }
 
-/// A group of rules.
+/// Returns the heading for a group of rules.
 pub fn rule_group(group: RuleGroup) -> &'static str {
     match group {
         RuleGroup::Elections => t!("rules-elections"),

@@ -3,9 +3,9 @@
 /// A sentence about the run, with the passage of the paper that explains it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {
-    /// The sentence itself.
+    /// The localized sentence.
     pub text: String,
-    /// The same in the paper's terminology.
+    /// A restatement in the paper's terminology.
     pub paper: &'static str,
     /// The section or figure of the paper.
     pub section: &'static str,

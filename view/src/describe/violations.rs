@@ -7,13 +7,13 @@ use raftworks_sim::{
 use super::address;
 use crate::t;
 
-/// A property that failed, and what was seen.
+/// Describes a violation: the property's name, followed by the details.
 pub fn violation(violation: &Violation) -> String {
     let name = Property::name(violation.property);
     format!("{name}: {}", detail(&violation.detail))
 }
 
-/// What was seen when a property failed.
+/// Describes the state that violated a property.
 pub fn detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::Aborted(finding) => stopped(finding),
@@ -363,7 +363,7 @@ fn of_clients(detail: &ViolationDetail) -> String {
     }
 }
 
-/// Why a run was stopped.
+/// Explains why a run was aborted.
 pub fn finding(finding: &AbortReason) -> String {
     detail(&ViolationDetail::Aborted(*finding))
 }

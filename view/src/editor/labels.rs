@@ -5,13 +5,13 @@ use raftworks_sim::scenario::ParseError;
 use crate::describe::mistake;
 use crate::t;
 
-/// The name under which a text is saved.
+/// File name for a downloaded scenario.
 pub const SCENARIO_FILE: &str = "scenario.raft";
 
-/// The name under which a test is saved.
+/// File name for a run that is exported as a Rust test.
 pub const TEST_FILE: &str = "raftworks_run.rs";
 
-/// How many errors there are, and the first of them.
+/// Returns the editor's status line: the number of parse errors, and the first of them.
 pub fn errors(errors: &[ParseError]) -> String {
     match errors {
         [] => t!("editor-no-errors").to_owned(),
@@ -23,12 +23,12 @@ pub fn errors(errors: &[ParseError]) -> String {
     }
 }
 
-/// More errors than are listed.
+/// Returns the note that `count` further errors are not listed.
 pub fn more_errors(more: usize) -> String {
     t!("editor-more-errors", count = more)
 }
 
-/// A file that is too large to be a scenario.
+/// Returns the error message for a file of `bytes` bytes that exceeds the size limit.
 pub fn file_too_large(bytes: u64, most: u64) -> String {
     t!("editor-file-too-large", bytes, limit = most)
 }

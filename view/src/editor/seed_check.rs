@@ -92,17 +92,18 @@ fn run_with_seed(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<ExpectationRe
     (run, verdicts)
 }
 
-/// An expectation, with its line.
+/// Prefixes an expectation with its line number.
 fn line_says(line: u32, what: &str) -> String {
     t!("editor-line-says", line, expectation = what)
 }
 
-/// What came out, with so many seeds.
+/// Reports that a check passed with all `seeds` seeds.
 fn came_out(what: &str, seeds: u64) -> String {
     t!("editor-passed", expectation = what, count = seeds)
 }
 
-/// What did not come out: first with this seed, where this was seen.
+/// Reports that a check failed with `count` of `seeds` seeds. `actual` is the state observed with
+/// `seed`, the first that failed.
 fn did_not_come_out(what: &str, seed: u64, seen: &str, count: u64, seeds: u64) -> String {
     t!(
         "editor-failed",

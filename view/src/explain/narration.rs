@@ -21,7 +21,7 @@ use crate::{describe, t};
 pub enum CaptionPiece {
     /// Plain text.
     Text(String),
-    /// An icon that shows how the preceding word is drawn in the cluster view.
+    /// An inline icon that shows how the preceding word is drawn in the cluster view.
     Shape(Shape),
 }
 
@@ -216,20 +216,20 @@ pub fn caption(world: &World) -> CaptionView {
     }
 }
 
-/// A shape that stands in the picture for a word.
+/// An inline icon in a caption, drawn like the corresponding element of the cluster view.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Shape {
     /// A leader.
     Leader,
-    /// A write on its way.
+    /// An in-flight write.
     Write,
     /// A vote.
     Vote,
-    /// The ring that drains.
+    /// The ring that shows a server's election timer.
     Ring,
 }
 
-/// The words that have a shape.
+/// Returns the localized words that are followed by an icon, each with its icon.
 fn words_with_shapes() -> Vec<(&'static str, Shape)> {
     let all = [
         (t!("player-leader-words"), Shape::Leader),
@@ -243,7 +243,7 @@ fn words_with_shapes() -> Vec<(&'static str, Shape)> {
     each.collect()
 }
 
-/// An event by its number.
+/// Returns the label that refers to an event by its number.
 fn numbered_event(number: u64) -> String {
     t!("player-event", event = number)
 }

@@ -91,15 +91,15 @@ fn is_at_risk(world: &World, (index, term): (Index, Term)) -> bool {
 ///
 /// use raftworks_sim::scenario::parse_action;
 /// use raftworks_sim::{Run, Scenario, Time};
-/// use raftworks_view::explain::preflight::gate;
+/// use raftworks_view::explain::preflight::preflight;
 ///
 /// let scenario = Scenario::parse("servers 3\nat 1s crash 3\n").unwrap();
 /// let mut run = Run::new(Arc::new(scenario), 1).with_event_index();
 /// run.seek_time(Time(2_000_000));
 ///
 /// // A second crash would leave no majority.
-/// assert!(gate(&run, &[parse_action("crash 2").unwrap()]).is_some());
-/// assert!(gate(&run, &[parse_action("restart 3").unwrap()]).is_none());
+/// assert!(preflight(&run, &[parse_action("crash 2").unwrap()]).is_some());
+/// assert!(preflight(&run, &[parse_action("restart 3").unwrap()]).is_none());
 /// ```
 pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
     if actions.iter().all(Action::is_request) {

@@ -4,7 +4,7 @@ use raftworks_sim::ServerId;
 
 use crate::t;
 
-/// What is said of an answer.
+/// Returns the feedback for a correct or incorrect answer.
 pub fn verdict(right: bool) -> &'static str {
     if right {
         t!("editor-right")
@@ -13,7 +13,8 @@ pub fn verdict(right: bool) -> &'static str {
     }
 }
 
-/// What is said of a choice when the answer is known.
+/// Returns the note shown next to a choice once the question is answered. It marks the user's
+/// choice and the correct one, and is empty for the others.
 pub fn choice_note(mine: bool, right: bool) -> &'static str {
     match (mine, right) {
         (true, _) => t!("editor-your-answer"),
@@ -22,7 +23,8 @@ pub fn choice_note(mine: bool, right: bool) -> &'static str {
     }
 }
 
-/// What became of a bet on a server.
+/// Describes the outcome of the user's bet on server `bet`, given the servers that count as
+/// winners.
 pub fn bet_outcome(bet: ServerId, winners: &[ServerId]) -> String {
     let (is_right, is_one) = (winners.contains(&bet), winners.len() == 1);
     if is_right && is_one {

@@ -95,7 +95,7 @@ pub fn answer(run: &Run, question: CausalQuery, branch: u32) -> WhyAnswer {
     }
 }
 
-/// A question, as it follows after “Why”.
+/// Returns the text of a question, without the leading "Why".
 pub fn question_text(question: CausalQuery) -> String {
     match question {
         CausalQuery::Event(_) => t!("why-event").to_owned(),
@@ -112,7 +112,7 @@ pub fn question_text(question: CausalQuery) -> String {
     }
 }
 
-/// A fact.
+/// Returns the sentence that states `fact`.
 fn fact_sentence(fact: &CausalFact) -> Sentence {
     match fact {
         CausalFact::Happened(event) => event_sentence(event),

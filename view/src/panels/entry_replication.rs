@@ -107,12 +107,13 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
     })
 }
 
-/// An entry by its place and what it carries.
+/// Returns the title of an entry, with its index, term and payload.
 fn entry_title(index: u64, term: u64, what: &str) -> String {
     t!("log-entry-title", index, term, payload = what)
 }
 
-/// What a server has of an entry, when it is not known since when.
+/// Returns the label for a replica whose [`EntryReplica::since`] is `None`. Such a replica, if
+/// durable, has held the entry from the start of the run.
 pub fn status_label(stand: EntryStatus) -> String {
     match stand {
         EntryStatus::Durable => t!("log-from-the-beginning").to_owned(),

@@ -486,7 +486,6 @@ fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
     }
 }
 
-/// Yes or no.
 fn yes_or_no(yes: bool) -> &'static str {
     if yes {
         t!("inspector-yes")

@@ -192,7 +192,8 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
     })
 }
 
-/// How far a log is, and how far the leader believes it to be.
+/// Returns a row's tooltip: the server's commit, applied and last indexes, followed by the leader's
+/// `matchIndex` and `nextIndex` for it, if known.
 fn log_reached([commit, applied, last]: [u64; 3], known: Option<[u64; 2]>) -> String {
     let own = t!("log-progress", commit, applied, last);
     match known {

@@ -1,5 +1,4 @@
-//! View model of the cluster's membership, and a check for timer settings that make elections
-//! unstable.
+//! View model of the cluster's membership, and parsing of the form that changes it.
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
@@ -156,7 +155,8 @@ pub fn parse_members(
     }
 }
 
-/// What governs now, in a sentence.
+/// Describes the current quorum sizes, or the outgoing voters during joint consensus, and names the
+/// leader that handles membership changes.
 pub fn governs(view: &MembersView) -> String {
     let leader = match view.leader {
         Some(leader) => t!("members-leader-is-asked", leader),
@@ -174,7 +174,7 @@ pub fn governs(view: &MembersView) -> String {
     t!("members-joint", servers = servers(&view.outgoing), leader)
 }
 
-/// What a server is in a configuration.
+/// Returns the name of a membership role.
 pub fn part_name(part: MemberRole) -> &'static str {
     match part {
         MemberRole::Voter => t!("cluster-voter"),

@@ -302,7 +302,7 @@ fn path(columns: &[(u64, u64, Option<f64>)], max: f64, duration_us: u64) -> Stri
     path
 }
 
-/// The name of a chart, and what it means.
+/// Returns the title and description of a metric's chart.
 pub fn chart_labels(chart: Metric) -> (&'static str, &'static str) {
     match chart {
         Metric::Leader => (
@@ -328,7 +328,7 @@ pub fn chart_labels(chart: Metric) -> (&'static str, &'static str) {
     }
 }
 
-/// A value of a chart.
+/// Formats a value of `metric` with its unit. Fractions are shown as percentages.
 fn format_value(chart: Metric, value: f64) -> String {
     match chart {
         Metric::Leader | Metric::Availability => decimal(value * 100.0, 1) + " %",

@@ -1,6 +1,5 @@
-//! What can be said of a whole run beside its safety properties: whether clients could
-//! tell that something is wrong, whether the cluster recovers when faults end, and
-//! what was exercised at all.
+//! View models for checks of a whole run, beyond its safety properties: linearizability of the
+//! client history, recovery once faults end (liveness), and coverage.
 
 use std::sync::Arc;
 
@@ -256,7 +255,7 @@ fn can_happen(item: &CoverageItem) -> bool {
     item.group != "role" || item.name != item.qualifier
 }
 
-/// Whether clients could tell that something is wrong.
+/// Describes the result of the linearizability check.
 pub fn linearizability_text(view: &LinearizabilityView) -> String {
     match view.result {
         LinearizabilityResult::Linearizable if view.keys.is_empty() => {
@@ -270,7 +269,7 @@ pub fn linearizability_text(view: &LinearizabilityView) -> String {
     }
 }
 
-/// An operation, as its client would tell it.
+/// Describes an operation and its response, as the client observed them.
 fn heard(operation: &ObservedOperation) -> String {
     let (client, invocation) = (&operation.client, &operation.invocation);
     match &operation.response {
@@ -280,7 +279,8 @@ fn heard(operation: &ObservedOperation) -> String {
     }
 }
 
-/// What a search found about a key.
+/// Describes the longest linearization found for a key and, if the search failed, the operation
+/// that could not be linearized.
 pub fn key_order(view: &KeyLinearization) -> String {
     let order: Vec<String> = view.order.iter().map(heard).collect();
     let dots = if view.omitted > 0 { "… " } else { "" };
@@ -306,7 +306,7 @@ pub fn key_order(view: &KeyLinearization) -> String {
         }
 }
 
-/// Whether a healed core recovered.
+/// Describes the outcome of the recovery check.
 pub fn recovery_text(view: &RecoveryView) -> String {
     let core = servers(&view.healed);
     match &view.end {
@@ -318,7 +318,7 @@ pub fn recovery_text(view: &RecoveryView) -> String {
     }
 }
 
-/// What is demanded of a healed core.
+/// Returns the label of a liveness requirement.
 pub fn requirement_label(demand: LivenessRequirement) -> &'static str {
     match demand {
         LivenessRequirement::Leader => t!("verdict-liveness-leader"),
@@ -329,7 +329,8 @@ pub fn requirement_label(demand: LivenessRequirement) -> &'static str {
     }
 }
 
-/// When a demand was met, and by when it had to be.
+/// Describes how long a liveness requirement took to meet and its deadline, or that it was not met
+/// if `took_us` is `None`.
 pub fn demanded(bound_us: u64, took_us: Option<u64>) -> String {
     match took_us {
         Some(took) => t!("verdict-met", duration = span(took), bound = span(bound_us)),
@@ -337,12 +338,12 @@ pub fn demanded(bound_us: u64, took_us: Option<u64>) -> String {
     }
 }
 
-/// Goes to an event.
+/// Returns the label of a link to event number `event`.
 pub fn to_event(event: u64) -> String {
     t!("verdict-event", event)
 }
 
-/// How many of all things of a kind a run exercised.
+/// Returns the heading of a coverage group, stating that `seen` of its `total` items occurred.
 pub fn exercised(group: &str, seen: usize, all: usize) -> String {
     let name = match group {
         "message" => t!("verdict-exercised-messages"),

@@ -190,12 +190,12 @@ fn message(run: &Run, id: MessageId) -> UpcomingRow {
     row
 }
 
-/// How long until something happens.
+/// Formats the delay until an event, with a leading plus sign.
 pub fn in_time(us: u64) -> String {
     "+".to_owned() + &span(us)
 }
 
-/// A timer that will run out.
+/// Describes a server's next timer event: heartbeats for a leader, an election timeout otherwise.
 fn coming_deadline(server: ServerId, leads: bool) -> String {
     if leads {
         t!("panel-coming-heartbeats", server)
@@ -204,7 +204,8 @@ fn coming_deadline(server: ServerId, leads: bool) -> String {
     }
 }
 
-/// A client that will act.
+/// Describes a client's next action: a retry if it is waiting for a response, a new request
+/// otherwise.
 fn coming_client(client: u32, waits: bool) -> String {
     if waits {
         t!("panel-coming-retry", client = client_name(client))
@@ -213,7 +214,7 @@ fn coming_client(client: u32, waits: bool) -> String {
     }
 }
 
-/// A message that will meet its fate.
+/// Describes an in-flight message: its kind, endpoints, contents and delivery outcome.
 fn coming_message(flight: &InFlightMessage) -> String {
     let id = flight.id;
     let end = |address: Address| match address {
@@ -240,7 +241,7 @@ fn coming_message(flight: &InFlightMessage) -> String {
     )
 }
 
-/// What a message carries, after its name.
+/// Summarizes a packet's contents as a suffix for the message's name. The result may be empty.
 fn carried(packet: &Packet) -> String {
     let text = match packet {
         Packet::Raft(message) => match &message.body {
@@ -275,7 +276,7 @@ fn carried(packet: &Packet) -> String {
     text.to_owned()
 }
 
-/// What can be done to something that will happen, and what that means.
+/// Returns the label and tooltip of a button.
 pub fn next_act(act: UpcomingButton) -> (&'static str, &'static str) {
     match act {
         UpcomingButton::Now => (t!("panel-action-now"), t!("panel-action-now.description")),

@@ -189,7 +189,7 @@ pub fn find(key: &str) -> Option<&'static ScenarioFile> {
     LIST.iter().find(|file| file.key == key)
 }
 
-/// What scenarios that belong together are about.
+/// Returns the heading of a category.
 pub fn category_label(shelf: ScenarioCategory) -> &'static str {
     match shelf {
         ScenarioCategory::Course => t!("player-learn"),

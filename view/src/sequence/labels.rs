@@ -7,7 +7,7 @@ use crate::describe::event_sentence;
 use crate::i18n::time;
 use crate::t;
 
-/// The shapes of the diagram, and what each means.
+/// Returns the legend: each symbol with its meaning.
 pub fn shapes() -> [(&'static str, &'static str); 14] {
     [
         ("━", t!("sequence-legend-leads")),
@@ -27,17 +27,18 @@ pub fn shapes() -> [(&'static str, &'static str); 14] {
     ]
 }
 
-/// A leader's stretch: `leads term 3`.
+/// Returns the label of a leader's bar, such as "leads term 3".
 pub fn leads(term: u64) -> String {
     t!("sequence-leads", term)
 }
 
-/// A mark of an axis that counts events.
+/// Returns a tick label for the compact axis, which counts events.
 pub fn event_number(number: u64) -> String {
     format!("#{number}")
 }
 
-/// What a message carries, along its arrow. Heartbeats carry nothing.
+/// Returns the label of a message's arrow, such as the indexes of its entries. It is empty for a
+/// heartbeat.
 pub fn carries(brief: &EventSummary) -> String {
     let (index, count) = (brief.index(), u64::from(brief.count()));
     let no = brief.flags.intersects(EventFlags::NEGATIVE);
@@ -74,7 +75,7 @@ pub fn carries(brief: &EventSummary) -> String {
     word.to_owned()
 }
 
-/// Beside the line where links were cut or restored.
+/// Returns the label of the line that marks where links were cut or restored.
 pub fn cut_or_healed(cut: bool) -> &'static str {
     if cut {
         t!("sequence-cut")
@@ -83,7 +84,7 @@ pub fn cut_or_healed(cut: bool) -> &'static str {
     }
 }
 
-/// What can be left out.
+/// Returns the name of an event category in the filter.
 pub fn kind(kind: EventCategory) -> &'static str {
     match kind {
         EventCategory::Votes => t!("sequence-votes"),
@@ -96,12 +97,12 @@ pub fn kind(kind: EventCategory) -> &'static str {
     }
 }
 
-/// For those who hear the page.
+/// Returns the diagram's accessible name, for screen readers.
 pub fn diagram_name(lanes: usize, events: u64) -> String {
     t!("sequence-spoken", events, lanes)
 }
 
-/// An event with its number and time.
+/// Describes an event with its number and time.
 pub fn at_event(event: &Event) -> String {
     let sentence = event_sentence(event);
     format!(

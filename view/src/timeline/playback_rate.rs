@@ -107,7 +107,7 @@ pub fn next_speed(speed: f64, faster: bool) -> f64 {
     }
 }
 
-/// How fast time passes.
+/// Describes a playback rate relative to real time, or as reading pace.
 pub fn rate_label(pace: PlaybackRate) -> String {
     match pace {
         PlaybackRate::Reading => t!("player-reading-pace").to_owned(),

@@ -132,7 +132,7 @@ pub fn milestone_at(view: &TimelineView, width: f64, (x, y): (f64, f64)) -> Opti
     found.map(|(milestone, _)| milestone.number)
 }
 
-/// The name of an event on the bar of time.
+/// Returns the label of a milestone.
 fn milestone_label(kind: MilestoneKind) -> &'static str {
     match kind {
         MilestoneKind::FirstLeader => t!("player-first-leader"),

@@ -14,13 +14,14 @@ use super::reader::{MAX_FILE_BYTES, TraceFileError};
 use crate::describe::{mistake, problem};
 use crate::t;
 
-/// The name under which a trace is saved.
+/// File name for an exported trace.
 pub const TRACE_FILE: &str = "raftworks-trace.jsonl";
 
-/// So many terms or values of one line are told.
+/// Maximum number of terms, entries or values to list for one observation.
 const MOST_TOLD: usize = 12;
 
-/// The role that a trace means, and what a server is in it.
+/// Returns the simulator's role for an observed role, and a noun phrase for it, such as "a
+/// follower".
 pub fn observed_role(role: ObservedRole) -> (Role, &'static str) {
     match role {
         ObservedRole::Follower => (Role::Follower, t!("trace-a-follower")),
@@ -29,7 +30,7 @@ pub fn observed_role(role: ObservedRole) -> (Role, &'static str) {
     }
 }
 
-/// The start of a list.
+/// Joins the first [`MAX_LISTED`] items with spaces, and appends an ellipsis if there are more.
 fn some<T: Display>(all: &[T]) -> String {
     let mut words: Vec<String> = all.iter().take(MOST_TOLD).map(T::to_string).collect();
     if all.len() > MOST_TOLD {
@@ -38,7 +39,7 @@ fn some<T: Display>(all: &[T]) -> String {
     words.join(" ")
 }
 
-/// What a line says, without the server, whose name stands before it.
+/// Summarizes an observation. The server's name is omitted, because it is displayed separately.
 pub fn told(told: &ImportedObservation) -> String {
     let seen = &told.observation;
     let mut all: Vec<String> = Vec::new();
@@ -88,7 +89,7 @@ pub fn told(told: &ImportedObservation) -> String {
     }
 }
 
-/// What was seen where a claim did not hold.
+/// Describes the evidence for an invariant violation.
 pub fn evidence(evidence: &ViolationEvidence) -> String {
     match evidence {
         ViolationEvidence::TwoLeaders {
@@ -200,7 +201,7 @@ pub fn evidence(evidence: &ViolationEvidence) -> String {
     }
 }
 
-/// What a trace would have to say for a claim to be judged.
+/// Explains which data the trace would need for `invariant` to be checked.
 pub fn not_judged(claim: Invariant) -> String {
     t!(
         "trace-not-checked",
@@ -221,7 +222,7 @@ pub fn not_judged(claim: Invariant) -> String {
     )
 }
 
-/// Which run a trace is of.
+/// Returns the scenario title and seed of the run that a trace recorded.
 pub fn traced_run(replay: &ReplayResult) -> String {
     let title = match replay.title.as_str() {
         "" => t!("trace-untitled"),
@@ -230,7 +231,7 @@ pub fn traced_run(replay: &ReplayResult) -> String {
     t!("trace-run", title, seed = replay.seed)
 }
 
-/// What came of replaying it.
+/// Describes the result of replaying a trace: either a match or the first divergence.
 pub fn replayed(replay: &ReplayResult) -> String {
     match &replay.mismatch {
         None => t!("trace-same", events = replay.events),
@@ -266,7 +267,7 @@ fn differs(what: &MismatchKind) -> String {
     }
 }
 
-/// Why a trace was not read, or not written.
+/// Returns the error message for a trace that could not be loaded or saved.
 pub fn trace_refused(refusal: &TraceFileError) -> String {
     let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
     match refusal {
@@ -288,7 +289,7 @@ pub fn trace_refused(refusal: &TraceFileError) -> String {
     }
 }
 
-/// What is wrong with a line.
+/// Describes a parse error, without its line number.
 fn wrong(wrong: &TraceErrorKind) -> String {
     match wrong {
         TraceErrorKind::Empty => t!("trace-empty").to_owned(),
@@ -322,8 +323,8 @@ mod tests {
     use super::*;
     use crate::describe::tests::{in_german, numbers};
 
-    /// English is the language of the command line: what it says and what the page says
-    /// of a breach is the same.
+    /// The English text must equal the CLI's output, and the German text must contain the same
+    /// numbers.
     #[test]
     fn a_breach_is_said_alike_on_the_command_line_and_in_all_languages() {
         let name = |text: &str| text.into();

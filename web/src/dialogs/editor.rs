@@ -255,7 +255,7 @@ fn use_announcement(view: &Rc<EditorView>) -> String {
 }
 
 /// Returns the key handler: Ctrl+Enter runs and Ctrl+Space completes. Tab keeps its default
-/// behaviour.
+/// behavior.
 #[hook]
 fn use_editor_keys(field: &EditorState, run: &Callback<()>) -> Callback<KeyboardEvent> {
     let (field, run) = (field.clone(), run.clone());

@@ -31,15 +31,15 @@ pub(crate) fn page(ui: &UiContext) -> Html {
     }
 }
 
-/// The question that is answered, and the others behind it.
+/// Renders the open lab's question as a menu that lists the other labs' questions.
 fn questions(ui: &UiContext, question: &'static str) -> Html {
     let all = ui.player.with(|run, _| raftworks_labs::menu(run.world()));
     let summary = html! { <><b>{ question }</b>{ icon(Icon::ChevronDown) }</> };
     menu(ui, "questions", question, summary, &all)
 }
 
-/// What the reader should be told: a link that was refused, or an action. What a link asks that
-/// they followed is asked here.
+/// Shows the player's notice, such as an invalid link or a skipped action. Also parses and applies
+/// the lab query of a link that the user followed.
 #[component]
 fn Notice(ui: &UiContext) -> Html {
     let player = &ui.player;

@@ -1,4 +1,4 @@
-//! The quorum lab, and components that all labs share.
+//! The quorum lab.
 //!
 //! The lab answers what-if questions about the user's cluster. Hypothetical changes do not affect
 //! the run until the user applies them.
@@ -83,7 +83,7 @@ fn button(ui: &UiContext, it: &LabButton, class: &'static str, disabled: bool) -
     }
 }
 
-/// Renders the choice of membership change method, and the steps of the selected one.
+/// Renders the choice of membership change strategy, and the steps of the selected one.
 fn way(ui: &UiContext, ways: &[(LabButton, bool)], steps: &[PlanStepView]) -> Html {
     let choice = |(way, chosen): &(LabButton, bool)| {
         html! {

@@ -82,7 +82,7 @@ pub(super) fn refresh_palette(element: &Element, colours: &mut PaletteCache) {
     }
 }
 
-/// Paints a display list. `colours` must be in palette order, and `ratio` is device pixels per CSS
+/// Paints a display list. `colors` must be in palette order, and `ratio` is device pixels per CSS
 /// pixel.
 ///
 /// Returns `None` if the canvas has no 2D context.

@@ -91,7 +91,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
     }
 }
 
-/// Callback that seeks to an event and selects the place where it happened.
+/// Callback that takes an event number to seek to, and the selection to show there.
 type SeekCallback = Callback<(u64, Selection)>;
 
 fn event_row(go: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {

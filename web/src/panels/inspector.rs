@@ -75,7 +75,7 @@ fn body(
     }
 }
 
-/// Renders the heading, with an optional swatch in the term's colour.
+/// Renders the heading, with an optional swatch in the term's color.
 fn heading(title: &str, colour: Option<&String>) -> Html {
     html! {
         <h2>

@@ -70,7 +70,7 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders an alternative to the ring layout: the sequence diagram or the branch comparison.
+/// Renders a replacement for the cluster view: the sequence diagram or the branch comparison.
 pub(crate) fn projection(ui: &UiContext) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select_callback());
     let inside = match ui.page.main_view {

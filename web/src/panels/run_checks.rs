@@ -1,4 +1,4 @@
-//! What can be said of a whole run: linearizability, recovery, coverage.
+//! Checks that apply to a whole run: linearizability, recovery (liveness) and coverage.
 
 use raftworks_view::panels::run_checks;
 use raftworks_view::panels::run_checks::{
@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::components::{button, use_view_model};
 use crate::player::{Player, UpdateRate};
 
-/// Properties of [`Verdicts`].
+/// Properties of [`RunChecks`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct VerdictsProps {
     pub player: Player,

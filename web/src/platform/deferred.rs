@@ -1,11 +1,12 @@
-//! Work that waits for its turn, so that the page can do other things between.
+//! Deferred execution: microtasks, and a timer for splitting long work into slices.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 
-/// Runs something later in this turn of the event loop, after what is queued.
+/// Runs `task` as a microtask, after those that are already queued. In native tests, runs it
+/// immediately.
 pub fn soon(task: impl FnOnce() + 'static) {
     if cfg!(not(target_arch = "wasm32")) {
         return task();
@@ -18,25 +19,25 @@ pub fn soon(task: impl FnOnce() + 'static) {
     });
 }
 
-/// Work in turns, between which the page does other things. One turn is waited for at a
-/// time, and none any more when this is dropped.
+/// A timer with at most one pending task, used to throttle updates and to yield to the browser
+/// between slices of work. Dropping it cancels the task.
 #[derive(Default)]
 pub struct Turns(Rc<RefCell<Option<Timeout>>>);
 
 impl Turns {
-    /// Whether a turn is waited for.
+    /// Returns whether a task is pending.
     pub fn are_due(&self) -> bool {
         self.0.borrow().is_some()
     }
 
-    /// Takes a turn after so many milliseconds, unless one is waited for.
+    /// Runs `task` after `delay_ms` milliseconds. Does nothing if a task is already pending.
     pub fn next(&self, after_ms: u32, turn: impl FnOnce() + 'static) {
         if self.are_due() {
             return;
         }
         let place = Rc::downgrade(&self.0);
         let timer = Timeout::new(after_ms, move || {
-            // The timer itself is running: it is dropped later.
+            // We are inside the timer's own callback, so defer dropping it.
             let over = place.upgrade().and_then(|place| place.take());
             soon(move || drop(over));
             turn();
@@ -44,7 +45,7 @@ impl Turns {
         *self.0.borrow_mut() = Some(timer);
     }
 
-    /// Waits for no turn.
+    /// Cancels the pending task, if any.
     pub fn cancel(&self) {
         self.0.take();
     }

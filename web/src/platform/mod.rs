@@ -405,7 +405,7 @@ pub fn pixel_ratio() -> f64 {
 
 /// Returns the explicitly selected theme, if any, and whether the system prefers dark mode.
 ///
-/// Colours only change when this pair does, so it can serve as a cache key.
+/// Colors only change when this pair does, so it can serve as a cache key.
 pub fn theme() -> (Option<String>, bool) {
     let root = document().and_then(|document| document.document_element());
     let chosen = root.and_then(|root| root.get_attribute("data-theme"));

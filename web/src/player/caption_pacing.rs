@@ -167,8 +167,8 @@ impl Player {
         }
     }
 
-    /// Advances playback as if it had already been running for `seen_ms` milliseconds, stopping at
-    /// the next caption.
+    /// Advances playback as if it had already been running for `elapsed_ms` milliseconds, stopping
+    /// at the next caption.
     pub fn catch_up(&self, seen_ms: f64) {
         self.0.reading.look_ahead(&self.0.run.borrow());
         self.0.reading.tick(seen_ms);

@@ -175,7 +175,7 @@ fn replay_result(props: &TraceDialogProps, own: &ReplaySummary) -> Html {
     }
 }
 
-/// Renders the verdict for each invariant. Clicking a violation calls `go` with its line number.
+/// Renders the verdict for each invariant. Clicking a violation calls `seek` with its line number.
 pub(super) fn invariant_list(judgements: &[InvariantResult], go: &Callback<u64>) -> Html {
     html! {
         <section class="claims" data-part="claims">

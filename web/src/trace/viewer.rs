@@ -264,7 +264,7 @@ fn server_row(row: &TraceServerRow) -> Html {
     }
 }
 
-/// Renders a server icon as in the cluster view: colour and number show the term, shape and letter
+/// Renders a server icon as in the cluster view: color and number show the term, shape and letter
 /// the role.
 fn server_icon(row: &TraceServerRow, role: Option<Role>, term: &str) -> Html {
     let known = role.is_some() && row.term.is_some();

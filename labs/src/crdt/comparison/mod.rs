@@ -1,9 +1,12 @@
-//! Two worlds: the same requests, to the same servers, over the same links. In one of them the
-//! servers agree on an order first, by Raft; in the other each answers by itself, and they
-//! tell each other afterwards.
+//! Runs one application on both a Raft cluster and a set of CRDT replicas, and compares the
+//! results.
 //!
-//! What the applications do is in `app`, how both worlds run in `simulation`, what came of it in
-//! `outcome`.
+//! Both systems receive the same requests, at the same servers and over the same links. Raft agrees
+//! on an order before it responds, so it preserves the application's invariant but blocks on the
+//! minority side of a partition. A CRDT replica responds immediately and gossips the update later,
+//! so it stays available but can accept conflicting requests.
+//!
+//! The entry point is [`compare`].
 
 mod app;
 mod guided;

@@ -13,7 +13,7 @@ use crate::t;
 pub struct SweepPoint {
     /// The parameter's value.
     pub label: String,
-    /// The median or the mean.
+    /// The measured statistic: a median or a mean.
     pub value: f64,
     /// The 95% confidence interval of `value`.
     pub interval: (f64, f64),

@@ -1,4 +1,4 @@
-//! Questions that the user can ask in the quorum lab, and the command palette entries for the labs.
+//! Questions that the user can ask in the quorum lab, and their command palette entries.
 
 use raftworks_sim::{Members, Quorums, ServerId, World};
 use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
@@ -78,8 +78,8 @@ impl QuorumQuestion {
     }
 }
 
-/// Returns the command palette entries that open each lab or ask a quorum question about this
-/// cluster.
+/// Returns the command palette entries that open the quorum lab or ask one of its questions about
+/// this cluster.
 pub fn lab_commands(world: &World) -> Vec<CommandItem> {
     let item = |name: &str, keywords, change| CommandItem {
         name: name.to_owned(),

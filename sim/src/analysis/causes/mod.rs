@@ -238,7 +238,7 @@ pub fn cluster_queries(run: &Run) -> Vec<CausalQuery> {
     let waiting = world.clients().iter();
     let waiting = waiting.filter(|client| client.current().is_some());
     let waiting = waiting.map(|client| CausalQuery::Waiting(client.id()));
-    // Workload clients almost always have a pending request, so they rank low.
+    // Workload clients almost always have a pending request, so their queries come late.
     let (user, others): (Vec<CausalQuery>, Vec<CausalQuery>) =
         waiting.partition(|query| *query == CausalQuery::Waiting(ClientId::USER));
     let silence = Some(CausalQuery::NoProgress);

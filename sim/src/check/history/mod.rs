@@ -90,7 +90,7 @@ impl ContactedServers {
         self.count
     }
 
-    /// Returns the servers of the last six attempts at most, oldest first.
+    /// Returns the servers of up to six most recent attempts, oldest first.
     pub fn servers(&self) -> impl Iterator<Item = ServerId> + '_ {
         let kept = self.servers.iter().take(self.count as usize);
         kept.map(|&id| ServerId(u64::from(id)))

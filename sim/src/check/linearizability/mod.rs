@@ -10,12 +10,14 @@
 //! verdict.
 //!
 //! ```
-//! use raftworks_sim::check::linearizability::{RegisterCall, LinearizabilitySearch, RegisterOp, SearchVerdict};
+//! use raftworks_sim::check::linearizability::{
+//!     LinearizabilitySearch, RegisterCall, RegisterOp, SearchVerdict,
+//! };
 //!
 //! // The read begins after the write has completed, but finds the register unset.
 //! let history = [
-//!     RegisterCall { invoked: 0, returned: Some(1), step: RegisterOp::Write(7) },
-//!     RegisterCall { invoked: 2, returned: Some(3), step: RegisterOp::Read(0) },
+//!     RegisterCall { invoked: 0, returned: Some(1), op: RegisterOp::Write(7) },
+//!     RegisterCall { invoked: 2, returned: Some(3), op: RegisterOp::Read(0) },
 //! ];
 //! let verdict = LinearizabilitySearch::new(&history).finish(1_000);
 //! assert!(matches!(verdict, SearchVerdict::NotLinearizable { .. }));

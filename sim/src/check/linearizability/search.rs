@@ -288,8 +288,8 @@ impl LinearizabilitySearch {
         self.cursor = entry.next;
     }
 
-    /// Returns whether the step survives pruning: the value it overwrites is no longer needed, or
-    /// can be written again.
+    /// Returns whether `op` survives pruning: the value it overwrites is no longer needed, or can
+    /// be written again.
     fn survives_pruning(
         &self,
         step: RegisterOp,

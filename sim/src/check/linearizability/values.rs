@@ -14,7 +14,7 @@ pub(super) struct ValueCounts {
 }
 
 impl ValueCounts {
-    /// Rewrites the values in `steps` to dense ids, and counts their readers and writers.
+    /// Rewrites the values in `ops` to dense ids, and counts their readers and writers.
     pub(super) fn new(steps: &mut [RegisterOp], calls: &[RegisterCall]) -> ValueCounts {
         let mut originals: Vec<RegisterValue> = vec![0];
         for step in steps.iter() {

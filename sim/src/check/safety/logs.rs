@@ -90,7 +90,7 @@ impl Checker {
 impl Checker {
     /// Records that a server replaced its in-memory log from `first` onwards with `entries`.
     ///
-    /// `leads` is true if the server was the leader of `term` both before and after the change.
+    /// `is_leader` is true if the server was the leader of `term` both before and after the change.
     pub(crate) fn on_log_changed(
         &mut self,
         server: ServerId,

@@ -75,7 +75,7 @@ pub(crate) struct Checker {
 impl Checker {
     /// Creates a checker for a cluster whose initial configuration is `cluster`.
     ///
-    /// `own` yields each server's initial configuration, which is empty for a server that is
+    /// `initial` yields each server's initial configuration, which is empty for a server that is
     /// waiting to join.
     pub(crate) fn new<'a>(
         cluster: &Configuration,

@@ -104,7 +104,7 @@ impl Shrinker {
         scenario
     }
 
-    /// Returns where the failure occurs in the smallest scenario so far.
+    /// Returns the point at which the smallest scenario so far fails.
     pub fn reproduction(&self) -> &Reproduction {
         &self.reproduction
     }

@@ -5,7 +5,7 @@
 //! made, and an invariant for which the trace has too little data is reported as not checked.
 //!
 //! ```
-//! use raftworks_sim::trace::{Invariant, Observation, ObservedRole, TraceChecker, InvariantStatus};
+//! use raftworks_sim::trace::{Invariant, InvariantStatus, Observation, ObservedRole, TraceChecker};
 //!
 //! let mut checker = TraceChecker::new();
 //! for (line, server) in [(1, "a"), (2, "b")] {
@@ -18,7 +18,7 @@
 //!     checker.observe(line, &observation);
 //! }
 //! let result = &checker.finish()[0];
-//! assert_eq!(result.claim, Invariant::ElectionSafety);
+//! assert_eq!(result.invariant, Invariant::ElectionSafety);
 //! assert!(matches!(result.verdict, InvariantStatus::Violated { .. }));
 //! ```
 

@@ -113,8 +113,8 @@ impl TraceChecker {
         }
     }
 
-    /// Returns whether `voter` stored the entry. A voter that may have had it and lost it since
-    /// counts as unknown.
+    /// Returns the status of `voter` for a committed entry. A voter that may have stored the entry
+    /// and since lost it counts as unknown.
     fn entry_status(
         &self,
         voter: &ServerName,

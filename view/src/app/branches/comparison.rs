@@ -137,12 +137,12 @@ pub fn variants(settings: &ClusterSettings) -> Vec<Setting> {
     ]
 }
 
-/// The end of a log.
+/// Formats the index and term of a log's last entry.
 fn position_label(index: u64, term: u64) -> String {
     t!("branch-position", index, term)
 }
 
-/// The side that is played.
+/// Returns the heading of the current branch's side of the comparison.
 pub fn current_label(name: &str) -> String {
     t!("branch-here").to_owned() + name
 }

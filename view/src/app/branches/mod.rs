@@ -142,12 +142,12 @@ impl<R> BranchTree<R> {
         id
     }
 
-    /// Makes branch `id` current and returns its state. `playing` is stored in the previously
+    /// Makes branch `id` current and returns its state. `active` is stored in the previously
     /// current branch.
     ///
     /// # Errors
     ///
-    /// Returns `playing` and changes nothing if the branch does not exist or is already current.
+    /// Returns `active` and changes nothing if the branch does not exist or is already current.
     pub fn switch(&mut self, id: u32, playing: R) -> Result<R, R> {
         let taken = match self.get_mut(id) {
             Some(branch) => branch.stored.take(),
@@ -205,7 +205,8 @@ impl<R> BranchTree<R> {
     }
 }
 
-/// The branch that is played, and how many there are.
+/// Returns the label of the branch menu: the current branch's name, and the number of branches if
+/// there are several.
 pub fn branch_count(name: &str, count: usize) -> String {
     if count > 1 {
         t!("branch-count", name, count)
@@ -214,7 +215,7 @@ pub fn branch_count(name: &str, count: usize) -> String {
     }
 }
 
-/// Where a branch left another.
+/// Returns a label saying that a branch forked from the branch `name` at `time_us`.
 pub fn branch_left(name: &str, time_us: u64) -> String {
     t!("branch-left", name, time = time(time_us))
 }

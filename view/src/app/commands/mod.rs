@@ -384,7 +384,7 @@ pub fn global_commands() -> Vec<CommandItem> {
     ]
 }
 
-/// Returns the global commands whose labels `choose` selects, in the selected order.
+/// Returns the global commands with these names, in the order of `names`.
 pub fn select_global_commands(names: &[Named]) -> Vec<CommandItem> {
     let all = global_commands();
     let found = names

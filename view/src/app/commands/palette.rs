@@ -13,6 +13,8 @@ use crate::selection::Selection;
 use crate::{describe, i18n, scenarios, t};
 
 /// Returns every command that the palette can offer for the current state of `run` and `selection`.
+///
+/// `labs` supplies the commands of the labs, which are defined outside this crate.
 pub fn all_commands(
     run: &Run,
     selection: Selection,
@@ -180,7 +182,7 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     matching_commands
 }
 
-/// The name of something that is done to a server, for a list in which others are, too.
+/// Appends the target server to a command's label, as in "Crash: server 2".
 fn to_server(name: &str, id: ServerId) -> String {
     t!("command-to-server", command = name, server = id)
 }

@@ -5,7 +5,7 @@ use crate::describe::mistake;
 use crate::i18n::span;
 use crate::{scenarios, t};
 
-/// Why a link cannot be read.
+/// Describes why a link is invalid.
 pub fn link_error(error: &LinkError) -> String {
     match error {
         LinkError::TooLong { bytes } => t!("link-too-long", bytes, limit = MAX_BYTES),
@@ -27,7 +27,7 @@ pub fn link_error(error: &LinkError) -> String {
     }
 }
 
-/// What a part of it should have said.
+/// Describes the values that a parameter accepts.
 fn wanted(expected: ExpectedValue) -> String {
     match expected {
         ExpectedValue::Scenario => {
@@ -48,12 +48,12 @@ fn wanted(expected: ExpectedValue) -> String {
     }
 }
 
-/// A link that was refused.
+/// Returns the notice shown when a share link cannot be opened.
 pub fn link_refused(error: &LinkError) -> String {
     t!("label-link-refused", error = link_error(error))
 }
 
-/// An embed whose address cannot be read.
+/// Returns the message shown in place of an embedded player whose URL is invalid.
 pub fn embed_refused(error: &LinkError) -> String {
     t!("label-embed-refused", error = link_error(error))
 }

@@ -230,8 +230,7 @@ pub fn encode(link: &ShareLink) -> String {
     pairs.finish()
 }
 
-/// Decodes a URL fragment, with or without the leading `#`. Version 1 links are converted to the
-/// current event numbering.
+/// Decodes a URL fragment, with or without the leading `#`.
 ///
 /// # Errors
 ///
@@ -290,7 +289,7 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
     })
 }
 
-/// Returns the tab that the fragment's `room` parameter names, if any.
+/// Returns the tab that the fragment's `room` parameter names, if any. `labs` lists the known labs.
 pub fn tab(fragment: &str, labs: &[Tab]) -> Option<Tab> {
     let pairs = pairs(fragment).ok()?;
     Tab::from_key(value(&pairs, "room")?, labs)

@@ -79,7 +79,7 @@ pub fn failure_event(run: &Run) -> Option<u64> {
 /// use std::sync::Arc;
 ///
 /// use raftworks_sim::{Rule, Run, Scenario};
-/// use raftworks_view::explain::counterexample::broken;
+/// use raftworks_view::explain::counterexample::find_counterexample;
 /// use raftworks_view::scenarios::rule_examples::example;
 ///
 /// // In this scenario, a server may vote twice in one term.
@@ -89,7 +89,7 @@ pub fn failure_event(run: &Run) -> Option<u64> {
 /// let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
 /// run.seek_time(until);
 ///
-/// let counterexample = broken(&run).unwrap();
+/// let counterexample = find_counterexample(&run).unwrap();
 /// assert!(counterexample.steps.len() >= 2);
 /// ```
 pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
@@ -310,7 +310,7 @@ fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, 
     arrows
 }
 
-/// What is wrong, and what comes of it.
+/// Returns the headline for a violation and a sentence about its consequence, which may be empty.
 fn failure_text(seen: &ViolationDetail) -> (String, &'static str) {
     match seen {
         ViolationDetail::TwoLeaders { term, .. } => (
@@ -373,14 +373,14 @@ fn failure_text(seen: &ViolationDetail) -> (String, &'static str) {
     }
 }
 
-/// What was seen, as a sentence of its own.
+/// Turns a phrase into a sentence by capitalizing it and appending a period.
 pub fn failure_sentence(seen: &str) -> String {
     let mut letters = seen.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
     first.chain(letters).chain(['.']).collect()
 }
 
-/// That this rule prevents it.
+/// Returns the sentence stating that `rule` prevents the failure.
 fn prevents(rule: Rule) -> String {
     let rule = rule_text(rule).sentence;
     let mut lowercase_rule = rule.to_owned();
@@ -390,7 +390,7 @@ fn prevents(rule: Rule) -> String {
     t!("counterexample-prevents", rule, lowercase_rule)
 }
 
-/// That the rule would have said no.
+/// Returns the note that `rule` forbids the decisive step, citing the rule's section.
 fn rule_says_no(rule: Rule) -> String {
     t!(
         "counterexample-rule-forbids",
@@ -398,7 +398,7 @@ fn rule_says_no(rule: Rule) -> String {
     )
 }
 
-/// That Raft would have said no, which has this property.
+/// Returns the note that Raft forbids the decisive step, citing the source of `property`.
 fn raft_says_no(property: Property) -> String {
     t!("counterexample-raft-forbids", property = property.source())
 }

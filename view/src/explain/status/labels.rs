@@ -1,34 +1,35 @@
-//! Phrases for what is wrong with a server, and for the actions that would repair it.
+//! Text for the reasons why a server is unavailable, and labels for the actions that repair the
+//! cluster.
 
 use raftworks_sim::{Action, DiskFault, Fault, MemberChange, Selector, ServerId};
 
 use crate::describe::{capital, number};
 use crate::t;
 
-/// What is wrong with a server, as others see it.
+/// The reason why a server is unavailable to the rest of the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Trouble {
-    /// It has crashed.
+    /// The server has crashed.
     Down,
-    /// It is paused.
+    /// The server is paused.
     Paused,
-    /// It cannot be reached.
+    /// The server is unreachable.
     CutOff,
-    /// It does not hear the leader, who hears it.
+    /// One-way partition: the server can send to the leader but not receive from it.
     Deaf,
-    /// The leader does not hear it; it hears the leader.
+    /// One-way partition: the server can receive from the leader but not send to it.
     Mute,
-    /// Its disk does not complete writes.
+    /// The server's disk does not complete writes.
     DiskStuck,
-    /// Its disk is full.
+    /// The server's disk is full.
     DiskFull,
-    /// It has lost entries that it had acknowledged.
+    /// The server has lost entries that it had acknowledged.
     Forgetful,
-    /// Not the same with each.
+    /// Several servers are unavailable for different reasons.
     Missing,
 }
 
-/// Says that the leader has `trouble`.
+/// Returns a sentence stating that the leader has `problem`.
 pub fn leader_trouble(trouble: Trouble) -> &'static str {
     match trouble {
         Trouble::Down => t!("status-trouble-down.leader"),
@@ -43,7 +44,7 @@ pub fn leader_trouble(trouble: Trouble) -> &'static str {
     }
 }
 
-/// Says that `server` has `trouble`.
+/// Returns a sentence stating that `server` has `problem`.
 pub fn server_trouble(trouble: Trouble, server: ServerId) -> String {
     match trouble {
         Trouble::Down => t!("status-trouble-down", server),
@@ -58,7 +59,7 @@ pub fn server_trouble(trouble: Trouble, server: ServerId) -> String {
     }
 }
 
-/// Says that `affected` of `total` servers have `trouble`.
+/// Returns a sentence stating that `affected` of `total` servers have `problem`.
 pub fn shared_trouble(trouble: Trouble, affected: usize, total: usize) -> String {
     let (affected, total) = (number(affected), number(total));
     let text = match trouble {
@@ -75,7 +76,7 @@ pub fn shared_trouble(trouble: Trouble, affected: usize, total: usize) -> String
     capital(&text)
 }
 
-/// What a button does that helps.
+/// Returns the button label for an action that repairs the cluster.
 pub fn remedy(action: &Action) -> String {
     match action {
         Action::Restart(who) => match who {
@@ -103,7 +104,7 @@ pub fn remedy(action: &Action) -> String {
             ..
         } => t!("status-end-joint").to_owned(),
         Action::SendAgain { .. } => t!("status-send-to-leader").to_owned(),
-        // In the words of the scenario language, which names everything.
+        // Fall back to scenario syntax, which can express every action.
         other => other.to_string(),
     }
 }

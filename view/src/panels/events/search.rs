@@ -106,7 +106,7 @@ impl EventSearch {
     }
 }
 
-/// Searches to begin with: the line, and what it finds.
+/// Returns the suggested searches, each as a query and its description.
 pub fn searches() -> [(&'static str, &'static str); 8] {
     [
         (
@@ -129,7 +129,7 @@ pub fn searches() -> [(&'static str, &'static str); 8] {
     ]
 }
 
-/// How many were found.
+/// Returns the number of matches as text, with the search's progress if `percent` is below 100.
 pub fn found_events(found: usize, percent: u64) -> String {
     let told = t!("panel-found", count = found);
     if percent < 100 {

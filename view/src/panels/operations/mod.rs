@@ -448,7 +448,8 @@ pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
     ))
 }
 
-/// An operation in one sentence; `point` is when it took effect.
+/// Describes an operation in one sentence. `point` is the time of its linearization point in
+/// microseconds, if known.
 fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
     let effect = match (point, &record.effect) {
         (Some(at), Some(effect)) => t!("panel-took-effect", time = time(at), index = effect.index),

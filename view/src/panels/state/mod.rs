@@ -182,7 +182,8 @@ fn sessions(world: &World, reference: Option<&Host>) -> Vec<StateRow> {
     rows.collect()
 }
 
-/// What a write that is not applied yet will do.
+/// Returns the label of an unapplied command: the value that it writes, with a question mark for a
+/// compare-and-set, or a note that it is a read.
 fn pending_label(change: &CommandKind) -> String {
     match change {
         CommandKind::Set { value } => value.to_string(),
@@ -191,7 +192,7 @@ fn pending_label(change: &CommandKind) -> String {
     }
 }
 
-/// About a write that is not applied yet.
+/// Returns the tooltip of an unapplied write at log index `index`.
 pub fn pending_title(index: u64, committed: bool) -> String {
     if committed {
         t!("panel-pending-committed", index)
@@ -200,7 +201,7 @@ pub fn pending_title(index: u64, committed: bool) -> String {
     }
 }
 
-/// A session on a server: the last command, and what it came to.
+/// Formats a client session as its last sequence number and the cached result, if any.
 fn session_label(last: u64, answer: Option<&str>) -> String {
     match answer {
         Some(answer) => format!("{last}: {answer}"),

@@ -201,7 +201,7 @@ impl DiagramSurface {
     }
 
     /// Zooms around the x coordinate `at`. Defaults to the playhead if it is visible, and otherwise
-    /// to the centre.
+    /// to the center.
     pub(super) fn zoom(&self, factor: f64, at: Option<f64>, run: &Run, head: Playhead) {
         let mut window = self.window.get();
         let now = if window.compact {

@@ -131,7 +131,6 @@ fn deduplicated() -> ApplySummary {
     }
 }
 
-/// Returns all violations.
 fn all_violations(checks: &Checker) -> Vec<(Property, ViolationDetail)> {
     let violations = checks.violations().iter();
     violations.map(|v| (v.property, v.detail)).collect()

@@ -8,13 +8,13 @@
 //! most events. Only the remaining ones need to be replayed for [`Query::matches`].
 //!
 //! ```
-//! use raftworks_view::panels::events::query::parse;
+//! use raftworks_view::panels::events::query::parse_query;
 //!
-//! let query = read("kind:commit server:1..3").unwrap();
+//! let query = parse_query("kind:commit server:1..3").unwrap();
 //! assert!(!query.is_empty());
 //!
-//! // Forward is no such key.
-//! assert_eq!(read("sevrer:3").unwrap_err().part, "sevrer");
+//! // A misspelled key is an error.
+//! assert_eq!(parse_query("sevrer:3").unwrap_err().part, "sevrer");
 //! ```
 
 mod parse;
@@ -61,7 +61,7 @@ pub const FILTER_KEYS: [(&str, FilterKey); 8] = [
     ("refusal", FilterKey::Refusal),
 ];
 
-/// A class of events. An event belongs to it if it has any of the listed marks, message kinds or
+/// A class of events. An event belongs to it if it has any of the listed flags, message kinds or
 /// tags.
 struct EventClass {
     name: &'static str,
@@ -188,7 +188,7 @@ const LOSS_REASONS: [LossReason; 10] = [
     LossReason::RateLimited,
 ];
 
-/// Decisions that set a mark in the event summary, so that they can be prefiltered.
+/// Decisions that set a flag in the event summary, so that they can be prefiltered.
 const MARKED_DECISIONS: [(&str, EventFlags); 12] = [
     ("vote-refused", EventFlags::REFUSED),
     ("pre-vote-refused", EventFlags::REFUSED),
@@ -433,7 +433,7 @@ fn involves_index(event: &Event, value: &FilterValue) -> bool {
         .any(|(first, last)| overlaps(first, last))
 }
 
-/// A key of the form.
+/// Returns the label of a key in the filter form.
 pub fn query_key(key: FilterKey) -> &'static str {
     match key {
         FilterKey::Kind => t!("panel-query-key-kind"),
@@ -447,7 +447,7 @@ pub fn query_key(key: FilterKey) -> &'static str {
     }
 }
 
-/// What is wrong with a line, and where.
+/// Returns the message for a syntax error, including its one-based column.
 pub fn query_error(error: &QueryError) -> String {
     let (at, part) = (error.from + 1, &error.part);
     let expected = match error.kind {
