@@ -28,7 +28,7 @@ pub(crate) fn run(arguments: &CheckTraceArguments) -> Result<u8, String> {
         print_json(&to_json(&trace))?;
         return Ok(success_if(trace.passed()));
     }
-    for unknown in &trace.unknown_names {
+    for unknown in &trace.unknown_fields {
         let (line, field) = (unknown.line, &unknown.name);
         let mut message = format!("line {line}: ignoring unknown field \"{field}\"");
         if let Some(nearest) = &unknown.suggestion {
@@ -41,14 +41,14 @@ pub(crate) fn run(arguments: &CheckTraceArguments) -> Result<u8, String> {
 }
 
 fn read(mut lines: LineReader) -> Result<ImportResult, String> {
-    let mut import = TraceImporter::new();
+    let mut importer = TraceImporter::new();
     while let Some(bytes) = lines.next_bytes()? {
-        let result = import.line(&bytes);
-        result.map_err(|error| lines.format_problem(&error.kind))?;
+        let result = importer.line(&bytes);
+        result.map_err(|error| lines.format_trace_error(&error.kind))?;
     }
-    import
+    importer
         .finish()
-        .map_err(|error| lines.format_problem(&error.kind))
+        .map_err(|error| lines.format_trace_error(&error.kind))
 }
 
 fn to_text(trace: &ImportResult) -> String {
@@ -97,7 +97,7 @@ fn summary(trace: &ImportResult) -> String {
 }
 
 fn to_json(trace: &ImportResult) -> Value {
-    let unknown = trace.unknown_names.iter();
+    let unknown = trace.unknown_fields.iter();
     let unknown =
         unknown.map(|it| json!({ "field": it.name, "line": it.line, "nearest": it.suggestion }));
     json!({
@@ -136,14 +136,14 @@ fn property_to_json(result: &InvariantResult) -> Value {
 }
 
 fn replay_to_json(replay: &ReplayResult) -> Value {
-    let difference = replay.mismatch.as_ref();
+    let mismatch = replay.mismatch.as_ref();
     json!({
         "scenario": replay.title,
         "seed": replay.seed.to_string(),
         "events": replay.events,
         "same": replay.is_match(),
         "same_engine": replay.same_engine,
-        "line": difference.map(|difference| difference.line),
-        "difference": difference.map(|difference| difference.kind.to_string()),
+        "line": mismatch.map(|mismatch| mismatch.line),
+        "difference": mismatch.map(|mismatch| mismatch.kind.to_string()),
     })
 }

@@ -53,28 +53,30 @@ pub(crate) struct RunExplainer {
     last_caption_number: u32,
     /// Captions, each with the number of statuses that preceded it and its time.
     captions: Vec<(usize, Time, String)>,
-    situations: Vec<(Time, ClusterStatus)>,
+    statuses: Vec<(Time, ClusterStatus)>,
 }
 
 impl RunExplainer {
     /// Records the current state. Call this before the first event and after every event.
     pub(crate) fn observe(&mut self, run: &Run) {
-        let (world, now) = (run.world(), cluster_status(run));
+        let (world, status) = (run.world(), cluster_status(run));
         if let Some(caption) = world
             .caption()
             .filter(|it| it.number > self.last_caption_number)
         {
             self.last_caption_number = caption.number;
-            let before = self.situations.len();
+            let before = self.statuses.len();
             let text = caption.text.to_string();
             self.captions.push((before, world.now(), text));
         }
-        match self.situations.last_mut() {
+        match self.statuses.last_mut() {
             // Overwrite the last status if its headline is unchanged or it lasted no time.
-            Some((since, latest)) if latest.headline == now.headline || *since == world.now() => {
-                *latest = now;
+            Some((since, latest))
+                if latest.headline == status.headline || *since == world.now() =>
+            {
+                *latest = status;
             }
-            _ => self.situations.push((world.now(), now)),
+            _ => self.statuses.push((world.now(), status)),
         }
     }
 
@@ -82,20 +84,18 @@ impl RunExplainer {
     pub(crate) fn finish(self, run: &Run, end: Time) -> Vec<TimelineEntry> {
         let threshold_us =
             OUTAGE_THRESHOLD_TIMEOUTS * run.world().settings().election_timeout.max_us;
-        let next = self.situations.iter().skip(1).map(|(time, _)| *time);
+        let next = self.statuses.iter().skip(1).map(|(time, _)| *time);
         let ends: Vec<Time> = next.chain([end]).collect();
         let last = ends.len();
         let mut captions = self.captions.into_iter().peekable();
         let mut entries = Vec::new();
-        for (position, ((time, situation), until)) in
-            (1..).zip(self.situations.into_iter().zip(ends))
-        {
+        for (position, ((time, status), until)) in (1..).zip(self.statuses.into_iter().zip(ends)) {
             while let Some((_, time, text)) = captions.next_if(|(before, ..)| *before < position) {
                 entries.push(TimelineEntry::caption(time, text));
             }
             let is_prolonged = position == last || until.0 - time.0 > threshold_us;
-            let needs_explanation = is_prolonged && !situation.is_serving;
-            entries.push(TimelineEntry::situation(time, situation, needs_explanation));
+            let needs_explanation = is_prolonged && !status.is_serving;
+            entries.push(TimelineEntry::status(time, status, needs_explanation));
         }
         entries.extend(captions.map(|(_, time, text)| TimelineEntry::caption(time, text)));
         entries.extend(causes(run).into_iter().filter(|it| it.time_us <= end.0));
@@ -138,8 +138,8 @@ impl TimelineEntry {
         }
     }
 
-    fn situation(time: Time, situation: ClusterStatus, needs_explanation: bool) -> TimelineEntry {
-        let help = situation.remedies.into_iter().filter(|_| needs_explanation);
+    fn status(time: Time, status: ClusterStatus, needs_explanation: bool) -> TimelineEntry {
+        let help = status.remedies.into_iter().filter(|_| needs_explanation);
         let help = help.map(|(text, action)| Suggestion {
             text,
             action: action.to_string(),
@@ -147,8 +147,8 @@ impl TimelineEntry {
         TimelineEntry {
             time_us: time.0,
             kind: TimelineEntryKind::Situation,
-            text: situation.headline,
-            why: needs_explanation.then_some(situation.details),
+            text: status.headline,
+            why: needs_explanation.then_some(status.details),
             help: help.collect(),
         }
     }

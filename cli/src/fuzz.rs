@@ -73,7 +73,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         .seeds
         .without(&totals.ranges())
         .chunks(arguments.chunk);
-    let mut lines = match &arguments.json_lines {
+    let mut writer = match &arguments.json_lines {
         Some(path) => Some(LineWriter::open(path, arguments.resume)?),
         None => None,
     };
@@ -81,30 +81,30 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let threads = arguments.threads.map_or_else(cpu_count, usize::from);
     let bar = bar(arguments.seeds.count(), completed);
     let start = Instant::now();
-    let work = work::WorkerPool::new(&source, chunks, &stop);
-    let before = totals.events;
-    work.run(threads, |message| match message {
+    let pool = work::FuzzPool::new(&source, chunks, &stop);
+    let events_before = totals.events;
+    pool.run(threads, |message| match message {
         work::WorkerMessage::Progress(seeds) => {
             bar.inc(seeds);
             Ok(())
         }
         work::WorkerMessage::Done(record) => {
             bar.set_message(failure_count(totals.failures.len() + record.failures.len()));
-            if let Some(lines) = &mut lines {
-                lines.write(&record.to_json())?;
+            if let Some(writer) = &mut writer {
+                writer.write(&record.to_json())?;
             }
             totals.add(&record, "this run")
         }
     })?;
     bar.finish_and_clear();
-    let rate = Throughput {
+    let throughput = Throughput {
         seeds: totals.seeds - completed,
-        events: totals.events - before,
+        events: totals.events - events_before,
         elapsed: start.elapsed(),
         threads,
     };
     if !arguments.json {
-        print(&(totals.to_text(arguments.seeds, arguments.coverage) + &rate.to_text()))?;
+        print(&(totals.to_text(arguments.seeds, arguments.coverage) + &throughput.to_text()))?;
     }
     if let Some(dir) = &arguments.shrink {
         shrink_all(&source, &totals.failures, dir, &stop)?;

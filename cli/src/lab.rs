@@ -42,28 +42,28 @@ fn conclude(
 }
 
 /// Returns the last line of an experiment's output: the command that repeats it.
-fn reproduce() -> String {
+fn reproduce_hint() -> String {
     format!("To reproduce: {}\n", this_command())
 }
 
-fn probability(text: &str) -> Result<f64, String> {
+fn parse_probability(text: &str) -> Result<f64, String> {
     let number = text.parse().ok();
     let number = number.filter(|number| (0.0..=1.0).contains(number));
     number.ok_or_else(|| "expected a number from 0 to 1, such as 0.01".to_owned())
 }
 
-fn numbers(ids: &[ServerId]) -> Vec<u64> {
+fn raw_ids(ids: &[ServerId]) -> Vec<u64> {
     ids.iter().map(|id| id.0).collect()
 }
 
-fn list(items: &[impl Display], separator: &str) -> String {
+fn join(items: &[impl Display], separator: &str) -> String {
     let items: Vec<String> = items.iter().map(ToString::to_string).collect();
     items.join(separator)
 }
 
 /// Formats a set of servers as `{1, 2, 3}`.
-fn set(servers: &[u64]) -> String {
-    format!("{{{}}}", list(servers, ", "))
+fn format_set(servers: &[u64]) -> String {
+    format!("{{{}}}", join(servers, ", "))
 }
 
 /// Formats a count with a noun that has a regular plural.

@@ -52,7 +52,7 @@ impl LineReader {
     fn next(&mut self) -> Result<Option<Value>, String> {
         while let Some(bytes) = self.next_bytes()? {
             let value = decode(&bytes, self.line_number);
-            let value = value.map_err(|problem| self.format_problem(&problem))?;
+            let value = value.map_err(|kind| self.format_trace_error(&kind))?;
             if value.is_some() {
                 return Ok(value);
             }
@@ -80,8 +80,8 @@ impl LineReader {
     }
 
     /// Formats a trace error in the line that was read last, marking its position where possible.
-    pub(crate) fn format_problem(&self, problem: &TraceErrorKind) -> String {
-        let title = problem.to_string();
+    pub(crate) fn format_trace_error(&self, kind: &TraceErrorKind) -> String {
+        let title = kind.to_string();
         let header = || serde_json::from_slice::<Value>(&self.last_line).unwrap_or_default();
         let field = |name: &str, title: &str, help: &str| {
             let key = format!("\"{name}\"");
@@ -89,16 +89,13 @@ impl LineReader {
             let (byte, length) = line.find(&key).map_or((0, 1), |byte| (byte, key.len()));
             self.error_at(byte, length, title, Some(help))
         };
-        match problem {
+        match kind {
             TraceErrorKind::Empty => {
                 with_help(&format!("{}: {title}", self.name), ONE_OBJECT_PER_LINE)
             }
-            TraceErrorKind::InvalidJson {
-                column,
-                message: said,
-            } => {
+            TraceErrorKind::InvalidJson { column, message } => {
                 // serde_json appends the position, and reports column 0 after the newline.
-                let (reason, _) = said.rsplit_once(" at line ").unwrap_or((said, ""));
+                let (reason, _) = message.rsplit_once(" at line ").unwrap_or((message, ""));
                 let byte = column.checked_sub(1).unwrap_or(self.last_line.len());
                 let title = format!("invalid JSON: {reason}");
                 self.error_at(byte, 1, &title, Some(ONE_OBJECT_PER_LINE))

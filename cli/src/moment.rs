@@ -5,11 +5,11 @@ use raftworks_sim::{Run, Time};
 use raftworks_view::app::embedding::seek_caption;
 
 /// Parses `text` as a time, or else advances the run to the next caption that starts with it.
-pub(crate) fn resolve_time(run: &mut Run, words: &str) -> Result<Time, String> {
-    let time = parse_time(words).or_else(|| seek_caption(run, words));
+pub(crate) fn resolve_time(run: &mut Run, text: &str) -> Result<Time, String> {
+    let time = parse_time(text).or_else(|| seek_caption(run, text));
     time.ok_or_else(|| {
         format!(
-            "expected a time such as 1.2s or the first words of an upcoming caption, found \"{words}\""
+            "expected a time such as 1.2s or the first words of an upcoming caption, found \"{text}\""
         )
     })
 }
@@ -19,13 +19,13 @@ pub(crate) fn resolve_time_option(
     run: &mut Run,
     end: Time,
     name: &str,
-    words: &str,
+    text: &str,
 ) -> Result<Time, String> {
-    let time = resolve_time(run, words).map_err(|error| format!("--{name}: {error}"))?;
+    let time = resolve_time(run, text).map_err(|error| format!("--{name}: {error}"))?;
     if time > end {
-        let last = end.0 / 1_000;
+        let end_ms = end.0 / 1_000;
         return Err(format!(
-            "--{name}: {words} is after the end of the scenario ({last}ms)"
+            "--{name}: {text} is after the end of the scenario ({end_ms}ms)"
         ));
     }
     Ok(time)

@@ -35,7 +35,7 @@ pub(crate) struct RenderArguments {
     #[arg(long, value_enum, default_value_t = RenderView::Picture)]
     view: RenderView,
     /// Write the SVG to this file and print a Markdown image link [default: standard output]
-    #[arg(short, long, value_name = "FILE.svg", value_parser = svg)]
+    #[arg(short, long, value_name = "FILE.svg", value_parser = parse_svg_path)]
     output: Option<PathBuf>,
     /// Image width in pixels
     // Small enough that the labels stay readable when a phone scales the image down.
@@ -84,7 +84,7 @@ enum Theme {
 }
 
 /// Parses the name of an SVG file.
-pub(crate) fn svg(name: &str) -> Result<PathBuf, String> {
+pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
     let path = PathBuf::from(name);
     let is_svg = path
         .extension()
@@ -136,7 +136,7 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
     let (mut run, link_time) = arguments.played.open()?;
     let (from, until) = time_range(&mut run, arguments, link_time)?;
     run.seek_time(from);
-    let clip = RecordOptions {
+    let options = RecordOptions {
         subject: arguments.view.into(),
         viewport: Viewport {
             width: f64::from(arguments.width),
@@ -148,7 +148,7 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
         has_captions: !arguments.no_text,
         css_prefix: "f",
     };
-    let animation = record(run, &clip);
+    let animation = record(run, &options);
     let svg = animation.to_svg(match arguments.theme {
         Theme::Auto => None,
         Theme::Light => Some("light"),

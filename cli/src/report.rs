@@ -107,9 +107,9 @@ impl<'a> From<&'a raftworks_sim::analysis::impact::ImpactReport> for ActionRepor
     }
 }
 
-fn add_reports(out: &mut String, outcome: &RunResult) {
+fn add_reports(out: &mut String, result: &RunResult) {
     let ms = |us: u64| us.div_ceil(1_000);
-    for report in outcome.reports.iter().flatten() {
+    for report in result.reports.iter().flatten() {
         let _ = writeln!(out, "{} ms: {}", ms(report.at.0), report.action);
         let downtime = match report.downtime_us {
             0 => "no downtime".to_owned(),
@@ -154,16 +154,16 @@ struct RecoveryReport {
 }
 
 /// Returns the result in the shape that `--json` prints.
-pub(crate) fn json(outcome: &RunResult) -> impl Serialize {
-    let world = outcome.run.world();
-    let verdicts = outcome.verdicts.iter();
+pub(crate) fn json(result: &RunResult) -> impl Serialize {
+    let world = result.run.world();
+    let verdicts = result.expectations.iter();
     RunReport {
         scenario: &world.scenario().title,
         seed: world.seed(),
-        time_us: outcome.until.0,
+        time_us: result.until.0,
         events: world.events(),
         digest: world.digest().to_string(),
-        ok: outcome.passed(),
+        ok: result.passed(),
         rules_off: world
             .ever_disabled_rules()
             .into_iter()
@@ -177,7 +177,7 @@ pub(crate) fn json(outcome: &RunResult) -> impl Serialize {
             .collect(),
         warnings: world.warnings().iter().map(ViolationReport::from).collect(),
         finding: world.abort_reason().map(ToString::to_string),
-        recovery: outcome.recovery.verdict().map(|verdict| RecoveryReport {
+        recovery: result.recovery.verdict().map(|verdict| RecoveryReport {
             holds: verdict.holds(),
             detail: verdict.to_string(),
         }),
@@ -190,8 +190,8 @@ pub(crate) fn json(outcome: &RunResult) -> impl Serialize {
             })
             .collect(),
         attack: AttackReport::from_world(world),
-        worlds: outcome.crdt.as_ref().map(crate::lab::worlds::as_json),
-        skipped: &outcome.skipped,
+        worlds: result.crdt.as_ref().map(crate::lab::worlds::as_json),
+        skipped: &result.skipped,
         waiting: steps::untriggered_lines(world),
         linearizability: LinearizabilityReport::new(world),
         history: world
@@ -199,8 +199,8 @@ pub(crate) fn json(outcome: &RunResult) -> impl Serialize {
             .records()
             .map(OperationReport::from)
             .collect(),
-        story: outcome.timeline.as_deref(),
-        reports: outcome
+        story: result.timeline.as_deref(),
+        reports: result
             .reports
             .as_ref()
             .map(|reports| reports.iter().map(ActionReport::from).collect()),
@@ -208,12 +208,12 @@ pub(crate) fn json(outcome: &RunResult) -> impl Serialize {
 }
 
 /// Summarizes the result for the verdict line. A failed run lists only its failures.
-pub(crate) fn summary(outcome: &RunResult) -> String {
-    let world = outcome.run.world();
-    let total = outcome.verdicts.len();
+pub(crate) fn summary(result: &RunResult) -> String {
+    let world = result.run.world();
+    let total = result.expectations.len();
     let expectations = |count| format!("{count} of {}", counted(total, "expectation"));
     let mut parts = Vec::new();
-    if outcome.passed() {
+    if result.passed() {
         parts.extend((total > 0).then(|| expectations(total)));
         parts.push(match world.violations().len() {
             0 => "no violations".to_owned(),
@@ -221,14 +221,14 @@ pub(crate) fn summary(outcome: &RunResult) -> String {
         });
         return parts.join(", ");
     }
-    let failed = outcome.verdicts.iter().filter(|it| !it.holds).count();
+    let failed = result.expectations.iter().filter(|it| !it.holds).count();
     parts.extend((failed > 0).then(|| expectations(failed)));
     let violations = world
         .scenario()
         .unexpected_violations(world.violations())
         .count();
     parts.extend((violations > 0).then(|| counted(violations, "violation")));
-    if outcome.recovery.verdict().is_some_and(|it| !it.holds()) {
+    if result.recovery.verdict().is_some_and(|it| !it.holds()) {
         parts.push("the cluster did not recover".to_owned());
     }
     parts.extend(
@@ -240,8 +240,8 @@ pub(crate) fn summary(outcome: &RunResult) -> String {
 }
 
 /// Formats everything that precedes the verdict line.
-pub(crate) fn text(outcome: &RunResult) -> String {
-    let world = outcome.run.world();
+pub(crate) fn text(result: &RunResult) -> String {
+    let world = result.run.world();
     let mut out = String::new();
     let title = &world.scenario().title;
     if !title.is_empty() {
@@ -251,14 +251,14 @@ pub(crate) fn text(outcome: &RunResult) -> String {
     let _ = writeln!(
         out,
         "seed {seed}, {events} events in {}\n",
-        time(outcome.until.0)
+        time(result.until.0)
     );
-    if let Some(timeline) = &outcome.timeline {
+    if let Some(timeline) = &result.timeline {
         out.push_str(&explain::text(timeline));
     }
-    add_reports(&mut out, outcome);
+    add_reports(&mut out, result);
     out.extend(
-        outcome
+        result
             .crdt
             .iter()
             .map(|it| crate::lab::worlds::text(it) + "\n"),
@@ -276,9 +276,9 @@ pub(crate) fn text(outcome: &RunResult) -> String {
         "server  role           term  log  committed  applied  state"
     );
     for host in world.hosts() {
-        let core = host.node();
+        let node = host.node();
         let role = if host.is_up() {
-            role_name(core.role())
+            role_name(node.role())
         } else {
             "down"
         };
@@ -289,18 +289,18 @@ pub(crate) fn text(outcome: &RunResult) -> String {
         let row = format!(
             "{:<6}  {role:<13}  {:>4}  {:>3}  {:>9}  {:>7}  {}",
             host.id().0,
-            core.term().0,
-            core.log().last().index.0,
-            core.commit_index().0,
-            core.last_applied().0,
+            node.term().0,
+            node.log().last().index.0,
+            node.commit_index().0,
+            node.last_applied().0,
             state.join(" ")
         );
         let _ = writeln!(out, "{}", row.trim_end());
     }
-    if !outcome.verdicts.is_empty() {
+    if !result.expectations.is_empty() {
         out.push('\n');
     }
-    for verdict in &outcome.verdicts {
+    for verdict in &result.expectations {
         let mark = mark(verdict.holds);
         let _ = write!(out, "{mark} line {}: {}", verdict.line, verdict.text);
         let detail = verdict.detail();
@@ -310,12 +310,12 @@ pub(crate) fn text(outcome: &RunResult) -> String {
             let _ = writeln!(out, "\n    {detail}");
         }
     }
-    add_recovery(&mut out, outcome);
-    for (index, reason) in failure_causes(outcome).iter().enumerate() {
+    add_recovery(&mut out, result);
+    for (index, reason) in failure_causes(result).iter().enumerate() {
         let lead = if index == 0 { "\ncause: " } else { "       " };
         let _ = writeln!(out, "{lead}{reason}");
     }
-    add_steps(&mut out, outcome);
+    add_steps(&mut out, result);
     out.push('\n');
     for violation in world.violations() {
         let (event, time) = (violation.event, time(violation.time.0));
@@ -331,8 +331,8 @@ pub(crate) fn text(outcome: &RunResult) -> String {
         let (event, time) = (warning.event, time(warning.time.0));
         let _ = writeln!(out, "warning after event {event} at {time}: {warning}");
     }
-    if let Some(finding) = world.abort_reason() {
-        let _ = writeln!(out, "aborted: {finding}");
+    if let Some(reason) = world.abort_reason() {
+        let _ = writeln!(out, "aborted: {reason}");
     }
     add_attack(&mut out, world);
     let _ = writeln!(out, "digest {}", world.digest());
@@ -340,15 +340,15 @@ pub(crate) fn text(outcome: &RunResult) -> String {
 }
 
 /// Adds the result of the liveness check that `settle` starts.
-fn add_recovery(out: &mut String, outcome: &RunResult) {
-    if let Some(verdict) = outcome.recovery.verdict() {
+fn add_recovery(out: &mut String, result: &RunResult) {
+    if let Some(verdict) = result.recovery.verdict() {
         let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds()));
-    } else if outcome.recovery.is_pending() {
+    } else if result.recovery.is_pending() {
         let _ = writeln!(
             out,
             "\n? {NAME}: the run ended too early to tell whether the cluster recovers"
         );
-    } else if outcome.run.world().healed_quorum().is_some() {
+    } else if result.run.world().healed_quorum().is_some() {
         let _ = writeln!(
             out,
             "\n? {NAME}: not checked, because another action followed \"settle\""
@@ -365,13 +365,13 @@ fn add_attack(out: &mut String, world: &World) {
             "an eavesdropper read {read}; {hidden} stayed encrypted"
         );
     }
-    let refused = world.rejected_message_counts().into_iter().zip([
+    let rejected = world.rejected_message_counts().into_iter().zip([
         "forged",
         "replayed",
         "too old",
         "over the rate limit",
     ]);
-    for (count, reason) in refused.filter(|(count, _)| *count > 0) {
+    for (count, reason) in rejected.filter(|(count, _)| *count > 0) {
         let messages = counted(count as usize, "message");
         let _ = writeln!(out, "{messages} rejected as {reason}");
     }
@@ -385,12 +385,12 @@ fn mark(holds: bool) -> &'static str {
 }
 
 /// Lists the steps that were skipped or never triggered.
-fn add_steps(out: &mut String, outcome: &RunResult) {
-    let waiting = steps::untriggered_lines(outcome.run.world());
-    if !outcome.skipped.is_empty() || !waiting.is_empty() {
+fn add_steps(out: &mut String, result: &RunResult) {
+    let waiting = steps::untriggered_lines(result.run.world());
+    if !result.skipped.is_empty() || !waiting.is_empty() {
         out.push('\n');
     }
-    for step in &outcome.skipped {
+    for step in &result.skipped {
         let (time, action, reason) = (time(step.time_us), &step.action, &step.why);
         let lines = match &step.lines[..] {
             [] => String::new(),

@@ -25,7 +25,7 @@ pub(crate) struct RunArguments {
     #[command(flatten)]
     played: RunSourceArguments,
     /// Simulated time to stop at, e.g. 2.5s [default: the scenario's end]
-    #[arg(long, value_name = "TIME", value_parser = parse_until)]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     until: Option<Time>,
     /// Write every event to a JSON Lines file
     #[arg(long, value_name = "FILE")]
@@ -41,7 +41,7 @@ pub(crate) struct RunArguments {
     json: bool,
 }
 
-pub(crate) fn parse_until(text: &str) -> Result<Time, String> {
+pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
     parse_time(text)
         .ok_or_else(|| "expected a time such as 150ms or 2.5s, at most 3600s".to_owned())
 }
@@ -53,7 +53,7 @@ pub(crate) struct RunResult {
     /// The time at which the run ended.
     pub(crate) until: Time,
     /// One result for each expectation.
-    pub(crate) verdicts: Vec<ExpectationResult>,
+    pub(crate) expectations: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
     /// The timeline for `--explain`.
@@ -70,7 +70,7 @@ impl RunResult {
     /// Returns whether every check passed.
     pub(crate) fn passed(&self) -> bool {
         let world = self.run.world();
-        let met = self.verdicts.iter().all(|verdict| verdict.holds);
+        let met = self.expectations.iter().all(|verdict| verdict.holds);
         let mut violations = world.scenario().unexpected_violations(world.violations());
         let recovered = self
             .recovery
@@ -81,13 +81,13 @@ impl RunResult {
 }
 
 pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
-    let outcome = replay(arguments)?;
+    let result = replay(arguments)?;
     if arguments.json {
-        print_json(&report::json(&outcome))?;
-        return Ok(success_if(outcome.passed()));
+        print_json(&report::json(&result))?;
+        return Ok(success_if(result.passed()));
     }
-    print(&report::text(&outcome))?;
-    verdict(outcome.passed(), &report::summary(&outcome))
+    print(&report::text(&result))?;
+    verdict(result.passed(), &report::summary(&result))
 }
 
 fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
@@ -108,7 +108,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
         timeline.observe(&run);
     }
     let mut reports = arguments.reports.then(ImpactRecorder::default);
-    let mut said = caption_count(run.world());
+    let mut captions = caption_count(run.world());
     let mut skipped = Vec::new();
     let mut recovery = RecoveryMonitor::default();
     while run.next_event_by(until).is_some() {
@@ -123,20 +123,20 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
         let event = run.world().last_event();
         skipped.extend(event.and_then(|event| SkippedStep::from_event(event, &scenario)));
         if let Some(log) = &mut log {
-            let before = std::mem::replace(&mut said, caption_count(run.world()));
-            log.write(run.world(), before != said)?;
+            let before = std::mem::replace(&mut captions, caption_count(run.world()));
+            log.write(run.world(), before != captions)?;
         }
     }
     if let Some(log) = log {
         log.finish()?;
     }
-    let verdicts = checker.finish(run.world());
+    let expectations = checker.finish(run.world());
     let timeline = timeline.map(|timeline| timeline.finish(&run, until));
     let reports = reports.map(|reports| reports.finish(run.world(), until));
     Ok(RunResult {
         run,
         until,
-        verdicts,
+        expectations,
         skipped,
         timeline,
         reports,

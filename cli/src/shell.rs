@@ -12,11 +12,11 @@ use crate::input::io_error;
 
 /// Returns the current command line, quoted so that it can be pasted into a shell.
 pub(crate) fn this_command() -> String {
-    let words = std::env::args_os().skip(1);
-    let words = words.map(|word| escape::shell(&word.to_string_lossy()).into_owned());
+    let args = std::env::args_os().skip(1);
+    let args = args.map(|arg| escape::shell(&arg.to_string_lossy()).into_owned());
     ["raftworks".to_owned()]
         .into_iter()
-        .chain(words)
+        .chain(args)
         .collect::<Vec<_>>()
         .join(" ")
 }
@@ -52,8 +52,8 @@ pub(crate) fn man(mut command: Command, arguments: &ManArguments) -> Result<u8, 
     Ok(SUCCESS)
 }
 
-fn write_pages(command: &Command, name: &str, folder: &Path) -> Result<(), String> {
-    let path = folder.join(format!("{name}.1"));
+fn write_pages(command: &Command, name: &str, dir: &Path) -> Result<(), String> {
+    let path = dir.join(format!("{name}.1"));
     let page = || -> io::Result<()> {
         let mut text = Vec::new();
         clap_mangen::Man::new(command.clone()).render(&mut text)?;
@@ -63,6 +63,6 @@ fn write_pages(command: &Command, name: &str, folder: &Path) -> Result<(), Strin
     let mut subcommands = command.get_subcommands().filter(|c| c.get_name() != "help");
     subcommands.try_for_each(|command| {
         let name = format!("{name}-{}", command.get_name());
-        write_pages(command, &name, folder)
+        write_pages(command, &name, dir)
     })
 }

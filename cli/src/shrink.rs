@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::check::liveness;
-use raftworks_sim::fuzz::shrink::{Reproduction, ShrinkTarget, Shrinker};
+use raftworks_sim::fuzz::shrink::{FailurePoint, ShrinkTarget, Shrinker};
 use raftworks_sim::{PROPERTIES, Property, Scenario};
 use raftworks_view::i18n::time;
 
@@ -45,13 +45,13 @@ pub(crate) fn parse_property(text: &str) -> Result<ShrinkTarget, String> {
     if normalize(text) == normalize(liveness::NAME) {
         return Ok(ShrinkTarget::DoesNotRecover);
     }
-    let known = |property: &Property| {
-        let words = [property.number(), property.name(), property.key()];
-        words.iter().any(|word| normalize(word) == normalize(text))
+    let is_match = |property: &Property| {
+        let names = [property.number(), property.name(), property.key()];
+        names.iter().any(|name| normalize(name) == normalize(text))
     };
     PROPERTIES
         .into_iter()
-        .find(known)
+        .find(is_match)
         .map(ShrinkTarget::Violates)
         .ok_or_else(|| {
             let keys: Vec<&str> = PROPERTIES.iter().map(|property| property.key()).collect();
@@ -84,7 +84,7 @@ pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
 /// A minimized scenario.
 pub(crate) struct ShrunkScenario {
     scenario: Scenario,
-    failure: Reproduction,
+    failure: FailurePoint,
     runs: u64,
     done: bool,
 }
@@ -118,7 +118,7 @@ pub(crate) fn shrink(
     bar.finish_and_clear();
     Some(ShrunkScenario {
         scenario: shrinker.as_test(),
-        failure: shrinker.reproduction().clone(),
+        failure: shrinker.failure().clone(),
         runs: shrinker.runs(),
         done: shrinker.is_done(),
     })

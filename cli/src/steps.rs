@@ -39,9 +39,9 @@ impl SkippedStep {
     }
 }
 
-fn lines_of(wanted: &Action, scenario: &Scenario) -> Vec<u32> {
+fn lines_of(action: &Action, scenario: &Scenario) -> Vec<u32> {
     let steps = scenario.steps.iter();
-    let lines = steps.filter(|step| step.directive.action() == Some(wanted));
+    let lines = steps.filter(|step| step.directive.action() == Some(action));
     lines.map(|step| step.line).collect()
 }
 

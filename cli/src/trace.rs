@@ -14,7 +14,7 @@ use raftworks_sim::{Run, Time};
 use crate::diagnostic::parse_error;
 use crate::exit::{SUCCESS, stream_data};
 use crate::input::{self, io_error};
-use crate::run::{is_same_file, parse_until};
+use crate::run::{is_same_file, parse_duration};
 
 #[derive(Args)]
 pub(crate) struct TraceArguments {
@@ -24,7 +24,7 @@ pub(crate) struct TraceArguments {
     #[arg(long)]
     seed: Option<u64>,
     /// Simulated time to stop at, e.g. 2.5s [default: the scenario's end]
-    #[arg(long, value_name = "TIME", value_parser = parse_until)]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     until: Option<Time>,
     /// Insert an action as event N, e.g. "40 at 200ms crash 2" (repeatable)
     #[arg(long = "action", value_name = "ACTION")]

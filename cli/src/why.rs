@@ -11,12 +11,12 @@ use crate::run::RunResult;
 
 /// Returns the causes of the first failed expectation that can be explained, one sentence each. The
 /// list is empty if there is no such expectation.
-pub(crate) fn failure_causes(outcome: &RunResult) -> Vec<String> {
-    let mut failed = outcome.verdicts.iter().filter(|verdict| !verdict.holds);
+pub(crate) fn failure_causes(result: &RunResult) -> Vec<String> {
+    let mut failed = result.expectations.iter().filter(|verdict| !verdict.holds);
     let reasons = failed.find_map(|failed| {
-        let at = failed.decided_at.unwrap_or(outcome.until);
-        let run = replay_with_index(&outcome.run, at);
-        let steps = answer(&run, question(run.world())?, 0).steps;
+        let at = failed.decided_at.unwrap_or(result.until);
+        let run = replay_with_index(&result.run, at);
+        let steps = answer(&run, choose_query(run.world())?, 0).steps;
         Some(steps.iter().map(|step| step.sentence().text).collect())
     });
     reasons.unwrap_or_default()
@@ -32,7 +32,7 @@ fn replay_with_index(run: &Run, until: Time) -> Run {
 
 /// Chooses what to explain: the missing leader, else the user's pending request, else the oldest
 /// pending request.
-fn question(world: &World) -> Option<CausalQuery> {
+fn choose_query(world: &World) -> Option<CausalQuery> {
     if world.leader().is_none() {
         return Some(CausalQuery::NoProgress);
     }

@@ -38,16 +38,16 @@ use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{LinkError, Pairs};
 use raftworks_view::app::state::{Tab, UiChange};
-use raftworks_view::describe::Named;
+use raftworks_view::describe::CommandName;
 use security::view::AttackCase;
 
 /// An entry of [`LABS`].
 struct LabEntry {
-    room: Tab,
+    tab: Tab,
     /// Returns the lab's name and keywords in the command palette.
-    command: fn() -> Named,
+    command: fn() -> CommandName,
     /// Returns the label in the menu of labs. `None` if the menu omits the lab.
-    question: Option<fn() -> &'static str>,
+    title: Option<fn() -> &'static str>,
     /// Converts URL parameters to the UI change that sets them.
     restore: fn(&Pairs, &World) -> Result<Option<UiChange>, LinkError>,
 }
@@ -55,96 +55,98 @@ struct LabEntry {
 /// The labs in menu order. The quorum lab is not listed, since it is the Labs tab itself.
 const LABS: [LabEntry; 6] = [
     LabEntry {
-        room: PerformanceParameters::ROOM,
+        tab: PerformanceParameters::TAB,
         command: || raftworks_view::command_name!("command-lab-speed"),
-        question: Some(PerformanceLab::question),
+        title: Some(PerformanceLab::title),
         restore: restore::<PerformanceParameters>,
     },
     LabEntry {
-        room: ElectionParameters::ROOM,
+        tab: ElectionParameters::TAB,
         command: || raftworks_view::command_name!("command-lab-elections"),
-        question: Some(ElectionLab::question),
+        title: Some(ElectionLab::title),
         restore: restore::<ElectionParameters>,
     },
     LabEntry {
-        room: TimeoutParameters::ROOM,
+        tab: TimeoutParameters::TAB,
         command: || raftworks_view::command_name!("command-lab-timeouts"),
-        question: Some(TimeoutLab::question),
+        title: Some(TimeoutLab::title),
         restore: restore::<TimeoutParameters>,
     },
     LabEntry {
-        room: Figure16Parameters::ROOM,
+        tab: Figure16Parameters::TAB,
         command: || raftworks_view::command_name!("command-lab-figure"),
-        question: None,
+        title: None,
         restore: restore::<Figure16Parameters>,
     },
     LabEntry {
-        room: crdt::ROOM,
+        tab: crdt::TAB,
         command: || raftworks_view::command_name!("command-lab-worlds"),
-        question: Some(|| t!("crdt-question")),
+        title: Some(|| t!("crdt-question")),
         restore: |_, _| Ok(None),
     },
     LabEntry {
-        room: AttackCase::ROOM,
+        tab: AttackCase::TAB,
         command: || raftworks_view::command_name!("command-lab-threats"),
-        question: Some(|| t!("security-question")),
+        title: Some(|| t!("security-question")),
         restore: restore::<AttackCase>,
     },
 ];
 
 /// The tabs of the labs. They are copied out at compile time, so that routing a URL does not pull
 /// the labs' code into the main WebAssembly module.
-pub const LAB_ROOMS: [Tab; LABS.len()] = {
-    let mut rooms = [Tab::Labs; LABS.len()];
+pub const LAB_TABS: [Tab; LABS.len()] = {
+    let mut tabs = [Tab::Labs; LABS.len()];
     let mut index = 0;
     while index < LABS.len() {
-        rooms[index] = LABS[index].room;
+        tabs[index] = LABS[index].tab;
         index += 1;
     }
-    rooms
+    tabs
 };
 
 impl LabEntry {
-    fn offer(&self, name: &str) -> CommandItem {
+    fn command_item(&self, name: &str) -> CommandItem {
         CommandItem {
             name: name.to_owned(),
-            keywords: (self.command)().also,
+            keywords: (self.command)().keywords,
             english_keywords: String::new(),
             shortcut: "",
             category: CommandCategory::View,
-            command: UiCommand::Ui(UiChange::SwitchTab(self.room)),
+            command: UiCommand::Ui(UiChange::SwitchTab(self.tab)),
         }
     }
 }
 
 /// Returns the entries of the menu of labs.
 pub fn menu(world: &World) -> Vec<CommandItem> {
-    let mut offers = quorum::view::lab_commands(world);
-    offers.extend(
+    let mut items = quorum::view::lab_commands(world);
+    items.extend(
         LABS.iter()
-            .filter_map(|lab| Some(lab.offer(lab.question?()))),
+            .filter_map(|lab| Some(lab.command_item(lab.title?()))),
     );
-    offers
+    items
 }
 
 /// Returns the commands that the labs add to the command palette.
 pub fn commands(world: &World) -> Vec<CommandItem> {
-    let openers = LABS.iter().map(|lab| lab.offer((lab.command)().name));
+    let openers = LABS
+        .iter()
+        .map(|lab| lab.command_item((lab.command)().name));
     let questions = quorum::view::lab_commands(world).into_iter();
     // The palette already has the command that opens the Labs tab.
-    let questions = questions
-        .filter(|offer| matches!(offer.command, UiCommand::Ui(UiChange::OpenQuorumLab(_))));
+    let questions =
+        questions.filter(|item| matches!(item.command, UiCommand::Ui(UiChange::SetLabState(_))));
     openers.chain(questions).collect()
 }
 
 /// Returns the UI change that restores the lab parameters in a URL fragment. Fails if the fragment
 /// is malformed, or a parameter is invalid for the cluster in `world`.
-pub fn recall(fragment: &str, world: &World) -> Result<UiChange, LinkError> {
+pub fn restore_from_url(fragment: &str, world: &World) -> Result<UiChange, LinkError> {
     let query = share_link::pairs(fragment)?;
-    let room = share_link::tab(fragment, &LAB_ROOMS);
-    let change = match LABS.iter().find(|lab| Some(lab.room) == room) {
+    let tab = share_link::tab(fragment, &LAB_TABS);
+    let change = match LABS.iter().find(|lab| Some(lab.tab) == tab) {
         Some(lab) => (lab.restore)(&query, world)?,
-        None if room == Some(Tab::Labs) => restore::<quorum::view::QuorumQuestion>(&query, world)?,
+        None if tab == Some(Tab::Labs) => restore::<quorum::view::QuorumQuestion>(&query, world)?,
         None => None,
     };
     Ok(change.unwrap_or(UiChange::SetPendingLabQuery(None)))

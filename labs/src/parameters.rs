@@ -8,12 +8,12 @@ use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::{AppState, LabState, Tab, UiChange};
 
 /// The name of the main URL parameter of every lab.
-pub(crate) const ASK: &str = "ask";
+pub(crate) const MAIN_PARAM: &str = "ask";
 
 /// The inputs that the user can set in a lab.
 pub trait LabParameters: Default + Clone + PartialEq + 'static {
     /// The tab of the lab that these parameters belong to.
-    const ROOM: Tab;
+    const TAB: Tab;
 
     /// Returns the names and values of the URL parameters.
     fn to_query(&self) -> Vec<(&'static str, String)>;
@@ -23,8 +23,8 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
     fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError>;
 
     /// Returns the parameters stored in the application state, or the defaults if there are none.
-    fn of(page: &AppState) -> Self {
-        let state = page.lab_state(Self::ROOM);
+    fn of(app: &AppState) -> Self {
+        let state = app.lab_state(Self::TAB);
         let parameters = state.and_then(|state| state.parameters.downcast_ref());
         parameters.cloned().unwrap_or_default()
     }
@@ -37,7 +37,7 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
             share_link::query(&self.to_query())
         };
         LabState {
-            tab: Self::ROOM,
+            tab: Self::TAB,
             query,
             parameters: Rc::new(self),
         }
@@ -45,7 +45,7 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
 
     /// Returns the UI change that sets these parameters.
     fn into_change(self) -> UiChange {
-        UiChange::OpenQuorumLab(self.into_state())
+        UiChange::SetLabState(self.into_state())
     }
 }
 

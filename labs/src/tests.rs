@@ -16,29 +16,27 @@ use crate::quorum::view::{QuorumQuestion, WhatIf};
 use crate::security::Threat;
 
 /// Returns the typed parameters of all labs, which `AppState`'s equality ignores.
-fn parameters(page: &AppState) -> impl PartialEq + std::fmt::Debug + use<> {
+fn parameters(app: &AppState) -> impl PartialEq + std::fmt::Debug + use<> {
     (
-        QuorumQuestion::of(page),
-        PerformanceParameters::of(page),
-        ElectionParameters::of(page),
-        TimeoutParameters::of(page),
-        AttackCase::of(page),
+        QuorumQuestion::of(app),
+        PerformanceParameters::of(app),
+        ElectionParameters::of(app),
+        TimeoutParameters::of(app),
+        AttackCase::of(app),
     )
 }
 
-fn page(changes: impl IntoIterator<Item = UiChange>) -> AppState {
+fn app_after(changes: impl IntoIterator<Item = UiChange>) -> AppState {
     let start = AppState::default();
-    changes
-        .into_iter()
-        .fold(start, |page, it| reduce(&page, &it))
+    changes.into_iter().fold(start, |app, it| reduce(&app, &it))
 }
 
 #[test]
 fn lab_parameters_round_trip_through_a_url() {
     let run = crate::run_of("servers 5\n", 600_000);
     let ids = |ids: &[u64]| ids.iter().copied().map(ServerId).collect::<Vec<_>>();
-    let way = ChangeStrategy::JointConsensus;
-    let turned = WhatIf {
+    let strategy = ChangeStrategy::JointConsensus;
+    let what_if = WhatIf {
         servers: ids(&[3, 5]),
         links: vec![(ServerId(1), ServerId(2))],
         exclude_down: true,
@@ -55,13 +53,15 @@ fn lab_parameters_round_trip_through_a_url() {
     for (original, lab_query) in [
         (vec![UiChange::SwitchTab(Tab::Labs)], ""),
         (
-            vec![LabParameters::into_change(QuorumQuestion::Failures(turned))],
+            vec![LabParameters::into_change(QuorumQuestion::Failures(
+                what_if,
+            ))],
             "ask=turned+3+5+1-2+recounted",
         ),
         (
             vec![LabParameters::into_change(QuorumQuestion::Members {
                 target: ids(&[1, 4]),
-                strategy: way,
+                strategy,
             })],
             "ask=voters+1+4+at-once",
         ),
@@ -118,11 +118,11 @@ fn lab_parameters_round_trip_through_a_url() {
             "ask=double-vote+signatures",
         ),
     ] {
-        let original = page(original);
+        let original = app_after(original);
         assert_eq!(original.lab_query(), lab_query);
         let link = with_tab(original.tab, lab_query, "v=2");
-        let again = recall(&link, run.world()).unwrap();
-        let restored = page([UiChange::SwitchTab(original.tab), again]);
+        let change = restore_from_url(&link, run.world()).unwrap();
+        let restored = app_after([UiChange::SwitchTab(original.tab), change]);
         assert_eq!(restored, original);
         assert_eq!(parameters(&restored), parameters(&original));
     }
@@ -131,7 +131,7 @@ fn lab_parameters_round_trip_through_a_url() {
 #[test]
 fn invalid_lab_parameters_in_a_url_are_explained() {
     let run = crate::run_of("servers 3\n", 600_000);
-    for (link, why) in [
+    for (link, expected) in [
         (
             "room=labs&ask=turned+9",
             "\u{201c}9\u{201d}; expected a number from 1 to 3",
@@ -151,8 +151,8 @@ fn invalid_lab_parameters_in_a_url_are_explained() {
             "one of replay-heartbeat keys",
         ),
     ] {
-        let refused = recall(link, run.world()).unwrap_err().to_string();
-        assert!(refused.contains(why), "{refused}");
+        let error = restore_from_url(link, run.world()).unwrap_err().to_string();
+        assert!(error.contains(expected), "{error}");
     }
 }
 
@@ -161,43 +161,40 @@ fn clicking_a_server_in_the_quorum_lab_toggles_it_instead_of_selecting_it() {
     let server = |id| UiChange::Select(Selection::Server(ServerId(id)));
     let sequence = UiChange::SetMainView(MainView::Sequence);
     let labs = UiChange::SwitchTab(Tab::Labs);
-    let page = page([sequence, labs.clone(), server(3), server(1), server(3)]);
-    let QuorumQuestion::Failures(turned) = QuorumQuestion::of(&page) else {
-        panic!("{page:?}");
+    let app = app_after([sequence, labs.clone(), server(3), server(1), server(3)]);
+    let QuorumQuestion::Failures(what_if) = QuorumQuestion::of(&app) else {
+        panic!("{app:?}");
     };
-    assert_eq!(turned.servers, [ServerId(1)]);
-    assert_eq!(page.main_view, MainView::Ring);
-    assert_eq!(page.selection, Selection::Nothing);
+    assert_eq!(what_if.servers, [ServerId(1)]);
+    assert_eq!(app.main_view, MainView::Ring);
+    assert_eq!(app.selection, Selection::Nothing);
     for reset in [
         UiChange::ActionApplied,
         QuorumQuestion::default().into_change(),
         labs,
     ] {
         assert_eq!(
-            QuorumQuestion::of(&reduce(&page, &reset)),
+            QuorumQuestion::of(&reduce(&app, &reset)),
             QuorumQuestion::default()
         );
     }
 }
 
 #[test]
-fn the_search_finds_every_lab() {
-    let offers = all_commands(
+fn command_palette_finds_every_lab() {
+    let items = all_commands(
         &run_of("servers 3\n", 600_000),
         Selection::Nothing,
         commands,
     );
     for lab in &LABS {
-        let opens = UiCommand::Ui(UiChange::SwitchTab(lab.room));
-        let found = matching_commands(&offers, (lab.command)().name);
-        assert!(
-            found.iter().any(|offer| offer.command == opens),
-            "{opens:?}"
-        );
+        let opens = UiCommand::Ui(UiChange::SwitchTab(lab.tab));
+        let found = matching_commands(&items, (lab.command)().name);
+        assert!(found.iter().any(|item| item.command == opens), "{opens:?}");
     }
     let leader = UiCommand::Ui(QuorumQuestion::Leader.into_change());
     assert_eq!(
-        matching_commands(&offers, "who should lead")[0].command,
+        matching_commands(&items, "who should lead")[0].command,
         leader
     );
 }

@@ -36,7 +36,7 @@ fn every_message_is_used() {
 }
 
 #[test]
-fn the_languages_are_those_that_have_catalogs() {
+fn languages_match_the_locale_folders() {
     let locales = Path::new(env!("CARGO_MANIFEST_DIR")).join("locales");
     let folders: BTreeSet<String> = fs::read_dir(locales)
         .unwrap()

@@ -53,7 +53,7 @@ pub use client::workload::{ClientSettings, KeyDistribution};
 pub use client::{
     Client, ClientId, Invocation, PendingOperation, ReadMode, Request, Response, ResponseBody,
 };
-pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, HealedQuorum, Shape, SurvivingWrites};
+pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, HealedQuorum, SurvivingWrites, Topology};
 pub use fuzz::swarm::SwarmProfile;
 pub use net::link::{Link, LinkChange, LinkSettings};
 pub use net::message::{
@@ -80,8 +80,8 @@ pub use world::action::{
 pub use world::event::{Effect, Event, EventKind, LossReason, ReplyKind, RequestRefusal};
 pub use world::rule::{Rule, Rules};
 pub use world::settings::{
-    ApplyLatency, ClusterSettings, DelayDistribution, DistributionShape, InitialLog, LIMITS, Limit,
-    MemberSettings, Options, ServerOverride, Setting,
+    ApplyLatency, ClusterSettings, DelayDistribution, DistributionShape, InitialLog, LIMITS,
+    MemberSettings, Options, ResourceLimit, ServerOverride, Setting,
 };
 pub use world::{UpcomingEvent, UpcomingKind, World};
 

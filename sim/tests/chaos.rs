@@ -9,8 +9,8 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{
-    Action, Backoff, ClientSettings, ClusterSettings, DelayDistribution, Limit, LinkChange,
-    LinkSettings, MemberChange, MemberSettings, Quorums, ReadMode, Run, Selector, ServerId,
+    Action, Backoff, ClientSettings, ClusterSettings, DelayDistribution, LinkChange, LinkSettings,
+    MemberChange, MemberSettings, Quorums, ReadMode, ResourceLimit, Run, Selector, ServerId,
     Setting, Time,
 };
 
@@ -145,15 +145,15 @@ fn setting(servers: u64) -> impl Strategy<Value = Setting> {
         DelayDistribution::between(300_000, 700_000),
     ]);
     let limit = prop::sample::select(vec![
-        (Limit::CommandBytes, 64),
-        (Limit::MessageBytes, 1),
-        (Limit::MessageBytes, 40),
-        (Limit::InFlightBytes, 1),
-        (Limit::InFlightBytes, 100),
-        (Limit::UncommittedEntries, 3),
-        (Limit::UncommittedBytes, 60),
-        (Limit::Reads, 1),
-        (Limit::Snapshots, 1),
+        (ResourceLimit::CommandBytes, 64),
+        (ResourceLimit::MessageBytes, 1),
+        (ResourceLimit::MessageBytes, 40),
+        (ResourceLimit::InFlightBytes, 1),
+        (ResourceLimit::InFlightBytes, 100),
+        (ResourceLimit::UncommittedEntries, 3),
+        (ResourceLimit::UncommittedBytes, 60),
+        (ResourceLimit::Reads, 1),
+        (ResourceLimit::Snapshots, 1),
     ]);
     prop_oneof![
         1 => any::<bool>().prop_map(Setting::PreVote),

@@ -147,14 +147,14 @@ fn stale_mode_reads_are_exempt_from_linearizability() {
     assert_eq!(calls.len(), 2);
     let at =
         |moment: Option<raftworks_sim::check::history::Moment>| moment.map(|moment| moment.event);
-    let first = calls[0].step;
+    let first = calls[0].op;
     let RegisterOp::Write(one) = first else {
         panic!("a write");
     };
     let mut read = calls[1];
     read.invoked = records[2].invoked.event;
     read.returned = at(records[2].returned());
-    read.step = RegisterOp::Read(one);
+    read.op = RegisterOp::Read(one);
     calls.push(read);
     let verdict = LinearizabilitySearch::new(&calls).finish(1_000);
     assert!(

@@ -21,7 +21,7 @@ fn call(invoked: u64, returned: u64, step: RegisterOp) -> RegisterCall {
     RegisterCall {
         invoked,
         returned: Some(returned),
-        step,
+        op: step,
     }
 }
 
@@ -29,7 +29,7 @@ fn unanswered(invoked: u64, step: RegisterOp) -> RegisterCall {
     RegisterCall {
         invoked,
         returned: None,
-        step,
+        op: step,
     }
 }
 
@@ -51,7 +51,7 @@ fn is_valid_order(calls: &[RegisterCall], order: &[usize]) -> bool {
         if order[index + 1..].iter().any(early) {
             return false;
         }
-        match call.step.apply(value) {
+        match call.op.apply(value) {
             Some(next) => value = next,
             None => return false,
         }
@@ -109,7 +109,7 @@ fn random_history(rng: &mut XorShift) -> Vec<RegisterCall> {
         RegisterCall {
             invoked,
             returned,
-            step,
+            op: step,
         }
     });
     calls.collect()
@@ -141,10 +141,10 @@ fn search_matches_brute_force() {
                 assert!(is_valid_order(&calls, order), "{calls:?}: {order:?}");
                 assert!(!order.contains(stuck));
                 let before = order.iter().fold(0, |value, &index| {
-                    calls[index].step.apply(value).expect("it fits")
+                    calls[index].op.apply(value).expect("it fits")
                 });
                 assert_eq!(before, *value);
-                assert_eq!(calls[*stuck].step.apply(*value), None, "{calls:?}");
+                assert_eq!(calls[*stuck].op.apply(*value), None, "{calls:?}");
             }
             SearchVerdict::Unknown { .. } => panic!("the search was finished: {calls:?}"),
         }
@@ -286,10 +286,10 @@ fn register_history(
             // The operation takes effect.
             Some((index, false)) => {
                 let call = &mut calls[index];
-                call.step = match call.step {
+                call.op = match call.op {
                     RegisterOp::Write(new) => {
                         value = new;
-                        call.step
+                        call.op
                     }
                     RegisterOp::CasSucceeded(_, new) if rng.below(2) == 0 => {
                         let before = std::mem::replace(&mut value, new);

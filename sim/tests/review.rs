@@ -362,7 +362,7 @@ fn unverifiable_majority_is_inconclusive() {
     let unwatched = trace_of(&[&[sampled("c")], &elected, &commits]);
     let has = |index, name| MissingData::Entry {
         index,
-        of: vec![Arc::from(name)],
+        voters: vec![Arc::from(name)],
     };
     for (observations, expected) in [(untimed, MissingData::Order), (unwatched, has(1, "c"))] {
         assert_eq!(violated(&observations), []);

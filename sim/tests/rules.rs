@@ -164,7 +164,7 @@ fn disabled_rules_never_cause_a_panic() {
         for seed in (0..seeds).map(|seed| index + 100 * seed) {
             let mut scenario = swarm::scenario(seed, &profile);
             for &rule in disabled {
-                scenario.cluster.options.rules.switch(rule, false);
+                scenario.cluster.options.rules.set_enabled(rule, false);
             }
             let run = || {
                 let until = scenario.until;

@@ -2,7 +2,8 @@
 //! from scenarios and the playground.
 
 use raftworks_sim::{
-    Backoff, ClusterSettings, DelayDistribution, LIMITS, Limit, ServerId, ServerOverride, Setting,
+    Backoff, ClusterSettings, DelayDistribution, LIMITS, ResourceLimit, ServerId, ServerOverride,
+    Setting,
 };
 
 /// Returns the name and value of each core setting of server 2. The exhaustive pattern stops
@@ -116,7 +117,7 @@ fn every_core_setting_is_configurable() {
     // The simulator enforces this limit before a message reaches the core.
     let core_limits = LIMITS
         .into_iter()
-        .filter(|it| *it != Limit::MessagesPerSecond);
+        .filter(|it| *it != ResourceLimit::MessagesPerSecond);
     all.extend(core_limits.map(|limit| Setting::Limit(limit, 7)));
     let mut untouched = fields(&defaults);
     for setting in all {

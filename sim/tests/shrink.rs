@@ -105,7 +105,7 @@ fn result_parses_reproduces_and_is_smaller() {
             "{printed}"
         );
         assert!(best.until < before.until, "{printed}");
-        assert!(shrinker.reproduction().time <= best.until, "{printed}");
+        assert!(shrinker.failure().time <= best.until, "{printed}");
     }
 }
 
@@ -264,7 +264,7 @@ fn fuzzed_run_and_its_scenario_have_the_same_target() {
     let mut found = Vec::new();
     for seed in 0..12 {
         let mut scenario = swarm::scenario(seed, &profile);
-        scenario.cluster.options.rules.switch(one_vote, false);
+        scenario.cluster.options.rules.set_enabled(one_vote, false);
         let scenario = Arc::new(scenario);
         let played =
             ShrinkTarget::from_swarm_result(&swarm::run_scenario(Arc::clone(&scenario), seed));
@@ -302,13 +302,13 @@ fn shrinking_preserves_the_failed_liveness_requirement() {
     let (scenario, target) = failing_scenario(text);
     let mut shrinker = Shrinker::new(&scenario, scenario.seed, target).expect("it fails");
     assert_eq!(
-        shrinker.reproduction().missed,
+        shrinker.failure().missed,
         Some(LivenessRequirement::Convergence)
     );
     while !shrinker.step(100) {}
     let best = shrinker.best();
     assert_eq!(
-        shrinker.reproduction().missed,
+        shrinker.failure().missed,
         Some(LivenessRequirement::Convergence),
         "{best}"
     );

@@ -108,7 +108,7 @@ fn placeholder() -> (String, String) {
             height,
             ..Viewport::default()
         };
-        let film = record(
+        let animation = record(
             run.fork(),
             &RecordOptions {
                 subject: ImageSubject::default(),
@@ -119,13 +119,13 @@ fn placeholder() -> (String, String) {
                 css_prefix: name,
             },
         );
-        let picture = &film.markup;
+        let markup = &animation.markup;
         writeln!(
             html,
-            "<svg class=\"cluster film {name}\" viewBox=\"0 0 {width} {height}\">{picture}</svg>"
+            "<svg class=\"cluster film {name}\" viewBox=\"0 0 {width} {height}\">{markup}</svg>"
         )
         .unwrap();
-        style += &film.css;
+        style += &animation.css;
     }
     (html + "</section>\n", style + "}\n")
 }

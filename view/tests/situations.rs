@@ -412,7 +412,7 @@ fn suggested_remedies_restore_service() {
 #[test]
 fn german_status_matches_english() {
     let numbers = |text: &str| {
-        let parts = text.split(|letter: char| !letter.is_ascii_digit());
+        let parts = text.split(|c: char| !c.is_ascii_digit());
         let mut numbers: Vec<String> = parts.map(str::to_owned).collect();
         numbers.retain(|number| !number.is_empty());
         numbers.sort_unstable();
@@ -426,15 +426,19 @@ fn german_status_matches_english() {
         set_language(Language::German);
         let german = cluster_status(&run);
         set_language(Language::English);
-        let texts = |said: &ClusterStatus| {
-            let labels = said.remedies.iter().map(|(label, _)| label.clone());
-            let all: Vec<String> = labels.chain([said.details.clone()]).collect();
-            format!("{} {}", said.headline, all.join(" "))
+        let texts = |original: &ClusterStatus| {
+            let labels = original.remedies.iter().map(|(label, _)| label.clone());
+            let all: Vec<String> = labels.chain([original.details.clone()]).collect();
+            format!("{} {}", original.headline, all.join(" "))
         };
-        let (said, translated) = (texts(&status), texts(&german));
-        assert_eq!(numbers(&said), numbers(&translated), "{said}\n{translated}");
+        let (original, translated) = (texts(&status), texts(&german));
+        assert_eq!(
+            numbers(&original),
+            numbers(&translated),
+            "{original}\n{translated}"
+        );
         let lowercase = translated.to_lowercase();
-        let mut words = lowercase.split(|letter: char| !letter.is_alphabetic());
+        let mut words = lowercase.split(|c: char| !c.is_alphabetic());
         assert!(!words.any(|word| english.contains(&word)), "{translated}");
         assert!(german.headline.chars().count() <= 64, "{}", german.headline);
     }
@@ -444,16 +448,19 @@ fn german_status_matches_english() {
 #[test]
 fn healthy_cluster_status_changes_only_once() {
     let mut run = run_of("servers 5\nclient pause 20ms", 0);
-    let mut said = vec![cluster_status(&run)];
+    let mut statuses = vec![cluster_status(&run)];
     while run.world().now() < Time(5_000_000) && run.step_forward().is_some() {
         let now = cluster_status(&run);
-        if said.last() != Some(&now) {
-            said.push(now);
+        if statuses.last() != Some(&now) {
+            statuses.push(now);
         }
     }
-    let said: Vec<&str> = said.iter().map(|said| said.headline.as_str()).collect();
+    let statuses: Vec<&str> = statuses
+        .iter()
+        .map(|statuses| statuses.headline.as_str())
+        .collect();
     assert_eq!(
-        said,
+        statuses,
         [
             "There is no leader. An election will follow.",
             "Server 2 leads a healthy cluster."

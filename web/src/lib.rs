@@ -51,26 +51,29 @@ pub fn start() {
     };
     let player = Player::new();
     language::init(mode, &player.clone(), async move || {
-        let page = match open_initial(mode, &player).await {
-            Ok(page) => page,
+        let state = match open_initial(mode, &player).await {
+            Ok(state) => state,
             Err(reason) => return platform::show_error(&root, &reason),
         };
         // Resume from the point that the placeholder animation has reached.
-        if let Some(seen_ms) =
+        if let Some(elapsed_ms) =
             platform::placeholder_elapsed_ms().filter(|_| player.playhead().playing)
         {
-            player.catch_up(seen_ms);
+            player.catch_up(elapsed_ms);
         }
         root.set_inner_html("");
-        mount(root, player.clone(), page);
+        mount(root, player.clone(), state);
         player.start();
         player.after_replay(app::js_api::install);
     });
 }
 
 /// Mounts the application in `root`.
-pub fn mount(root: web_sys::Element, player: Player, page: AppState) -> yew::AppHandle<App> {
-    let props = AppProps { player, page };
+pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::AppHandle<App> {
+    let props = AppProps {
+        player,
+        page: state,
+    };
     yew::Renderer::<App>::with_root_and_props(root, props).render()
 }
 
@@ -79,8 +82,8 @@ pub fn mount(root: web_sys::Element, player: Player, page: AppState) -> yew::App
 /// An embed with invalid settings returns an error message instead of falling back to other
 /// content.
 async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String> {
-    let in_room = |room| AppState {
-        tab: room,
+    let with_tab = |tab| AppState {
+        tab,
         ..AppState::default()
     };
     let fragment = platform::fragment();
@@ -94,32 +97,32 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
         };
         let embed = share_link::decode_embed_with_pauses(&platform::query(), &fragment, pause)
             .await
-            .map_err(|error| share_link::errors::embed_refused(&error))?;
+            .map_err(|error| share_link::errors::invalid_embed_notice(&error))?;
         player.open_embed(&embed);
         let autoplay = embed.autoplay && !platform::prefers_reduced_motion();
         player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
         return Ok(AppState {
             embedding: Some(embed.embedding),
-            ..in_room(Tab::Explore)
+            ..with_tab(Tab::Explore)
         });
     }
     let opened = (!fragment.is_empty()).then(|| url_sync::open(player, &fragment));
     if let Some(Ok(())) = opened {
-        let (room, lab_query) = url_sync::tab_and_lab_query(&fragment);
-        player.set_interactive(room == Tab::Learn);
+        let (tab, lab_query) = url_sync::tab_and_lab_query(&fragment);
+        player.set_interactive(tab == Tab::Learn);
         if let Some(branches) = platform::load_for_session(platform::BRANCHES_KEY) {
             player.restore_branches(&branches);
         }
-        if let Some(undone) = platform::load_for_session(platform::REDO_KEY) {
-            player.restore_redo_stack(&undone);
+        if let Some(redo_stack) = platform::load_for_session(platform::REDO_KEY) {
+            player.restore_redo_stack(&redo_stack);
         }
-        let mut page = in_room(room).with_change(&lab_query);
-        page.is_presenting = share_link::is_presentation(&fragment);
-        return Ok(page);
+        let mut state = with_tab(tab).with_change(&lab_query);
+        state.is_presenting = share_link::is_presentation(&fragment);
+        return Ok(state);
     }
     tabs::learn::enter_tab(player, Tab::Learn);
-    if let Some(Err(refused)) = opened {
-        player.notify(refused);
+    if let Some(Err(notice)) = opened {
+        player.notify(notice);
     }
-    Ok(in_room(Tab::Learn))
+    Ok(with_tab(Tab::Learn))
 }

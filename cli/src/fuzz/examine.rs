@@ -54,9 +54,9 @@ fn parse_rule(name: &str) -> Result<Rule, String> {
 impl SourceArguments {
     /// Loads the scenario file, if there is one, and applies the options.
     pub(crate) fn source(&self, file: Option<&Path>) -> Result<FuzzSource, String> {
-        let mut rules_off = self.rules_off.clone();
-        rules_off.sort_unstable();
-        rules_off.dedup();
+        let mut disabled_rules = self.rules_off.clone();
+        disabled_rules.sort_unstable();
+        disabled_rules.dedup();
         let kind = match file {
             Some(path) => SourceKind::Scenario(Arc::new(input::scenario(path)?)),
             None => SourceKind::Swarm(SwarmProfile {
@@ -66,7 +66,7 @@ impl SourceArguments {
         };
         Ok(FuzzSource {
             kind,
-            disabled_rules: rules_off,
+            disabled_rules,
             protection: self.protection,
             target: self.property,
         })

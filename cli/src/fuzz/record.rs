@@ -154,12 +154,12 @@ impl FuzzTotals {
     /// an error.
     pub(crate) fn add(&mut self, record: &FuzzRecord, name: &str) -> Result<(), String> {
         let source_and_engine = (record.source.clone(), record.engine.clone());
-        let known = self
+        let expected = self
             .source_and_engine
             .get_or_insert_with(|| source_and_engine.clone());
-        if *known != source_and_engine {
+        if *expected != source_and_engine {
             let (seeds, ((source, engine), (other, other_engine))) =
-                (record.seeds, (source_and_engine, known));
+                (record.seeds, (source_and_engine, expected));
             return Err(with_help(
                 &format!(
                     "{name}: cannot merge seeds {seeds} of \"{source}\" (engine {engine}) with \
@@ -202,10 +202,10 @@ impl FuzzTotals {
     pub(crate) fn check_source(&self, source: &str) -> Result<(), String> {
         let current = (source.to_owned(), engine_digest().to_string());
         match &self.source_and_engine {
-            Some(of) if *of != current => Err(with_help(
+            Some(setup) if *setup != current => Err(with_help(
                 &format!(
                     "cannot resume \"{}\" (engine {}) from results of \"{}\" (engine {})",
-                    current.0, current.1, of.0, of.1
+                    current.0, current.1, setup.0, setup.1
                 ),
                 SAME_SETUP_HELP,
             )),
@@ -234,8 +234,8 @@ impl FuzzTotals {
         let gaps = self.missing(range);
         let gaps: Vec<Value> = gaps.iter().map(|gap| json!([gap.from, gap.to])).collect();
         let mut value = json!({
-            "source": self.source_and_engine.as_ref().map(|of| &of.0),
-            "engine": self.source_and_engine.as_ref().map(|of| &of.1),
+            "source": self.source_and_engine.as_ref().map(|setup| &setup.0),
+            "engine": self.source_and_engine.as_ref().map(|setup| &setup.1),
             "from": range.from,
             "to": range.to,
             "seeds": self.seeds,
@@ -258,7 +258,7 @@ impl FuzzTotals {
         let source = self
             .source_and_engine
             .as_ref()
-            .map_or("no results", |of| &of.0);
+            .map_or("no results", |setup| &setup.0);
         let runs = counted(self.seeds as usize, "run");
         let mut out = format!("{source}, seeds {range}: {runs}, {} events\n", self.events);
         for gap in self.missing(range) {

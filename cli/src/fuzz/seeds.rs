@@ -35,10 +35,10 @@ impl SeedRange {
     }
 
     /// Subtracts the sorted ranges in `done`.
-    pub(crate) fn without(self, known: &[SeedRange]) -> SeedRanges {
+    pub(crate) fn without(self, done: &[SeedRange]) -> SeedRanges {
         let mut remaining = Vec::new();
         let mut from = self.from;
-        for range in known {
+        for range in done {
             if range.from > from && from < self.to {
                 let to = range.from.min(self.to);
                 remaining.push(SeedRange { from, to });
@@ -82,10 +82,10 @@ mod tests {
     }
 
     #[test]
-    fn subtracts_known_ranges_and_aligns_chunks() {
+    fn subtracts_ranges_and_aligns_chunks() {
         let all = seeds(5, 30);
-        let known = [seeds(0, 7), seeds(10, 12), seeds(28, 40)];
-        let remaining = all.without(&known);
+        let done = [seeds(0, 7), seeds(10, 12), seeds(28, 40)];
+        let remaining = all.without(&done);
         assert_eq!(remaining.0, [seeds(7, 10), seeds(12, 28)]);
         let chunks: Vec<SeedRange> = remaining.chunks(10).collect();
         assert_eq!(chunks, [seeds(7, 10), seeds(12, 20), seeds(20, 28)]);

@@ -25,7 +25,7 @@ pub(super) enum WorkerMessage {
 }
 
 /// State shared by the worker threads.
-pub(super) struct WorkerPool<'a, Chunks> {
+pub(super) struct FuzzPool<'a, Chunks> {
     source: &'a FuzzSource,
     chunks: Mutex<Chunks>,
     stop: &'a AtomicBool,
@@ -33,9 +33,9 @@ pub(super) struct WorkerPool<'a, Chunks> {
     engine: String,
 }
 
-impl<'a, Chunks: Iterator<Item = SeedRange> + Send> WorkerPool<'a, Chunks> {
+impl<'a, Chunks: Iterator<Item = SeedRange> + Send> FuzzPool<'a, Chunks> {
     pub(super) fn new(source: &'a FuzzSource, chunks: Chunks, stop: &'a AtomicBool) -> Self {
-        WorkerPool {
+        FuzzPool {
             source,
             chunks: Mutex::new(chunks),
             stop,

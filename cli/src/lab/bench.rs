@@ -13,7 +13,7 @@ use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter, sweep};
 use raftworks_labs::experiment::{self, Experiment, ExperimentReport};
 use raftworks_labs::failover::presets::FailoverPreset;
-use raftworks_labs::failover::reproduction::Reproduction;
+use raftworks_labs::failover::reproduction::ReproductionLab;
 use raftworks_labs::performance;
 use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
 use raftworks_sim::{Action, Scenario};
@@ -28,7 +28,7 @@ use super::runner::{CacheArgument, MetricArgument, run_experiment};
 use crate::diagnostic::{parse_error, with_help};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::input::{self, io_error};
-use crate::render::svg;
+use crate::render::parse_svg_path;
 use crate::shell::this_command;
 
 const CHART_SIZE: ChartSize = (800.0, 500.0);
@@ -55,10 +55,10 @@ pub(crate) struct BenchArguments {
     #[arg(long = "compare", value_name = "SETTINGS", requires = "file")]
     compared: Vec<String>,
     /// Measure each value of a setting, e.g. "latency 1ms,5ms,20ms" (use twice for a grid)
-    #[arg(long = "sweep", value_name = "SETTING", value_parser = sweep_parameter, requires = "file", conflicts_with = "compared")]
+    #[arg(long = "sweep", value_name = "SETTING", value_parser = parse_sweep, requires = "file", conflicts_with = "compared")]
     swept: Vec<SweepParameter>,
     /// Write a chart of the results to an SVG file
-    #[arg(short, long, value_name = "FILE.svg", value_parser = svg)]
+    #[arg(short, long, value_name = "FILE.svg", value_parser = parse_svg_path)]
     output: Option<PathBuf>,
     /// Print the results as JSON, one line per setting
     #[arg(long)]
@@ -69,7 +69,7 @@ pub(crate) struct BenchArguments {
 }
 
 /// Parses a setting with a list of values.
-pub(super) fn sweep_parameter(text: &str) -> Result<SweepParameter, String> {
+pub(super) fn parse_sweep(text: &str) -> Result<SweepParameter, String> {
     let expected =
         "expected a setting with one comma-separated list of values, such as \"latency 1ms,5ms\"";
     SweepParameter::parse(text).ok_or_else(|| expected.to_owned())
@@ -79,7 +79,7 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
     let is_selected = |it: &FailoverPreset| arguments.preset.as_deref() == Some(it.name());
     if let Some(preset) = FailoverPreset::ALL.into_iter().find(is_selected) {
         let seeds = arguments.seeds.map(SeedRange::range);
-        return run_and_print(&Reproduction { preset, seeds }, arguments);
+        return run_and_print(&ReproductionLab { preset, seeds }, arguments);
     }
     let Some(file) = &arguments.file else {
         return Err("expected a scenario file or --preset".to_owned());
@@ -189,7 +189,7 @@ impl PrintableReport for BenchmarkReport {
         }
         // The text output names the bottleneck of the first variant only.
         let bottleneck = self.bottlenecks.iter().take(1).flatten();
-        let (name, _) = experiment::messages::measured(*metric);
+        let (name, _) = experiment::messages::metric_labels(*metric);
         TextReport {
             title: format!("{name}, {}", count(seeds.end - seeds.start, "run")),
             rows,

@@ -3,12 +3,12 @@
 use raftworks_labs::quorum::overlap::{DisjointPair, SafetyRisk};
 use serde_json::json;
 
-use super::{conclude, numbers, set};
+use super::{conclude, format_set, raw_ids};
 
 /// Prints the two disjoint quorums and the safety violation that they allow.
 pub(super) fn run(disjoint: &DisjointPair, json: bool) -> Result<u8, String> {
-    let quorums = disjoint.quorums.each_ref().map(|ids| numbers(ids));
-    let [first, second] = quorums.each_ref().map(|ids| set(ids));
+    let quorums = disjoint.quorums.each_ref().map(|ids| raw_ids(ids));
+    let [first, second] = quorums.each_ref().map(|ids| format_set(ids));
     let risk = match disjoint.risk {
         SafetyRisk::TwoLeaders => {
             format!("Servers {first} and {second} can each elect a leader in the same term.")

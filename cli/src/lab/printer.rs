@@ -5,7 +5,7 @@ use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::statistics::{Ratio, Sample, Statistic, percent_change};
 use serde_json::{Map, Value};
 
-use super::reproduce;
+use super::reproduce_hint;
 use super::table::{cell, table};
 use crate::exit::{self, print, print_data, print_json, success_if};
 use crate::shell::this_command;
@@ -83,7 +83,7 @@ pub(super) fn print_report(
             print(&format!("{title}\n{}{notes}", table(&rows)))?;
             match &verdict {
                 Some((passed, summary)) => return exit::verdict(*passed, summary),
-                None => print(&reproduce())?,
+                None => print(&reproduce_hint())?,
             }
         }
         ReportFormat::Json => records().iter().try_for_each(print_json)?,

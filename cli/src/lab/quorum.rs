@@ -11,7 +11,7 @@ use raftworks_labs::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Configuration, Leave, Members, Quorums as Sizes, ServerId};
 use serde::Serialize;
 
-use super::{conclude, count, list, numbers, overlap, plan, probability, set};
+use super::{conclude, count, format_set, join, overlap, parse_probability, plan, raw_ids};
 
 /// Arguments of `raftworks plan quorum`.
 #[derive(Args)]
@@ -37,7 +37,7 @@ pub(crate) struct QuorumArguments {
     )]
     quorums: Vec<usize>,
     /// Fraction of the time that each server is down
-    #[arg(long, value_name = "FRACTION", default_value_t = 0.01, value_parser = probability)]
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.01, value_parser = parse_probability)]
     failure_probability: f64,
     /// Servers that fail together and their downtime fraction, e.g. 1,2:0.001 (repeatable)
     #[arg(long = "site", value_name = "SERVERS:FRACTION", value_parser = site)]
@@ -82,9 +82,12 @@ struct Site(Vec<ServerId>, f64);
 fn site(text: &str) -> Result<Site, String> {
     let expected =
         || format!("expected servers and a number from 0 to 1, such as 1,2:0.001, not {text}");
-    let (servers, part) = text.split_once(':').ok_or_else(expected)?;
+    let (servers, fraction) = text.split_once(':').ok_or_else(expected)?;
     let ServerList(ids) = self::servers(servers).map_err(|_| expected())?;
-    Ok(Site(ids, probability(part).map_err(|_| expected())?))
+    Ok(Site(
+        ids,
+        parse_probability(fraction).map_err(|_| expected())?,
+    ))
 }
 
 fn weight(text: &str) -> Result<(ServerId, u32), String> {
@@ -165,15 +168,15 @@ fn analyze(arguments: &QuorumArguments) -> Result<QuorumReport, String> {
     };
     let quorums = quorums.map_err(|error| error.to_string())?;
     let down = arguments.down.as_ref().map(|down| &down.0[..]);
-    let of_sites = arguments.sites.iter().flat_map(|site| &site.0);
-    let named = of_sites.map(|id| ("--site", id));
+    let site_ids = arguments.sites.iter().flat_map(|site| &site.0);
+    let named = site_ids.map(|id| ("--site", id));
     let mut named = named.chain(down.unwrap_or_default().iter().map(|id| ("--down", id)));
     if let Some((option, id)) = named.find(|(_, id)| !quorums.voters().contains(id)) {
         return Err(format!("{option}: server {id} is not a voter"));
     }
     let sites = arguments.sites.iter().map(|site| (site.0.clone(), site.1));
     let sites: Vec<(Vec<ServerId>, f64)> = sites.collect();
-    let numbers = |sets: Vec<Vec<ServerId>>| sets.iter().map(|set| numbers(set)).collect();
+    let numbers = |sets: Vec<Vec<ServerId>>| sets.iter().map(|set| raw_ids(set)).collect();
     Ok(QuorumReport {
         fault_tolerance: quorums.fault_tolerance(),
         best_case_fault_tolerance: quorums.best_case_fault_tolerance(),
@@ -216,9 +219,9 @@ fn availability_with_extra_voter(
 fn weights(arguments: &QuorumArguments) -> Result<Vec<(ServerId, u32)>, String> {
     let mut all: Vec<(ServerId, u32)> = arguments.voters.0.iter().map(|id| (*id, 1)).collect();
     for (id, weight) in &arguments.weights {
-        let one = all.iter_mut().find(|(other, _)| other == id);
-        let one = one.ok_or_else(|| format!("--weights: server {id} is not a voter"))?;
-        one.1 = *weight;
+        let entry = all.iter_mut().find(|(other, _)| other == id);
+        let entry = entry.ok_or_else(|| format!("--weights: server {id} is not a voter"))?;
+        entry.1 = *weight;
     }
     if all.iter().all(|(_, weight)| *weight == 0) {
         return Err("--weights: at least one weight must be positive".to_owned());
@@ -249,8 +252,14 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
 }
 
 fn text(report: &QuorumReport) -> String {
-    let sets = |sets: &[Vec<u64>]| list(&sets.iter().map(|it| set(it)).collect::<Vec<_>>(), " ");
-    let downtime = |availability: f64| messages::length((1.0 - availability) * SECONDS_PER_YEAR);
+    let sets = |sets: &[Vec<u64>]| {
+        join(
+            &sets.iter().map(|it| format_set(it)).collect::<Vec<_>>(),
+            " ",
+        )
+    };
+    let downtime =
+        |availability: f64| messages::format_duration((1.0 - availability) * SECONDS_PER_YEAR);
     let mut lines = vec![format!(
         "Fault tolerance: {} (best case: {})",
         count(report.fault_tolerance as u64, "server"),
@@ -297,7 +306,7 @@ fn text(report: &QuorumReport) -> String {
         sets(&report.minimal_blocking_sets)
     ));
     if !report.voting_power.is_empty() {
-        let power = list(&report.voting_power, ", ");
+        let power = join(&report.voting_power, ", ");
         lines.push(format!("Voting power by server (Banzhaf score): {power}"));
     }
     lines.join("\n") + "\n"

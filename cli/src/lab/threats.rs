@@ -70,7 +70,7 @@ struct AttackRow {
     /// `None` for a custom attack.
     threat: Option<Threat>,
     scenarios: Vec<Arc<Scenario>>,
-    trials: Vec<AttackResult>,
+    results: Vec<AttackResult>,
 }
 
 pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
@@ -114,10 +114,10 @@ pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
         ));
     }
     let start = cluster.map_or(Time(0), |(_, start)| start);
-    let run_trial = |it: &Arc<Scenario>| run_attack_from(it, it.seed, start);
+    let run_attack = |it: &Arc<Scenario>| run_attack_from(it, it.seed, start);
     let rows = scenarios.into_iter().map(|(threat, scenarios)| AttackRow {
         threat,
-        trials: scenarios.iter().map(run_trial).collect(),
+        results: scenarios.iter().map(run_attack).collect(),
         scenarios,
     });
     let rows: Vec<AttackRow> = rows.collect();
@@ -148,7 +148,7 @@ fn cluster(arguments: &AttackArguments) -> Result<Option<(Run, Time)>, String> {
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let mut run = Run::new(Arc::clone(&scenario), seed);
     let start = match &arguments.at {
-        Some(words) => moment::resolve_time_option(&mut run, scenario.until, "at", words)?,
+        Some(at) => moment::resolve_time_option(&mut run, scenario.until, "at", at)?,
         None => scenario.until,
     };
     run.seek_time(start);
@@ -222,7 +222,7 @@ fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
             previous = Some(attacker);
         }
         let outcome = |level: &Protection| {
-            security::messages::outcome_name(row.trials[*level as usize].outcome)
+            security::messages::outcome_name(row.results[*level as usize].outcome)
         };
         let name = format!("  {}", threat.name());
         lines.push(cells(
@@ -248,21 +248,21 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
     }
     let mut lines = vec![cells(["Protection", "Outcome", "Reason"])];
     for level in levels {
-        let trial = &row.trials[*level as usize];
+        let result = &row.results[*level as usize];
         let view = row
             .threat
-            .and_then(|threat| view(threat, *level, &row.trials));
-        let reason = match (&view, trial.violated) {
+            .and_then(|threat| view(threat, *level, &row.results));
+        let reason = match (&view, result.violated) {
             (Some(view), _) => view.reason.to_owned(),
             (None, Some(property)) => format!("{} is violated.", property.name()),
-            (None, None) => match trial.rejected.iter().sum::<u64>() {
+            (None, None) => match result.rejected.iter().sum::<u64>() {
                 0 => String::new(),
                 rejected => format!("{} rejected.", count(rejected, "message")),
             },
         };
         let (level, outcome) = (
             security::messages::protection_name(*level),
-            security::messages::outcome_name(trial.outcome),
+            security::messages::outcome_name(result.outcome),
         );
         lines.push(cells([level, outcome, reason.as_str()]));
     }
@@ -270,19 +270,19 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
 }
 
 fn as_json(row: &AttackRow, protection: Protection) -> Value {
-    let trial = &row.trials[protection as usize];
-    let [forged, replayed, expired, rate_limited] = trial.rejected;
-    let equivocators = trial.proofs.iter().map(|proof| proof.culprit.0);
+    let result = &row.results[protection as usize];
+    let [forged, replayed, expired, rate_limited] = result.rejected;
+    let equivocators = result.proofs.iter().map(|proof| proof.culprit.0);
     json!({
         "attack": row.threat.map(Threat::name),
         "protection": protection.name(),
-        "outcome": trial.outcome.name(),
+        "outcome": result.outcome.name(),
         "expected": row.threat.map(|threat| threat.expected()[protection as usize].name()),
-        "violated": trial.violated.map(Property::key),
+        "violated": result.violated.map(Property::key),
         "rejected": { "forged": forged, "replayed": replayed, "expired": expired, "rate_limited": rate_limited },
-        "commands_read": trial.commands_read,
+        "commands_read": result.commands_read,
         "equivocators": equivocators.collect::<Vec<_>>(),
-        "digest": trial.digest.to_string(),
+        "digest": result.digest.to_string(),
     })
 }
 
@@ -314,7 +314,7 @@ fn alerts(runs: u64, scores: &[AlertScore], as_json: bool) -> String {
     ])];
     rows.extend(scores.iter().map(|score| {
         vec![
-            security::messages::alarm_name(score.alert).to_owned(),
+            security::messages::alert_name(score.alert).to_owned(),
             percent(score.true_positives, runs),
             percent(
                 score.true_positives,
@@ -335,9 +335,9 @@ fn alerts(runs: u64, scores: &[AlertScore], as_json: bool) -> String {
 }
 
 fn evidence(scenario: &Arc<Scenario>, path: &Path) -> Result<u8, String> {
-    let (world, wire) = run_with_crypto(scenario, scenario.seed);
+    let (world, crypto) = run_with_crypto(scenario, scenario.seed);
     let proof = world.proofs().first();
-    let Some(evidence) = proof.and_then(|proof| wire.evidence(proof)) else {
+    let Some(evidence) = proof.and_then(|proof| crypto.evidence(proof)) else {
         return Err("no evidence to save: no server signed two conflicting messages".to_owned());
     };
     let written = std::fs::write(path, evidence.to_json());

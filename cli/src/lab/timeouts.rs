@@ -13,25 +13,25 @@ use serde_json::{Value, json};
 use super::printer::{PrintableReport, ReportFormat, TextReport, print_report};
 use super::runner::{CacheArgument, run_experiment};
 use super::table::cell;
-use crate::run::parse_until;
+use crate::run::parse_duration;
 
 /// Arguments of `raftworks plan timeouts`.
 #[derive(Args)]
 pub(crate) struct TimeoutArguments {
     /// Mean round-trip time between servers, e.g. 12ms
-    #[arg(long, value_name = "TIME", value_parser = parse_until)]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     round_trip: Time,
     /// 99th percentile of the round-trip time [default: 4 times the mean]
-    #[arg(long, value_name = "TIME", value_parser = parse_until)]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     round_trip_p99: Option<Time>,
     /// Median latency of a disk write, including fsync
-    #[arg(long, value_name = "TIME", value_parser = parse_until, default_value = "2ms")]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "2ms")]
     disk: Time,
     /// Heartbeat interval
-    #[arg(long, value_name = "TIME", value_parser = parse_until, default_value = "50ms")]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "50ms")]
     heartbeat: Time,
     /// Fraction of messages that are lost
-    #[arg(long, value_name = "FRACTION", default_value_t = 0.001, value_parser = super::probability)]
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.001, value_parser = super::parse_probability)]
     loss: f64,
     /// Evaluate this range instead of recommending one, e.g. 150ms..300ms
     #[arg(long, value_name = "MIN..MAX", value_parser = parse_timeout_range)]

@@ -8,7 +8,7 @@ use raftworks_labs::experiment::variant::SweepParameter;
 use raftworks_labs::performance::tuning::{Tuning, TuningReport};
 use serde_json::{Value, json};
 
-use super::bench::{override_error, read_measurable, sweep_parameter};
+use super::bench::{override_error, parse_sweep, read_measurable};
 use super::count;
 use super::printer::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
@@ -24,7 +24,7 @@ pub(crate) struct TuneArguments {
     /// Scenario file
     file: PathBuf,
     /// Setting and values to try, e.g. "heartbeat 20ms,50ms" (repeatable)
-    #[arg(long = "try", value_name = "SETTING", value_parser = sweep_parameter, required = true)]
+    #[arg(long = "try", value_name = "SETTING", value_parser = parse_sweep, required = true)]
     parameters: Vec<SweepParameter>,
     #[command(flatten)]
     measured: MetricArgument,
@@ -63,7 +63,7 @@ impl PrintableReport for TuningReport {
             Some(overrides) => format!("Best settings: {overrides}"),
             None => "No setting gave a significant improvement of 5% or more.".to_owned(),
         };
-        let (name, _) = messages::measured(self.metric);
+        let (name, _) = messages::metric_labels(self.metric);
         let runs = count(self.samples[0].run_count() as u64, "run");
         TextReport {
             title: format!("{name}, {runs} per setting"),

@@ -14,7 +14,7 @@ use raftworks_sim::{Run, Scenario, ServerId, World};
 use serde_json::{Value, json};
 
 use super::table::{cells, table};
-use super::{list, numbers, set};
+use super::{format_set, join, raw_ids};
 use crate::diagnostic::with_help;
 use crate::exit::{SUCCESS, print, print_data};
 use crate::input;
@@ -100,23 +100,23 @@ fn compare_sync(app: ExampleApp, run: &Run, json: bool) -> Result<(), String> {
         "Catch-up (ms)",
         "Max buffered",
     ])];
-    for (protocol, outcome) in compare_sync_protocols(app, run) {
+    for (protocol, comparison) in compare_sync_protocols(app, run) {
         let SyncTraffic {
             messages,
             bytes,
-            max_buffered: most_waiting,
-        } = outcome.traffic;
+            max_buffered,
+        } = comparison.traffic;
         if json {
-            let mut line = as_json(&outcome);
-            line["sync"] = json!({ "protocol": protocol, "messages": messages, "bytes": bytes, "max_buffered": most_waiting });
+            let mut line = as_json(&comparison);
+            line["sync"] = json!({ "protocol": protocol, "messages": messages, "bytes": bytes, "max_buffered": max_buffered });
             print_data(&format!("{line}\n"))?;
         } else {
             rows.push(vec![
                 protocol.to_owned(),
                 messages.to_string(),
                 bytes.to_string(),
-                milliseconds(outcome.reports[1].catch_up_us),
-                most_waiting.to_string(),
+                milliseconds(comparison.reports[1].catch_up_us),
+                max_buffered.to_string(),
             ]);
         }
     }
@@ -148,7 +148,7 @@ fn final_value(value: &DisplayValue) -> String {
         DisplayValue::Owners(clients) if clients.is_empty() => "none".to_owned(),
         DisplayValue::Owners(clients) => {
             let clients = clients.iter().map(|client| format!("client {}", client.0));
-            list(&clients.collect::<Vec<_>>(), ", ")
+            join(&clients.collect::<Vec<_>>(), ", ")
         }
     }
 }
@@ -163,23 +163,23 @@ fn requests(counts: RequestCounts) -> String {
     let parts: Vec<String> = nonzero
         .map(|(count, state)| format!("{count} {state}"))
         .collect();
-    list(&parts, ", ")
+    join(&parts, ", ")
 }
 
 /// Formats the results for Raft and for CRDTs side by side.
-pub(crate) fn text(outcome: &CrdtComparison) -> String {
-    let title = format!("Application: {}", outcome.app.name());
+pub(crate) fn text(comparison: &CrdtComparison) -> String {
+    let title = format!("Application: {}", comparison.app.name());
     let mut rows = vec![cells([title.as_str(), "Raft", "CRDT"])];
-    for (side, counts) in outcome.counts() {
+    for (side, counts) in comparison.counts() {
         let [raft, crdt] = counts.map(requests);
-        let label = format!("Requests in partition {}", set(&numbers(side)));
+        let label = format!("Requests in partition {}", format_set(&raw_ids(side)));
         rows.push(vec![label, raft, crdt]);
     }
-    let [raft, crdt] = &outcome.reports;
+    let [raft, crdt] = &comparison.reports;
     let mut row = |label: &str, cell: fn(&SystemReport) -> String| {
         rows.push(vec![label.to_owned(), cell(raft), cell(crdt)]);
     };
-    if outcome
+    if comparison
         .partition
         .as_ref()
         .is_some_and(|partition| partition.until.is_some())
@@ -203,14 +203,14 @@ pub(crate) fn text(outcome: &CrdtComparison) -> String {
     row("Linearizable", |it| yes_or_no(it.is_linearizable));
     row("Digest", |it| it.digest.to_string());
     let mut out = table(&rows);
-    for conflict in raftworks_labs::crdt::view::conflicts(outcome) {
+    for conflict in raftworks_labs::crdt::view::conflicts(comparison) {
         let _ = writeln!(out, "{conflict}");
     }
     out
 }
 
-fn yes_or_no(answer: Option<bool>) -> String {
-    match answer {
+fn yes_or_no(value: Option<bool>) -> String {
+    match value {
         Some(true) => "yes",
         Some(false) => "no",
         None => "unknown",
@@ -219,9 +219,9 @@ fn yes_or_no(answer: Option<bool>) -> String {
 }
 
 /// Returns the results for Raft and for CRDTs as a JSON object.
-pub(crate) fn as_json(outcome: &CrdtComparison) -> Value {
+pub(crate) fn as_json(comparison: &CrdtComparison) -> Value {
     let system = |index: usize| {
-        let (history, verdicts) = (&outcome.histories[index], &outcome.reports[index]);
+        let (history, report) = (&comparison.histories[index], &comparison.reports[index]);
         let conflict = |request: &usize| {
             let request = &history.requests[*request];
             json!({
@@ -231,17 +231,17 @@ pub(crate) fn as_json(outcome: &CrdtComparison) -> Value {
                 "time_us": request.sent_at.0,
             })
         };
-        let conflicts: Vec<Value> = verdicts.conflicts.iter().map(conflict).collect();
+        let conflicts: Vec<Value> = report.conflicts.iter().map(conflict).collect();
         json!({
-            "linearizable": verdicts.is_linearizable,
-            "converged": verdicts.converged,
-            "catch_up_us": verdicts.catch_up_us,
-            "invariant_holds": verdicts.invariant_holds,
+            "linearizable": report.is_linearizable,
+            "converged": report.converged,
+            "catch_up_us": report.catch_up_us,
+            "invariant_holds": report.invariant_holds,
             "conflicts": conflicts,
-            "undone": verdicts.undone.iter().map(conflict).collect::<Vec<_>>(),
-            "max_latency_us": verdicts.max_latency_us,
-            "digest": verdicts.digest.to_string(),
-            "final_value": match &verdicts.final_value {
+            "undone": report.undone.iter().map(conflict).collect::<Vec<_>>(),
+            "max_latency_us": report.max_latency_us,
+            "digest": report.digest.to_string(),
+            "final_value": match &report.final_value {
                 DisplayValue::Number(number) => json!(number),
                 DisplayValue::Money(money) => json!(money),
                 DisplayValue::Owners(clients) => clients.iter().map(|client| client.0).collect(),
@@ -249,12 +249,12 @@ pub(crate) fn as_json(outcome: &CrdtComparison) -> Value {
         })
     };
     let count = |it: RequestCounts| json!({ "accepted": it.accepted, "rejected": it.rejected, "pending": it.pending, "rejected_later": it.rejected_later });
-    let side = |(servers, [raft, crdt]): (&[ServerId], [RequestCounts; 2])| json!({ "servers": numbers(servers), "raft": count(raft), "crdt": count(crdt) });
+    let side = |(servers, [raft, crdt]): (&[ServerId], [RequestCounts; 2])| json!({ "servers": raw_ids(servers), "raft": count(raft), "crdt": count(crdt) });
     json!({
-        "application": outcome.app.name(),
-        "requests": outcome.histories[0].requests.len(),
-        "partition_us": outcome.partition.as_ref().map(|partition| [Some(partition.from.0), partition.until.map(|at| at.0)]),
-        "sides": outcome.counts().into_iter().map(side).collect::<Vec<_>>(),
+        "application": comparison.app.name(),
+        "requests": comparison.histories[0].requests.len(),
+        "partition_us": comparison.partition.as_ref().map(|partition| [Some(partition.from.0), partition.until.map(|at| at.0)]),
+        "sides": comparison.counts().into_iter().map(side).collect::<Vec<_>>(),
         "raft": system(0),
         "crdt": system(1),
     })

@@ -105,10 +105,10 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
         let known = VIEWS.map(|(name, _)| name).join(", ");
         let view = find(&VIEWS, name);
         match view.ok_or_else(|| format!("unknown view \"{name}\": expected one of {known}"))? {
-            EmbedView::Picture => subjects.push(ImageSubject::Cluster),
+            EmbedView::Cluster => subjects.push(ImageSubject::Cluster),
             EmbedView::Sequence => subjects.push(ImageSubject::Sequence),
             EmbedView::Panel(Panel::Logs) => subjects.push(ImageSubject::Logs),
-            EmbedView::Panel(_) | EmbedView::Worlds => {}
+            EmbedView::Panel(_) | EmbedView::Crdt => {}
         }
     }
     Ok(subjects.first().copied().unwrap_or_default())
@@ -118,7 +118,7 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
 fn poster(mut run: Run, time: Time, subject: ImageSubject) -> String {
     run.seek_time(time);
     let (width, height) = (800.0, 600.0);
-    let clip = RecordOptions {
+    let options = RecordOptions {
         subject,
         viewport: Viewport {
             width,
@@ -130,7 +130,7 @@ fn poster(mut run: Run, time: Time, subject: ImageSubject) -> String {
         has_captions: true,
         css_prefix: "f",
     };
-    let animation = record(run, &clip);
+    let animation = record(run, &options);
     format!(
         "<img src=\"{}\" alt=\"{}\" width=\"{width}\" height=\"{height}\">",
         escape::svg_data_url(&animation.to_svg(None)),

@@ -268,7 +268,7 @@ impl CausalGraph {
 
     fn track_messages(&mut self, world: &World, sent: &[MessageId], now: u64) {
         for id in sent {
-            let Some(flight) = world.in_flight_message(*id) else {
+            let Some(message) = world.in_flight_message(*id) else {
                 continue;
             };
             let link = match (id.from, id.to) {
@@ -276,7 +276,7 @@ impl CausalGraph {
                 _ => None,
             };
             let transmitted = link.map_or(now, |link| link.free_at().0.max(now));
-            let due = flight.arrives_at.0;
+            let due = message.arrives_at.0;
             self.in_flight.insert(*id, (transmitted.min(due), due));
         }
     }

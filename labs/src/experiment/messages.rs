@@ -6,7 +6,7 @@ use super::metric::Metric;
 use crate::t;
 
 /// Returns a metric's name, and the title of its CDF chart.
-pub fn measured(metric: Metric) -> (&'static str, &'static str) {
+pub fn metric_labels(metric: Metric) -> (&'static str, &'static str) {
     match metric {
         Metric::Failover => (
             t!("experiment-measures-without-leader"),
@@ -32,14 +32,14 @@ pub fn measured(metric: Metric) -> (&'static str, &'static str) {
 }
 
 /// Formats a duration in seconds, minutes, hours or days, using the largest unit that fits.
-pub fn length(seconds: f64) -> String {
+pub fn format_duration(seconds: f64) -> String {
     let units = [1.0, 60.0, 3_600.0, 86_400.0];
-    let place = units.iter().rposition(|unit| seconds >= *unit);
-    let place = place.unwrap_or(0);
-    let value = seconds / units[place];
-    let digits = u32::from(value < 9.95 && place > 1);
+    let index = units.iter().rposition(|unit| seconds >= *unit);
+    let index = index.unwrap_or(0);
+    let value = seconds / units[index];
+    let digits = u32::from(value < 9.95 && index > 1);
     let value = decimal(value, digits);
-    match place {
+    match index {
         0 => t!("quorum-in-seconds", value),
         1 => t!("quorum-in-minutes", value),
         2 => t!("quorum-in-hours", value),

@@ -119,7 +119,7 @@ pub trait MeasuringLab: Experiment<Report: ExperimentReport> + PartialEq + 'stat
     fn new(parameters: &Self::Parameters, run: &Run) -> Self;
 
     /// Returns the lab's title.
-    fn question() -> &'static str;
+    fn title() -> &'static str;
 
     /// Describes the results, or the experiment while there are none.
     fn summary(&self, report: Option<&Self::Report>) -> LabSummary;

@@ -182,10 +182,10 @@ fn splitmix64(index: u64) -> u64 {
 }
 
 /// Returns the median of a delay distribution, in microseconds.
-pub(crate) fn median_delay_us(span: DelayDistribution) -> u64 {
-    match span.shape {
-        DistributionShape::Uniform => span.min_us.midpoint(span.max_us),
-        DistributionShape::LogNormal => (span.min_us as f64 * span.max_us as f64).sqrt() as u64,
+pub(crate) fn median_delay_us(delay: DelayDistribution) -> u64 {
+    match delay.shape {
+        DistributionShape::Uniform => delay.min_us.midpoint(delay.max_us),
+        DistributionShape::LogNormal => (delay.min_us as f64 * delay.max_us as f64).sqrt() as u64,
     }
 }
 

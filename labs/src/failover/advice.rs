@@ -268,8 +268,8 @@ impl TimeoutAssessment {
         let (min_us, max_us) = self.election_timeout;
         t!(
             "elections-from-to",
-            duration = i18n::span(min_us),
-            other_duration = i18n::span(max_us)
+            duration = i18n::duration(min_us),
+            other_duration = i18n::duration(max_us)
         )
     }
 

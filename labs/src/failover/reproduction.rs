@@ -19,7 +19,7 @@ use crate::t;
 
 /// The experiment that reproduces a published result.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Reproduction {
+pub struct ReproductionLab {
     /// The published experiment to reproduce.
     pub preset: FailoverPreset,
     /// The seeds to run, or `None` for each case's default.
@@ -50,7 +50,7 @@ pub struct Figure16Row {
 pub struct Figure16Parameters;
 
 impl LabParameters for Figure16Parameters {
-    const ROOM: Tab = Tab::Lab("figure-16");
+    const TAB: Tab = Tab::Lab("figure-16");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         Vec::new()
@@ -61,7 +61,7 @@ impl LabParameters for Figure16Parameters {
     }
 }
 
-impl Experiment for Reproduction {
+impl Experiment for ReproductionLab {
     type Report = ReproductionReport;
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<ReproductionReport> {
@@ -72,19 +72,19 @@ impl Experiment for Reproduction {
     }
 }
 
-impl MeasuringLab for Reproduction {
+impl MeasuringLab for ReproductionLab {
     type Parameters = Figure16Parameters;
 
     const FILE_STEM: &str = "figure-16";
 
-    fn new(_: &Figure16Parameters, _: &Run) -> Reproduction {
-        Reproduction {
+    fn new(_: &Figure16Parameters, _: &Run) -> ReproductionLab {
+        ReproductionLab {
             preset: FailoverPreset::Figure16,
             seeds: None,
         }
     }
 
-    fn question() -> &'static str {
+    fn title() -> &'static str {
         t!("reproduction-question")
     }
 
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn each_row_is_compared_as_soon_as_it_is_complete() {
-        let lab = Rc::new(Reproduction::new(
+        let lab = Rc::new(ReproductionLab::new(
             &Figure16Parameters,
             &crate::run_of("servers 3\n", 0),
         ));
@@ -226,7 +226,7 @@ mod tests {
         assert_eq!(rows(&report).each_ref().map(Vec::len), [6, 5]);
         assert_eq!(
             lab.summary(Some(&report)).headline,
-            Reproduction::question()
+            ReproductionLab::title()
         );
         assert_eq!(report.chart((800.0, 500.0)), None);
         // The first row has 100 runs.

@@ -17,7 +17,7 @@ use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::experiment::{
     Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
-use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
+use crate::parameters::{InvalidValue, LabParameters, MAIN_PARAM, parse_parameter};
 use crate::{experiment, t};
 
 /// A text field of the lab's form.
@@ -139,18 +139,18 @@ impl TimeoutParameters {
 }
 
 impl LabParameters for TimeoutParameters {
-    const ROOM: Tab = Tab::Lab("timeouts");
+    const TAB: Tab = Tab::Lab("timeouts");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         let words: Vec<&str> = self
             .filled_fields()
             .flat_map(|(it, text)| [it.name(), text])
             .collect();
-        vec![(ASK, words.join(" "))]
+        vec![(MAIN_PARAM, words.join(" "))]
     }
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
-        parse_parameter(query, ASK, TimeoutParameters::parse)
+        parse_parameter(query, MAIN_PARAM, TimeoutParameters::parse)
     }
 }
 
@@ -210,7 +210,7 @@ impl MeasuringLab for TimeoutLab {
         }
     }
 
-    fn question() -> &'static str {
+    fn title() -> &'static str {
         t!("timeouts-question")
     }
 
@@ -273,7 +273,8 @@ fn describe_current(report: &TimeoutReport) -> Option<String> {
     {
         t!("timeouts-hasty", range)
     } else if current.spurious_per_year > 1.0 {
-        let interval = experiment::messages::length(SECONDS_PER_YEAR / current.spurious_per_year);
+        let interval =
+            experiment::messages::format_duration(SECONDS_PER_YEAR / current.spurious_per_year);
         t!("timeouts-too-many", range, interval)
     } else {
         t!("timeouts-enough", range)

@@ -167,7 +167,7 @@ impl BenchmarkReport {
         match self.value(index) {
             value if value.is_nan() => t!("performance-nothing").to_owned(),
             value if value.is_infinite() => t!("experiment-half-never").to_owned(),
-            value => messages::answers(metric, &AxisUnit::of(metric).format(value)),
+            value => messages::headline(metric, &AxisUnit::of(metric).format(value)),
         }
     }
 
@@ -214,7 +214,7 @@ impl ExperimentReport for BenchmarkReport {
         let parameter_names: Vec<String> = swept.iter().map(SweepParameter::name).collect();
         let title = t!(
             "experiment-by",
-            measured = experiment::messages::measured(*metric).0,
+            measured = experiment::messages::metric_labels(*metric).0,
             parameter_names = parameter_names.join(", ")
         );
         Some(match &swept[..] {
@@ -272,7 +272,7 @@ pub(super) fn distribution_chart<'a>(
         AxisUnit::of(metric),
     );
     cdf_chart(
-        experiment::messages::measured(metric).1,
+        experiment::messages::metric_labels(metric).1,
         "",
         &curves,
         &scale,

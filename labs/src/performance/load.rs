@@ -186,7 +186,7 @@ impl ExperimentReport for LoadReport {
             }
         };
         let points: Vec<SweepPoint> = self.levels.iter().map(point).collect();
-        let (latency, _) = experiment::messages::measured(Metric::Latency);
+        let (latency, _) = experiment::messages::metric_labels(Metric::Latency);
         let title = t!(
             "experiment-by",
             measured = latency,

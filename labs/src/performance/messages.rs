@@ -7,7 +7,7 @@ use crate::experiment::metric::Metric;
 use crate::t;
 
 /// Returns the headline that reports `value`, the formatted median or mean of `metric`.
-pub fn answers(metric: Metric, value: &str) -> String {
+pub fn headline(metric: Metric, value: &str) -> String {
     match metric {
         Metric::Failover => t!("performance-answers-without-leader", value),
         Metric::Latency => t!("performance-answers-latency", value),

@@ -110,7 +110,7 @@ impl MeasuringLab for PerformanceLab {
         }
     }
 
-    fn question() -> &'static str {
+    fn title() -> &'static str {
         t!("performance-question")
     }
 
@@ -236,7 +236,7 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
 /// Chooses and validates the experiment that the parameters describe.
 fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePlan, String> {
     let describe =
-        |it: OverrideError| format!("{}: {}", it.overrides, describe::problem(&it.error));
+        |it: OverrideError| format!("{}: {}", it.overrides, describe::parse_problem(&it.error));
     let variant = |overrides: &str| ScenarioVariant::new(text, overrides).map_err(describe);
     let PerformanceGoal::Metric(metric) = parameters.goal else {
         return Ok(PerformancePlan::Load(LoadTest {

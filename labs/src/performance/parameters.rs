@@ -6,13 +6,13 @@ use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 
 use crate::experiment::metric::Metric;
-use crate::parameters::{ASK, LabParameters, parse_parameter};
+use crate::parameters::{LabParameters, MAIN_PARAM, parse_parameter};
 use crate::{experiment, t};
 
 /// The URL parameter for overrides that are compared or swept.
-const WITH: &str = "with";
+const OVERRIDES_PARAM: &str = "with";
 /// The URL parameter for overrides that are tuned.
-const TUNE: &str = "tune";
+const TUNE_PARAM: &str = "tune";
 
 /// The settings that are tuned if the user has not listed any.
 const DEFAULT_TUNING: &str =
@@ -45,7 +45,7 @@ impl PerformanceGoal {
     /// Returns the goal's label in the current language.
     pub fn label(self) -> &'static str {
         match self {
-            PerformanceGoal::Metric(metric) => experiment::messages::measured(metric).0,
+            PerformanceGoal::Metric(metric) => experiment::messages::metric_labels(metric).0,
             PerformanceGoal::MaxLoad => t!("performance-load"),
         }
     }
@@ -100,29 +100,36 @@ impl Default for PerformanceParameters {
 }
 
 impl LabParameters for PerformanceParameters {
-    const ROOM: Tab = Tab::Lab("speed");
+    const TAB: Tab = Tab::Lab("speed");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        let mut query = vec![(ASK, self.goal.name().to_owned())];
+        let mut query = vec![(MAIN_PARAM, self.goal.name().to_owned())];
         if !self.overrides.is_empty() {
-            query.push((if self.tunes { TUNE } else { WITH }, self.overrides.clone()));
+            query.push((
+                if self.tunes {
+                    TUNE_PARAM
+                } else {
+                    OVERRIDES_PARAM
+                },
+                self.overrides.clone(),
+            ));
         }
         query
     }
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
-        let goal = parse_parameter(query, ASK, |name| {
+        let goal = parse_parameter(query, MAIN_PARAM, |name| {
             let goal = PerformanceGoal::all().find(|goal| goal.name() == name);
             goal.ok_or((
                 name,
                 ExpectedValue::OneOf("latency, failover, load, \u{2026}"),
             ))
         })?;
-        let tuned = share_link::value(query, TUNE);
+        let tuned = share_link::value(query, TUNE_PARAM);
         Ok(Some(PerformanceParameters {
             goal: goal.unwrap_or(PerformanceParameters::default().goal),
             overrides: tuned
-                .or(share_link::value(query, WITH))
+                .or(share_link::value(query, OVERRIDES_PARAM))
                 .unwrap_or_default()
                 .to_owned(),
             tunes: tuned.is_some(),

@@ -9,55 +9,58 @@ use raftworks_view::app::state::Tab;
 
 use super::plan::ChangeStrategy;
 use super::view::{QuorumQuestion, WhatIf};
-use crate::parameters::{ASK, LabParameters, parse_parameter};
+use crate::parameters::{LabParameters, MAIN_PARAM, parse_parameter};
 
 /// Keyword that selects joint consensus instead of single-server changes.
-const AT_ONCE: &str = "at-once";
+const JOINT: &str = "at-once";
 /// Keyword that counts majorities among the running servers only.
-const RECOUNTED: &str = "recounted";
-const KNOWN: &str = "turned, voters, leader, quorums";
+const EXCLUDE_DOWN: &str = "recounted";
+const QUESTION_NAMES: &str = "turned, voters, leader, quorums";
 
 impl LabParameters for QuorumQuestion {
-    const ROOM: Tab = Tab::Labs;
+    const TAB: Tab = Tab::Labs;
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        vec![(ASK, asked(self))]
+        vec![(MAIN_PARAM, format_question(self))]
     }
 
     fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError> {
-        parse_parameter(query, ASK, |text| read(text, world))
+        parse_parameter(query, MAIN_PARAM, |text| parse_question(text, world))
     }
 }
 
-fn asked(asked: &QuorumQuestion) -> String {
-    match asked {
-        QuorumQuestion::Failures(turned) => {
-            let links = turned.links.iter().map(|(from, to)| format!("{from}-{to}"));
-            let recounted = turned.exclude_down.then(|| RECOUNTED.to_owned());
-            let servers = turned.servers.iter().map(ServerId::to_string);
-            line("turned", servers.chain(links).chain(recounted))
+fn format_question(question: &QuorumQuestion) -> String {
+    match question {
+        QuorumQuestion::Failures(what_if) => {
+            let links = what_if
+                .links
+                .iter()
+                .map(|(from, to)| format!("{from}-{to}"));
+            let exclude_down = what_if.exclude_down.then(|| EXCLUDE_DOWN.to_owned());
+            let servers = what_if.servers.iter().map(ServerId::to_string);
+            join_words("turned", servers.chain(links).chain(exclude_down))
         }
-        QuorumQuestion::Members {
-            target: wanted,
-            strategy: way,
-        } => {
-            let at_once = (*way == ChangeStrategy::JointConsensus).then(|| AT_ONCE.to_owned());
-            line(
+        QuorumQuestion::Members { target, strategy } => {
+            let joint = (*strategy == ChangeStrategy::JointConsensus).then(|| JOINT.to_owned());
+            join_words(
                 "voters",
-                wanted.iter().map(ServerId::to_string).chain(at_once),
+                target.iter().map(ServerId::to_string).chain(joint),
             )
         }
         QuorumQuestion::Leader => "leader".to_owned(),
-        QuorumQuestion::Sizes(sizes) => line("quorums", [sizes.election, sizes.commit]),
+        QuorumQuestion::Sizes(sizes) => join_words("quorums", [sizes.election, sizes.commit]),
     }
 }
 
-fn line(name: &str, values: impl IntoIterator<Item = impl Display>) -> String {
-    let add = |line: String, value| format!("{line} {value}");
+fn join_words(name: &str, values: impl IntoIterator<Item = impl Display>) -> String {
+    let add = |text: String, value| format!("{text} {value}");
     values.into_iter().fold(name.to_owned(), add)
 }
 
-fn read<'a>(text: &'a str, world: &World) -> Result<QuorumQuestion, (&'a str, ExpectedValue)> {
+fn parse_question<'a>(
+    text: &'a str,
+    world: &World,
+) -> Result<QuorumQuestion, (&'a str, ExpectedValue)> {
     let (name, values) = text.split_once(' ').unwrap_or((text, ""));
     let values = values.split_whitespace();
     let servers = world.hosts().len() as u64;
@@ -71,35 +74,32 @@ fn read<'a>(text: &'a str, world: &World) -> Result<QuorumQuestion, (&'a str, Ex
     let server = |text: &'a str| number(text).map(ServerId);
     match name {
         "turned" => {
-            let mut turned = WhatIf::default();
+            let mut what_if = WhatIf::default();
             for value in values {
-                if value == RECOUNTED {
-                    turned.exclude_down = true;
+                if value == EXCLUDE_DOWN {
+                    what_if.exclude_down = true;
                 } else if let Some((from, to)) = value.split_once('-') {
-                    turned.links.push((server(from)?, server(to)?));
+                    what_if.links.push((server(from)?, server(to)?));
                 } else {
-                    turned.servers.push(server(value)?);
+                    what_if.servers.push(server(value)?);
                 }
             }
-            turned.servers.sort_unstable();
-            turned.servers.dedup();
-            Ok(QuorumQuestion::Failures(turned))
+            what_if.servers.sort_unstable();
+            what_if.servers.dedup();
+            Ok(QuorumQuestion::Failures(what_if))
         }
         "voters" => {
-            let (mut wanted, mut way) = (Vec::new(), ChangeStrategy::SingleServer);
+            let (mut target, mut strategy) = (Vec::new(), ChangeStrategy::SingleServer);
             for value in values {
-                if value == AT_ONCE {
-                    way = ChangeStrategy::JointConsensus;
+                if value == JOINT {
+                    strategy = ChangeStrategy::JointConsensus;
                 } else {
-                    wanted.push(server(value)?);
+                    target.push(server(value)?);
                 }
             }
-            wanted.sort_unstable();
-            wanted.dedup();
-            Ok(QuorumQuestion::Members {
-                target: wanted,
-                strategy: way,
-            })
+            target.sort_unstable();
+            target.dedup();
+            Ok(QuorumQuestion::Members { target, strategy })
         }
         "leader" => Ok(QuorumQuestion::Leader),
         "quorums" => {
@@ -110,6 +110,6 @@ fn read<'a>(text: &'a str, world: &World) -> Result<QuorumQuestion, (&'a str, Ex
             let (election, commit) = (election as usize, commit as usize);
             Ok(QuorumQuestion::Sizes(Quorums { election, commit }))
         }
-        _ => Err((name, ExpectedValue::OneOf(KNOWN))),
+        _ => Err((name, ExpectedValue::OneOf(QUESTION_NAMES))),
     }
 }

@@ -1,31 +1,36 @@
 //! Localized description of a cluster's fault tolerance.
 
 use raftworks_sim::ServerId;
-use raftworks_view::describe::{capital, number, servers};
+use raftworks_view::describe::{capitalize, number_word, servers};
 
 use crate::t;
 
 /// Describes the fault tolerance of a cluster in which `down` of the `voters` have failed and
 /// `remaining` more failures are tolerated. If no more are, it names the `critical` servers.
-pub fn may_fail(voters: usize, off: usize, more: usize, needed: &[ServerId]) -> String {
-    let is_off = match off {
+pub fn fault_tolerance(
+    voters: usize,
+    down: usize,
+    remaining: usize,
+    critical: &[ServerId],
+) -> String {
+    let down_text = match down {
         0 => String::new(),
         1 => t!("quorum-one-is-off").to_owned(),
-        _ => capital(&t!("quorum-are-off", off = number(off))),
+        _ => capitalize(&t!("quorum-are-off", off = number_word(down))),
     };
-    let then = match (more, off) {
-        (1, 0) => t!("quorum-any-one-may-fail", voters = number(voters)),
+    let tolerance_text = match (remaining, down) {
+        (1, 0) => t!("quorum-any-one-may-fail", voters = number_word(voters)),
         (1.., 0) => t!(
             "quorum-any-may-fail",
-            more = number(more),
-            voters = number(voters)
+            more = number_word(remaining),
+            voters = number_word(voters)
         ),
         (1, _) => t!("quorum-one-more").to_owned(),
-        (1.., _) => t!("quorum-more", more = number(more)),
-        (0, 0) if needed.len() == voters => t!("quorum-all-are-needed").to_owned(),
-        _ if needed.len() == voters - off => t!("quorum-each-is-needed").to_owned(),
-        _ if needed.len() == 1 => t!("quorum-is-needed", servers = servers(needed)),
-        _ => t!("quorum-are-needed", servers = servers(needed)),
+        (1.., _) => t!("quorum-more", more = number_word(remaining)),
+        (0, 0) if critical.len() == voters => t!("quorum-all-are-needed").to_owned(),
+        _ if critical.len() == voters - down => t!("quorum-each-is-needed").to_owned(),
+        _ if critical.len() == 1 => t!("quorum-is-needed", servers = servers(critical)),
+        _ => t!("quorum-are-needed", servers = servers(critical)),
     };
-    [is_off, then].join(" ").trim().to_owned()
+    [down_text, tolerance_text].join(" ").trim().to_owned()
 }

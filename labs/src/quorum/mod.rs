@@ -20,25 +20,25 @@ use crate::parameters::LabParameters;
 
 /// Applies a UI change like [`AppState::with_change`], and also updates the quorum lab's question.
 #[must_use]
-pub fn reduce(page: &AppState, change: &UiChange) -> AppState {
-    let mut next = page.with_change(change);
-    let mut asked = QuorumQuestion::of(&next);
+pub fn reduce(app: &AppState, change: &UiChange) -> AppState {
+    let mut next = app.with_change(change);
+    let mut question = QuorumQuestion::of(&next);
     match *change {
         // A question can be asked from any tab, and opens this lab rather than the last one used.
-        UiChange::OpenQuorumLab(ref state) if state.tab == Tab::Labs => {
+        UiChange::SetLabState(ref state) if state.tab == Tab::Labs => {
             next.last_lab = Tab::Labs;
             return next.with_change(&UiChange::SwitchTab(Tab::Labs));
         }
-        UiChange::SwitchTab(_) => asked = QuorumQuestion::default(),
+        UiChange::SwitchTab(_) => question = QuorumQuestion::default(),
         // The hypothetical failures have just been injected.
-        UiChange::ActionApplied if matches!(asked, QuorumQuestion::Failures(_)) => {
-            asked = QuorumQuestion::default()
+        UiChange::ActionApplied if matches!(question, QuorumQuestion::Failures(_)) => {
+            question = QuorumQuestion::default()
         }
         // The click belongs to the partition that is being drawn.
-        UiChange::Select(Selection::Server(_)) if page.partition_side.is_some() => return next,
-        UiChange::Select(selection) if page.lab_handles_clicks() => asked.on_click(selection),
+        UiChange::Select(Selection::Server(_)) if app.partition_side.is_some() => return next,
+        UiChange::Select(selection) if app.lab_handles_clicks() => question.on_click(selection),
         _ => return next,
     }
-    next.set_lab_state(asked.into_state());
+    next.set_lab_state(question.into_state());
     next
 }

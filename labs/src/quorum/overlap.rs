@@ -95,8 +95,9 @@ mod tests {
 
     #[test]
     fn excluding_unreachable_servers_gives_each_side_a_quorum() {
-        let sides = |heard: u64, all: u64| {
-            let disjoint = disjoint_excluding_unreachable(&ids(1..=heard), &ids(heard + 1..=all));
+        let sides = |reachable: u64, all: u64| {
+            let disjoint =
+                disjoint_excluding_unreachable(&ids(1..=reachable), &ids(reachable + 1..=all));
             disjoint.map(|it| it.quorums)
         };
         assert_eq!(sides(2, 5), Some([ids([1, 2]), ids([3, 4])]));

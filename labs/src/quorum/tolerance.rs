@@ -90,9 +90,9 @@ impl QuorumSystem {
             let inside = indexed.filter(|(index, _)| set & 1 << index != 0);
             inside.map(|(_, (_, weight))| u64::from(*weight)).sum()
         };
-        let all = weight(VoterMask::MAX);
+        let total = weight(VoterMask::MAX);
         let capabilities =
-            (0..1 << weights.len()).map(|set| (2 * weight(set) > all, 2 * weight(set) > all));
+            (0..1 << weights.len()).map(|set| (2 * weight(set) > total, 2 * weight(set) > total));
         Ok(QuorumSystem {
             voters: weights.iter().map(|(id, _)| *id).collect(),
             eligible: VoterMask::MAX,
@@ -164,13 +164,13 @@ impl QuorumSystem {
     /// Returns each voter's Banzhaf score: the number of quorums that would not be quorums without
     /// it (Banzhaf, 1965). A voter with a score of zero never affects a decision.
     pub fn banzhaf_scores(&self) -> Vec<usize> {
-        let of = |index: usize| {
+        let score = |index: usize| {
             let one: VoterMask = 1 << index;
             let sets = (0..=self.all_voters())
                 .filter(|&set| self.is_quorum(set) && !self.is_quorum(set & !one));
             sets.count()
         };
-        (0..self.voters.len()).map(of).collect()
+        (0..self.voters.len()).map(score).collect()
     }
 
     /// Returns the probability that a quorum is up.

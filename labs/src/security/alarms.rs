@@ -136,10 +136,10 @@ fn current_alert(world: &World, without_leader_us: u64) -> Option<Alert> {
         _ => None,
     };
     let latest = world.proofs().last().map(|proof| proof.event);
-    let contradicts = latest == Some(event.number);
-    let contradiction = contradicts.then_some(Alert::Equivocation);
+    let equivocated = latest == Some(event.number);
+    let equivocation = equivocated.then_some(Alert::Equivocation);
     let no_leader = (without_leader_us > LEADERLESS_LIMIT_US).then_some(Alert::NoLeader);
-    rejected.or(contradiction).or(no_leader)
+    rejected.or(equivocation).or(no_leader)
 }
 
 /// Returns whether `event` is an attack itself, as opposed to preparation for one.

@@ -6,24 +6,29 @@ use raftworks_view::app::state::Tab;
 
 use super::THREATS;
 use super::view::AttackCase;
-use crate::parameters::{ASK, LabParameters, parse_parameter};
+use crate::parameters::{LabParameters, MAIN_PARAM, parse_parameter};
 
 impl LabParameters for AttackCase {
-    const ROOM: Tab = Tab::Lab("threats");
+    const TAB: Tab = Tab::Lab("threats");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        vec![(ASK, format!("{} {}", self.threat.name(), self.protection))]
+        vec![(
+            MAIN_PARAM,
+            format!("{} {}", self.threat.name(), self.protection),
+        )]
     }
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
-        parse_parameter(query, ASK, read_attack)
+        parse_parameter(query, MAIN_PARAM, parse_attack)
     }
 }
 
-fn read_attack(text: &str) -> Result<AttackCase, (&str, ExpectedValue)> {
+fn parse_attack(text: &str) -> Result<AttackCase, (&str, ExpectedValue)> {
     let (attack, protection) = text.split_once(' ').unwrap_or((text, ""));
     let threat = THREATS.iter().find(|threat| threat.name() == attack);
-    let protection = PROTECTIONS.into_iter().find(|way| way.name() == protection);
+    let protection = PROTECTIONS
+        .into_iter()
+        .find(|level| level.name() == protection);
     match (threat, protection) {
         (Some(&threat), Some(protection)) => Ok(AttackCase { threat, protection }),
         _ => Err((

@@ -79,8 +79,8 @@ pub fn protection_button(protection: Protection) -> &'static str {
 }
 
 /// Returns the name of an alert.
-pub fn alarm_name(alarm: Alert) -> &'static str {
-    match alarm {
+pub fn alert_name(alert: Alert) -> &'static str {
+    match alert {
         Alert::Forged => t!("security-alarms-forged"),
         Alert::Replayed => t!("security-alarms-repeated"),
         Alert::Expired => t!("security-alarms-too-old"),

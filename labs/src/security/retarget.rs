@@ -39,12 +39,12 @@ impl Threat {
             debug_assert!(false, "the tests read all attacks");
             return Err(UnmetPrecondition::Leader);
         };
-        let chained_step = |when, delay_us, order| ScenarioStep {
+        let chained_step = |when, delay_us, directive| ScenarioStep {
             line: 0,
             then: true,
             when,
             delay_us,
-            directive: order,
+            directive,
         };
         // If the attack waits for a leader, use the current one and skip the earlier steps, which
         // only arrange the election.
@@ -58,7 +58,7 @@ impl Threat {
         }));
         let setup = setup
             .into_iter()
-            .map(|order| chained_step(Schedule::Now, 0, order));
+            .map(|directive| chained_step(Schedule::Now, 0, directive));
         let mut steps: Vec<ScenarioStep> = setup.collect();
         (steps[0].then, steps[0].when) = (false, Schedule::At(now));
         let attack_steps = attack.steps.iter().enumerate().skip(first.unwrap_or(0));
@@ -207,8 +207,8 @@ mod tests {
                     };
                     let text = scenario.to_string();
                     let parsed = Scenario::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}"));
-                    let trial = run_attack_from(&Arc::new(parsed), run.seed(), now);
-                    let outcome = trial.outcome;
+                    let result = run_attack_from(&Arc::new(parsed), run.seed(), now);
+                    let outcome = result.outcome;
                     // This cluster has a client, so an attacker who taps a link can read commands.
                     let is_mild = |it| {
                         matches!(

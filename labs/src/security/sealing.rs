@@ -174,9 +174,9 @@ pub(super) fn verify_signature(public_key: &Key, message: &[u8], signature: &[u8
 /// Returns the data that is authenticated along with the message: protection level, sender,
 /// receiver, key generation, sequence number and send time.
 fn associated_data(seal: &Seal) -> Vec<u8> {
-    let ends = [seal.endpoints.0.0, seal.endpoints.1.0];
+    let endpoints = [seal.endpoints.0.0, seal.endpoints.1.0];
     let rest = [u64::from(seal.key_generation), seal.sequence, seal.time.0];
-    let numbers = ends.into_iter().chain(rest);
+    let numbers = endpoints.into_iter().chain(rest);
     let level = [seal.protection as u8];
     level
         .into_iter()
@@ -232,12 +232,9 @@ mod tests {
                 changed[index] ^= 1;
                 assert_eq!(keys.open(&seal, &changed), None, "{protection:?} {index}");
             }
-            let ends = (ServerId(1), ServerId(3));
+            let endpoints = (ServerId(1), ServerId(3));
             for other in [
-                Seal {
-                    endpoints: ends,
-                    ..seal
-                },
+                Seal { endpoints, ..seal },
                 Seal {
                     sequence: 8,
                     ..seal

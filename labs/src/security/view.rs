@@ -194,18 +194,18 @@ mod tests {
             run_attack(&scenario, scenario.seed)
         };
         let results = PROTECTIONS.map(of);
-        let keys = view(Threat::Heartbeat, Protection::Mac, &results).unwrap();
-        assert_eq!(keys.headline, "A dead leader’s last heartbeat.");
-        assert_eq!(keys.reason, t!("security-genuine"));
-        let numbered = AttackCase {
+        let mac = view(Threat::Heartbeat, Protection::Mac, &results).unwrap();
+        assert_eq!(mac.headline, "A dead leader’s last heartbeat.");
+        assert_eq!(mac.reason, t!("security-genuine"));
+        let with_anti_replay = AttackCase {
             threat: Threat::Heartbeat,
             protection: Protection::AntiReplay,
         };
-        let mitigation = Some((numbered, "Add replay protection"));
-        assert_eq!(keys.mitigation, mitigation);
-        let numbers = view(Threat::Heartbeat, Protection::AntiReplay, &results).unwrap();
+        let mitigation = Some((with_anti_replay, "Add replay protection"));
+        assert_eq!(mac.mitigation, mitigation);
+        let anti_replay = view(Threat::Heartbeat, Protection::AntiReplay, &results).unwrap();
         assert_eq!(
-            (numbers.reason, numbers.mitigation),
+            (anti_replay.reason, anti_replay.mitigation),
             (t!("security-repeated"), None)
         );
     }

@@ -72,29 +72,29 @@ impl CryptoVerifier {
             } => self.on_membership_change(world, action, skipped.as_ref()),
             _ => {}
         }
-        for flight in event
+        for sent in event
             .sent
             .iter()
             .filter_map(|&id| world.in_flight_message(id))
         {
-            self.on_send(world, flight);
+            self.on_send(world, sent);
         }
     }
 
-    fn on_send(&mut self, world: &World, flight: &InFlightMessage) {
+    fn on_send(&mut self, world: &World, sent: &InFlightMessage) {
         let protection = world.settings().options.protection;
-        let (Packet::Raft(message), Some(ends)) = (&flight.packet, flight.id.servers()) else {
+        let (Packet::Raft(message), Some(endpoints)) = (&sent.packet, sent.id.servers()) else {
             return;
         };
         let forged_seal = Seal {
             protection,
-            endpoints: ends,
+            endpoints,
             key_generation: world.key_rotations(),
             sequence: 0,
             time: world.now(),
             intact: false,
         };
-        let seal = flight.seal.as_deref().copied().unwrap_or(forged_seal);
+        let seal = sent.seal.as_deref().copied().unwrap_or(forged_seal);
         // A redirected or reflected message still names its original sender and receiver.
         let (from, to) = seal.endpoints;
         let message = Message {
@@ -113,7 +113,7 @@ impl CryptoVerifier {
             seal,
             message,
         };
-        self.in_flight.insert(flight.id, sealed);
+        self.in_flight.insert(sent.id, sealed);
     }
 
     fn on_arrival(&mut self, world: &World, id: MessageId, lost: Option<LossReason>) {

@@ -81,8 +81,8 @@ impl ImpactRecorder {
         if action.is_request() || *action == Action::TakeOver {
             return;
         }
-        let together = self.open.as_mut().filter(|open| open.at == now);
-        if let Some(open) = together {
+        let simultaneous = self.open.as_mut().filter(|open| open.at == now);
+        if let Some(open) = simultaneous {
             open.action = format!("{}, {action}", open.action);
             open.caught_up_us = None;
             return;
@@ -114,7 +114,7 @@ impl ImpactRecorder {
         let Some(mut report) = self.open.take() else {
             return;
         };
-        report.consistent = agree(world);
+        report.consistent = servers_agree(world);
         report.violations = world.violations().len() - report.violations;
         for record in world.history().records() {
             match record.returned() {
@@ -141,7 +141,7 @@ impl ImpactRecorder {
 /// Incrementally measures the impact of the next action in a run.
 pub struct ImpactWatcher {
     run: Run,
-    reports: ImpactRecorder,
+    recorder: ImpactRecorder,
 }
 
 impl ImpactWatcher {
@@ -149,7 +149,7 @@ impl ImpactWatcher {
     pub fn new(run: Run) -> ImpactWatcher {
         ImpactWatcher {
             run,
-            reports: ImpactRecorder::default(),
+            recorder: ImpactRecorder::default(),
         }
     }
 
@@ -164,11 +164,11 @@ impl ImpactWatcher {
             }
             self.run.step_forward()?;
             let world = self.run.world();
-            self.reports.observe(world);
+            self.recorder.observe(world);
             // A skipped action opens no report.
-            if self.reports.open.as_ref()?.is_complete(world) {
-                let reports = std::mem::take(&mut self.reports);
-                return reports.finish(world, world.now()).pop();
+            if self.recorder.open.as_ref()?.is_complete(world) {
+                let recorder = std::mem::take(&mut self.recorder);
+                return recorder.finish(world, world.now()).pop();
             }
         }
         None
@@ -188,16 +188,16 @@ fn have_caught_up(world: &World) -> bool {
 /// Returns whether all running servers agree on their committed entries and applied state.
 ///
 /// By Log Matching (§5.3), it is enough to compare terms at the lower of two commit indexes.
-fn agree(world: &World) -> bool {
+fn servers_agree(world: &World) -> bool {
     let mut pairs = running(world).flat_map(|a| running(world).map(move |b| (a, b)));
     pairs.all(|(a, b)| {
         let (one, other) = (a.node(), b.node());
-        let both = one.commit_index().min(other.commit_index());
-        let terms = (one.log().term_at(both), other.log().term_at(both));
+        let common = one.commit_index().min(other.commit_index());
+        let terms = (one.log().term_at(common), other.log().term_at(common));
         let same_log = !matches!(terms, (Some(one), Some(other)) if one != other);
         // Witnesses store no commands, so they have no state to compare.
-        let have_values = one.has_commands() && other.has_commands();
-        let same_applied_index = have_values && one.last_applied() == other.last_applied();
+        let have_commands = one.has_commands() && other.has_commands();
+        let same_applied_index = have_commands && one.last_applied() == other.last_applied();
         same_log && (!same_applied_index || a.store().digest() == b.store().digest())
     })
 }

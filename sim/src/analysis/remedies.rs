@@ -20,9 +20,9 @@ impl QuorumAnalysis<'_> {
     pub fn remedies(&self) -> Vec<Action> {
         let best = self.closest_to_quorum().and_then(|id| self.world.host(id));
         let members = best.map(|host| host.node().configuration());
-        let counts = |host: &&Host| members.is_some_and(|members| members.contains(host.id()));
+        let is_member = |host: &&Host| members.is_some_and(|members| members.contains(host.id()));
         let hosts = self.world.hosts().iter();
-        let mut single: Vec<Action> = hosts.filter(counts).filter_map(repair).collect();
+        let mut single: Vec<Action> = hosts.filter(is_member).filter_map(repair).collect();
         single.extend(best.and_then(readmit));
         let mut cluster_wide = self.cluster_wide_remedies();
         if self.availability() != Availability::Unavailable {
@@ -35,11 +35,11 @@ impl QuorumAnalysis<'_> {
             |action: &Action| self.after(action).availability() != Availability::Unavailable;
         let (mut best, mut rest): (Vec<Action>, Vec<Action>) =
             single.into_iter().partition(suffices);
-        let (enough, part): (Vec<Action>, Vec<Action>) =
+        let (sufficient, partial): (Vec<Action>, Vec<Action>) =
             cluster_wide.into_iter().partition(suffices);
-        best.truncate(MAX_REMEDIES - enough.len().min(1));
-        best.extend(enough);
-        best.extend(part);
+        best.truncate(MAX_REMEDIES - sufficient.len().min(1));
+        best.extend(sufficient);
+        best.extend(partial);
         best.append(&mut rest);
         best.truncate(MAX_REMEDIES);
         best

@@ -168,14 +168,14 @@ impl<'a> QuorumAnalysis<'a> {
             hosts.iter().filter(votes).count()
         };
         let best = hosts.iter().rev().max_by_key(|host| {
-            let works = self.local_obstacle(host, Contribution::Vote).is_none();
+            let healthy = self.local_obstacle(host, Contribution::Vote).is_none();
             let last = host.node().log().last();
             let votes = host.node().configuration().is_voter(host.id());
             (
-                works,
-                works && host.is_leader(),
+                healthy,
+                healthy && host.is_leader(),
                 votes,
-                works.then(|| reached(host.id())),
+                healthy.then(|| reached(host.id())),
                 last,
             )
         });
@@ -184,14 +184,14 @@ impl<'a> QuorumAnalysis<'a> {
 
     /// Returns whether `leader` is a running leader that can commit client writes.
     pub fn can_commit(&self, leader: &Host) -> bool {
-        let can = |id| {
+        let stores = |id| {
             self.obstacle(leader.id(), id, Contribution::Store)
                 .is_none()
         };
         // A leader with a full disk refuses commands regardless of its followers.
         let accepts = leader.disk().state() != DiskState::Full;
         let runs = leader.is_leader() && !leader.is_paused();
-        runs && accepts && leader.node().configuration().missing(can).is_empty()
+        runs && accepts && leader.node().configuration().missing(stores).is_empty()
     }
 
     /// Returns whether server `id` would win an election if it were the only candidate (§5.2,
@@ -295,10 +295,10 @@ impl<'a> QuorumAnalysis<'a> {
     /// Returns whether messages from `from` can reach `to`.
     pub fn can_reach(&self, from: ServerId, to: ServerId) -> bool {
         let now = self.world.now();
-        let stopped = |link: &Link| {
+        let blocked = |link: &Link| {
             let cut = link.cut || (self.instantaneous && link.is_cut(now));
             (cut && !self.healed) || (link.clogged && !self.unclogged)
         };
-        self.world.link(from, to).is_none_or(|link| !stopped(link))
+        self.world.link(from, to).is_none_or(|link| !blocked(link))
     }
 }

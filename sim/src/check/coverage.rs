@@ -179,8 +179,8 @@ impl Coverage {
 
     /// Adds the counts from `other` to this one.
     pub fn merge(&mut self, other: &Coverage) {
-        for (count, more) in self.counts.iter_mut().zip(&other.counts) {
-            *count = count.saturating_add(*more);
+        for (count, added) in self.counts.iter_mut().zip(&other.counts) {
+            *count = count.saturating_add(*added);
         }
     }
 
@@ -235,8 +235,8 @@ fn counter_name(index: usize) -> (&'static str, &'static str, &'static str) {
             DELIVERY_OUTCOMES[index % DELIVERY_OUTCOMES.len()],
         )
     } else if index < ROLES_OFFSET {
-        let (name, why) = DECISIONS[index - DECISIONS_OFFSET];
-        ("decision", name, why)
+        let (name, reason) = DECISIONS[index - DECISIONS_OFFSET];
+        ("decision", name, reason)
     } else if index < ACTIONS_OFFSET {
         let index = index - ROLES_OFFSET;
         let (from, to) = (ROLES[index / ROLES.len()], ROLES[index % ROLES.len()]);

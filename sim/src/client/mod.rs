@@ -305,8 +305,8 @@ impl Client {
     }
 
     /// Updates the last known value of a key from a response.
-    pub(crate) fn update_known_value(&mut self, invocation: &Invocation, answer: &ResponseBody) {
-        let value = match answer {
+    pub(crate) fn update_known_value(&mut self, invocation: &Invocation, body: &ResponseBody) {
+        let value = match body {
             ResponseBody::Value { value, .. } => value.clone(),
             ResponseBody::Done { outcome, .. } => match (outcome, invocation) {
                 (
@@ -332,10 +332,10 @@ impl Client {
 
     /// Recomputes `wakes_at` from the client's timers.
     pub(crate) fn update_wake_time(&mut self) {
-        let own = self.in_flight.iter().filter_map(|o| o.wakes_at).min();
-        self.wakes_at = match (own, self.next_operation_at) {
-            (Some(own), Some(next)) => Some(own.min(next)),
-            (own, next) => own.or(next),
+        let timeout = self.in_flight.iter().filter_map(|o| o.wakes_at).min();
+        self.wakes_at = match (timeout, self.next_operation_at) {
+            (Some(timeout), Some(next)) => Some(timeout.min(next)),
+            (timeout, next) => timeout.or(next),
         };
     }
 }

@@ -49,8 +49,13 @@ pub(crate) fn create_clients(settings: &[ClientSettings], rng: KeyedRng) -> Vec<
 /// Returns the start time of a client's next operation, after a random think time.
 pub(super) fn next_start_time(rng: KeyedRng, client: &Client, now: Time) -> Time {
     let key = [u64::from(client.id.0), client.sequence, client.skipped, 0];
-    let pause = client.settings.think_time;
-    now.after_us(rng.between(Purpose::ClientPause, key, pause.min_us, pause.max_us))
+    let think_time = client.settings.think_time;
+    now.after_us(rng.between(
+        Purpose::ThinkTime,
+        key,
+        think_time.min_us,
+        think_time.max_us,
+    ))
 }
 
 impl World {
@@ -98,7 +103,7 @@ impl World {
         let client = &mut self.clients[client_index];
         let operation = client.in_flight.remove(operation_index);
         client.abandoned += 1;
-        self.checks.on_abandon(operation.history_number);
+        self.checker.on_abandon(operation.history_number);
         self.event.effects.push(Effect::Abandoned {
             client: client.id,
             sequence: operation.invocation.sequence(),
@@ -142,10 +147,10 @@ impl World {
         if client.queued.len() >= MAX_QUEUED_WRITES {
             return false;
         }
-        let (key, key_operation) = match action {
+        let (key, op) = match action {
             Action::Write { key, value, .. } => {
                 let value = value.as_str().into();
-                (key, KeyOperation::Change(CommandKind::Set { value }))
+                (key, KeyOperation::Write(CommandKind::Set { value }))
             }
             Action::CompareAndSet {
                 key,
@@ -157,7 +162,7 @@ impl World {
                 let value = value.as_str().into();
                 (
                     key,
-                    KeyOperation::Change(CommandKind::CompareAndSet { expected, value }),
+                    KeyOperation::Write(CommandKind::CompareAndSet { expected, value }),
                 )
             }
             Action::Read { key, mode, .. } => (key, KeyOperation::Read(*mode)),
@@ -165,13 +170,7 @@ impl World {
         };
         client.sequence += 1;
         let sequence = client.sequence;
-        let invocation = build_invocation(
-            client.id,
-            sequence,
-            sequence,
-            key.as_str().into(),
-            key_operation,
-        );
+        let invocation = build_invocation(client.id, sequence, sequence, key.as_str().into(), op);
         let operation = PendingOperation::new(invocation, to.unwrap_or(client.leader_hint));
         if client.in_flight.is_empty() {
             self.start_operation(0, operation);
@@ -208,10 +207,10 @@ impl World {
         operation.first_sent_at = Some(now);
         let client = &mut self.clients[client_index];
         let sequence = operation.invocation.sequence();
-        operation.history_number = self.checks.on_invoke(client.id, &operation.invocation);
+        operation.history_number = self.checker.on_invoke(client.id, &operation.invocation);
         if client.automatic {
-            let chooser = chooser_of(client, sequence, rng);
-            let after = chooser.abandon_after_us(&client.settings);
+            let sampler = sampler_for(client, sequence, rng);
+            let after = sampler.abandon_after_us(&client.settings);
             operation.abandon_at = after.map(|us| now.after_us(us));
         }
         self.event.effects.push(Effect::Invoked {
@@ -231,15 +230,15 @@ impl World {
         let Some(operation) = client.in_flight.get_mut(operation_index) else {
             return;
         };
-        self.checks.on_request_sent(operation.history_number, to);
+        self.checker.on_request_sent(operation.history_number, to);
         operation.target = to;
         operation.attempts += 1;
         operation.refused = false;
         let timeout_at = now.after_us(settings.timeout_us);
-        let end = operation
+        let wake_at = operation
             .abandon_at
             .map_or(timeout_at, |at| at.min(timeout_at));
-        operation.wakes_at = Some(end);
+        operation.wakes_at = Some(wake_at);
         let attempt = operation.attempts;
         let request = Request {
             client: client.id,
@@ -247,16 +246,16 @@ impl World {
         };
         client.update_wake_time();
         let duplicate = client.automatic && {
-            let chooser = chooser_of(client, request.invocation.sequence(), rng);
-            chooser.sends_twice(&settings, attempt)
+            let sampler = sampler_for(client, request.invocation.sequence(), rng);
+            sampler.sends_twice(&settings, attempt)
         };
         if !client.automatic {
             client.last_request = Some(request.clone());
         }
-        let again = duplicate.then(|| request.clone());
+        let copy = duplicate.then(|| request.clone());
         let (from, address) = (Address::Client(client.id), Address::Server(to));
         self.send_packet(from, address, Packet::Request(request));
-        if let Some(request) = again {
+        if let Some(request) = copy {
             self.resend_request(request, to);
         }
     }
@@ -304,9 +303,10 @@ impl World {
             ResponseBody::Failed => self.fail_operation(client_index, operation_index, by),
             // There is no stable leader, or the server is busy. Back off, then try another server.
             ResponseBody::NotLeader { .. } | ResponseBody::Busy => {
-                let soon = now.after_us(client.settings.timeout_us / 4);
+                let retry_at = now.after_us(client.settings.timeout_us / 4);
                 operation.refused = true;
-                operation.wakes_at = Some(operation.wakes_at.map_or(soon, |at| at.min(soon)));
+                operation.wakes_at =
+                    Some(operation.wakes_at.map_or(retry_at, |at| at.min(retry_at)));
                 client.update_wake_time();
             }
         }
@@ -317,26 +317,25 @@ impl World {
         client_index: usize,
         operation_index: usize,
         by: ServerId,
-        answer: &ResponseBody,
+        body: &ResponseBody,
     ) {
         let client = &mut self.clients[client_index];
         let operation = client.in_flight.remove(operation_index);
         let (id, sequence) = (client.id, operation.invocation.sequence());
-        self.checks
-            .on_response(operation.history_number, by, answer);
+        self.checker.on_response(operation.history_number, by, body);
         if matches!(&operation.invocation, Invocation::Command(_)) {
             // Only a command identifies the leader, because followers can serve reads.
             client.leader_hint = operation.target;
         }
         client.completed += 1;
         if !client.known_values.is_empty() {
-            client.update_known_value(&operation.invocation, answer);
+            client.update_known_value(&operation.invocation, body);
         }
-        client.last_completed = Some((operation.invocation, answer.clone()));
+        client.last_completed = Some((operation.invocation, body.clone()));
         self.event.effects.push(Effect::Completed {
             client: id,
             sequence,
-            reply: answer.into(),
+            reply: body.into(),
         });
         self.advance_client(client_index);
     }
@@ -345,7 +344,7 @@ impl World {
     fn fail_operation(&mut self, client_index: usize, operation_index: usize, by: ServerId) {
         let client = &mut self.clients[client_index];
         let operation = client.in_flight.remove(operation_index);
-        self.checks
+        self.checker
             .on_failure_response(operation.history_number, by);
         self.advance_client(client_index);
     }
@@ -365,7 +364,7 @@ impl World {
     }
 }
 
-fn chooser_of(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSampler {
+fn sampler_for(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSampler {
     OperationSampler {
         rng,
         client: client.id.0,
@@ -376,42 +375,36 @@ fn chooser_of(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSampler
 /// Generates the next operation of an automatic client.
 fn next_invocation(client: &Client, rng: KeyedRng) -> Invocation {
     let (id, sequence) = (client.id, client.sequence);
-    let chooser = chooser_of(client, sequence, rng);
-    let key_index = chooser.key_index(&client.settings) as usize;
+    let sampler = sampler_for(client, sequence, rng);
+    let key_index = sampler.key_index(&client.settings) as usize;
     let key = client.keys.get(key_index).cloned().unwrap_or_default();
     let value = || unique_value(id.0, sequence).into();
-    let key_operation = match chooser.next_operation(&client.settings) {
+    let operation = match sampler.next_operation(&client.settings) {
         NextOperation::Read => KeyOperation::Read(client.settings.read_mode),
-        NextOperation::Write => KeyOperation::Change(CommandKind::Set { value: value() }),
-        NextOperation::CompareAndSet => KeyOperation::Change(CommandKind::CompareAndSet {
+        NextOperation::Write => KeyOperation::Write(CommandKind::Set { value: value() }),
+        NextOperation::CompareAndSet => KeyOperation::Write(CommandKind::CompareAndSet {
             expected: client.known_values.get(key_index).cloned().flatten(),
             value: value(),
         }),
     };
-    build_invocation(
-        id,
-        sequence,
-        client.first_pending(sequence),
-        key,
-        key_operation,
-    )
+    build_invocation(id, sequence, client.first_pending(sequence), key, operation)
 }
 
 /// A read or write of one key, before it is assigned a sequence number.
 enum KeyOperation {
     Read(ReadMode),
-    Change(CommandKind),
+    Write(CommandKind),
 }
 
 /// Builds the invocation for an operation. A read through the log becomes a command.
 fn build_invocation(
     client: ClientId,
     sequence: u64,
-    unanswered: u64,
+    first_pending: u64,
     key: Arc<str>,
-    key_operation: KeyOperation,
+    operation: KeyOperation,
 ) -> Invocation {
-    let change = match key_operation {
+    let kind = match operation {
         KeyOperation::Read(ReadMode::Log) => CommandKind::Get,
         KeyOperation::Read(mode) => {
             return Invocation::Read {
@@ -420,9 +413,13 @@ fn build_invocation(
                 mode,
             };
         }
-        KeyOperation::Change(change) => change,
+        KeyOperation::Write(kind) => kind,
     };
     Invocation::Command(Command::with_kind(
-        client, sequence, unanswered, key, change,
+        client,
+        sequence,
+        first_pending,
+        key,
+        kind,
     ))
 }

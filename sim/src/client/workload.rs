@@ -215,24 +215,27 @@ mod tests {
 
     #[test]
     fn keys_follow_their_distribution() {
-        let of = |keys, key_distribution| {
+        let histogram = |keys, key_distribution| {
             key_histogram(&ClientSettings {
                 keys,
                 key_distribution,
                 ..ClientSettings::default()
             })
         };
-        assert_eq!(of(1, KeyDistribution::Uniform), [10_000]);
-        assert_eq!(of(1, KeyDistribution::Zipf), [10_000]);
-        assert_eq!(of(1, KeyDistribution::Hot), [10_000]);
-        let even = of(4, KeyDistribution::Uniform);
-        assert!(even.iter().all(|n| (2_300..2_700).contains(n)), "{even:?}");
-        let zipf = of(4, KeyDistribution::Zipf);
+        assert_eq!(histogram(1, KeyDistribution::Uniform), [10_000]);
+        assert_eq!(histogram(1, KeyDistribution::Zipf), [10_000]);
+        assert_eq!(histogram(1, KeyDistribution::Hot), [10_000]);
+        let uniform = histogram(4, KeyDistribution::Uniform);
+        assert!(
+            uniform.iter().all(|n| (2_300..2_700).contains(n)),
+            "{uniform:?}"
+        );
+        let zipf = histogram(4, KeyDistribution::Zipf);
         // The weights sum to 1 + 1/2 + 1/3 + 1/4 = 25/12, giving shares of 48%, 24%, 16% and 12%.
         for (count, share) in zipf.iter().zip([4_800, 2_400, 1_600, 1_200]) {
             assert!(count.abs_diff(share) < 250, "{zipf:?}");
         }
-        let hot = of(4, KeyDistribution::Hot);
+        let hot = histogram(4, KeyDistribution::Hot);
         assert!((8_800..9_200).contains(&hot[0]), "{hot:?}");
         assert!(hot[1..].iter().all(|n| (250..420).contains(n)), "{hot:?}");
     }

@@ -22,7 +22,7 @@ impl World {
             disk.is_lying(),
         );
         match fault {
-            DiskFault::Latency(span) => disk.latency = Some(span),
+            DiskFault::Latency(latency) => disk.latency = Some(latency),
             DiskFault::Stuck => disk.set_state(DiskState::Stuck),
             DiskFault::Full => disk.set_state(DiskState::Full),
             DiskFault::Failing => disk.set_state(DiskState::Failing),
@@ -57,7 +57,7 @@ impl World {
         let max_intact = (first.entries.len() as u64).saturating_sub(1);
         let key = [host.id.0, u64::from(host.incarnation), first.id.0, 0];
         let intact = self.rng.between(Purpose::TornWrite, key, 0, max_intact);
-        let on_write = |write: &_| self.checks.on_write_completed(host.id, write);
+        let on_write = |write: &_| self.checker.on_write_completed(host.id, write);
         host.disk.tear(intact as usize, on_write);
     }
 
@@ -113,7 +113,7 @@ impl World {
         let Some(first) = host.disk.truncate_corrupt_entry() else {
             return false;
         };
-        self.checks.on_startup_truncation(id, first);
+        self.checker.on_startup_truncation(id, first);
         self.report_disk_replaced(host_index);
         true
     }
@@ -121,7 +121,7 @@ impl World {
     pub(crate) fn wipe(&mut self, host_index: usize) -> bool {
         self.crash(host_index);
         self.hosts[host_index].disk.wipe();
-        self.checks
+        self.checker
             .on_disk_replaced(self.hosts[host_index].id, HardState::default(), None, &[]);
         self.start_from_disk(host_index);
         true
@@ -154,7 +154,7 @@ impl World {
         let snapshot = host.disk.snapshot().cloned();
         let entries: Vec<Entry<Command>> = host.disk.entries().cloned().collect();
         let hard_state = host.disk.hard_state();
-        self.checks
+        self.checker
             .on_disk_replaced(id, hard_state, snapshot.as_deref(), &entries);
     }
 }

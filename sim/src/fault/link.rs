@@ -2,7 +2,7 @@
 
 use raftworks_core::{ServerId, Time};
 
-use crate::fault::{DutyCycle, Shape};
+use crate::fault::{DutyCycle, Topology};
 use crate::net::message::{Address, DeliveryOutcome, MessageId};
 use crate::rng::Purpose;
 use crate::world::World;
@@ -11,8 +11,8 @@ use crate::world::execute::require_change;
 
 impl World {
     pub(crate) fn partition(&mut self, groups: &[Vec<ServerId>]) -> Result<(), SkipReason> {
-        if let [alone] = groups {
-            return self.isolate(alone);
+        if let [group] = groups {
+            return self.isolate(group);
         }
         let group_of = |server: ServerId| groups.iter().position(|g| g.contains(&server));
         let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
@@ -84,30 +84,30 @@ impl World {
         let was_clogged = std::mem::take(&mut link.clogged);
         link.refresh_fast_path();
         let cut = link.is_cut(now);
-        let mut waiting: Vec<(Time, MessageId, u32)> = Vec::new();
+        let mut held: Vec<(Time, MessageId, u32)> = Vec::new();
         for slot in self.slots_on(from, to) {
-            let flight = self.queue.get(slot).filter(|flight| flight.clogged);
-            waiting.extend(flight.map(|flight| (flight.sent_at, flight.id, slot)));
+            let message = self.queue.get(slot).filter(|message| message.clogged);
+            held.extend(message.map(|message| (message.sent_at, message.id, slot)));
         }
-        waiting.sort_unstable();
+        held.sort_unstable();
         let mut latest = now;
-        for (_, _, slot) in waiting {
-            let Some(flight) = self.queue.get_mut(slot) else {
+        for (_, _, slot) in held {
+            let Some(message) = self.queue.get_mut(slot) else {
                 continue;
             };
-            let waited_us = now.0 - flight.held_at.take().unwrap_or(now).0;
-            flight.clogged = false;
-            flight.sent_at = flight.sent_at.after_us(waited_us);
-            flight.arrives_at = flight.arrives_at.after_us(waited_us).max(latest);
-            latest = flight.arrives_at;
-            flight.ends_at = flight.ends_at.after_us(waited_us);
+            let waited_us = now.0 - message.held_at.take().unwrap_or(now).0;
+            message.clogged = false;
+            message.sent_at = message.sent_at.after_us(waited_us);
+            message.arrives_at = message.arrives_at.after_us(waited_us).max(latest);
+            latest = message.arrives_at;
+            message.ends_at = message.ends_at.after_us(waited_us);
             if cut {
-                flight.outcome = DeliveryOutcome::Cut;
+                message.outcome = DeliveryOutcome::Cut;
             } else if matches!(
-                flight.outcome,
+                message.outcome,
                 DeliveryOutcome::Arrives | DeliveryOutcome::Corrupt
             ) {
-                flight.ends_at = flight.arrives_at;
+                message.ends_at = message.arrives_at;
             }
             self.queue.reschedule(slot);
         }
@@ -152,7 +152,7 @@ impl World {
 
     /// Cuts and restores the links between servers to form `shape`. Returns whether any link
     /// changed.
-    pub(super) fn shape_links(&mut self, shape: &Shape, bridge: &[ServerId]) -> bool {
+    pub(super) fn shape_links(&mut self, shape: &Topology, bridge: &[ServerId]) -> bool {
         let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
         let count = ids.len();
         let others: Vec<ServerId> = ids
@@ -168,12 +168,12 @@ impl World {
         // them.
         let reach = (count / 2).div_ceil(2);
         let connected = |a: usize, b: usize| match shape {
-            Shape::Bridge(_) => match (half_of(ids[a]), half_of(ids[b])) {
+            Topology::Bridge(_) => match (half_of(ids[a]), half_of(ids[b])) {
                 (Some(a), Some(b)) => a == b,
                 _ => true,
             },
-            Shape::Ring => a.abs_diff(b).min(count - a.abs_diff(b)) <= reach,
-            Shape::Chain => a.abs_diff(b) <= 1,
+            Topology::Ring => a.abs_diff(b).min(count - a.abs_diff(b)) <= reach,
+            Topology::Chain => a.abs_diff(b) <= 1,
         };
         let mut changed = false;
         for a in 0..count {
@@ -210,14 +210,14 @@ impl World {
         let (id, key) = (newest.id, self.message_rng_key(newest.id));
         let mut candidates = self.slots_on(id.from, id.to);
         let not_evicted = |slot: &u32| {
-            let flight = self.queue.get(*slot);
-            flight.is_some_and(|flight| flight.outcome != DeliveryOutcome::Evicted)
+            let message = self.queue.get(*slot);
+            message.is_some_and(|message| message.outcome != DeliveryOutcome::Evicted)
         };
         candidates.retain(not_evicted);
         if candidates.len() as u32 <= capacity {
             return;
         }
-        candidates.sort_by_key(|&slot| self.queue.get(slot).map(|flight| flight.id));
+        candidates.sort_by_key(|&slot| self.queue.get(slot).map(|message| message.id));
         let victim_index =
             self.rng
                 .between(Purpose::OverflowDrop, key, 0, candidates.len() as u64 - 1);
@@ -226,11 +226,11 @@ impl World {
             host.backlog.retain(|&other| other != victim);
         }
         let now = self.now;
-        if let Some(flight) = self.queue.get_mut(victim) {
-            flight.outcome = DeliveryOutcome::Evicted;
-            flight.held_at = None;
-            flight.clogged = false;
-            flight.ends_at = now;
+        if let Some(message) = self.queue.get_mut(victim) {
+            message.outcome = DeliveryOutcome::Evicted;
+            message.held_at = None;
+            message.clogged = false;
+            message.ends_at = now;
         }
         self.queue.reschedule(victim);
     }
@@ -238,13 +238,13 @@ impl World {
     fn hold_on_clogged_link(&mut self, slot: u32) {
         let now = self.now;
         let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        if let Some(flight) = self.queue.get_mut(slot)
-            && flight.held_at.is_none()
-            && !flight.waited
+        if let Some(message) = self.queue.get_mut(slot)
+            && message.held_at.is_none()
+            && !message.was_queued
             && !buffered
         {
-            flight.held_at = Some(now);
-            flight.clogged = true;
+            message.held_at = Some(now);
+            message.clogged = true;
             self.queue.suspend(slot);
         }
     }
@@ -252,8 +252,8 @@ impl World {
     fn slots_on(&self, from: Address, to: Address) -> Vec<u32> {
         let mut slots = self.queue.slots();
         slots.retain(|&slot| {
-            let flight = self.queue.get(slot);
-            flight.is_some_and(|flight| flight.id.from == from && flight.id.to == to)
+            let message = self.queue.get(slot);
+            message.is_some_and(|message| message.id.from == from && message.id.to == to)
         });
         slots
     }
@@ -264,14 +264,14 @@ pub(crate) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)
     let [from, to, ..] = groups else {
         return Vec::new();
     };
-    let each = |&from: &ServerId| {
+    let pairs_from = |&from: &ServerId| {
         let to = to.iter().copied().filter(move |&to| to != from);
         to.map(move |to| (from, to))
     };
-    from.iter().flat_map(each).collect()
+    from.iter().flat_map(pairs_from).collect()
 }
 
 fn address_pairs(groups: &[Vec<ServerId>]) -> impl Iterator<Item = (Address, Address)> {
-    let address_pairs = server_pairs(groups).into_iter();
-    address_pairs.map(|(from, to)| (Address::Server(from), Address::Server(to)))
+    let pairs = server_pairs(groups).into_iter();
+    pairs.map(|(from, to)| (Address::Server(from), Address::Server(to)))
 }

@@ -25,10 +25,10 @@ impl World {
     }
 
     pub(crate) fn duplicate_message(&mut self, slot: u32) -> bool {
-        let Some(flight) = self.queue.get(slot) else {
+        let Some(message) = self.queue.get(slot) else {
             return false;
         };
-        let (id, packet) = (flight.id, flight.packet.clone());
+        let (id, packet) = (message.id, message.packet.clone());
         self.send_duplicate(id, packet);
         true
     }
@@ -37,8 +37,8 @@ impl World {
         let now = self.now;
         let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
         match self.queue.get_mut(slot) {
-            Some(flight) if flight.held_at.is_none() && !buffered => {
-                flight.held_at = Some(now);
+            Some(message) if message.held_at.is_none() && !buffered => {
+                message.held_at = Some(now);
                 self.queue.suspend(slot);
                 true
             }
@@ -50,29 +50,29 @@ impl World {
     /// because the link may have been cut or restored in the meantime.
     pub(crate) fn release_message(&mut self, slot: u32) -> bool {
         let now = self.now;
-        let Some(flight) = self.queue.get(slot) else {
+        let Some(message) = self.queue.get(slot) else {
             return false;
         };
-        let Some(held_at) = flight.held_at else {
+        let Some(held_at) = message.held_at else {
             return false;
         };
-        let cut = self.link_index(flight.id.from, flight.id.to);
+        let cut = self.link_index(message.id.from, message.id.to);
         let cut = self.links[cut].is_cut(now);
-        if let Some(flight) = self.queue.get_mut(slot) {
+        if let Some(message) = self.queue.get_mut(slot) {
             let delay_us = now.0 - held_at.0;
-            flight.held_at = None;
-            flight.clogged = false;
-            flight.sent_at = flight.sent_at.after_us(delay_us);
-            flight.arrives_at = flight.arrives_at.after_us(delay_us);
-            flight.ends_at = flight.ends_at.after_us(delay_us);
-            match (cut, flight.outcome) {
+            message.held_at = None;
+            message.clogged = false;
+            message.sent_at = message.sent_at.after_us(delay_us);
+            message.arrives_at = message.arrives_at.after_us(delay_us);
+            message.ends_at = message.ends_at.after_us(delay_us);
+            match (cut, message.outcome) {
                 (true, _) => {
-                    flight.outcome = DeliveryOutcome::Cut;
-                    flight.ends_at = flight.ends_at.min(halfway_time(flight)).max(now);
+                    message.outcome = DeliveryOutcome::Cut;
+                    message.ends_at = message.ends_at.min(halfway_time(message)).max(now);
                 }
                 (false, DeliveryOutcome::Cut) => {
-                    flight.outcome = DeliveryOutcome::Arrives;
-                    flight.ends_at = flight.arrives_at;
+                    message.outcome = DeliveryOutcome::Arrives;
+                    message.ends_at = message.arrives_at;
                 }
                 (false, _) => {}
             }
@@ -83,12 +83,12 @@ impl World {
 
     pub(super) fn delay_message(&mut self, slot: u32, us: u64) -> bool {
         let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        let Some(flight) = self.queue.get_mut(slot).filter(|_| !buffered) else {
+        let Some(message) = self.queue.get_mut(slot).filter(|_| !buffered) else {
             return false;
         };
-        flight.arrives_at = flight.arrives_at.after_us(us);
-        flight.ends_at = flight.ends_at.after_us(us);
-        if flight.held_at.is_none() {
+        message.arrives_at = message.arrives_at.after_us(us);
+        message.ends_at = message.ends_at.after_us(us);
+        if message.held_at.is_none() {
             self.queue.reschedule(slot);
         }
         true
@@ -97,19 +97,19 @@ impl World {
     pub(super) fn deliver_message(&mut self, slot: u32) -> bool {
         let now = self.now;
         let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        let Some(flight) = self.queue.get_mut(slot).filter(|_| !buffered) else {
+        let Some(message) = self.queue.get_mut(slot).filter(|_| !buffered) else {
             return false;
         };
-        flight.outcome = DeliveryOutcome::Arrives;
-        flight.held_at = None;
-        flight.clogged = false;
-        flight.arrives_at = now;
-        flight.ends_at = now;
+        message.outcome = DeliveryOutcome::Arrives;
+        message.held_at = None;
+        message.clogged = false;
+        message.arrives_at = now;
+        message.ends_at = now;
         self.queue.reschedule(slot);
         true
     }
 }
 
-fn halfway_time(flight: &InFlightMessage) -> Time {
-    Time(flight.sent_at.0 + (flight.arrives_at.0 - flight.sent_at.0) / 2)
+fn halfway_time(message: &InFlightMessage) -> Time {
+    Time(message.sent_at.0 + (message.arrives_at.0 - message.sent_at.0) / 2)
 }

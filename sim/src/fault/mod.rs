@@ -60,7 +60,7 @@ pub enum Fault {
         duty_cycle: DutyCycle,
     },
     /// Cuts and restores the links between servers to form the given topology.
-    Shape(Shape),
+    Shape(Topology),
     /// Delays an in-flight message by this many microseconds.
     Delay(MessageId, u64),
     /// Delivers an in-flight message immediately, even if the link would have lost it.
@@ -112,7 +112,7 @@ pub struct DutyCycle {
 
 /// A partial partition, in which the servers do not form disjoint groups.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Shape {
+pub enum Topology {
     /// Two halves that cannot reach each other, and a bridge server that reaches both.
     Bridge(Selector),
     /// A ring in which each server reaches a different majority.
@@ -193,14 +193,16 @@ impl World {
                 self.resolve_nonempty(from)?,
                 self.resolve_nonempty(to)?,
             ]),
-            Fault::Shape(Shape::Bridge(who))
+            Fault::Shape(Topology::Bridge(who))
             | Fault::Crash { who, .. }
             | Fault::Slow { who, .. }
             | Fault::Backup(who)
             | Fault::RollBack(who)
             | Fault::Disk { who, .. }
             | Fault::Clock { who, .. } => Ok(vec![self.resolve_nonempty(who)?]),
-            Fault::Shape(Shape::Ring | Shape::Chain) => Ok(vec![self.resolve(&Selector::All)]),
+            Fault::Shape(Topology::Ring | Topology::Chain) => {
+                Ok(vec![self.resolve(&Selector::All)])
+            }
             Fault::Delay(..) | Fault::Deliver(_) => Ok(Vec::new()),
         }
     }

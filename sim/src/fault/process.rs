@@ -44,7 +44,7 @@ impl World {
         }
         for _ in 0..surviving.writes {
             let host = &mut self.hosts[host_index];
-            let on_write = |write: &_| self.checks.on_write_completed(host.id, write);
+            let on_write = |write: &_| self.checker.on_write_completed(host.id, write);
             if host.disk.finish(on_write).is_none() {
                 break;
             }
@@ -84,7 +84,7 @@ impl World {
         );
         host.applying = None;
         host.set_apply_latency(self.now, settings.server_apply_latency(host.id));
-        self.checks
+        self.checker
             .on_restart(host.id, host.observed_state(), host.node.configuration());
     }
 
@@ -107,8 +107,8 @@ impl World {
     /// Schedules the messages buffered during a pause for immediate delivery.
     fn release_backlog(&mut self, backlog: Vec<u32>, now: Time) {
         for slot in backlog {
-            if let Some(flight) = self.queue.get_mut(slot) {
-                flight.ends_at = now;
+            if let Some(message) = self.queue.get_mut(slot) {
+                message.ends_at = now;
                 self.queue.reschedule(slot);
             }
         }
@@ -117,11 +117,11 @@ impl World {
     /// Delays a message that arrives at a slow server until it and all earlier messages have been
     /// processed. Returns whether the message was delayed.
     pub(crate) fn queue_if_slow(&mut self, slot: u32) -> bool {
-        let Some(flight) = self.queue.get(slot) else {
+        let Some(message) = self.queue.get(slot) else {
             return false;
         };
         let (Address::Server(to), DeliveryOutcome::Arrives, false) =
-            (flight.id.to, flight.outcome, flight.waited)
+            (message.id.to, message.outcome, message.was_queued)
         else {
             return false;
         };
@@ -137,9 +137,9 @@ impl World {
         let host = &mut self.hosts[World::host_index(to)];
         host.busy_until = host.busy_until.max(now).after_us(host.slow_us);
         let done_at = host.busy_until;
-        if let Some(flight) = self.queue.get_mut(slot) {
-            flight.waited = true;
-            flight.ends_at = done_at;
+        if let Some(message) = self.queue.get_mut(slot) {
+            message.was_queued = true;
+            message.ends_at = done_at;
         }
         self.queue.reschedule(slot);
         true

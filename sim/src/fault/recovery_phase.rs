@@ -72,15 +72,15 @@ impl World {
         // If a server without commands counts as a full voter, although its disk was not wiped, it
         // may be the only one with the most up-to-date log. Liveness is then not guaranteed.
         let has_voter_without_commands = active.iter().any(|members| {
-            let full = |id: &&ServerId| !members.witnesses().contains(id);
-            let mut hosts = members.voters().iter().filter(full);
+            let is_full_voter = |id: &&ServerId| !members.witnesses().contains(id);
+            let mut hosts = members.voters().iter().filter(is_full_voter);
             hosts.any(|id| !could_lead(&[*id]))
         });
         if !is_viable_quorum(&quorum, &active) || !could_lead(&quorum) || has_voter_without_commands
         {
             return Err(SkipReason::NotPossible(FailedPrecondition::NoViableQuorum));
         }
-        let key = |id: ServerId, what: u64| [id.0, self.events, what, 0];
+        let key = |id: ServerId, choice: u64| [id.0, self.events, choice, 0];
         let mut order = quorum.clone();
         order.sort_by_key(|&id| self.rng.bits(Purpose::Recovery, key(id, 0)));
         for id in order {
@@ -105,26 +105,26 @@ impl World {
         let mut all: BTreeMap<Index, Vec<Arc<Configuration>>> = BTreeMap::new();
         let mut committed = Index::ZERO;
         for host in &self.hosts {
-            let server = &host.node;
-            let base = match server.snapshot() {
+            let node = &host.node;
+            let base = match node.snapshot() {
                 Some(snapshot) => (snapshot.last.index, Arc::clone(&snapshot.configuration)),
                 None => (
                     Index::ZERO,
                     Arc::new(initial_configuration(&self.settings, host.id)),
                 ),
             };
-            let log = server.log();
+            let log = node.log();
             let later = log.range(base.0.next(), log.last().index);
             let later = later.filter_map(configuration_in);
             for (index, configuration) in std::iter::once(base).chain(later) {
-                if index <= server.commit_index() {
+                if index <= node.commit_index() {
                     committed = committed.max(index);
                 }
                 all.entry(index).or_default().push(configuration);
             }
         }
-        for flight in self.in_flight_messages() {
-            if let Packet::Raft(message) = &flight.packet
+        for in_flight in self.in_flight_messages() {
+            if let Packet::Raft(message) = &in_flight.packet
                 && let Body::AppendEntries { entries, .. } = &message.body
             {
                 for (index, configuration) in entries.iter().filter_map(configuration_in) {
@@ -137,7 +137,8 @@ impl World {
         let last_committed = all.range(..=committed).next_back().map(|(index, _)| *index);
         let active = all.range(last_committed.unwrap_or_default()..);
         let active = active.flat_map(|(_, configurations)| configurations);
-        let halves = active.flat_map(|both| [both.members().cloned(), both.outgoing().cloned()]);
+        let halves =
+            active.flat_map(|config| [config.members().cloned(), config.outgoing().cloned()]);
         halves.flatten().collect()
     }
 
@@ -240,10 +241,10 @@ impl World {
         let latest = self.now.after_us(max_latency_us);
         let now = self.now;
         for slot in self.queue.slots() {
-            let Some(flight) = self.queue.get(slot) else {
+            let Some(message) = self.queue.get(slot) else {
                 continue;
             };
-            let (from, to) = (flight.id.from, flight.id.to);
+            let (from, to) = (message.id.from, message.id.to);
             let for_quorum = match to {
                 Address::Server(id) => quorum.contains(&id),
                 Address::Client(_) => true,
@@ -253,16 +254,16 @@ impl World {
                 continue;
             }
             let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-            if let Some(flight) = self.queue.get_mut(slot) {
-                if cut && flight.outcome == DeliveryOutcome::Arrives && !buffered {
-                    flight.outcome = DeliveryOutcome::Cut;
+            if let Some(message) = self.queue.get_mut(slot) {
+                if cut && message.outcome == DeliveryOutcome::Arrives && !buffered {
+                    message.outcome = DeliveryOutcome::Cut;
                 }
-                if flight.held_at.take().is_some() {
-                    flight.ends_at = now.max(flight.ends_at);
+                if message.held_at.take().is_some() {
+                    message.ends_at = now.max(message.ends_at);
                 }
-                flight.clogged = false;
-                flight.arrives_at = flight.arrives_at.min(latest).max(flight.sent_at);
-                flight.ends_at = flight.ends_at.min(latest);
+                message.clogged = false;
+                message.arrives_at = message.arrives_at.min(latest).max(message.sent_at);
+                message.ends_at = message.ends_at.min(latest);
             }
             if !buffered {
                 self.queue.reschedule(slot);
@@ -281,15 +282,15 @@ fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>
 /// Returns whether `servers` can elect a leader and commit entries in every given configuration.
 fn is_viable_quorum(servers: &[ServerId], active: &[Members]) -> bool {
     active.iter().all(|members| {
-        let has = |id: &&ServerId| servers.contains(id);
-        let count = members.voters().iter().filter(has).count();
+        let is_included = |id: &&ServerId| servers.contains(id);
+        let count = members.voters().iter().filter(is_included).count();
         let quorums = members.quorums();
         // A witness votes but cannot lead. If any full voter is missing, there may be no electable
         // server.
-        let leads = |id: &&ServerId| !members.witnesses().contains(id);
-        let may_lead = members.voters().iter().filter(leads);
+        let is_full_voter = |id: &&ServerId| !members.witnesses().contains(id);
+        let full_voters = members.voters().iter().filter(is_full_voter);
         let has_all_full_voters =
-            members.witnesses().is_empty() || may_lead.clone().all(|id| has(&id));
+            members.witnesses().is_empty() || full_voters.clone().all(|id| is_included(&id));
         count >= quorums.election.max(quorums.commit) && has_all_full_voters
     })
 }

@@ -51,7 +51,7 @@ impl FaultCategory {
         FaultCategory::Requests,
     ];
 
-    fn of(kind: FaultKind) -> FaultCategory {
+    fn from_kind(kind: FaultKind) -> FaultCategory {
         match kind {
             FaultKind::Crash
             | FaultKind::CrashKeeping
@@ -166,7 +166,7 @@ impl ForkSearch {
         while self.events < max_events {
             let mut fork = self.fork.take().unwrap_or_else(|| self.start_fork());
             let before = fork.world.violations().len();
-            let over = !fork.step(until);
+            let finished = !fork.step(until);
             self.events += 1;
             let new = fork.world.violations().get(before..).unwrap_or_default();
             if let Some(violation) = new.iter().find(|violation| self.is_target(violation)) {
@@ -177,7 +177,7 @@ impl ForkSearch {
                     actions: fork.actions,
                 });
             }
-            self.fork = (!over).then_some(fork);
+            self.fork = (!finished).then_some(fork);
         }
         None
     }
@@ -193,7 +193,7 @@ impl ForkSearch {
 
     fn start_fork(&mut self) -> Fork {
         self.started += 1;
-        let is_enabled = |kind| self.categories.contains(&FaultCategory::of(kind));
+        let is_enabled = |kind| self.categories.contains(&FaultCategory::from_kind(kind));
         let cluster = self.start.settings();
         let mut steps = faults::generate(
             SwarmRng::new(self.started),
@@ -202,10 +202,10 @@ impl ForkSearch {
             cluster,
         );
         steps.sort_by_key(|(time, _)| *time);
-        let later = |(us, action)| (self.at.after_us(us), action);
+        let offset = |(us, action)| (self.at.after_us(us), action);
         Fork {
             world: self.start.clone(),
-            steps: steps.into_iter().map(later).collect(),
+            steps: steps.into_iter().map(offset).collect(),
             actions: Vec::new(),
         }
     }
@@ -266,7 +266,7 @@ mod tests {
         run
     }
 
-    fn futures(run: &Run, target: Option<Property>) -> ForkSearch {
+    fn new_search(run: &Run, target: Option<Property>) -> ForkSearch {
         let categories = FaultCategory::ALL.to_vec();
         ForkSearch::new(run, Time(1_000_000), SPAN_US, categories, target)
     }
@@ -274,14 +274,14 @@ mod tests {
     #[test]
     fn failing_fork_replays_as_run() {
         let run = run("servers 5\nclient pause 20ms\nrule one-vote off\n");
-        let mut futures = futures(&run, None);
-        let found = futures.advance(20_000_000).expect("two leaders in a term");
-        let again = found.replay(&run);
-        assert_eq!(again.world().digest(), found.digest);
-        assert!(again.world().violations().contains(&found.violation));
-        assert_eq!(again.moment(), found.violation.event + 1);
+        let mut search = new_search(&run, None);
+        let failure = search.advance(20_000_000).expect("two leaders in a term");
+        let replayed = failure.replay(&run);
+        assert_eq!(replayed.world().digest(), failure.digest);
+        assert!(replayed.world().violations().contains(&failure.violation));
+        assert_eq!(replayed.moment(), failure.violation.event + 1);
         assert!(
-            found
+            failure
                 .actions
                 .iter()
                 .all(|recorded| recorded.number >= run.moment())
@@ -291,10 +291,10 @@ mod tests {
     #[test]
     fn result_is_independent_of_batch_size() {
         let run = run("servers 3\nclient pause 20ms\nrule one-vote off\n");
-        let (mut one, mut other) = (futures(&run, None), futures(&run, None));
+        let (mut one, mut other) = (new_search(&run, None), new_search(&run, None));
         let found = one.advance(20_000_000).expect("two leaders in a term");
-        let again = std::iter::repeat_with(|| other.advance(777)).find_map(|found| found);
-        assert_eq!(again, Some(found));
+        let batched = std::iter::repeat_with(|| other.advance(777)).find_map(|found| found);
+        assert_eq!(batched, Some(found));
         assert_eq!(
             (one.completed_forks(), one.events()),
             (other.completed_forks(), other.events())
@@ -304,34 +304,34 @@ mod tests {
     #[test]
     fn finds_nothing_with_all_rules_enabled() {
         let run = run("servers 5\nclient pause 20ms\n");
-        let mut futures = futures(&run, None);
-        assert_eq!(futures.advance(400_000), None);
+        let mut search = new_search(&run, None);
+        assert_eq!(search.advance(400_000), None);
         assert!(
-            futures.completed_forks() > 20,
+            search.completed_forks() > 20,
             "{}",
-            futures.completed_forks()
+            search.completed_forks()
         );
     }
 
     #[test]
     fn handles_zero_latency_network() {
-        let mut futures = futures(&run("servers 3\nlatency 0ms\n"), None);
-        assert_eq!(futures.advance(50_000), None);
+        let mut search = new_search(&run("servers 3\nlatency 0ms\n"), None);
+        assert_eq!(search.advance(50_000), None);
         assert!(
-            futures.completed_forks() > 20,
+            search.completed_forks() > 20,
             "{}",
-            futures.completed_forks()
+            search.completed_forks()
         );
     }
 
     #[test]
     fn fork_without_faults_matches_original_run() {
         let run = run("servers 3\nclient pause 20ms\nat 2s crash leader\n");
-        let mut futures = ForkSearch::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
+        let mut search = ForkSearch::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
         let mut untouched = run.fork();
         untouched.seek_time(Time(11_000_000));
-        futures.advance(untouched.moment() - run.moment());
-        let world = futures.fork.as_ref().map(|fork| fork.world.digest());
+        search.advance(untouched.moment() - run.moment());
+        let world = search.fork.as_ref().map(|fork| fork.world.digest());
         assert_eq!(world, Some(untouched.world().digest()));
     }
 
@@ -344,8 +344,8 @@ mod tests {
         run.seek_time(Time(1_500_000));
         run.act(Time(1_500_000), Action::Crash(Selector::All));
         run.seek(moment);
-        let mut futures = ForkSearch::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
-        if let Some(found) = futures.advance(100_000) {
+        let mut search = ForkSearch::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);
+        if let Some(found) = search.advance(100_000) {
             assert_eq!(found.replay(&run).world().digest(), found.digest);
             assert_eq!(found.actions, Vec::new());
         } else {
@@ -357,11 +357,13 @@ mod tests {
     fn ignores_non_target_violations() {
         let run = run("servers 3\nclient pause 20ms\nrule one-vote off\n");
         let target = Property::StateMachineSafety;
-        let mut futures = futures(&run, Some(target));
-        if let Some(found) = futures.advance(2_000_000) {
+        let mut search = new_search(&run, Some(target));
+        if let Some(found) = search.advance(2_000_000) {
             assert_eq!(found.violation.property, target);
         }
-        let any = self::futures(&run, None).advance(20_000_000).expect("some");
-        assert!(futures.events() >= any.violation.event - run.moment());
+        let untargeted = self::new_search(&run, None)
+            .advance(20_000_000)
+            .expect("some");
+        assert!(search.events() >= untargeted.violation.event - run.moment());
     }
 }

@@ -36,8 +36,8 @@ impl World {
 
     /// Returns the RNG key shared by all messages sent on this link in the time window of `at`.
     fn time_rng_key(&self, from: Address, to: Address, at: Time) -> [u64; 4] {
-        let ends = (self.endpoint_index(from) as u64) << 32 | self.endpoint_index(to) as u64;
-        [ends, NO_MESSAGE, at.0 / KEY_WINDOW_US, 0]
+        let endpoints = (self.endpoint_index(from) as u64) << 32 | self.endpoint_index(to) as u64;
+        [endpoints, NO_MESSAGE, at.0 / KEY_WINDOW_US, 0]
     }
 
     /// Returns whether one endpoint is a colocated client whose server's link to or from the other
@@ -49,13 +49,13 @@ impl World {
             _ => return false,
         };
         let client = self.clients.get(client.0 as usize);
-        let Some(near) = client.and_then(|client| client.settings.colocated_with) else {
+        let Some(home) = client.and_then(|client| client.settings.colocated_with) else {
             return false;
         };
         let (from, to) = if is_request {
-            (near, server)
+            (home, server)
         } else {
-            (server, near)
+            (server, home)
         };
         let link = self.link(from, to);
         link.is_some_and(|link| link.is_cut(self.now))
@@ -76,13 +76,13 @@ impl World {
         let mut link = self.links.get(self.link_index(from, to))?.clone();
         let key = self.time_rng_key(from, to, at);
         let Transit {
-            latency_us: takes_us,
-            outcome: fate,
+            latency_us,
+            outcome,
         } = link.sample_transit(self.rng, key, at, bytes);
-        let arrives = fate == DeliveryOutcome::Arrives
+        let arrives = outcome == DeliveryOutcome::Arrives
             && !link.clogged
             && !self.is_client_partitioned(from, to);
-        arrives.then(|| at.after_us(takes_us))
+        arrives.then(|| at.after_us(latency_us))
     }
 
     /// Returns the completion time of a colocated process's write to the server's disk, started at
@@ -94,11 +94,11 @@ impl World {
             .latency
             .unwrap_or(self.settings.disk);
         let key = [server.0, NO_MESSAGE, at.0, 0];
-        let curve = &mut LogNormalCache::default();
-        let takes_us = self
+        let cache = &mut LogNormalCache::default();
+        let latency_us = self
             .rng
-            .sample_delay_us(Purpose::DiskLatency, key, latency, curve);
-        Some(at.after_us(takes_us))
+            .sample_delay_us(Purpose::DiskLatency, key, latency, cache);
+        Some(at.after_us(latency_us))
     }
 
     /// Returns the `count`-th random number in `0..end` for a process colocated with `server`.

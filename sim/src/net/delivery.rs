@@ -19,7 +19,7 @@ use crate::world::event::{EventKind, LossReason};
 
 impl World {
     pub(crate) fn send_message(&mut self, message: Message<Command>) {
-        self.checks.on_sent(&message);
+        self.checker.on_sent(&message);
         let from = Address::Server(message.from);
         let to = Address::Server(message.to);
         self.send_packet(from, to, Packet::Raft(message));
@@ -83,16 +83,16 @@ impl World {
             packet.size_bytes()
         };
         let Transit {
-            latency_us: takes_us,
-            outcome: mut fate,
+            latency_us,
+            outcome: mut delivery,
         } = link.sample_transit(self.rng, key, self.now, bytes);
         if self.is_client_partitioned(id.from, id.to) {
-            fate = DeliveryOutcome::Cut;
+            delivery = DeliveryOutcome::Cut;
         }
         let link = &mut self.links[link_index];
-        let ends_after_us = match fate {
-            DeliveryOutcome::Arrives | DeliveryOutcome::Corrupt => takes_us,
-            _ => takes_us / 2,
+        let ends_after_us = match delivery {
+            DeliveryOutcome::Arrives | DeliveryOutcome::Corrupt => latency_us,
+            _ => latency_us / 2,
         };
         link.in_flight += 1;
         let (messages, fast_path) = (link.in_flight, link.fast_path);
@@ -112,12 +112,12 @@ impl World {
             packet,
             sent_in: self.events,
             sent_at: self.now,
-            arrives_at: self.now.after_us(takes_us),
+            arrives_at: self.now.after_us(latency_us),
             ends_at: self.now.after_us(ends_after_us),
-            outcome: fate,
+            outcome: delivery,
             held_at: None,
             clogged: false,
-            waited: false,
+            was_queued: false,
             copy_of,
             seal: None,
             tampering: None,
@@ -131,8 +131,9 @@ impl World {
 
     /// Returns the RNG key for random decisions about a message.
     pub(crate) fn message_rng_key(&self, id: MessageId) -> [u64; 4] {
-        let ends = (self.endpoint_index(id.from) as u64) << 32 | self.endpoint_index(id.to) as u64;
-        [ends, id.kind as u64, id.term.0, u64::from(id.number)]
+        let endpoints =
+            (self.endpoint_index(id.from) as u64) << 32 | self.endpoint_index(id.to) as u64;
+        [endpoints, id.kind as u64, id.term.0, u64::from(id.number)]
     }
 
     /// Buffers an arriving message if its receiver is paused or slow. Returns whether it did, in
@@ -142,8 +143,8 @@ impl World {
             return true;
         }
         let buffered = self.arrives_at_paused_server(slot);
-        if buffered && let Some(flight) = self.queue.get(slot) {
-            let host_index = self.endpoint_index(flight.id.to);
+        if buffered && let Some(message) = self.queue.get(slot) {
+            let host_index = self.endpoint_index(message.id.to);
             self.hosts[host_index].backlog.push(slot);
             self.queue.suspend(slot);
         }
@@ -151,14 +152,14 @@ impl World {
     }
 
     pub(crate) fn arrives_at_paused_server(&self, slot: u32) -> bool {
-        let Some(flight) = self.queue.get(slot) else {
+        let Some(message) = self.queue.get(slot) else {
             return false;
         };
-        flight.outcome == DeliveryOutcome::Arrives && self.is_paused(flight.id.to)
+        message.outcome == DeliveryOutcome::Arrives && self.is_paused(message.id.to)
     }
 
-    fn is_paused(&self, end: Address) -> bool {
-        match end {
+    fn is_paused(&self, address: Address) -> bool {
+        match address {
             Address::Server(id) => self.hosts[World::host_index(id)].paused,
             Address::Client(_) => false,
         }
@@ -166,14 +167,14 @@ impl World {
 
     /// Delivers or drops a message that is due, according to its outcome and the receiver's state.
     pub(crate) fn deliver_or_drop(&mut self, slot: u32) {
-        let Some(flight) = self.queue.get(slot) else {
+        let Some(message) = self.queue.get(slot) else {
             return;
         };
-        let receiver_down = match flight.id.to {
+        let receiver_down = match message.id.to {
             Address::Server(id) => !self.hosts[id.0 as usize - 1].up,
             Address::Client(_) => false,
         };
-        match flight.outcome {
+        match message.outcome {
             DeliveryOutcome::Arrives if receiver_down => {
                 self.record_loss(slot, LossReason::ReceiverDown)
             }
@@ -181,7 +182,7 @@ impl World {
                 Some(reason) => self.record_loss(slot, reason),
                 None => self.deliver(slot),
             },
-            fate => self.record_loss(slot, fate.into()),
+            outcome => self.record_loss(slot, outcome.into()),
         }
     }
 
@@ -226,7 +227,7 @@ impl World {
         match (message.to, packet) {
             (Address::Server(to), Packet::Raft(message)) => {
                 let host_index = to.0 as usize - 1;
-                self.checks.on_delivered(&message);
+                self.checker.on_delivered(&message);
                 // An error leaves the server unchanged. Only a faulty sender can cause one, and the
                 // property checker reports that.
                 self.drive(host_index, NodeInput::Message(message));

@@ -135,7 +135,7 @@ pub struct Link {
     /// that sending can take the fast path.
     pub(crate) fast_path: bool,
     /// Cached log-normal parameters of the latency.
-    curve: LogNormalCache,
+    latency_cache: LogNormalCache,
     /// The time at which the last queued message finishes transmitting.
     free_at: Time,
     pub(crate) in_flight: u32,
@@ -158,7 +158,7 @@ impl Link {
             clogged: false,
             flaps: None,
             fast_path: settings.allows_fast_path(),
-            curve: LogNormalCache::default(),
+            latency_cache: LogNormalCache::default(),
             free_at: Time(0),
             in_flight: 0,
             term: Term(0),
@@ -224,8 +224,12 @@ impl Link {
         bytes: u64,
     ) -> Transit {
         let settings = self.settings;
-        let mut latency_us =
-            rng.sample_delay_us(Purpose::Latency, key, settings.latency, &mut self.curve);
+        let mut latency_us = rng.sample_delay_us(
+            Purpose::Latency,
+            key,
+            settings.latency,
+            &mut self.latency_cache,
+        );
         if settings.jitter_us > 0 {
             // The RNG's range is limited to 32 bits, so sample larger jitter in steps of 2 µs.
             let step = 1 + u64::from(settings.jitter_us > u64::from(u32::MAX / 2));
@@ -234,9 +238,9 @@ impl Link {
             latency_us = (latency_us + shift_us).saturating_sub(settings.jitter_us);
         }
         if rng.chance(Purpose::Straggler, key, settings.straggler_ppm) {
-            let curve = &mut LogNormalCache::default();
+            let cache = &mut LogNormalCache::default();
             latency_us +=
-                rng.sample_delay_us(Purpose::StragglerLatency, key, settings.straggler, curve);
+                rng.sample_delay_us(Purpose::StragglerLatency, key, settings.straggler, cache);
         }
         let transmission_us = bytes
             .saturating_mul(SECOND_US)
@@ -265,8 +269,8 @@ impl Link {
             // A server's term never decreases, so `RequestVote`, `AppendEntries` and their replies
             // can be numbered per term. Their IDs then survive changes to earlier terms.
             self.term = term;
-            for raft in &mut self.numbers[..4] {
-                *raft = 0;
+            for counter in &mut self.numbers[..4] {
+                *counter = 0;
             }
         }
         let number = &mut self.numbers[kind as usize];

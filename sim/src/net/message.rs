@@ -226,7 +226,7 @@ pub struct InFlightMessage {
     /// Whether the message is held because its link is clogged.
     pub clogged: bool,
     /// Whether the message has already been queued at a slow receiver.
-    pub(crate) waited: bool,
+    pub(crate) was_queued: bool,
     /// The sequence number of the original, if this message is a duplicate.
     pub copy_of: Option<u32>,
     /// The authentication data, if the message is protected.

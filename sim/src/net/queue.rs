@@ -29,15 +29,15 @@ const SLOT_BITS: u32 = 28;
 
 impl HeapEntry {
     #[inline]
-    fn new(slot: u32, flight: &InFlightMessage) -> HeapEntry {
+    fn new(slot: u32, message: &InFlightMessage) -> HeapEntry {
         debug_assert!(
             slot >> SLOT_BITS == 0,
             "more messages than there are places"
         );
         HeapEntry {
-            time: flight.ends_at,
-            key: ordering_key(flight.id),
-            ticket_and_slot: flight.ticket << SLOT_BITS | u64::from(slot),
+            time: message.ends_at,
+            key: ordering_key(message.id),
+            ticket_and_slot: message.ticket << SLOT_BITS | u64::from(slot),
         }
     }
 
@@ -110,15 +110,15 @@ pub(crate) fn ordering_key(id: MessageId) -> u64 {
 impl MessageQueue {
     /// Schedules a message for its `ends_at` time and returns its slot.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn insert(&mut self, mut flight: InFlightMessage) -> u32 {
+    pub(crate) fn insert(&mut self, mut message: InFlightMessage) -> u32 {
         self.tickets += 1;
-        flight.ticket = self.tickets;
+        message.ticket = self.tickets;
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots.push(None);
             self.slots.len() as u32 - 1
         });
-        self.push(slot, &flight);
-        self.slots[slot as usize] = Some(flight);
+        self.push(slot, &message);
+        self.slots[slot as usize] = Some(message);
         slot
     }
 
@@ -126,18 +126,18 @@ impl MessageQueue {
     pub(crate) fn reschedule(&mut self, slot: u32) {
         self.tickets += 1;
         let ticket = self.tickets;
-        if let Some(flight) = &mut self.slots[slot as usize] {
-            flight.ticket = ticket;
-            let flight = flight.clone();
-            self.push(slot, &flight);
+        if let Some(message) = &mut self.slots[slot as usize] {
+            message.ticket = ticket;
+            let message = message.clone();
+            self.push(slot, &message);
         }
         self.discard_stale();
     }
 
     /// Unschedules a message until the next `reschedule`. It keeps its slot.
     pub(crate) fn suspend(&mut self, slot: u32) {
-        if let Some(flight) = &mut self.slots[slot as usize] {
-            flight.ticket = 0;
+        if let Some(message) = &mut self.slots[slot as usize] {
+            message.ticket = 0;
         }
         self.discard_stale();
     }
@@ -145,12 +145,12 @@ impl MessageQueue {
     /// Removes a message and frees its slot.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn remove(&mut self, slot: u32) -> Option<InFlightMessage> {
-        let flight = self.slots[slot as usize].take();
-        if flight.is_some() {
+        let message = self.slots[slot as usize].take();
+        if message.is_some() {
             self.free.push(slot);
         }
         self.discard_stale();
-        flight
+        message
     }
 
     /// Returns the time and slot of the earliest scheduled message.
@@ -162,8 +162,8 @@ impl MessageQueue {
     pub(crate) fn scheduled(&self) -> impl Iterator<Item = (u32, Time)> {
         let entries = self.heap.iter().map(|Reverse(entry)| entry);
         let current = entries.filter(|entry| {
-            let flight = self.get(entry.slot());
-            flight.is_some_and(|flight| flight.ticket == entry.ticket())
+            let message = self.get(entry.slot());
+            message.is_some_and(|message| message.ticket == entry.ticket())
         });
         current.map(|entry| (entry.slot(), entry.time))
     }
@@ -190,20 +190,20 @@ impl MessageQueue {
     /// Returns the occupied slots.
     pub(crate) fn slots(&self) -> Vec<u32> {
         let slots = self.slots.iter().zip(0_u32..);
-        let used = slots.filter(|(flight, _)| flight.is_some());
+        let used = slots.filter(|(message, _)| message.is_some());
         used.map(|(_, slot)| slot).collect()
     }
 
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn push(&mut self, slot: u32, flight: &InFlightMessage) {
-        self.heap.push(Reverse(HeapEntry::new(slot, flight)));
+    fn push(&mut self, slot: u32, message: &InFlightMessage) {
+        self.heap.push(Reverse(HeapEntry::new(slot, message)));
     }
 
     /// Pops stale entries until the top of the heap is valid.
     fn discard_stale(&mut self) {
         while let Some(Reverse(entry)) = self.heap.peek() {
-            let flight = self.slots[entry.slot() as usize].as_ref();
-            if flight.is_some_and(|flight| flight.ticket == entry.ticket()) {
+            let message = self.slots[entry.slot() as usize].as_ref();
+            if message.is_some_and(|message| message.ticket == entry.ticket()) {
                 return;
             }
             self.heap.pop();

@@ -74,7 +74,7 @@ pub struct Disk {
     /// The write latency, if it differs from the cluster's default.
     pub(crate) latency: Option<DelayDistribution>,
     /// Cached log-normal parameters of the write latency.
-    pub(crate) curve: LogNormalCache,
+    pub(crate) latency_cache: LogNormalCache,
     state: DiskState,
     /// Whether a record fails its checksum, which prevents the server from restarting.
     pub(crate) corrupt: bool,
@@ -283,13 +283,13 @@ impl Disk {
     /// Completes the oldest pending write partially, persisting only its hard state and its first
     /// `entries` entries. Incomplete records are discarded.
     pub(crate) fn tear(&mut self, entries: usize, on_write: impl FnOnce(&PendingWrite)) {
-        let Some(whole) = self.pending.front_mut() else {
+        let Some(write) = self.pending.front_mut() else {
             return;
         };
-        whole.snapshot = None;
-        whole.compact = None;
-        whole.entries.truncate(entries);
-        whole.log = match (whole.log, whole.entries.last()) {
+        write.snapshot = None;
+        write.compact = None;
+        write.entries.truncate(entries);
+        write.log = match (write.log, write.entries.last()) {
             (Some(log), Some(last)) => Some(LogWrite {
                 last: last.index,
                 ..log
@@ -301,8 +301,8 @@ impl Disk {
 
     /// Queues a write, delaying it if necessary so that writes complete in order.
     pub(crate) fn begin(&mut self, mut write: PendingWrite) {
-        if let Some(before) = self.pending.back() {
-            write.done_at = write.done_at.max(before.done_at);
+        if let Some(previous) = self.pending.back() {
+            write.done_at = write.done_at.max(previous.done_at);
         }
         self.pending.push_back(write);
     }
@@ -320,7 +320,7 @@ impl Disk {
                 offset,
                 data,
                 installs,
-            }) => self.receive(snapshot, *offset, data, *installs),
+            }) => self.store_chunk(snapshot, *offset, data, *installs),
             None => {}
         }
         self.compacted = write
@@ -344,7 +344,7 @@ impl Disk {
         Some(write)
     }
 
-    fn receive(
+    fn store_chunk(
         &mut self,
         snapshot: &Arc<Snapshot>,
         offset: u64,

@@ -48,13 +48,13 @@ impl World {
     /// its role before the input.
     fn process_outputs(&mut self, host_index: usize, led_term: Option<Term>, old_role: Role) {
         let id = self.hosts[host_index].id;
-        let server = &self.hosts[host_index].node;
-        if server.is_leader() && led_term != Some(server.term()) {
-            self.checks.on_elected(id, server.term());
+        let node = &self.hosts[host_index].node;
+        if node.is_leader() && led_term != Some(node.term()) {
+            self.checker.on_elected(id, node.term());
         }
         // The server emits writes first. After them, the checker's copy of the log is current and
         // can be used to validate sent messages and applied entries.
-        let mut compared = false;
+        let mut synced = false;
         loop {
             let host = &mut self.hosts[host_index];
             let Some(output) = host.node.poll() else {
@@ -63,9 +63,9 @@ impl World {
                 }
                 break;
             };
-            if !compared && !matches!(output, Output::Write(_)) {
+            if !synced && !matches!(output, Output::Write(_)) {
                 self.sync_checker_log(host_index, led_term);
-                compared = true;
+                synced = true;
             }
             match output {
                 Output::Write(write) => self.begin_write(host_index, write, led_term),
@@ -87,7 +87,7 @@ impl World {
                 }
             }
         }
-        if !compared {
+        if !synced {
             self.sync_checker_log(host_index, led_term);
         }
         let new_role = self.hosts[host_index].node.role();
@@ -99,7 +99,7 @@ impl World {
         }
         let host = &self.hosts[host_index];
         let configuration = host.node.configuration();
-        self.checks.observe(
+        self.checker.observe(
             id,
             host.observed_state(),
             configuration,
@@ -115,7 +115,7 @@ impl World {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn sync_checker_log(&mut self, host_index: usize, led_term: Option<Term>) {
         let host = &self.hosts[host_index];
-        if self.checks.last_log_position(host.id) != host.node.log().last() {
+        if self.checker.last_log_position(host.id) != host.node.log().last() {
             self.report_log_change(host_index, led_term);
         }
     }
@@ -128,7 +128,7 @@ impl World {
         let entries: Vec<_> = log
             .range(log.base().index.next(), log.last().index)
             .collect();
-        self.checks
+        self.checker
             .resync_log(host.id, term, still_leader, entries.into_iter());
     }
 
@@ -143,10 +143,10 @@ impl World {
         }
         let latency = host.disk.latency.unwrap_or(self.settings.disk);
         let key = [host.id.0, u64::from(host.incarnation), write.id.0, 0];
-        let curve = &mut host.disk.curve;
+        let cache = &mut host.disk.latency_cache;
         let latency_us = self
             .rng
-            .sample_delay_us(Purpose::DiskLatency, key, latency, curve);
+            .sample_delay_us(Purpose::DiskLatency, key, latency, cache);
         let latency_us = host
             .disk
             .max_latency_us
@@ -163,11 +163,11 @@ impl World {
             issued_in: self.events,
         };
         if let Some(snapshot) = write.installed() {
-            self.checks.on_snapshot_installed(host.id, snapshot);
+            self.checker.on_snapshot_installed(host.id, snapshot);
         }
         if let Some(log) = write.log {
             let still_leader = led_term == Some(term) && host.node.is_leader();
-            self.checks
+            self.checker
                 .on_log_changed(host.id, term, still_leader, log.first, &write.entries);
         }
         host.disk.begin(write);
@@ -178,7 +178,7 @@ impl World {
             return self.fail_write(host_index);
         }
         let host = &mut self.hosts[host_index];
-        let on_write = |write: &_| self.checks.on_write_completed(host.id, write);
+        let on_write = |write: &_| self.checker.on_write_completed(host.id, write);
         let Some(write) = host.disk.finish(on_write) else {
             return;
         };
@@ -240,7 +240,7 @@ impl World {
         // response.
         host.pending_commands = host.pending_commands.split_off(&snapshot.last.index.next());
         let digest = (!snapshot.omitted).then(|| host.store.digest());
-        self.checks.on_snapshot_restored(host.id, snapshot, digest);
+        self.checker.on_snapshot_restored(host.id, snapshot, digest);
         self.event.effects.push(Effect::Restored {
             server: host.id,
             last: snapshot.last.index,
@@ -270,7 +270,7 @@ impl World {
         };
         let digest = Store::from_image(&image).map(|store| store.digest());
         let digest = digest.filter(|_| !witness);
-        self.checks.on_snapshot_taken(host.id, &snapshot, digest);
+        self.checker.on_snapshot_taken(host.id, &snapshot, digest);
         let in_use: Vec<Arc<Snapshot>> = host.node.snapshots_in_use().cloned().collect();
         host.disk.store_image(snapshot, image, |old| {
             in_use.iter().any(|s| s.last == old.last)
@@ -282,16 +282,16 @@ impl World {
         let deduplicate = self.settings.options.rules.is_enabled(Rule::ApplyOnce);
         let host = &mut self.hosts[host_index];
         for entry in host.node.log().range(first, last) {
-            let mut effect = ApplySummary::default();
+            let mut summary = ApplySummary::default();
             if let Some(command) = entry.command() {
                 let applied = host.store.apply(command, deduplicate);
-                effect = ApplySummary::from(&applied);
-                if let Some(waiting) = host.pending_commands.get_mut(&entry.index) {
-                    waiting.outcome = Some(applied.outcome);
+                summary = ApplySummary::from(&applied);
+                if let Some(pending) = host.pending_commands.get_mut(&entry.index) {
+                    pending.outcome = Some(applied.outcome);
                 }
             }
-            self.checks
-                .on_applied(host.id, entry, effect, host.store.digest());
+            self.checker
+                .on_applied(host.id, entry, summary, host.store.digest());
         }
         let server = host.id;
         self.event.effects.push(Effect::Applied {
@@ -304,8 +304,8 @@ impl World {
         let covered = server
             .snapshot()
             .map_or(0, |snapshot| snapshot.last.index.0);
-        let every = self.settings.options.snapshot_every;
-        if every.is_some_and(|every| last.0.saturating_sub(covered) >= every) {
+        let interval = self.settings.options.snapshot_every;
+        if interval.is_some_and(|interval| last.0.saturating_sub(covered) >= interval) {
             self.take_snapshot(host_index);
         }
     }

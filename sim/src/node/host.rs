@@ -148,15 +148,15 @@ impl Host {
 
     /// Returns the server's observable state, for the property checker.
     pub(crate) fn observed_state(&self) -> ObservedState {
-        let server = &self.node;
+        let node = &self.node;
         ObservedState {
-            term: server.term(),
-            voted_for: server.voted_for(),
-            role: server.role(),
-            commit: server.commit_index(),
-            applied: server.last_applied(),
-            last: server.log().last().index,
-            configuration: server.configuration_index(),
+            term: node.term(),
+            voted_for: node.voted_for(),
+            role: node.role(),
+            commit: node.commit_index(),
+            applied: node.last_applied(),
+            last: node.log().last().index,
+            configuration: node.configuration_index(),
         }
     }
 

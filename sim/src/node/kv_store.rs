@@ -33,12 +33,12 @@ struct StoredValue {
 struct StoreDigest(u64);
 
 impl StoreDigest {
-    fn add(&mut self, part: u64) {
-        self.0 = self.0.wrapping_add(part);
+    fn add(&mut self, hash: u64) {
+        self.0 = self.0.wrapping_add(hash);
     }
 
-    fn remove(&mut self, part: u64) {
-        self.0 = self.0.wrapping_sub(part);
+    fn remove(&mut self, hash: u64) {
+        self.0 = self.0.wrapping_sub(hash);
     }
 }
 
@@ -225,8 +225,8 @@ impl Store {
     /// Returns a client's cached results with their sequence numbers.
     pub fn cached_results(&self, client: ClientId) -> impl Iterator<Item = (u64, &CommandResult)> {
         let session = self.sessions.get(&client);
-        let answers = session.map_or(&[][..], |session| &session.results);
-        answers
+        let results = session.map_or(&[][..], |session| &session.results);
+        results
             .iter()
             .map(|cached| (cached.sequence, &cached.outcome))
     }
@@ -391,11 +391,11 @@ mod tests {
 
     const C1: ClientId = ClientId(1);
 
-    fn swap(sequence: u64, first_unacked: u64, expected: Option<&str>, value: &str) -> Command {
+    fn cas(sequence: u64, first_unacked: u64, expected: Option<&str>, value: &str) -> Command {
         let expected = expected.map(Arc::from);
         let value = value.into();
-        let change = CommandKind::CompareAndSet { expected, value };
-        Command::with_kind(C1, sequence, first_unacked, "x".into(), change)
+        let kind = CommandKind::CompareAndSet { expected, value };
+        Command::with_kind(C1, sequence, first_unacked, "x".into(), kind)
     }
 
     fn get(sequence: u64, first_unacked: u64) -> Command {
@@ -411,17 +411,17 @@ mod tests {
         let mut store = Store::default();
         let outcomes = [
             (
-                swap(1, 1, Some("1"), "2"),
+                cas(1, 1, Some("1"), "2"),
                 CommandResult::Mismatch { current: None },
             ),
-            (swap(2, 2, None, "1"), CommandResult::Done),
+            (cas(2, 2, None, "1"), CommandResult::Done),
             (
-                swap(3, 3, None, "3"),
+                cas(3, 3, None, "3"),
                 CommandResult::Mismatch {
                     current: Some(text("1")),
                 },
             ),
-            (swap(4, 4, Some("1"), "2"), CommandResult::Done),
+            (cas(4, 4, Some("1"), "2"), CommandResult::Done),
             (
                 get(5, 5),
                 CommandResult::Value {
@@ -442,7 +442,7 @@ mod tests {
         // Two commands are in flight at once, and the later one is applied first.
         store.apply(&Command::new(C1, 1, "x", "1"), true);
         assert_eq!(
-            store.apply(&swap(3, 2, Some("1"), "3"), true).outcome,
+            store.apply(&cas(3, 2, Some("1"), "3"), true).outcome,
             CommandResult::Done
         );
         assert_eq!(
@@ -451,9 +451,9 @@ mod tests {
                 value: Some(text("3"))
             }
         );
-        let again = store.apply(&swap(3, 2, Some("1"), "3"), true);
+        let retry = store.apply(&cas(3, 2, Some("1"), "3"), true);
         assert_eq!(
-            (again.outcome, again.duplicate),
+            (retry.outcome, retry.duplicate),
             (CommandResult::Done, true)
         );
         assert_eq!(store.cached_results(C1).count(), 2);
@@ -485,7 +485,7 @@ mod tests {
         let mut store = Store::default();
         for image in [store.image(true), {
             store.apply(&Command::new(C1, 1, "x", "5"), true);
-            store.apply(&swap(2, 1, Some("4"), "6"), true);
+            store.apply(&cas(2, 1, Some("4"), "6"), true);
             store.apply(&get(3, 1), true);
             store.apply(&Command::new(ClientId(2), 9, "a \u{e9}", ""), true);
             store.image(true)
@@ -496,10 +496,10 @@ mod tests {
         let image = store.image(true);
         let mut restored = Store::from_image(&image).expect("an image");
         assert_eq!(restored.get("x"), Some("5"));
-        let again = restored.apply(&swap(2, 1, Some("4"), "6"), true);
+        let retry = restored.apply(&cas(2, 1, Some("4"), "6"), true);
         let current = Some(text("5"));
         assert_eq!(
-            (again.outcome, again.duplicate),
+            (retry.outcome, retry.duplicate),
             (CommandResult::Mismatch { current }, true)
         );
         for length in 0..image.len() {
@@ -515,9 +515,9 @@ mod tests {
         let mut digests = vec![store.digest()];
         let commands = [
             Command::new(C1, 1, "x", "1"),
-            swap(3, 2, Some("1"), "3"),
+            cas(3, 2, Some("1"), "3"),
             get(2, 2),
-            swap(3, 2, Some("1"), "3"),
+            cas(3, 2, Some("1"), "3"),
             Command::new(C1, 4, "y", "4"),
             Command::new(C1, 1, "x", "late"),
         ];

@@ -44,19 +44,19 @@ impl World {
         // Register the client before driving the server: with rules disabled, the entry may be
         // applied immediately.
         if let NodeReply::Proposed(position) = reply {
-            let waiting = PendingClientCommand {
+            let pending = PendingClientCommand {
                 term: position.term,
                 client,
                 sequence,
                 outcome: None,
             };
-            host.pending_commands.insert(position.index, waiting);
+            host.pending_commands.insert(position.index, pending);
         }
         self.drain_outputs(host_index);
-        let NodeReply::Denied(denial) = reply else {
+        let NodeReply::Denied(refusal) = reply else {
             return;
         };
-        match denial {
+        match refusal {
             RequestRefusal::Write(ProposeRefusal::NotLeader { leader }) => {
                 self.event.effects.push(Effect::Redirected {
                     client,
@@ -65,7 +65,7 @@ impl World {
                 });
                 self.respond(server, client, sequence, ResponseBody::NotLeader { leader });
             }
-            _ => self.refuse(server, client, sequence, denial),
+            _ => self.refuse(server, client, sequence, refusal),
         }
     }
 
@@ -81,15 +81,15 @@ impl World {
     /// `first..=last`.
     pub(super) fn respond_to_applied(&mut self, host_index: usize, first: Index, last: Index) {
         let server = self.hosts[host_index].id;
-        while let Some(first_waiting) = self.hosts[host_index].pending_commands.first_entry()
-            && *first_waiting.key() <= last
+        while let Some(entry) = self.hosts[host_index].pending_commands.first_entry()
+            && *entry.key() <= last
         {
-            let (index, waiting) = first_waiting.remove_entry();
+            let (index, pending) = entry.remove_entry();
             let in_order = index >= first || !self.settings.options.rules.never_disabled();
             debug_assert!(in_order, "entries are applied in order");
             let term = self.hosts[host_index].node.log().term_at(index);
-            let own_outcome = waiting.outcome.filter(|_| term == Some(waiting.term));
-            let answer = match own_outcome {
+            let result = pending.outcome.filter(|_| term == Some(pending.term));
+            let body = match result {
                 Some(CommandResult::Value { value }) => ResponseBody::Value {
                     value,
                     applied: index,
@@ -97,7 +97,7 @@ impl World {
                 Some(outcome) => ResponseBody::Done { index, outcome },
                 None => ResponseBody::Overwritten,
             };
-            self.respond(server, waiting.client, waiting.sequence, answer);
+            self.respond(server, pending.client, pending.sequence, body);
         }
     }
 
@@ -112,11 +112,11 @@ impl World {
         }
         let host = &mut self.hosts[host_index];
         let server = host.id;
-        for waiting in std::mem::take(&mut host.pending_commands).into_values() {
+        for pending in std::mem::take(&mut host.pending_commands).into_values() {
             self.respond(
                 server,
-                waiting.client,
-                waiting.sequence,
+                pending.client,
+                pending.sequence,
                 ResponseBody::Failed,
             );
         }
@@ -166,11 +166,11 @@ impl World {
     fn is_stale_leader(&self, host_index: usize) -> bool {
         let host = &self.hosts[host_index];
         let (term, commit) = (host.node.term(), host.node.commit_index());
-        let replaces = |other: &Host| {
-            let server = &other.node;
-            other.is_leader() && server.term() > term && server.commit_index() > commit
+        let supersedes = |other: &Host| {
+            let node = &other.node;
+            other.is_leader() && node.term() > term && node.commit_index() > commit
         };
-        host.is_leader() && self.hosts.iter().any(replaces)
+        host.is_leader() && self.hosts.iter().any(supersedes)
     }
 
     /// Responds to a pending read that the server has confirmed or refused.
@@ -184,18 +184,18 @@ impl World {
         let Some(position) = host
             .pending_reads
             .iter()
-            .position(|reading| reading.read == read)
+            .position(|pending| pending.read == read)
         else {
             return;
         };
-        let reading = host.pending_reads.remove(position);
+        let pending = host.pending_reads.remove(position);
         let server = host.id;
         match refusal {
             None => {
-                self.respond_with_value(host_index, reading.client, reading.sequence, &reading.key)
+                self.respond_with_value(host_index, pending.client, pending.sequence, &pending.key)
             }
             Some(refusal) => {
-                self.refuse_read(server, reading.client, reading.sequence, refusal);
+                self.refuse_read(server, pending.client, pending.sequence, refusal);
             }
         }
     }
@@ -230,7 +230,7 @@ impl World {
         sequence: u64,
         refusal: ReadRefusal,
     ) {
-        let answer = match refusal {
+        let body = match refusal {
             ReadRefusal::NotLeader { leader } => {
                 self.event.effects.push(Effect::Redirected {
                     client,
@@ -241,14 +241,11 @@ impl World {
             }
             _ => return self.refuse(server, client, sequence, RequestRefusal::Read(refusal)),
         };
-        self.respond(server, client, sequence, answer);
+        self.respond(server, client, sequence, body);
     }
 
-    fn respond(&mut self, server: ServerId, client: ClientId, sequence: u64, answer: ResponseBody) {
-        let response = Response {
-            sequence,
-            body: answer,
-        };
+    fn respond(&mut self, server: ServerId, client: ClientId, sequence: u64, body: ResponseBody) {
+        let response = Response { sequence, body };
         let (from, to) = (Address::Server(server), Address::Client(client));
         self.send_packet(from, to, Packet::Response(response));
     }

@@ -61,23 +61,26 @@ impl<T> ChunkedVec<T> {
 
     /// Iterates over the elements from `index` onwards.
     pub fn iter_from(&self, index: usize) -> impl Iterator<Item = &T> {
-        let whole = (index / CHUNK_LEN).min(self.chunks.len());
-        let chunks = self.chunks.get(whole..).unwrap_or_default().iter();
+        let skipped = (index / CHUNK_LEN).min(self.chunks.len());
+        let chunks = self.chunks.get(skipped..).unwrap_or_default().iter();
         let shared_elements = chunks.flat_map(|chunk| chunk.iter());
         shared_elements
             .chain(&self.tail)
-            .skip(index - whole * CHUNK_LEN)
+            .skip(index - skipped * CHUNK_LEN)
     }
 
     /// Returns the index of the first element for which `predicate` is false, by binary search.
     ///
     /// All elements that satisfy `predicate` must precede all that do not.
     pub fn partition_point(&self, predicate: impl Fn(&T) -> bool) -> usize {
-        let whole = self
+        let matching = self
             .chunks
             .partition_point(|chunk| chunk.last().is_some_and(&predicate));
-        let next = self.chunks.get(whole).map_or(&self.tail, |chunk| &**chunk);
-        whole * CHUNK_LEN + next.partition_point(predicate)
+        let next = self
+            .chunks
+            .get(matching)
+            .map_or(&self.tail, |chunk| &**chunk);
+        matching * CHUNK_LEN + next.partition_point(predicate)
     }
 
     /// Iterates over all elements in order.
@@ -98,8 +101,8 @@ impl<T> ChunkedVec<T> {
     /// Moves the full tail into a new shared chunk.
     #[cold]
     fn share_tail(&mut self) {
-        let whole = std::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK_LEN));
-        self.chunks.push(Arc::new(whole));
+        let chunk = std::mem::replace(&mut self.tail, Vec::with_capacity(CHUNK_LEN));
+        self.chunks.push(Arc::new(chunk));
     }
 }
 
@@ -118,12 +121,12 @@ impl<T: Clone> ChunkedVec<T> {
 
     /// Shortens the vector to at most `len` elements.
     pub fn truncate(&mut self, len: usize) {
-        if let Some(own) = len.checked_sub(self.shared_len()) {
-            return self.tail.truncate(own);
+        if let Some(tail_len) = len.checked_sub(self.shared_len()) {
+            return self.tail.truncate(tail_len);
         }
         self.tail.clear();
-        if let Some(cut) = self.chunks.get(len / CHUNK_LEN) {
-            self.tail.extend_from_slice(&cut[..len % CHUNK_LEN]);
+        if let Some(chunk) = self.chunks.get(len / CHUNK_LEN) {
+            self.tail.extend_from_slice(&chunk[..len % CHUNK_LEN]);
         }
         self.chunks.truncate(len / CHUNK_LEN);
     }

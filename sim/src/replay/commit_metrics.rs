@@ -55,7 +55,7 @@ struct LeaderAppend {
 pub struct CommitMetrics {
     commits: ChunkedVec<CommitRecord>,
     availability_changes: ChunkedVec<AvailabilityChange>,
-    appended: ChunkedVec<LeaderAppend>,
+    appends: ChunkedVec<LeaderAppend>,
     /// Whether a link may be flapping, in which case availability can change at any event.
     has_flapping_link: bool,
 }
@@ -96,7 +96,7 @@ impl CommitMetrics {
                 Note::EntriesAppended { last, .. }
                     if world.host(server).is_some_and(Host::is_leader) =>
                 {
-                    self.appended.push(LeaderAppend {
+                    self.appends.push(LeaderAppend {
                         number,
                         time,
                         server,
@@ -107,12 +107,12 @@ impl CommitMetrics {
                     index,
                     reason: CommitReason::Majority,
                 } => {
-                    let latency_us = self.appended_at(server, index);
+                    let append_time = self.appended_at(server, index);
                     self.commits.push(CommitRecord {
                         number,
                         time,
                         index,
-                        latency_us: latency_us.map(|at| time.0 - at.0),
+                        latency_us: append_time.map(|at| time.0 - at.0),
                     });
                 }
                 Note::ConfigurationAppended { .. } | Note::ConfigurationFellBack { .. } => {
@@ -146,9 +146,9 @@ impl CommitMetrics {
 
     /// Returns the time at which `leader` appended the entry at `index`.
     fn appended_at(&self, leader: ServerId, index: Index) -> Option<Time> {
-        let latest = self.appended.iter().rev().take(MAX_APPENDS_SEARCHED);
-        let own = latest.take_while(|appended| appended.server == leader);
-        let covering = own.take_while(|appended| appended.last >= index);
+        let latest = self.appends.iter().rev().take(MAX_APPENDS_SEARCHED);
+        let by_leader = latest.take_while(|appended| appended.server == leader);
+        let covering = by_leader.take_while(|appended| appended.last >= index);
         covering.last().map(|appended| appended.time)
     }
 
@@ -156,8 +156,8 @@ impl CommitMetrics {
     pub(crate) fn truncate(&mut self, moment: u64) {
         let commits = self.commits.partition_point(|it| it.number < moment);
         self.commits.truncate(commits);
-        let appended = self.appended.partition_point(|it| it.number < moment);
-        self.appended.truncate(appended);
+        let appended = self.appends.partition_point(|it| it.number < moment);
+        self.appends.truncate(appended);
         // The first record is the initial state and belongs to no event.
         let availability_changes = self.availability_changes.iter().skip(1);
         let kept = availability_changes

@@ -253,8 +253,8 @@ impl EventIndex {
     /// Returns the index of the first event whose summaries differ, or `None` if one run is a
     /// prefix of the other.
     pub fn first_difference(&self, other: &EventIndex) -> Option<u64> {
-        let both = self.summaries.iter().zip(other.summaries.iter());
-        let same = both.take_while(|(a, b)| a == b).count();
+        let pairs = self.summaries.iter().zip(other.summaries.iter());
+        let same = pairs.take_while(|(a, b)| a == b).count();
         let shorter = self.summaries.len().min(other.summaries.len());
         (same < shorter).then_some(same as u64)
     }
@@ -293,10 +293,10 @@ impl EventIndex {
     pub(crate) fn truncate(&mut self, moment: u64) {
         self.summaries.truncate(moment as usize);
         self.metrics.truncate(moment);
-        let beginning = self.latest.len();
-        let later = self.role_changes.iter().skip(beginning);
+        let initial = self.latest.len();
+        let later = self.role_changes.iter().skip(initial);
         let kept = later.take_while(|change| change.number < moment).count();
-        self.role_changes.truncate(beginning + kept);
+        self.role_changes.truncate(initial + kept);
         for change in self.role_changes.iter() {
             self.latest[change.server.0 as usize - 1] = *change;
         }
@@ -304,14 +304,14 @@ impl EventIndex {
 }
 
 fn role_change_of(host: &Host, number: u64, time: Time) -> RoleChange {
-    let server = host.node();
+    let node = host.node();
     RoleChange {
         number,
         time,
         server: host.id(),
-        role: host.is_up().then(|| server.role()),
+        role: host.is_up().then(|| node.role()),
         paused: host.is_paused(),
-        term: server.term(),
+        term: node.term(),
     }
 }
 
@@ -421,8 +421,8 @@ fn summarize_message(summary: &mut EventSummary, world: &World, id: MessageId, p
             _ => (0, 0, false),
         },
         Packet::Request(request) => {
-            let reads = matches!(request.invocation, Invocation::Read { .. });
-            (request.invocation.sequence(), reads.into(), false)
+            let is_read = matches!(request.invocation, Invocation::Read { .. });
+            (request.invocation.sequence(), is_read.into(), false)
         }
         Packet::Response(response) => {
             let done = matches!(
@@ -497,8 +497,8 @@ fn flags_of(event: &Event) -> EventFlags {
             _ => continue,
         };
     }
-    let done = |effect: &Effect| matches!(effect, Effect::Completed { .. });
-    if event.effects.iter().any(done) {
+    let is_completion = |effect: &Effect| matches!(effect, Effect::Completed { .. });
+    if event.effects.iter().any(is_completion) {
         flags |= EventFlags::REPLY;
     }
     flags

@@ -27,18 +27,23 @@ pub struct ExportedScenario {
 pub fn with_actions(run: &Run) -> Scenario {
     let mut scenario = Scenario::clone(run.scenario());
     scenario.seed = run.seed();
-    let invites = |step: &ScenarioStep| matches!(step.directive, Directive::Invite(_));
-    let mut played = scenario.steps.iter().any(invites).then(|| restarted(run));
+    let is_invite = |step: &ScenarioStep| matches!(step.directive, Directive::Invite(_));
+    let mut replay = scenario
+        .steps
+        .iter()
+        .any(is_invite)
+        .then(|| fresh_copy(run));
     for recorded in run.actions() {
-        let order = Directive::Act(recorded.action.clone());
-        let invitation = played.as_mut().and_then(|played| {
-            played.seek(recorded.number);
-            played.world().step_replaced_by(&recorded.action)
+        let directive = Directive::Act(recorded.action.clone());
+        let invitation = replay.as_mut().and_then(|replay| {
+            replay.seek(recorded.number);
+            replay.world().step_replaced_by(&recorded.action)
         });
-        let line = invitation.and_then(|(index, due)| Some((scenario.steps.get_mut(index)?, due)));
-        match line {
+        let replaced =
+            invitation.and_then(|(index, due)| Some((scenario.steps.get_mut(index)?, due)));
+        match replaced {
             Some((step, due)) => {
-                step.directive = order;
+                step.directive = directive;
                 if recorded.time < due {
                     (step.when, step.delay_us) = (Schedule::At(recorded.time), 0);
                 }
@@ -48,7 +53,7 @@ pub fn with_actions(run: &Run) -> Scenario {
                 then: false,
                 when: Schedule::At(recorded.time),
                 delay_us: 0,
-                directive: order,
+                directive,
             }),
         }
     }
@@ -57,7 +62,7 @@ pub fn with_actions(run: &Run) -> Scenario {
 }
 
 /// Returns a copy of `run` with nothing simulated yet.
-fn restarted(run: &Run) -> Run {
+fn fresh_copy(run: &Run) -> Run {
     let scenario = Arc::clone(run.scenario());
     Run::replay(scenario, run.seed(), run.actions().to_vec())
 }
@@ -104,10 +109,10 @@ pub fn as_scenario(run: &Run) -> ExportedScenario {
 /// The test depends only on `raftworks-sim`. It asserts the digest, the violated properties and the
 /// result of each expectation.
 pub fn as_test(run: &Run, name: &str) -> String {
-    let mut played = restarted(run);
+    let mut replay = fresh_copy(run);
     let until = end_time(run);
-    played.seek_time(until);
-    let world = played.world();
+    replay.seek_time(until);
+    let world = replay.world();
     let violated: Vec<String> = world
         .violations()
         .iter()
@@ -182,31 +187,31 @@ fn end_time(run: &Run) -> Time {
 /// Returns whether each expectation passes.
 fn results(run: &Run) -> Vec<bool> {
     let until = end_time(run);
-    let mut run = restarted(run);
+    let mut run = fresh_copy(run);
     let mut checker = ExpectationChecker::new(Arc::clone(run.scenario()));
     checker.observe(run.world());
     while run.next_event_by(until).is_some() {
         checker.observe(run.world());
     }
     let results = checker.finish(run.world()).into_iter();
-    results.map(|verdict| verdict.holds).collect()
+    results.map(|result| result.holds).collect()
 }
 
 /// Returns the index of the first event at which `scenario` diverges from `run`.
 fn first_difference(run: &Run, scenario: &Scenario) -> Option<u64> {
     let until = end_time(run);
-    let mut one = restarted(run);
-    let mut other = Run::new(Arc::new(scenario.clone()), scenario.seed);
+    let mut original = fresh_copy(run);
+    let mut exported = Run::new(Arc::new(scenario.clone()), scenario.seed);
     loop {
         let has_next = |run: &Run| run.next_time().is_some_and(|time| time <= until);
-        let (first, second) = (has_next(&one), has_next(&other));
-        let event = one.moment();
+        let (first, second) = (has_next(&original), has_next(&exported));
+        let event = original.moment();
         if !first && !second {
             return None;
         }
-        one.step_forward();
-        other.step_forward();
-        if first != second || one.world().digest() != other.world().digest() {
+        original.step_forward();
+        exported.step_forward();
+        if first != second || original.world().digest() != exported.world().digest() {
             return Some(event);
         }
     }

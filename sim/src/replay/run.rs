@@ -240,8 +240,8 @@ impl Run {
             self.frontier = self.world.events();
             self.frontier_time = self.world.now();
             self.record_marks(violations, caption);
-            if let Some(outline) = &mut self.event_index {
-                outline.observe(&self.world, violations, caption);
+            if let Some(index) = &mut self.event_index {
+                index.observe(&self.world, violations, caption);
             }
             if self.frontier.is_multiple_of(CHECKPOINT_EVENTS) {
                 self.checkpoints.push(Arc::new(self.world.clone()));
@@ -341,8 +341,8 @@ impl Run {
         while self.marks.last().is_some_and(|mark| mark.number >= moment) {
             self.marks.truncate(self.marks.len() - 1);
         }
-        if let Some(outline) = &mut self.event_index {
-            outline.truncate(moment);
+        if let Some(index) = &mut self.event_index {
+            index.truncate(moment);
         }
         self.latest = None;
         self.frontier = moment;
@@ -404,8 +404,8 @@ impl Run {
             };
             kinds.push((kind, Some(*server)));
         }
-        let done = |effect: &Effect| matches!(effect, Effect::Completed { .. });
-        if event.effects.iter().any(done) {
+        let is_completion = |effect: &Effect| matches!(effect, Effect::Completed { .. });
+        if event.effects.iter().any(is_completion) {
             kinds.push((MarkKind::ClientDone, None));
         }
         if self.world.violations().len() > violations_before {
@@ -485,23 +485,23 @@ impl Run {
         });
         let bases: Vec<Option<u64>> = bases.map(|base| base.map(|world| world.events())).collect();
         let mut since = vec![None; count];
-        let mut walked = Vec::new();
+        let mut visited = Vec::new();
         for base in bases.iter().flatten().copied() {
-            if walked.contains(&base) {
+            if visited.contains(&base) {
                 continue;
             }
-            walked.push(base);
+            visited.push(base);
             let mut cursor = self.cursor_at(base);
-            let mut was = vec![false; count];
+            let mut was_true = vec![false; count];
             while cursor.moment() < moment.min(base + CHECKPOINT_EVENTS)
                 && let Some(world) = cursor.step(self)
             {
                 for condition in (0..count).filter(|condition| bases[*condition] == Some(base)) {
-                    let is = holds(world, condition);
-                    if is && !was[condition] {
+                    let is_true = holds(world, condition);
+                    if is_true && !was_true[condition] {
                         since[condition] = Some(world.events() - 1);
                     }
-                    was[condition] = is;
+                    was_true[condition] = is_true;
                 }
             }
         }

@@ -64,9 +64,9 @@ impl LogNormal {
 
     /// Maps 64 random bits to a sample.
     pub(crate) fn sample(self, bits: u64) -> u64 {
-        let (distance, above) = normal(bits);
-        let deviation = (distance * self.sigma) >> FRACTION_BITS;
-        exp2(if above {
+        let (magnitude, positive) = normal(bits);
+        let deviation = (magnitude * self.sigma) >> FRACTION_BITS;
+        exp2(if positive {
             self.mu + deviation
         } else {
             self.mu.saturating_sub(deviation)
@@ -80,13 +80,13 @@ impl LogNormal {
 pub(crate) struct LogNormalCache(Option<(DelayDistribution, LogNormal)>);
 
 impl LogNormalCache {
-    pub(crate) fn get(&mut self, span: DelayDistribution) -> LogNormal {
+    pub(crate) fn get(&mut self, delay: DelayDistribution) -> LogNormal {
         match self.0 {
-            Some((of, curve)) if of == span => curve,
+            Some((cached, params)) if cached == delay => params,
             _ => {
-                let curve = LogNormal::between(span.min_us, span.max_us);
-                self.0 = Some((span, curve));
-                curve
+                let params = LogNormal::between(delay.min_us, delay.max_us);
+                self.0 = Some((delay, params));
+                params
             }
         }
     }
@@ -95,11 +95,11 @@ impl LogNormalCache {
 /// Samples the standard normal distribution. Returns the fixed-point magnitude and whether the
 /// sample is positive.
 fn normal(bits: u64) -> (u64, bool) {
-    let above = bits & 1 == 1;
+    let positive = bits & 1 == 1;
     let index = (bits >> 58) as usize;
-    let within = (bits >> 42) & 0xFFFF;
+    let fraction = (bits >> 42) & 0xFFFF;
     let (from, to) = (QUANTILES[index], QUANTILES[index + 1]);
-    (from + (((to - from) * within) >> FRACTION_BITS), above)
+    (from + (((to - from) * fraction) >> FRACTION_BITS), positive)
 }
 
 /// Returns the fixed-point base-2 logarithm of `number`, which must be between 1 and 2^40.
@@ -119,7 +119,7 @@ fn log2(number: u64) -> u64 {
 
 /// Returns 2 raised to the fixed-point `power`, capped at one hour in microseconds.
 fn exp2(power: u64) -> u64 {
-    const HOUR: u64 = 3_600_000_000;
+    const HOUR_US: u64 = 3_600_000_000;
     let whole = (power >> FRACTION_BITS).min(32);
     let mut mantissa = 1_u64 << MANTISSA_BITS;
     for (bit, root) in (0..FRACTION_BITS).rev().zip(ROOTS) {
@@ -128,7 +128,7 @@ fn exp2(power: u64) -> u64 {
         let bit_value = (power >> bit) & 1;
         mantissa += (larger - mantissa) * bit_value;
     }
-    ((mantissa << whole) >> MANTISSA_BITS).min(HOUR)
+    ((mantissa << whole) >> MANTISSA_BITS).min(HOUR_US)
 }
 
 #[cfg(test)]
@@ -157,13 +157,13 @@ mod tests {
         let samples: Vec<u64> = samples.collect();
         let below = samples.iter().filter(|&&us| us < 4_000).count();
         let above = samples.iter().filter(|&&us| us > 16_000).count();
-        let under = samples.iter().filter(|&&us| us < 8_000).count();
+        let below_median = samples.iter().filter(|&&us| us < 8_000).count();
         // 15.87% of the samples are expected in each tail.
         assert!((9_000..10_050).contains(&below), "{below}");
         assert!((9_000..10_050).contains(&above), "{above}");
         assert!(
-            (29_300..30_700).contains(&under),
-            "the median is 8 ms: {under}"
+            (29_300..30_700).contains(&below_median),
+            "the median is 8 ms: {below_median}"
         );
         assert!(samples.iter().max() > Some(&60_000), "there is a tail");
         assert!(
@@ -174,11 +174,11 @@ mod tests {
 
     #[test]
     fn samples_match_golden_values() {
-        let some = [0, 1, u64::MAX, 1 << 60 | 1, 0x1234_5678_9ABC_DEF0];
-        let samples = some.map(|bits| LogNormal::between(5_000, 20_000).sample(bits));
+        let inputs = [0, 1, u64::MAX, 1 << 60 | 1, 0x1234_5678_9ABC_DEF0];
+        let samples = inputs.map(|bits| LogNormal::between(5_000, 20_000).sample(bits));
         assert_eq!(samples, GOLDEN);
-        let always = LogNormal::between(7, 7).sample(u64::MAX);
-        assert!((6..=7).contains(&always), "rounded down");
+        let constant = LogNormal::between(7, 7).sample(u64::MAX);
+        assert!((6..=7).contains(&constant), "rounded down");
     }
 
     const GOLDEN: [u64; 5] = [9_999, 9_999, 159_995, 10_558, 9_400];

@@ -24,7 +24,7 @@ pub(crate) enum Purpose {
     Loss = 3,
     Duplication = 4,
     DiskLatency = 5,
-    ClientPause = 6,
+    ThinkTime = 6,
     ClientChoice = 7,
     /// Extra random delay on top of a link's latency.
     Jitter = 30,
@@ -76,12 +76,12 @@ impl KeyedRng {
         self,
         purpose: Purpose,
         key: [u64; 4],
-        span: DelayDistribution,
+        delay: DelayDistribution,
         cache: &mut LogNormalCache,
     ) -> u64 {
-        match span.shape {
-            DistributionShape::Uniform => self.between(purpose, key, span.min_us, span.max_us),
-            DistributionShape::LogNormal => cache.get(span).sample(self.bits(purpose, key)),
+        match delay.shape {
+            DistributionShape::Uniform => self.between(purpose, key, delay.min_us, delay.max_us),
+            DistributionShape::LogNormal => cache.get(delay).sample(self.bits(purpose, key)),
         }
     }
 

@@ -22,16 +22,16 @@ pub struct Completion {
 pub fn complete(text: &str) -> Completion {
     let line = text.rsplit('\n').next().unwrap_or_default();
     let in_word = |c: char| c.is_ascii_alphanumeric() || c == '-';
-    let head = line.trim_end_matches(in_word);
-    let prefix = &line[head.len()..];
+    let before = line.trim_end_matches(in_word);
+    let prefix = &line[before.len()..];
     let mut words: Vec<String> = Vec::new();
     let mut suggest = |word: &str| {
         let is_match = word.starts_with(prefix) && word != prefix;
-        if is_match && words.iter().all(|known| known != word) {
+        if is_match && words.iter().all(|existing| existing != word) {
             words.push(word.to_owned());
         }
     };
-    let keywords = completions_after(head);
+    let keywords = completions_after(before);
     // A name is valid wherever all selector keywords are.
     if keywords
         .iter()

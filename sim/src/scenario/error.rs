@@ -73,9 +73,9 @@ const SYNONYMS: [(&str, &str); 12] = [
 /// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if at most
 /// a third of it differs.
 pub(crate) fn nearest(found: &str, words: &[&str]) -> Option<String> {
-    let other_words = SYNONYMS.iter().filter(|(synonym, _)| *synonym == found);
-    let mut meant = other_words.map(|(_, word)| *word);
-    if let Some(word) = meant.find(|word| words.contains(word)) {
+    let synonyms = SYNONYMS.iter().filter(|(synonym, _)| *synonym == found);
+    let mut keywords = synonyms.map(|(_, word)| *word);
+    if let Some(word) = keywords.find(|word| words.contains(word)) {
         return Some(word.to_owned());
     }
     // Break ties in favor of the word with the most similar length.

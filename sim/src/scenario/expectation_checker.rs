@@ -176,7 +176,7 @@ fn decide(
 /// Returns how many times the trigger counted by `expectation` fired in the latest event.
 fn count_in_latest_event(expectation: &Expectation, world: &World) -> u32 {
     let Expectation {
-        condition: Condition::EventCount { what, .. },
+        condition: Condition::EventCount { trigger, .. },
         timing: TimeConstraint::During { from, to },
         ..
     } = expectation
@@ -189,17 +189,17 @@ fn count_in_latest_event(expectation: &Expectation, world: &World) -> u32 {
             return 0;
         }
         let matches_server = |server: ServerId| {
-            let at = what.at.as_ref();
+            let at = trigger.at.as_ref();
             at.is_none_or(|selector| world.resolve(selector).contains(&server))
         };
-        trigger_matches(what, event, &matches_server).count() as u32
+        trigger_matches(trigger, event, &matches_server).count() as u32
     })
 }
 
 /// Returns whether `count` is below, within or above the range that `condition` allows.
 fn compare_count(condition: &Condition, count: u32) -> Ordering {
     let Condition::EventCount {
-        bound: how_often,
+        bound,
         times: expected_count,
         ..
     } = condition
@@ -207,7 +207,7 @@ fn compare_count(condition: &Condition, count: u32) -> Ordering {
         return Ordering::Equal;
     };
     let order = count.cmp(expected_count);
-    match (how_often, order) {
+    match (bound, order) {
         (CountBound::AtLeast, Ordering::Greater) | (CountBound::AtMost, Ordering::Less) => {
             Ordering::Equal
         }
@@ -267,7 +267,7 @@ fn evaluate(condition: &Condition, world: &World) -> bool {
         Condition::Joint => leader_host(world).is_some_and(|h| h.node().configuration().is_joint()),
         Condition::Answer { key, value } => {
             let last = world.clients().first().and_then(Client::last_completed);
-            last.is_some_and(|(invocation, answer)| match answer {
+            last.is_some_and(|(invocation, response)| match response {
                 ResponseBody::Value {
                     value: returned, ..
                 } => invocation.key() == key && returned.as_deref() == Some(value),
@@ -327,8 +327,8 @@ fn converged(world: &World) -> bool {
     let last = first.node().log().last();
     let mut all = std::iter::once(first).chain(up);
     all.all(|host| {
-        let server = host.node();
-        server.log().last() == last && server.last_applied() == last.index
+        let node = host.node();
+        node.log().last() == last && node.last_applied() == last.index
     })
 }
 
@@ -342,18 +342,19 @@ fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
 /// Captures the part of the cluster state that is relevant to a failed `condition`.
 fn actual_state(condition: &Condition, world: &World, count: u32) -> ActualState {
     let states =
-        |of: &dyn Fn(&Host) -> ActualServerState| -> Vec<(ServerId, Option<ActualServerState>)> {
+        |state_of: &dyn Fn(&Host) -> ActualServerState| -> Vec<(ServerId, Option<ActualServerState>)> {
             let hosts = world.hosts().iter();
-            let states = hosts.map(|host| (host.id(), host.is_up().then(|| of(host))));
+            let states = hosts.map(|host| (host.id(), host.is_up().then(|| state_of(host))));
             states.collect()
         };
-    let each = |of: &dyn Fn(&Host) -> ActualServerState| ActualState::Servers(states(of));
+    let per_server =
+        |state_of: &dyn Fn(&Host) -> ActualServerState| ActualState::Servers(states(state_of));
     match condition {
         Condition::Leader(_) => ActualState::Leader(world.leader()),
         Condition::Committed { .. } => {
-            each(&|host| ActualServerState::Committed(host.node().commit_index()))
+            per_server(&|host| ActualServerState::Committed(host.node().commit_index()))
         }
-        Condition::Value { key, .. } => each(&|host| {
+        Condition::Value { key, .. } => per_server(&|host| {
             let value = host.store().get(key).unwrap_or(NOTHING);
             ActualServerState::Value(format!("{key}={value}"))
         }),
@@ -362,24 +363,24 @@ fn actual_state(condition: &Condition, world: &World, count: u32) -> ActualState
             let host = world.host(*server).filter(|host| host.is_up());
             ActualState::Servers(vec![(*server, host.map(terms))])
         }
-        Condition::Converged => each(&|host| {
+        Condition::Converged => per_server(&|host| {
             let server = host.node();
             ActualServerState::Log(server.log().last(), server.last_applied())
         }),
-        Condition::Term(_) => each(&|host| ActualServerState::Term(host.node().term())),
+        Condition::Term(_) => per_server(&|host| ActualServerState::Term(host.node().term())),
         Condition::Voters(_) | Condition::Joint if leader_host(world).is_none() => {
             ActualState::Leaderless(states(&voters_of))
         }
-        Condition::Voters(_) | Condition::Joint => each(&voters_of),
+        Condition::Voters(_) | Condition::Joint => per_server(&voters_of),
         Condition::Answer { .. } => {
             let last = world.clients().first().and_then(Client::last_completed);
             match last {
-                None => ActualState::Answer(None),
+                None => ActualState::Read(None),
                 Some((invocation, ResponseBody::Value { value, .. })) => {
                     let value = value.as_deref().unwrap_or(NOTHING);
-                    ActualState::Answer(Some(format!("{invocation} {value}")))
+                    ActualState::Read(Some(format!("{invocation} {value}")))
                 }
-                Some((invocation, _)) => ActualState::Wrote(invocation.to_string()),
+                Some((invocation, _)) => ActualState::Write(invocation.to_string()),
             }
         }
         Condition::Violated { .. } | Condition::ViolatedAny => {
@@ -390,16 +391,16 @@ fn actual_state(condition: &Condition, world: &World, count: u32) -> ActualState
 }
 
 fn voters_of(host: &Host) -> ActualServerState {
-    let server = host.node();
-    let configuration = server.configuration();
-    let stage = if configuration.is_joint() {
+    let node = host.node();
+    let configuration = node.configuration();
+    let status = if configuration.is_joint() {
         ConfigurationStatus::Joint
-    } else if server.configuration_index() <= server.commit_index() {
+    } else if node.configuration_index() <= node.commit_index() {
         ConfigurationStatus::Committed
     } else {
         ConfigurationStatus::Uncommitted
     };
-    ActualServerState::Voters(configuration.voters().to_vec(), stage)
+    ActualServerState::Voters(configuration.voters().to_vec(), status)
 }
 
 /// Returns the first violation of each property, in order of occurrence.

@@ -31,9 +31,9 @@ pub enum ActualState {
     /// The state of each server while there was no leader.
     Leaderless(Vec<(ServerId, Option<ActualServerState>)>),
     /// The user's last read and its result, or `None` if no request has completed.
-    Answer(Option<String>),
+    Read(Option<String>),
     /// The user's last completed request was this write, not a read.
-    Wrote(String),
+    Write(String),
     /// The first violation of each violated property.
     Violations(Vec<Violation>),
     /// The number of times the counted event occurred.
@@ -93,9 +93,9 @@ impl fmt::Display for ActualState {
                 f.write_str("there is no leader; ")?;
                 write_list(f, servers, write_server)
             }
-            ActualState::Answer(Some(answer)) => f.write_str(answer),
-            ActualState::Answer(None) => f.write_str("no answer"),
-            ActualState::Wrote(write) => {
+            ActualState::Read(Some(read)) => f.write_str(read),
+            ActualState::Read(None) => f.write_str("no answer"),
+            ActualState::Write(write) => {
                 write!(
                     f,
                     "the last response was to a write, {write}, not to a read"
@@ -104,7 +104,9 @@ impl fmt::Display for ActualState {
             ActualState::Violations(violations) if violations.is_empty() => {
                 f.write_str("no violation")
             }
-            ActualState::Violations(violations) => write_list(f, violations, |f, one| one.fmt(f)),
+            ActualState::Violations(violations) => {
+                write_list(f, violations, |f, violation| violation.fmt(f))
+            }
             ActualState::EventCount(1) => f.write_str("it happened once"),
             ActualState::EventCount(count) => write!(f, "it happened {count} times"),
         }
@@ -149,10 +151,10 @@ impl fmt::Display for ActualServerState {
                 terms.iter().try_for_each(|term| write!(f, " {term}"))
             }
             ActualServerState::Term(term) => write!(f, "term {term}"),
-            ActualServerState::Voters(voters, stage) => {
+            ActualServerState::Voters(voters, status) => {
                 f.write_str("voters")?;
                 voters.iter().try_for_each(|id| write!(f, " {id}"))?;
-                f.write_str(match stage {
+                f.write_str(match status {
                     ConfigurationStatus::Committed => "",
                     ConfigurationStatus::Uncommitted => ", not committed",
                     ConfigurationStatus::Joint => ", joint",

@@ -4,7 +4,7 @@
 //! trailing and repeated blank lines. Line order, comments and the spelling of times are preserved.
 
 use super::error::ParseError;
-use super::keywords::{CLIENT_WORDS, LINK_WORDS};
+use super::keywords::{CLIENT_CLAUSES, LINK_CLAUSES};
 use super::lexer::Token;
 use super::syntax::{Quoted, lines, parse_line};
 use super::{Scenario, ScenarioStep};
@@ -46,13 +46,13 @@ fn sort_clauses(tokens: &mut [&Token<'_>], parsed: &Scenario) {
     let sets_link =
         |step: &ScenarioStep| matches!(step.directive.action(), Some(Action::SetLink { .. }));
     let (keys, first) = if !parsed.cluster.clients.is_empty() {
-        (CLIENT_WORDS.to_vec(), 1)
+        (CLIENT_CLAUSES.to_vec(), 1)
     } else if !parsed.links.is_empty() || parsed.steps.iter().any(sets_link) {
         // Skip the selector after the arrow, which may have the same name as a clause keyword.
         let arrow = tokens
             .iter()
             .position(|t| matches!(t, Token::Symbol("->" | "<->")));
-        let keys = LINK_WORDS.map(|(word, _)| word);
+        let keys = LINK_CLAUSES.map(|(word, _)| word);
         (keys.to_vec(), arrow.map_or(tokens.len(), |at| at + 2))
     } else {
         return;
@@ -90,7 +90,7 @@ fn write_tokens(out: &mut String, tokens: &[&Token<'_>]) {
         }
         match token {
             Token::Word(word) => out.push_str(word),
-            Token::Symbol(sign) => out.push_str(sign),
+            Token::Symbol(symbol) => out.push_str(symbol),
             Token::Text(text) => out.push_str(&Quoted(text).to_string()),
         }
         space = after;

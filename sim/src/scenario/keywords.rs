@@ -6,7 +6,7 @@ use crate::client::workload::KeyDistribution;
 use crate::net::message::MessageKind;
 use crate::world::action::{Action, Selector};
 use crate::world::event::ReplyKind;
-use crate::world::settings::Limit;
+use crate::world::settings::ResourceLimit;
 use raftworks_core::Index;
 
 /// Trigger keywords. `commit` and `apply` may be followed by a log index.
@@ -42,7 +42,7 @@ pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
 /// Kinds of reply that may follow the `reply` trigger.
 pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
     ("done", ReplyKind::Done),
-    ("unequal", ReplyKind::Unequal),
+    ("unequal", ReplyKind::Mismatch),
     ("value", ReplyKind::Value),
 ];
 
@@ -138,7 +138,7 @@ pub(super) const FAULT_VERBS: [&str; 13] = [
 ];
 
 /// Disk fault keywords, each with the tag that the parser matches on.
-pub(super) const DISK_WORDS: [(&str, u8); 8] = [
+pub(super) const DISK_FAULTS: [(&str, u8); 8] = [
     ("takes", 0),
     ("stuck", 1),
     ("full", 2),
@@ -150,7 +150,7 @@ pub(super) const DISK_WORDS: [(&str, u8); 8] = [
 ];
 
 /// Clock fault keywords, each with the tag that the parser matches on.
-pub(super) const CLOCK_WORDS: [(&str, u8); 4] =
+pub(super) const CLOCK_FAULTS: [(&str, u8); 4] =
     [("rate", 0), ("ahead", 1), ("back", 2), ("right", 3)];
 
 /// Raft options.
@@ -189,18 +189,18 @@ pub(super) const OVERRIDES: [&str; 9] = [
 ];
 
 /// Resource limits that `option limit` can set.
-pub(super) const LIMITS: [(&str, Limit); 11] = [
-    ("command-bytes", Limit::CommandBytes),
-    ("message-bytes", Limit::MessageBytes),
-    ("flight-bytes", Limit::InFlightBytes),
-    ("uncommitted-entries", Limit::UncommittedEntries),
-    ("uncommitted-bytes", Limit::UncommittedBytes),
-    ("log-entries", Limit::LogEntries),
-    ("reads", Limit::Reads),
-    ("snapshots", Limit::Snapshots),
-    ("snapshot-bytes", Limit::SnapshotBytes),
-    ("snapshot-parts", Limit::SnapshotParts),
-    ("messages-per-second", Limit::MessagesPerSecond),
+pub(super) const LIMITS: [(&str, ResourceLimit); 11] = [
+    ("command-bytes", ResourceLimit::CommandBytes),
+    ("message-bytes", ResourceLimit::MessageBytes),
+    ("flight-bytes", ResourceLimit::InFlightBytes),
+    ("uncommitted-entries", ResourceLimit::UncommittedEntries),
+    ("uncommitted-bytes", ResourceLimit::UncommittedBytes),
+    ("log-entries", ResourceLimit::LogEntries),
+    ("reads", ResourceLimit::Reads),
+    ("snapshots", ResourceLimit::Snapshots),
+    ("snapshot-bytes", ResourceLimit::SnapshotBytes),
+    ("snapshot-parts", ResourceLimit::SnapshotParts),
+    ("messages-per-second", ResourceLimit::MessagesPerSecond),
 ];
 
 /// Read modes.
@@ -212,7 +212,7 @@ pub(super) const READ_MODES: [(&str, ReadMode); 4] = [
 ];
 
 /// Link property keywords in canonical order, each with the tag that the parser matches on.
-pub(super) const LINK_WORDS: [(&str, u8); 8] = [
+pub(super) const LINK_CLAUSES: [(&str, u8); 8] = [
     ("latency", 0),
     ("loss", 1),
     ("duplicate", 2),
@@ -231,7 +231,7 @@ pub(super) const KEY_DISTRIBUTIONS: [(&str, KeyDistribution); 3] = [
 ];
 
 /// Clauses of a `client` line, in canonical order.
-pub(super) const CLIENT_WORDS: [&str; 11] = [
+pub(super) const CLIENT_CLAUSES: [&str; 11] = [
     "pause",
     "every",
     "outstanding",
@@ -361,6 +361,6 @@ pub(crate) fn kind_keyword(kind: MessageKind) -> &'static str {
 
 /// Returns the keyword for `value` in the table `words`, or `?` if it has none.
 pub(super) fn keyword_for<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> &'static str {
-    let known = words.iter().find(|(_, other)| other == value);
-    known.map_or("?", |(word, _)| word)
+    let entry = words.iter().find(|(_, other)| other == value);
+    entry.map_or("?", |(word, _)| word)
 }

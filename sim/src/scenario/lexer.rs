@@ -53,15 +53,15 @@ impl<'a> TokenCursor<'a> {
         let mut rest = text;
         let mut column = 1;
         while let Some(first) = rest.chars().next() {
-            let (token, taken) = match first {
+            let (token, len) = match first {
                 c if c.is_whitespace() => (None, c.len_utf8()),
                 '#' => {
                     line.comment = Some(rest);
                     break;
                 }
-                mark if is_quotation_mark(mark) => {
-                    let (token, taken) = line.quoted(rest, column)?;
-                    (Some(token), taken)
+                quote if is_quotation_mark(quote) => {
+                    let (token, len) = line.quoted(rest, column)?;
+                    (Some(token), len)
                 }
                 _ => {
                     let symbol = SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol));
@@ -74,8 +74,8 @@ impl<'a> TokenCursor<'a> {
                 }
             };
             let start = column;
-            column += rest[..taken].chars().count() as u32;
-            rest = &rest[taken..];
+            column += rest[..len].chars().count() as u32;
+            rest = &rest[len..];
             if let Some(token) = token {
                 line.tokens.push((start, token));
                 line.end = column;

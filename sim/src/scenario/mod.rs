@@ -398,7 +398,7 @@ pub enum Condition {
         /// The expected number of occurrences.
         times: u32,
         /// The events to count.
-        what: Trigger,
+        trigger: Trigger,
     },
 }
 

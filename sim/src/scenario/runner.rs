@@ -53,7 +53,7 @@ impl World {
 
     /// Returns whether the scenario has steps remaining.
     pub fn has_script(&self) -> bool {
-        !self.script.is_over()
+        !self.script.is_finished()
     }
 
     /// Returns the pending invitation if it is due next and can be performed.

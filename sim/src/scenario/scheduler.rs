@@ -83,14 +83,14 @@ impl StepScheduler {
                 self.insert(next, index);
             }
         }
-        let order = &scenario.steps.get(index)?.directive;
-        if *order == Directive::Act(Action::TakeOver) {
+        let directive = &scenario.steps.get(index)?.directive;
+        if *directive == Directive::Act(Action::TakeOver) {
             self.cancel_before(index);
         }
         if scenario.steps.get(index + 1).is_some_and(|next| next.then) {
             self.arm(index + 1, now);
         }
-        Some(order.clone())
+        Some(directive.clone())
     }
 
     /// Returns the action that the next scheduled step prompts the user to perform, if any.
@@ -102,7 +102,7 @@ impl StepScheduler {
         }
     }
 
-    pub(crate) fn is_over(&self) -> bool {
+    pub(crate) fn is_finished(&self) -> bool {
         self.due.is_empty() && self.armed.is_empty()
     }
 
@@ -296,18 +296,12 @@ fn match_effect(kind: TriggerKind, effect: &Effect) -> Option<EffectLocation> {
             (*last >= min_index).then_some(EffectLocation::Server(*server))
         }
         (TriggerKind::Redirect, Effect::Redirected { by, .. }) => Some(EffectLocation::Server(*by)),
-        (
-            TriggerKind::ReadRefused,
-            Effect::Refused {
-                by, reason: why, ..
-            },
-        ) => matches!(why, RequestRefusal::Read(_)).then_some(EffectLocation::Server(*by)),
-        (
-            TriggerKind::WriteRefused,
-            Effect::Refused {
-                by, reason: why, ..
-            },
-        ) => (!matches!(why, RequestRefusal::Read(_))).then_some(EffectLocation::Server(*by)),
+        (TriggerKind::ReadRefused, Effect::Refused { by, reason, .. }) => {
+            matches!(reason, RequestRefusal::Read(_)).then_some(EffectLocation::Server(*by))
+        }
+        (TriggerKind::WriteRefused, Effect::Refused { by, reason, .. }) => {
+            (!matches!(reason, RequestRefusal::Read(_))).then_some(EffectLocation::Server(*by))
+        }
         (TriggerKind::Reply(wanted), Effect::Completed { reply, .. }) => wanted
             .is_none_or(|wanted| wanted == *reply)
             .then_some(EffectLocation::Client),

@@ -53,8 +53,8 @@ impl Scenario {
     /// Returns the translation of `text` into `language`, if there is one.
     pub fn translation(&self, language: &str, text: &str) -> Option<&str> {
         let mut all = self.translations.iter();
-        let found = all.find(|known| known.language == language && known.source == text);
-        found.map(|known| known.text.as_str())
+        let found = all.find(|entry| entry.language == language && entry.source == text);
+        found.map(|entry| entry.text.as_str())
     }
 
     /// Writes an `in <language> …` line for each language in which all of `texts` are translated.
@@ -62,21 +62,21 @@ impl Scenario {
         let Some(first) = texts.first() else {
             return Ok(());
         };
-        for known in self
+        for entry in self
             .translations
             .iter()
-            .filter(|known| known.source == *first)
+            .filter(|entry| entry.source == *first)
         {
-            let language = &known.language;
+            let language = &entry.language;
             if texts
                 .iter()
                 .any(|text| self.translation(language, text).is_none())
             {
                 continue;
             }
-            write!(f, "in {}", known.language)?;
+            write!(f, "in {}", entry.language)?;
             for text in texts {
-                write!(f, " {}", Quoted(self.localize(&known.language, text)))?;
+                write!(f, " {}", Quoted(self.localize(&entry.language, text)))?;
             }
             writeln!(f)?;
         }

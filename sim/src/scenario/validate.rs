@@ -68,18 +68,18 @@ pub(super) fn validate(
         ];
         references.iter().rfind(|m| server.contains(&m.kind))
     };
-    let known = |words: &[&str]| !words.iter().any(|word| unparsed.contains(word));
+    let parsed = |words: &[&str]| !words.iter().any(|word| unparsed.contains(word));
     references.iter().filter_map(move |reference| {
         let mismatch = match reference.kind {
             ReferenceKind::Name => check_name(reference, &names),
-            ReferenceKind::Server(id) if known(&["servers"]) => check_server(id, scenario),
-            ReferenceKind::Client(id) if known(&["client"]) => check_client(id, scenario),
-            ReferenceKind::Every(every_us) if known(&["servers"]) => {
+            ReferenceKind::Server(id) if parsed(&["servers"]) => check_server(id, scenario),
+            ReferenceKind::Client(id) if parsed(&["client"]) => check_client(id, scenario),
+            ReferenceKind::Every(every_us) if parsed(&["servers"]) => {
                 check_attack_rate(reference.line, every_us, scenario)
             }
-            ReferenceKind::Deadline(time) if known(&["until"]) => check_deadline(time, scenario),
+            ReferenceKind::Deadline(time) if parsed(&["until"]) => check_deadline(time, scenario),
             ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server)
-                if known(&["heartbeat", "election-timeout"]) =>
+                if parsed(&["heartbeat", "election-timeout"]) =>
             {
                 let is_last = last_timer(server) == Some(reference);
                 let mismatch = || check_timers(reference, server, scenario);
@@ -153,21 +153,21 @@ fn max_matches(selector: &Selector, scenario: &Scenario) -> u64 {
             .map(|selector| max_matches(selector, scenario))
             .sum(),
         Selector::Named(name) => {
-            let given = scenario
+            let bindings = scenario
                 .steps
                 .iter()
                 .filter_map(|step| match &step.directive {
                     Directive::Name {
                         who: selector,
-                        name: known,
-                    } if known == name => Some(selector),
+                        name: bound,
+                    } if bound == name => Some(selector),
                     _ => None,
                 });
-            let plain = given.map(|selector| match selector {
+            let sizes = bindings.map(|selector| match selector {
                 Selector::Named(_) | Selector::Several(_) => servers,
                 selector => max_matches(selector, scenario),
             });
-            plain.max().unwrap_or(servers)
+            sizes.max().unwrap_or(servers)
         }
         _ => servers,
     };
@@ -186,7 +186,7 @@ fn check_deadline(time: Time, scenario: &Scenario) -> Mismatch {
 fn check_timers(reference: &Reference, server: Option<ServerId>, scenario: &Scenario) -> Mismatch {
     let cluster = &scenario.cluster;
     let is_valid = match server.map(|id| cluster.server_config(id)) {
-        Some(own) => own.heartbeat_interval_us < own.election_timeout_min_us,
+        Some(config) => config.heartbeat_interval_us < config.election_timeout_min_us,
         None => cluster.heartbeat_us < cluster.election_timeout.min_us,
     };
     if is_valid {

@@ -21,7 +21,7 @@ use crate::world::World;
 use crate::world::action::{Action, FailedPrecondition, SkipReason};
 use crate::world::event::LossReason;
 use crate::world::execute::require_change;
-use crate::world::settings::Limit;
+use crate::world::settings::ResourceLimit;
 
 /// The first sequence number for injected messages. A separate range keeps the IDs of genuine
 /// messages stable.
@@ -33,7 +33,7 @@ type ServerPair = (ServerId, ServerId);
 /// The security state of the network: keys, handshakes and the attacker.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TransportSecurity {
-    pub(super) keys: SecureChannels,
+    pub(super) channels: SecureChannels,
     pub(super) handshakes: Handshakes,
     /// The index of the last configuration whose commit triggered a key rotation.
     rotated_at_index: Index,
@@ -48,7 +48,7 @@ pub(crate) struct TransportSecurity {
     commands_hidden: u64,
     /// The number of membership changes refused for lack of an administrator's signature.
     changes_refused: u64,
-    statements: EquivocationDetector,
+    detector: EquivocationDetector,
 }
 
 /// The attacker's state on one directed link: captured messages and tampering rules.
@@ -104,27 +104,27 @@ impl World {
     pub fn key_rotations(&self) -> u32 {
         self.security
             .as_ref()
-            .map_or(0, |security| security.keys.generation)
+            .map_or(0, |security| security.channels.generation)
     }
 
     /// Returns whether an attacker has injected a message or is set up to alter messages.
     pub fn is_attacked(&self) -> bool {
-        let forgeries = |security: &TransportSecurity| {
+        let is_altering = |security: &TransportSecurity| {
             security.taps.values().any(|tap| !tap.forgeries.is_empty())
         };
         let security = self.security.as_ref();
-        security.is_some_and(|security| security.injected > 0 || forgeries(security))
+        security.is_some_and(|security| security.injected > 0 || is_altering(security))
     }
 
     /// Returns the proofs of equivocation: pairs of contradictory statements signed by one server.
     pub fn proofs(&self) -> &[EquivocationProof] {
         self.security
             .as_ref()
-            .map_or(&[], |security| security.statements.proofs())
+            .map_or(&[], |security| security.detector.proofs())
     }
 
     pub(crate) fn resolve_attack(&self, attack: &Attack) -> Result<Vec<Vec<ServerId>>, SkipReason> {
-        let ends = |message: &MessageFilter| {
+        let endpoints = |message: &MessageFilter| {
             let from = self.resolve_nonempty(&message.from)?;
             Ok(vec![from, self.resolve_nonempty(&message.to)?])
         };
@@ -137,9 +137,9 @@ impl World {
             | Attack::Alter { message, .. }
             | Attack::Forge { message, .. }
             | Attack::Hold(message)
-            | Attack::Release(message) => ends(message),
+            | Attack::Release(message) => endpoints(message),
             Attack::Redirect { message, to } => {
-                let mut groups = ends(message)?;
+                let mut groups = endpoints(message)?;
                 groups.push(self.resolve_nonempty(to)?);
                 Ok(groups)
             }
@@ -147,7 +147,7 @@ impl World {
                 let change = change.clone();
                 self.resolve_action(&Action::Change { change, by: None })
             }
-            Attack::StealKeys(who) => Ok(vec![self.resolve_nonempty(who)?]),
+            Attack::StealKeys(servers) => Ok(vec![self.resolve_nonempty(servers)?]),
             Attack::RenewKeys => Ok(Vec::new()),
         }
     }
@@ -178,13 +178,13 @@ impl World {
                 return Ok(());
             }
             Attack::StealKeys(_) => {
-                let renewed = security.keys.generation;
+                let generation = security.channels.generation;
                 let servers = groups.iter().flatten();
-                let known = servers.map(|&id| security.stolen.insert(id, renewed));
-                return require_change(known.filter(|old| *old != Some(renewed)).count() > 0);
+                let previous = servers.map(|&id| security.stolen.insert(id, generation));
+                return require_change(previous.filter(|old| *old != Some(generation)).count() > 0);
             }
             Attack::RenewKeys => {
-                security.keys.rotate_keys(now);
+                security.channels.rotate_keys(now);
                 return Ok(());
             }
             Attack::ForgeChange(_) if protection == Protection::Signatures => {
@@ -202,8 +202,8 @@ impl World {
             changed |= match attack {
                 Attack::Replay(message) => self.replay(message.kind, ends, None),
                 Attack::Redirect { message, .. } => {
-                    let others = groups.get(2).into_iter().flatten();
-                    others.fold(false, |changed, &to| {
+                    let targets = groups.get(2).into_iter().flatten();
+                    targets.fold(false, |changed, &to| {
                         self.replay(message.kind, ends, Some(to)) | changed
                     })
                 }
@@ -229,7 +229,7 @@ impl World {
     pub(crate) fn init_transport_security(&mut self) {
         let is_limited = self
             .settings
-            .limit_override(Limit::MessagesPerSecond)
+            .limit_override(ResourceLimit::MessagesPerSecond)
             .is_some();
         if is_limited || self.settings.options.protection != Protection::Off {
             self.security.get_or_insert_default();
@@ -247,7 +247,7 @@ impl World {
             && index > security.rotated_at_index
         {
             security.rotated_at_index = index;
-            security.keys.rotate_keys(self.now);
+            security.channels.rotate_keys(self.now);
         }
     }
 
@@ -261,22 +261,24 @@ impl World {
     fn seal_message(&mut self, slot: u32, copy_of: Option<MessageId>) {
         let protection = self.settings.options.protection;
         let original = copy_of.and_then(|id| self.queue.get(self.queue.find(id)?));
-        let same = original.map(|flight| (flight.seal.clone(), flight.tampering));
+        let inherited = original.map(|in_flight| (in_flight.seal.clone(), in_flight.tampering));
         let now = self.now;
-        let (Some(security), Some(flight)) = (&mut self.security, self.queue.get_mut(slot)) else {
+        let (Some(security), Some(in_flight)) = (&mut self.security, self.queue.get_mut(slot))
+        else {
             return;
         };
-        let (Some(ends), Packet::Raft(message)) = (flight.id.servers(), &mut flight.packet) else {
+        let (Some(ends), Packet::Raft(message)) = (in_flight.id.servers(), &mut in_flight.packet)
+        else {
             return;
         };
-        if let Some((seal, tampering)) = same {
-            (flight.seal, flight.tampering) = (seal, tampering);
+        if let Some((seal, tampering)) = inherited {
+            (in_flight.seal, in_flight.tampering) = (seal, tampering);
             return;
         }
         if protection != Protection::Off {
-            flight.seal = Some(Box::new(security.keys.seal(protection, ends, now)));
-            flight.arrives_at = flight.arrives_at.after_us(protection.cost_us());
-            flight.ends_at = flight.ends_at.after_us(protection.cost_us());
+            in_flight.seal = Some(Box::new(security.channels.seal(protection, ends, now)));
+            in_flight.arrives_at = in_flight.arrives_at.after_us(protection.cost_us());
+            in_flight.ends_at = in_flight.ends_at.after_us(protection.cost_us());
         }
         let has_keys = security.attacker_has_keys(ends.0);
         if let Some(tap) = security.taps.get_mut(&ends) {
@@ -290,19 +292,19 @@ impl World {
             } else {
                 security.commands_hidden += captured;
             }
-            let seal = flight.seal.as_deref().copied();
+            let seal = in_flight.seal.as_deref().copied();
             let captured = CapturedMessage {
                 message: message.clone(),
                 seal,
             };
-            tap.captured.insert(flight.id.kind, captured);
+            tap.captured.insert(in_flight.id.kind, captured);
             let forgery = tap
                 .forgeries
                 .iter()
-                .find(|(kind, _)| *kind == flight.id.kind);
+                .find(|(kind, _)| *kind == in_flight.id.kind);
             if forgery.is_some_and(|(_, forgery)| forgery.alter(message)) {
-                flight.tampering = Some(Tampering::Altered);
-                if let Some(seal) = &mut flight.seal {
+                in_flight.tampering = Some(Tampering::Altered);
+                if let Some(seal) = &mut in_flight.seal {
                     seal.intact = has_keys;
                 }
             }
@@ -325,24 +327,29 @@ impl World {
             protection,
             // Accepting older messages would let delayed heartbeats suppress an election.
             max_age_us: self.settings.election_timeout.min_us / 2,
-            rate_limit: self.settings.limit_override(Limit::MessagesPerSecond),
+            rate_limit: self
+                .settings
+                .limit_override(ResourceLimit::MessagesPerSecond),
         };
         // A message queued at a slow server was already verified on arrival.
-        let flight = self.queue.get(slot).filter(|flight| !flight.waited)?;
-        let ends = flight.id.servers()?;
-        if matches!(flight.packet, Packet::Key { .. }) {
+        let in_flight = self
+            .queue
+            .get(slot)
+            .filter(|in_flight| !in_flight.was_queued)?;
+        let ends = in_flight.id.servers()?;
+        if matches!(in_flight.packet, Packet::Key { .. }) {
             // Key exchange messages are not sealed, because there is no key yet.
             return None;
         }
         let security = self.security.as_mut()?;
-        let seal = flight.seal.as_deref();
-        let reason = security.keys.verify(&policy, seal, ends, self.now);
+        let seal = in_flight.seal.as_deref();
+        let reason = security.channels.verify(&policy, seal, ends, self.now);
         if protection == Protection::Signatures
             && reason.is_none()
-            && let Packet::Raft(message) = &flight.packet
+            && let Packet::Raft(message) = &in_flight.packet
         {
             security
-                .statements
+                .detector
                 .on_signed_message(message, self.events, self.now);
         }
         reason
@@ -380,10 +387,10 @@ impl World {
         let message = forgery.forge(kind, ends, &host.node);
         let now = self.now;
         let seal = self.security.as_mut().and_then(|security| {
-            let stolen = *security.stolen.get(&ends.0)?;
-            let seal = security.keys.seal(protection, ends, now);
+            let generation = *security.stolen.get(&ends.0)?;
+            let seal = security.channels.seal(protection, ends, now);
             Some(Seal {
-                key_generation: stolen,
+                key_generation: generation,
                 ..seal
             })
         });
@@ -416,22 +423,22 @@ impl World {
             return true;
         }
         let slot = self.enqueue_packet(link_index, id, packet, None);
-        if let Some(flight) = self.queue.get_mut(slot) {
-            flight.seal = seal.map(Box::new);
-            flight.tampering = Some(tampering);
+        if let Some(in_flight) = self.queue.get_mut(slot) {
+            in_flight.seal = seal.map(Box::new);
+            in_flight.tampering = Some(tampering);
         }
         true
     }
 
     fn hold_latest(&mut self, kind: MessageKind, ends: ServerPair) -> bool {
-        let flights = self.matching_messages(kind, ends, false);
-        let latest = flights.into_iter().max_by_key(|&(sent_at, ..)| sent_at);
+        let messages = self.matching_messages(kind, ends, false);
+        let latest = messages.into_iter().max_by_key(|&(sent_at, ..)| sent_at);
         latest.is_some_and(|(_, _, slot)| self.hold_message(slot))
     }
 
     fn release_oldest(&mut self, kind: MessageKind, ends: ServerPair) -> bool {
-        let flights = self.matching_messages(kind, ends, true);
-        let oldest = flights.into_iter().min_by_key(|&(sent_at, ..)| sent_at);
+        let messages = self.matching_messages(kind, ends, true);
+        let oldest = messages.into_iter().min_by_key(|&(sent_at, ..)| sent_at);
         oldest.is_some_and(|(_, _, slot)| self.release_message(slot))
     }
 
@@ -445,12 +452,12 @@ impl World {
     ) -> Vec<(raftworks_core::Time, MessageId, u32)> {
         let slots = self.queue.slots().into_iter();
         let found = slots.filter_map(|slot| {
-            let flight = self.queue.get(slot)?;
-            let is_match = flight.id.kind == kind
-                && flight.id.servers() == Some(ends)
-                && flight.outcome == DeliveryOutcome::Arrives
-                && flight.held_at.is_some() == held;
-            is_match.then_some((flight.sent_at, flight.id, slot))
+            let message = self.queue.get(slot)?;
+            let is_match = message.id.kind == kind
+                && message.id.servers() == Some(ends)
+                && message.outcome == DeliveryOutcome::Arrives
+                && message.held_at.is_some() == held;
+            is_match.then_some((message.sent_at, message.id, slot))
         });
         found.collect()
     }
@@ -459,7 +466,7 @@ impl World {
 impl TransportSecurity {
     /// Returns whether the attacker has this server's current keys.
     fn attacker_has_keys(&self, server: ServerId) -> bool {
-        self.stolen.get(&server) == Some(&self.keys.generation)
+        self.stolen.get(&server) == Some(&self.channels.generation)
     }
 }
 

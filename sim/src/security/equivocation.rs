@@ -75,8 +75,8 @@ impl EquivocationDetector {
             // A `RequestVote` request implies that the candidate voted for itself.
             Body::RequestVote { .. } => self.record_vote(term, culprit, culprit),
             Body::AppendEntries { entries, .. } => {
-                let own = entries.iter().filter(|entry| entry.term == term);
-                own.fold(None, |equivocation, entry| {
+                let created = entries.iter().filter(|entry| entry.term == term);
+                created.fold(None, |equivocation, entry| {
                     equivocation.or(self.record_entry(culprit, entry))
                 })
             }

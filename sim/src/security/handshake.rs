@@ -40,9 +40,9 @@ impl World {
         if self.settings.options.protection < Protection::Encryption {
             return;
         }
-        let flight = self.queue.get(slot);
-        let flight = flight.filter(|flight| matches!(flight.packet, Packet::Raft(_)));
-        let Some((id, ends)) = flight.and_then(|it| Some((it.id, it.id.servers()?))) else {
+        let message = self.queue.get(slot);
+        let message = message.filter(|message| matches!(message.packet, Packet::Raft(_)));
+        let Some((id, ends)) = message.and_then(|it| Some((it.id, it.id.servers()?))) else {
             return;
         };
         let pair = pair(ends);
@@ -52,7 +52,7 @@ impl World {
         let Some(security) = &mut self.security else {
             return;
         };
-        let epoch = (security.keys.generation, incarnations);
+        let epoch = (security.channels.generation, incarnations);
         let existing = security
             .handshakes
             .0
@@ -69,8 +69,8 @@ impl World {
                 is_done: false,
                 waiting: Vec::new(),
             };
-            let before = security.handshakes.0.insert(pair, fresh);
-            for id in before.into_iter().flat_map(|it| it.waiting) {
+            let previous = security.handshakes.0.insert(pair, fresh);
+            for id in previous.into_iter().flat_map(|it| it.waiting) {
                 self.drop_held_message(id);
             }
             let (from, to) = (Address::Server(ends.0), Address::Server(ends.1));
@@ -108,11 +108,11 @@ impl World {
     fn drop_held_message(&mut self, id: MessageId) {
         let now = self.now;
         let slot = self.queue.find(id);
-        let flight = slot.and_then(|slot| self.queue.get_mut(slot));
-        if let (Some(slot), Some(flight)) = (slot, flight)
-            && flight.held_at.take().is_some()
+        let message = slot.and_then(|slot| self.queue.get_mut(slot));
+        if let (Some(slot), Some(message)) = (slot, message)
+            && message.held_at.take().is_some()
         {
-            (flight.outcome, flight.ends_at) = (DeliveryOutcome::Lost, now);
+            (message.outcome, message.ends_at) = (DeliveryOutcome::Lost, now);
             self.queue.reschedule(slot);
         }
     }
@@ -149,28 +149,28 @@ mod tests {
         arrivals
     }
 
-    const KEYS: [MessageKind; 2] = [MessageKind::KeyRequest, MessageKind::KeyReply];
+    const HANDSHAKE: [MessageKind; 2] = [MessageKind::KeyRequest, MessageKind::KeyReply];
 
     #[test]
     fn handshake_precedes_all_other_messages() {
         let text = "servers 5\nuntil 3s\noption protection encryption\nduplicate 50%\n\n\
                     at 1s crash 1\nat 1.1s restart 1\nat 2s renew-keys\n";
-        let at_first = arrivals(text, 0);
-        assert!(at_first.len() >= 4);
+        let initial = arrivals(text, 0);
+        assert!(initial.len() >= 4);
         assert!(
-            at_first.values().all(|it| it.starts_with(&KEYS)),
-            "{at_first:?}"
+            initial.values().all(|it| it.starts_with(&HANDSHAKE)),
+            "{initial:?}"
         );
-        let again = arrivals(text, 1_100_000);
-        let mut again = again.iter().filter(|((one, _), _)| one.0 == 1);
-        assert!(again.all(|(_, it)| it.starts_with(&KEYS)));
+        let after_restart = arrivals(text, 1_100_000);
+        let mut after_restart = after_restart.iter().filter(|((one, _), _)| one.0 == 1);
+        assert!(after_restart.all(|(_, it)| it.starts_with(&HANDSHAKE)));
         // Messages sent before the rotation may arrive before the new handshake does.
-        let renewed = arrivals(text, 2_000_000);
+        let after_rotation = arrivals(text, 2_000_000);
         assert!(
-            renewed
+            after_rotation
                 .values()
                 .all(|it| it.contains(&MessageKind::KeyReply)),
-            "{renewed:?}"
+            "{after_rotation:?}"
         );
     }
 
@@ -179,7 +179,7 @@ mod tests {
         let text = "servers 3\nuntil 3s\noption protection signatures\n\nat 0s cut all -> all\nat 1s heal\n";
         let arrivals = arrivals(text, 0);
         assert!(
-            arrivals.len() >= 2 && arrivals.values().all(|it| it.starts_with(&KEYS)),
+            arrivals.len() >= 2 && arrivals.values().all(|it| it.starts_with(&HANDSHAKE)),
             "{arrivals:?}"
         );
     }

@@ -127,9 +127,9 @@ impl ChannelState {
             return true;
         }
         let bit = 1_u64.checked_shl((self.highest - sequence) as u32);
-        let first = bit.is_some_and(|bit| self.replay_window & bit == 0);
+        let is_new = bit.is_some_and(|bit| self.replay_window & bit == 0);
         self.replay_window |= bit.unwrap_or(0);
-        first
+        is_new
     }
 
     /// Takes a token from a bucket that refills at `rate_limit` tokens per second. Returns whether
@@ -139,11 +139,11 @@ impl ChannelState {
     fn within_rate_limit(&mut self, rate_limit: u64, now: Time) -> bool {
         let interval_us = 1_000_000 / rate_limit.max(1);
         let used_until = self.used_until.max(now).after_us(interval_us);
-        let within_rate_limit = used_until.0 <= now.0 + BURST_US.max(interval_us);
-        if within_rate_limit {
+        let allowed = used_until.0 <= now.0 + BURST_US.max(interval_us);
+        if allowed {
             self.used_until = used_until;
         }
-        within_rate_limit
+        allowed
     }
 }
 
@@ -161,13 +161,13 @@ impl SecureChannels {
         endpoints: (ServerId, ServerId),
         time: Time,
     ) -> Seal {
-        let numbers = self.links.entry(endpoints).or_default();
-        numbers.last_sent += 1;
+        let channel = self.links.entry(endpoints).or_default();
+        channel.last_sent += 1;
         Seal {
             protection,
             endpoints,
             key_generation: self.generation,
-            sequence: numbers.last_sent,
+            sequence: channel.last_sent,
             time,
             intact: true,
         }
@@ -231,21 +231,21 @@ mod tests {
 
     #[test]
     fn sequence_number_is_accepted_once() {
-        let mut numbers = ChannelState::default();
-        let taken: Vec<bool> = [1, 2, 5, 3, 5, 3, 70, 6, 5, 7, 7]
-            .map(|number| numbers.accept_sequence(number))
+        let mut channel = ChannelState::default();
+        let accepted: Vec<bool> = [1, 2, 5, 3, 5, 3, 70, 6, 5, 7, 7]
+            .map(|number| channel.accept_sequence(number))
             .to_vec();
         let expected = [
             true, true, true, true, false, false, true, false, false, true, false,
         ];
-        assert_eq!(taken, expected, "6 and 5 are more than 64 behind");
-        assert!(numbers.accept_sequence(1_000) && !numbers.accept_sequence(1_000));
+        assert_eq!(accepted, expected, "6 and 5 are more than 64 behind");
+        assert!(channel.accept_sequence(1_000) && !channel.accept_sequence(1_000));
     }
 
     /// Returns how many of the messages that arrive at `times` pass the rate limiter.
     fn count_admitted(link: &mut ChannelState, times: impl Iterator<Item = u64>) -> usize {
-        let taken = times.filter(|&us| link.within_rate_limit(100, Time(us)));
-        taken.count()
+        let accepted = times.filter(|&us| link.within_rate_limit(100, Time(us)));
+        accepted.count()
     }
 
     #[test]

@@ -47,7 +47,8 @@ struct ShadowServer {
 impl EtcdTrace {
     /// Starts a trace. Also returns the events that describe each server's initial state.
     pub fn new(world: &World) -> (EtcdTrace, Vec<EtcdEvent>) {
-        let servers: Vec<ShadowServer> = world.hosts().iter().map(ShadowServer::of).collect();
+        let servers: Vec<ShadowServer> =
+            world.hosts().iter().map(ShadowServer::from_host).collect();
         let first = servers.iter().flat_map(ShadowServer::started).collect();
         (EtcdTrace { servers }, first)
     }
@@ -63,7 +64,7 @@ impl EtcdTrace {
             if !host.is_up() {
                 shadow.up = false;
             } else if !shadow.up || shadow.incarnation != host.incarnation() {
-                *shadow = ShadowServer::of(host);
+                *shadow = ShadowServer::from_host(host);
                 out.extend(shadow.started());
             } else {
                 shadow.emit(host, event, world, &mut out);
@@ -74,20 +75,20 @@ impl EtcdTrace {
 }
 
 impl ShadowServer {
-    fn of(host: &Host) -> ShadowServer {
-        let server = host.node();
+    fn from_host(host: &Host) -> ShadowServer {
+        let node = host.node();
         ShadowServer {
             id: host.id(),
             up: host.is_up(),
             incarnation: host.incarnation(),
-            role: server.role(),
-            term: server.term(),
-            vote: server.voted_for(),
-            commit: server.commit_index(),
-            last: server.log().last().index,
-            stable: server.stable_index(),
-            applied: server.configuration().clone(),
-            appended: server.configuration().clone(),
+            role: node.role(),
+            term: node.term(),
+            vote: node.voted_for(),
+            commit: node.commit_index(),
+            last: node.log().last().index,
+            stable: node.stable_index(),
+            applied: node.configuration().clone(),
+            appended: node.configuration().clone(),
         }
     }
 
@@ -157,9 +158,9 @@ impl ShadowServer {
 
     /// Returns the messages that this server sent in `event`.
     fn sends(&self, event: &Event, world: &World) -> Vec<(&'static str, EtcdMessage)> {
-        let own = event.sent.iter();
-        let own = own.filter(|id| id.from == Address::Server(self.id));
-        let sends = own.filter_map(|id| match &world.in_flight_message(*id)?.packet {
+        let ids = event.sent.iter();
+        let ids = ids.filter(|id| id.from == Address::Server(self.id));
+        let sends = ids.filter_map(|id| match &world.in_flight_message(*id)?.packet {
             Packet::Raft(message) => sent(message),
             _ => None,
         });
@@ -348,16 +349,16 @@ fn received(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
 
 /// Converts `message` to its etcd/raft form. Returns `None` if the specification has no equivalent.
 fn to_etcd_message(message: &Message<Command>) -> Option<EtcdMessage> {
-    let of = |kind| EtcdMessage::new(kind, message.term, message.from, message.to);
+    let base = |kind| EtcdMessage::new(kind, message.term, message.from, message.to);
     Some(match &message.body {
         Body::RequestVote { last, .. } => EtcdMessage {
             log_term: last.term.0,
             index: last.index.0,
-            ..of("MsgVote")
+            ..base("MsgVote")
         },
         Body::RequestVoteReply { granted } => EtcdMessage {
             reject: !granted,
-            ..of("MsgVoteResp")
+            ..base("MsgVoteResp")
         },
         Body::AppendEntries {
             previous,
@@ -369,18 +370,18 @@ fn to_etcd_message(message: &Message<Command>) -> Option<EtcdMessage> {
             log_term: previous.term.0,
             index: previous.index.0,
             commit: commit.0,
-            ..of("MsgApp")
+            ..base("MsgApp")
         },
         Body::AppendEntriesAccepted { match_index, .. } => EtcdMessage {
             index: match_index.0,
-            ..of("MsgAppResp")
+            ..base("MsgAppResp")
         },
         Body::AppendEntriesRejected { probed, hint, .. } => EtcdMessage {
             index: probed.0,
             log_term: hint.term.0,
             reject: true,
             reject_hint: hint.index.0,
-            ..of("MsgAppResp")
+            ..base("MsgAppResp")
         },
         // etcd/raft sends a snapshot as one message, so only the last chunk is reported.
         Body::InstallSnapshot {
@@ -389,7 +390,7 @@ fn to_etcd_message(message: &Message<Command>) -> Option<EtcdMessage> {
             ..
         } => EtcdMessage {
             entries: snapshot.last.index.0,
-            ..of("MsgSnap")
+            ..base("MsgSnap")
         },
         Body::InstallSnapshotReply {
             last,
@@ -397,7 +398,7 @@ fn to_etcd_message(message: &Message<Command>) -> Option<EtcdMessage> {
             ..
         } => EtcdMessage {
             index: last.index.0,
-            ..of("MsgAppResp")
+            ..base("MsgAppResp")
         },
         _ => return None,
     })

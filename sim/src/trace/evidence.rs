@@ -161,14 +161,14 @@ pub enum MissingData {
         /// The leader's term.
         term: u64,
         /// The voters whose votes are unknown.
-        of: Vec<ServerName>,
+        voters: Vec<ServerName>,
     },
     /// It is unknown whether some servers store an entry.
     Entry {
         /// Index of the entry.
         index: u64,
         /// The voters whose logs are unknown.
-        of: Vec<ServerName>,
+        voters: Vec<ServerName>,
     },
     /// The order of events is unknown. The majority appears only in later lines, which have no
     /// timestamps and may have been logged late.
@@ -180,16 +180,23 @@ pub enum MissingData {
 impl fmt::Display for MissingData {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            MissingData::Votes { server, term, of } => {
-                let of = of.join(", ");
+            MissingData::Votes {
+                server,
+                term,
+                voters,
+            } => {
+                let voters = voters.join(", ");
                 write!(
                     f,
-                    "the trace does not show whether {of} voted for {server} in term {term}"
+                    "the trace does not show whether {voters} voted for {server} in term {term}"
                 )
             }
-            MissingData::Entry { index, of } => {
-                let of = of.join(", ");
-                write!(f, "the trace does not show whether {of} had entry {index}")
+            MissingData::Entry { index, voters } => {
+                let voters = voters.join(", ");
+                write!(
+                    f,
+                    "the trace does not show whether {voters} had entry {index}"
+                )
             }
             MissingData::Order => f.write_str(
                 "the majority only appears in later lines, and without timestamps the order is \

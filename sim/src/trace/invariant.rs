@@ -150,7 +150,7 @@ impl fmt::Display for InvariantResult {
             InvariantStatus::Violated { violations } => {
                 write!(f, "{name}: violated")?;
                 let mut violations = violations.iter();
-                violations.try_for_each(|b| write!(f, "\n    line {}: {}", b.line, b.detail))
+                violations.try_for_each(|v| write!(f, "\n    line {}: {}", v.line, v.detail))
             }
             InvariantStatus::NotChecked if self.inconclusive.is_some() => {
                 write!(f, "{name}: not checked")
@@ -164,14 +164,14 @@ impl fmt::Display for InvariantResult {
             return Ok(());
         };
         let Inconclusive {
-            count: times,
+            count,
             line,
             missing,
         } = inconclusive;
         write!(f, "\n    line {line}: inconclusive: {missing}")?;
-        match times {
+        match count {
             1 => Ok(()),
-            _ => write!(f, " (first of {times} occurrences)"),
+            _ => write!(f, " (first of {count} occurrences)"),
         }
     }
 }

@@ -42,7 +42,7 @@ impl ClusterObserver {
         let mut first = Vec::new();
         let state = world.hosts().iter().map(|host| {
             let members = voter_sets(host.node().configuration());
-            let state = ServerState::of(host, Arc::from(host.id().to_string()), members);
+            let state = ServerState::from_host(host, Arc::from(host.id().to_string()), members);
             first.push(started(host, &state, world));
             state
         });
@@ -59,7 +59,7 @@ impl ClusterObserver {
         let hosts = world.hosts().iter();
         let changes = hosts.zip(&mut self.servers).filter_map(|(host, before)| {
             let (name, members) = (Arc::clone(&before.name), Arc::clone(&before.members));
-            let mut now = ServerState::of(host, name, members);
+            let mut now = ServerState::from_host(host, name, members);
             let observed = if !now.up {
                 now.wiped = before.wiped || wiped(event, host.id());
                 None
@@ -80,22 +80,22 @@ impl ClusterObserver {
 }
 
 impl ServerState {
-    fn of(host: &Host, name: ServerName, members: Arc<[ObservedVoters]>) -> ServerState {
-        let server = host.node();
+    fn from_host(host: &Host, name: ServerName, members: Arc<[ObservedVoters]>) -> ServerState {
+        let node = host.node();
         // A vote counts, and is sent to the candidate, only once it is durable.
         let durable = host.disk().hard_state();
-        let voted_for = durable.voted_for.filter(|_| durable.term == server.term());
+        let voted_for = durable.voted_for.filter(|_| durable.term == node.term());
         ServerState {
             name,
             wiped: false,
             up: host.is_up(),
             incarnation: host.incarnation(),
-            role: server.role(),
-            term: server.term(),
+            role: node.role(),
+            term: node.term(),
             voted_for,
-            last_index: server.log().last().index,
-            commit_index: server.commit_index(),
-            last_applied: server.last_applied(),
+            last_index: node.log().last().index,
+            commit_index: node.commit_index(),
+            last_applied: node.last_applied(),
             members,
         }
     }

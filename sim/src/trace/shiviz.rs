@@ -54,7 +54,7 @@ impl ShiViz {
             let clock = self.clocks.entry(host).or_default();
             *clock.entry(host).or_default() += 1;
             let _ = writeln!(out, "{}", description(event, host));
-            let _ = writeln!(out, "{} {}", Host(host), ClockJson(clock));
+            let _ = writeln!(out, "{} {}", HostName(host), ClockJson(clock));
         }
         for &message in &event.sent {
             let clock = self.clocks.get(&message.from).cloned().unwrap_or_default();
@@ -86,8 +86,8 @@ fn hosts_of(event: &Event) -> Vec<Address> {
         }
         _ => {}
     }
-    let decided = event.notes.iter();
-    hosts.extend(decided.map(|(server, _)| Address::Server(*server)));
+    let notes = event.notes.iter();
+    hosts.extend(notes.map(|(server, _)| Address::Server(*server)));
     hosts.extend(event.sent.iter().map(|message| message.from));
     hosts.sort_unstable();
     hosts.dedup();
@@ -118,9 +118,9 @@ fn description(event: &Event, host: Address) -> String {
 }
 
 /// Displays a host name without spaces, such as `server-1`.
-struct Host(Address);
+struct HostName(Address);
 
-impl fmt::Display for Host {
+impl fmt::Display for HostName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
             Address::Server(server) => write!(f, "server-{server}"),
@@ -136,7 +136,7 @@ impl fmt::Display for ClockJson<'_> {
         let parts = self
             .0
             .iter()
-            .map(|(host, count)| format!("\"{}\": {count}", Host(*host)));
+            .map(|(host, count)| format!("\"{}\": {count}", HostName(*host)));
         write!(f, "{{{}}}", parts.collect::<Vec<_>>().join(", "))
     }
 }

@@ -35,11 +35,11 @@ impl World {
         change: &MemberChange,
         groups: &[Vec<ServerId>],
     ) -> Result<(), SkipReason> {
-        let [who, recipients] = groups else {
+        let [target, recipients] = groups else {
             return Err(SkipReason::NothingToDo);
         };
         let by = self.first_running(recipients)?;
-        let change = to_core_change(change, who)?;
+        let change = to_core_change(change, target)?;
         self.run_operator_request(by, NodeInput::ChangeMembership(change))
     }
 
@@ -62,9 +62,9 @@ impl World {
         }
         // This server will have the most up-to-date log, so no other could be elected. It must
         // therefore be eligible itself.
-        let server = &self.hosts[host_index].node;
+        let node = &self.hosts[host_index].node;
         let eligible = members.voters().contains(&id) && !members.witnesses().contains(&id);
-        if !eligible || !server.has_commands() || !server.config().campaigns {
+        if !eligible || !node.has_commands() || !node.config().campaigns {
             return Err(SkipReason::NotPossible(
                 crate::world::action::FailedPrecondition::MayNotLead(id),
             ));
@@ -88,8 +88,8 @@ impl World {
             term: Term(0),
             issued_in: self.event.number,
         });
-        disk.finish(|write| self.checks.on_write_completed(id, write));
-        self.checks.on_forced_reconfiguration(id);
+        disk.finish(|write| self.checker.on_write_completed(id, write));
+        self.checker.on_forced_reconfiguration(id);
         self.restart(host_index);
         Ok(())
     }
@@ -123,8 +123,8 @@ impl World {
             return Err(SkipReason::NothingToDo);
         }
         for host in &self.hosts {
-            let checked = settings.server_config(host.id).check();
-            checked.map_err(|error| SkipReason::Refused(AdminRefusal::Settings(error)))?;
+            let result = settings.server_config(host.id).check();
+            result.map_err(|error| SkipReason::Refused(AdminRefusal::Settings(error)))?;
         }
         self.settings = Arc::new(settings);
         self.init_transport_security();
@@ -159,13 +159,13 @@ impl World {
     }
 }
 
-fn to_core_change(change: &MemberChange, who: &[ServerId]) -> Result<Change, SkipReason> {
-    let who = || who.first().copied().ok_or(SkipReason::NothingToDo);
+fn to_core_change(change: &MemberChange, target: &[ServerId]) -> Result<Change, SkipReason> {
+    let target = || target.first().copied().ok_or(SkipReason::NothingToDo);
     Ok(match change {
-        MemberChange::AddVoter(_) => Change::AddVoter(who()?),
-        MemberChange::AddLearner(_) => Change::AddLearner(who()?),
-        MemberChange::AddWitness(_) => Change::AddWitness(who()?),
-        MemberChange::Remove(_) => Change::Remove(who()?),
+        MemberChange::AddVoter(_) => Change::AddVoter(target()?),
+        MemberChange::AddLearner(_) => Change::AddLearner(target()?),
+        MemberChange::AddWitness(_) => Change::AddWitness(target()?),
+        MemberChange::Remove(_) => Change::Remove(target()?),
         MemberChange::Leave => Change::Leave,
         MemberChange::Quorums(quorums) => Change::SetQuorums(*quorums),
         MemberChange::Replace { members, stay } => Change::Replace {

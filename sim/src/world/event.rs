@@ -157,8 +157,8 @@ impl LossReason {
 }
 
 impl From<DeliveryOutcome> for LossReason {
-    fn from(fate: DeliveryOutcome) -> LossReason {
-        match fate {
+    fn from(outcome: DeliveryOutcome) -> LossReason {
+        match outcome {
             DeliveryOutcome::Cut => LossReason::Cut,
             DeliveryOutcome::Corrupt => LossReason::Corrupt,
             DeliveryOutcome::Evicted => LossReason::LinkFull,
@@ -194,18 +194,18 @@ pub enum ReplyKind {
     /// The write succeeded.
     Done,
     /// A compare-and-set found an unexpected value and changed nothing.
-    Unequal,
+    Mismatch,
     /// A read returned the key's value.
     Value,
 }
 
 impl From<&ResponseBody> for ReplyKind {
-    fn from(answer: &ResponseBody) -> ReplyKind {
-        match answer {
+    fn from(body: &ResponseBody) -> ReplyKind {
+        match body {
             ResponseBody::Done { outcome, .. } => match outcome {
                 // `Expired` is the response to a duplicate of a command that completed long ago.
                 CommandResult::Done | CommandResult::Expired => ReplyKind::Done,
-                CommandResult::Mismatch { .. } => ReplyKind::Unequal,
+                CommandResult::Mismatch { .. } => ReplyKind::Mismatch,
                 CommandResult::Value { .. } => ReplyKind::Value,
             },
             _ => ReplyKind::Value,

@@ -57,14 +57,14 @@ impl World {
             }
             Action::Change { change, by } => {
                 let recipient = self.resolve_nonempty(by.as_ref().unwrap_or(&Selector::Leader))?;
-                let who = change
+                let target = change
                     .target()
-                    .map(|who| self.resolve_single(who))
+                    .map(|target| self.resolve_single(target))
                     .transpose()?;
                 if let MemberChange::Replace { members, .. } = change {
                     self.check_hosts_exist(members)?;
                 }
-                Ok(vec![who.unwrap_or_default(), recipient])
+                Ok(vec![target.unwrap_or_default(), recipient])
             }
             Action::Partition(groups) => self.resolve_groups(groups),
             Action::Settle => Ok(vec![self.choose_healed_quorum()?]),
@@ -72,7 +72,9 @@ impl World {
             Action::Attack(attack) => self.resolve_attack(attack),
             _ => {
                 let selectors = action.selectors().into_iter().flatten();
-                selectors.map(|who| self.resolve_nonempty(who)).collect()
+                selectors
+                    .map(|target| self.resolve_nonempty(target))
+                    .collect()
             }
         }
     }
@@ -98,26 +100,26 @@ impl World {
 
     /// Resolves the target of a single-server membership change, which must match exactly one
     /// server.
-    fn resolve_single(&self, who: &Selector) -> Result<Vec<ServerId>, SkipReason> {
-        let servers = self.resolve_nonempty(who)?;
+    fn resolve_single(&self, selector: &Selector) -> Result<Vec<ServerId>, SkipReason> {
+        let servers = self.resolve_nonempty(selector)?;
         if servers.len() > 1 {
-            return Err(SkipReason::Ambiguous(who.clone()));
+            return Err(SkipReason::Ambiguous(selector.clone()));
         }
         Ok(servers)
     }
 
     fn resolve_groups(&self, groups: &[Vec<Selector>]) -> Result<Groups, SkipReason> {
-        let mut named: Groups = Vec::new();
+        let mut explicit: Groups = Vec::new();
         for group in groups {
             let mut servers = Vec::new();
             for selector in group.iter().filter(|&s| *s != Selector::Rest) {
                 servers.extend(self.resolve_nonempty(selector)?);
             }
-            named.push(servers);
+            explicit.push(servers);
         }
-        let all: Vec<ServerId> = named.iter().flatten().copied().collect();
+        let all: Vec<ServerId> = explicit.iter().flatten().copied().collect();
         let all_servers = || self.hosts.iter().map(|host| host.id);
-        let resolved = groups.iter().zip(&named).map(|(group, servers)| {
+        let resolved = groups.iter().zip(&explicit).map(|(group, servers)| {
             let rest = group.contains(&Selector::Rest);
             let belongs = |id: &ServerId| servers.contains(id) || (rest && !all.contains(id));
             all_servers().filter(belongs).collect()
@@ -163,8 +165,8 @@ impl World {
                 Ok(())
             }
             Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. } => {
-                let taken = self.submit_user_request(action, first.first().copied());
-                taken.then_some(()).ok_or(SkipReason::ClientBusy)
+                let accepted = self.submit_user_request(action, first.first().copied());
+                accepted.then_some(()).ok_or(SkipReason::ClientBusy)
             }
             Action::SendAgain { .. } => {
                 require_change(self.resend_user_request(first.first().copied()))
@@ -273,8 +275,8 @@ fn check_running(host: &Host) -> Option<FailedPrecondition> {
 fn election_blocker(host: &Host) -> Option<FailedPrecondition> {
     let id = host.id();
     check_running(host).or(match host.node() {
-        server if server.is_leader() => Some(FailedPrecondition::IsLeader(id)),
-        server if !server.may_campaign() => Some(FailedPrecondition::MayNotLead(id)),
+        node if node.is_leader() => Some(FailedPrecondition::IsLeader(id)),
+        node if !node.may_campaign() => Some(FailedPrecondition::MayNotLead(id)),
         _ => Some(FailedPrecondition::LeaseActive(id)),
     })
 }

@@ -93,7 +93,7 @@ pub struct World {
     pub(crate) script: StepScheduler,
     pub(crate) caption: Option<Caption>,
     pub(crate) caption_count: u32,
-    pub(crate) checks: Checker,
+    pub(crate) checker: Checker,
     pub(crate) coverage: Coverage,
     /// The specification that every step must refine, if refinement checking is enabled.
     spec: Option<Box<RefinementChecker>>,
@@ -129,11 +129,11 @@ impl World {
         let configurations: Vec<_> = ids()
             .map(|id| initial_configuration(settings, id))
             .collect();
-        let mut checks = Checker::new(&initial_members(settings).into(), configurations.iter());
+        let mut checker = Checker::new(&initial_members(settings).into(), configurations.iter());
         let hosts = ids().map(|id| {
             let log = settings.logs.iter().find(|log| log.server == id);
             let disk = log.map_or_else(Disk::default, Disk::with_log);
-            checks.on_first_start(id, disk.hard_state(), disk.entries());
+            checker.on_first_start(id, disk.hard_state(), disk.entries());
             let node = start_node(settings, id, 0, &disk, rng, Time(0));
             let mut host = Host::new(id, node, disk);
             host.set_apply_latency(Time(0), settings.server_apply_latency(id));
@@ -141,7 +141,7 @@ impl World {
         });
         let hosts: Vec<Host> = hosts.collect();
         for host in &hosts {
-            checks.on_restart(host.id, host.observed_state(), host.node.configuration());
+            checker.on_restart(host.id, host.observed_state(), host.node.configuration());
         }
         let clients: Vec<Client> = crate::client::requests::create_clients(&settings.clients, rng);
         let endpoint_count = hosts.len() + clients.len();
@@ -167,7 +167,7 @@ impl World {
             timers: Timers::default(),
             caption: None,
             caption_count: 0,
-            checks,
+            checker,
             coverage: Coverage::default(),
             spec: None,
             abort_reason: None,
@@ -274,15 +274,15 @@ impl World {
     /// Returns the time of the next event, ignoring messages to paused servers. Buffering those is
     /// not an event.
     fn next_time_skipping_paused(&self) -> Option<Time> {
-        let flights = self.queue.scheduled();
-        let flights = flights.filter(|(slot, _)| !self.arrives_at_paused_server(*slot));
-        let others = [
+        let messages = self.queue.scheduled();
+        let messages = messages.filter(|(slot, _)| !self.arrives_at_paused_server(*slot));
+        let times = [
             self.script.next_time(),
             self.timers.first_host().map(|(time, ..)| time),
             self.timers.first_client().map(|(time, _)| time),
-            flights.map(|(_, time)| time).min(),
+            messages.map(|(_, time)| time).min(),
         ];
-        let next = others.into_iter().flatten().min();
+        let next = times.into_iter().flatten().min();
         next.map(|time| time.max(self.now))
     }
 
@@ -334,9 +334,9 @@ impl World {
     /// Returns the directed link between two servers, or `None` if they are equal or either is
     /// unknown.
     pub fn link(&self, from: ServerId, to: ServerId) -> Option<&Link> {
-        let known = self.host(from).is_some() && self.host(to).is_some();
+        let exist = self.host(from).is_some() && self.host(to).is_some();
         let index = self.link_index(Address::Server(from), Address::Server(to));
-        self.links.get(index).filter(|_| known && from != to)
+        self.links.get(index).filter(|_| exist && from != to)
     }
 
     /// Returns all directed links, including those to and from clients.
@@ -381,8 +381,8 @@ impl World {
         if let Some(time) = script {
             consider(time, NextEvent::Script);
         }
-        if let Some((time, due, index)) = self.timers.first_host() {
-            consider(time, NextEvent::Host(due, index));
+        if let Some((time, kind, index)) = self.timers.first_host() {
+            consider(time, NextEvent::Host(kind, index));
         }
         if let Some((time, slot)) = self.queue.peek() {
             consider(time, NextEvent::Message(slot));
@@ -415,8 +415,8 @@ impl World {
 
     /// Refreshes the cached timers that the last event may have changed.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn refresh_timers(&mut self, done: NextEvent) {
-        let endpoint = match done {
+    fn refresh_timers(&mut self, source: NextEvent) {
+        let endpoint = match source {
             NextEvent::Script => return self.timers.refresh_all(&self.hosts, &self.clients),
             NextEvent::Host(_, index) => index,
             NextEvent::Client(index) => self.hosts.len() + index,
@@ -447,7 +447,7 @@ impl World {
         event.notes.clear();
         event.sent.clear();
         event.effects.clear();
-        self.checks.begin_event(self.events, self.now);
+        self.checker.begin_event(self.events, self.now);
     }
 
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
@@ -461,15 +461,15 @@ impl World {
                 events: self.events_at_this_instant,
             });
         }
-        self.checks.end_event(self.abort_reason.as_ref());
+        self.checker.end_event(self.abort_reason.as_ref());
         self.coverage.record_event(&self.event);
         self.check_refinement();
         if self.security.is_some() {
             self.rotate_keys_on_membership_change();
         }
         let hosts = &self.hosts;
-        self.script.observe(&self.event, self.now, &|who| {
-            selector::matching_servers(hosts, who)
+        self.script.observe(&self.event, self.now, &|selector| {
+            selector::matching_servers(hosts, selector)
         });
         if self.script.next_time().is_some_and(|time| time <= self.now) {
             self.bind_names();
@@ -501,36 +501,36 @@ impl World {
 impl World {
     /// Returns the property violations found so far.
     pub fn violations(&self) -> &[Violation] {
-        self.checks.violations()
+        self.checker.violations()
     }
 
     /// Returns warnings about violations that have become possible but have not occurred.
     pub fn warnings(&self) -> &[Violation] {
-        self.checks.warnings()
+        self.checker.warnings()
     }
 
     /// Returns the number of times that `property` has been evaluated. If this is zero, the absence
     /// of violations proves nothing.
     pub fn evaluations(&self, property: Property) -> u64 {
-        self.checks.evaluations(property)
+        self.checker.evaluations(property)
     }
 
     /// Returns the coverage of the run so far.
     pub fn coverage(&self) -> Coverage {
         let mut coverage = self.coverage.clone();
-        let evaluations = PROPERTIES.iter().map(|&p| self.checks.evaluations(p));
+        let evaluations = PROPERTIES.iter().map(|&p| self.checker.evaluations(p));
         coverage.set_evaluations(evaluations);
         coverage
     }
 
     /// Returns the history of client operations and their results.
     pub fn history(&self) -> &History {
-        self.checks.history()
+        self.checker.history()
     }
 
     /// Returns the client responses that are inconsistent with the order of the log.
     pub fn suspicions(&self) -> &[Suspicion] {
-        self.checks.suspicions()
+        self.checker.suspicions()
     }
 
     /// Checks whether the client history so far is linearizable.
@@ -538,7 +538,7 @@ impl World {
     /// Searches at most `budget` steps for each key whose responses are inconsistent with the order
     /// of the log.
     pub fn linearizability(&self, budget: u64) -> Linearizability {
-        self.checks.linearizability(budget)
+        self.checker.linearizability(budget)
     }
 }
 

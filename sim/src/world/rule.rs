@@ -91,7 +91,7 @@ pub struct Rules {
 
 impl Rules {
     /// Enables or disables a rule.
-    pub fn switch(&mut self, rule: Rule, on: bool) {
+    pub fn set_enabled(&mut self, rule: Rule, on: bool) {
         match (rule, on) {
             (Rule::Raft(rule), _) => self.core.set_enabled(rule, on),
             (_, true) => self.disabled &= !bit(rule),
@@ -105,9 +105,9 @@ impl Rules {
     /// Records that `rule` has been disabled on some server, without changing its cluster-wide
     /// state.
     pub(crate) fn mark_disabled_on_one_server(&mut self, rule: CoreRule) {
-        let holds = !self.core.contains(rule);
+        let enabled = !self.core.contains(rule);
         self.core.set_enabled(rule, false);
-        self.core.set_enabled(rule, holds);
+        self.core.set_enabled(rule, enabled);
     }
 
     /// Returns whether `rule` is currently enabled.
@@ -172,14 +172,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_rule_has_a_unique_name_and_switch() {
+    fn every_rule_has_a_unique_name_and_can_be_toggled() {
         let all = Rule::all();
         for &rule in &all {
             assert_eq!(Rule::find(rule.name()), Some(rule));
             let mut rules = Rules::default();
-            rules.switch(rule, false);
+            rules.set_enabled(rule, false);
             assert_eq!(rules.disabled(), [rule]);
-            rules.switch(rule, true);
+            rules.set_enabled(rule, true);
             assert_eq!(rules.disabled(), []);
             assert_eq!(rules.ever_disabled(), [rule]);
             assert!(!rules.never_disabled());

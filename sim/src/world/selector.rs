@@ -15,7 +15,7 @@ impl World {
     pub fn resolve(&self, selector: &Selector) -> Vec<ServerId> {
         match selector {
             Selector::Named(name) => self.script.named(name).unwrap_or_default().to_vec(),
-            Selector::Several(all) => union_of(all, |who| self.resolve(who)),
+            Selector::Several(all) => union_of(all, |selector| self.resolve(selector)),
             other => matching_servers(&self.hosts, other),
         }
     }
@@ -44,8 +44,8 @@ fn leader_of(hosts: &[Host]) -> Option<ServerId> {
 /// Returns the servers that `selector` matches. Named selectors match nothing, because their
 /// bindings belong to the script.
 pub(super) fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
-    let ids = |wanted: &dyn Fn(&Host) -> bool, limit: usize| -> Vec<ServerId> {
-        let hosts = hosts.iter().filter(|host| wanted(host));
+    let ids = |filter: &dyn Fn(&Host) -> bool, limit: usize| -> Vec<ServerId> {
+        let hosts = hosts.iter().filter(|host| filter(host));
         hosts.map(|host| host.id).take(limit).collect()
     };
     let is_follower = |host: &Host| host.up && !host.is_leader();
@@ -73,7 +73,7 @@ pub(super) fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<Serve
         Selector::Oldest => min_server_by_key(hosts, |host| host.node.log().last()),
         Selector::With(index) => ids(&|host| has_entry(host, *index), hosts.len()),
         Selector::Without(index) => ids(&|host| !has_entry(host, *index), hosts.len()),
-        Selector::Several(all) => union_of(all, |who| matching_servers(hosts, who)),
+        Selector::Several(all) => union_of(all, |selector| matching_servers(hosts, selector)),
         Selector::Rest | Selector::Named(_) => Vec::new(),
     }
 }
@@ -101,12 +101,17 @@ fn configuration(hosts: &[Host]) -> Option<&Configuration> {
 }
 
 /// Returns the members that `select` picks from both halves of a joint configuration.
-fn members(hosts: &[Host], of: &dyn Fn(&Members) -> &[ServerId]) -> Vec<ServerId> {
+fn members(hosts: &[Host], select: &dyn Fn(&Members) -> &[ServerId]) -> Vec<ServerId> {
     let Some(configuration) = configuration(hosts) else {
         return Vec::new();
     };
-    let both = [configuration.members(), configuration.outgoing()];
-    let mut servers: Vec<ServerId> = both.into_iter().flatten().flat_map(of).copied().collect();
+    let halves = [configuration.members(), configuration.outgoing()];
+    let mut servers: Vec<ServerId> = halves
+        .into_iter()
+        .flatten()
+        .flat_map(select)
+        .copied()
+        .collect();
     servers.sort_unstable();
     servers.dedup();
     // A configuration can include servers that have no host in the scenario.

@@ -149,7 +149,7 @@ pub struct Options {
     /// election timeout.
     pub read_timeout_us: Option<u64>,
     /// Overrides of the default resource limits.
-    pub limits: Vec<(Limit, u64)>,
+    pub limits: Vec<(ResourceLimit, u64)>,
     /// The latency of the state machines.
     pub apply_latency: ApplyLatency,
     /// Per-server overrides of cluster-wide settings.
@@ -162,7 +162,7 @@ pub struct Options {
 
 /// A per-server resource limit. Work that exceeds it is refused or delayed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Limit {
+pub enum ResourceLimit {
     /// [`Config::max_command_bytes`].
     CommandBytes,
     /// [`Config::max_bytes_per_message`].
@@ -189,57 +189,57 @@ pub enum Limit {
 }
 
 /// All resource limits.
-pub const LIMITS: [Limit; 11] = [
-    Limit::CommandBytes,
-    Limit::MessageBytes,
-    Limit::InFlightBytes,
-    Limit::UncommittedEntries,
-    Limit::UncommittedBytes,
-    Limit::LogEntries,
-    Limit::Reads,
-    Limit::Snapshots,
-    Limit::SnapshotBytes,
-    Limit::SnapshotParts,
-    Limit::MessagesPerSecond,
+pub const LIMITS: [ResourceLimit; 11] = [
+    ResourceLimit::CommandBytes,
+    ResourceLimit::MessageBytes,
+    ResourceLimit::InFlightBytes,
+    ResourceLimit::UncommittedEntries,
+    ResourceLimit::UncommittedBytes,
+    ResourceLimit::LogEntries,
+    ResourceLimit::Reads,
+    ResourceLimit::Snapshots,
+    ResourceLimit::SnapshotBytes,
+    ResourceLimit::SnapshotParts,
+    ResourceLimit::MessagesPerSecond,
 ];
 
-impl Limit {
+impl ResourceLimit {
     /// Returns the value of this limit in `config`.
     pub fn value_in(self, config: &Config) -> u64 {
         match self {
-            Limit::CommandBytes => config.max_command_bytes,
-            Limit::MessageBytes => config.max_bytes_per_message,
-            Limit::InFlightBytes => config.max_bytes_in_flight,
-            Limit::UncommittedEntries => config.max_uncommitted_entries,
-            Limit::UncommittedBytes => config.max_uncommitted_bytes,
-            Limit::LogEntries => config.max_log_entries,
-            Limit::Reads => config.max_pending_reads,
-            Limit::Snapshots => config.max_snapshots_in_flight.into(),
-            Limit::SnapshotBytes => config.max_snapshot_bytes,
-            Limit::SnapshotParts => config.max_snapshot_parts_in_flight.into(),
+            ResourceLimit::CommandBytes => config.max_command_bytes,
+            ResourceLimit::MessageBytes => config.max_bytes_per_message,
+            ResourceLimit::InFlightBytes => config.max_bytes_in_flight,
+            ResourceLimit::UncommittedEntries => config.max_uncommitted_entries,
+            ResourceLimit::UncommittedBytes => config.max_uncommitted_bytes,
+            ResourceLimit::LogEntries => config.max_log_entries,
+            ResourceLimit::Reads => config.max_pending_reads,
+            ResourceLimit::Snapshots => config.max_snapshots_in_flight.into(),
+            ResourceLimit::SnapshotBytes => config.max_snapshot_bytes,
+            ResourceLimit::SnapshotParts => config.max_snapshot_parts_in_flight.into(),
             // The simulator enforces this limit, not the core. The default is effectively
             // unlimited.
-            Limit::MessagesPerSecond => 1_000_000,
+            ResourceLimit::MessagesPerSecond => 1_000_000,
         }
     }
 
     fn apply(self, config: &mut Config, max: u64) {
         match self {
-            Limit::CommandBytes => config.max_command_bytes = max,
-            Limit::MessageBytes => config.max_bytes_per_message = max,
-            Limit::InFlightBytes => config.max_bytes_in_flight = max,
-            Limit::UncommittedEntries => config.max_uncommitted_entries = max,
-            Limit::UncommittedBytes => config.max_uncommitted_bytes = max,
-            Limit::LogEntries => config.max_log_entries = max,
-            Limit::Reads => config.max_pending_reads = max,
-            Limit::Snapshots => {
+            ResourceLimit::CommandBytes => config.max_command_bytes = max,
+            ResourceLimit::MessageBytes => config.max_bytes_per_message = max,
+            ResourceLimit::InFlightBytes => config.max_bytes_in_flight = max,
+            ResourceLimit::UncommittedEntries => config.max_uncommitted_entries = max,
+            ResourceLimit::UncommittedBytes => config.max_uncommitted_bytes = max,
+            ResourceLimit::LogEntries => config.max_log_entries = max,
+            ResourceLimit::Reads => config.max_pending_reads = max,
+            ResourceLimit::Snapshots => {
                 config.max_snapshots_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
             }
-            Limit::SnapshotBytes => config.max_snapshot_bytes = max,
-            Limit::SnapshotParts => {
+            ResourceLimit::SnapshotBytes => config.max_snapshot_bytes = max,
+            ResourceLimit::SnapshotParts => {
                 config.max_snapshot_parts_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
             }
-            Limit::MessagesPerSecond => {}
+            ResourceLimit::MessagesPerSecond => {}
         }
     }
 }
@@ -303,7 +303,7 @@ pub enum Setting {
     /// Sets [`Options::read_timeout_us`].
     ReadTimeout(u64),
     /// Sets one of [`Options::limits`].
-    Limit(Limit, u64),
+    Limit(ResourceLimit, u64),
     /// Sets [`ApplyLatency::apply_us`] for all servers.
     Apply(u64),
     /// Sets [`ApplyLatency::load_us`] for all servers.
@@ -350,18 +350,19 @@ impl ClusterSettings {
             }
             Setting::Apply(us) => options.apply_latency.apply_us = us,
             Setting::Load(us) => options.apply_latency.load_us = us,
-            Setting::Override(server, own) => {
-                let replaced =
-                    |other: &(ServerId, ServerOverride)| other.0 == server && own.replaces(other.1);
+            Setting::Override(server, custom) => {
+                let replaced = |other: &(ServerId, ServerOverride)| {
+                    other.0 == server && custom.replaces(other.1)
+                };
                 options.overrides.retain(|other| !replaced(other));
-                options.overrides.push((server, own));
-                if let ServerOverride::Rule(rule, false) = own {
+                options.overrides.push((server, custom));
+                if let ServerOverride::Rule(rule, false) = custom {
                     options.rules.mark_disabled_on_one_server(rule);
                 }
             }
-            Setting::Rule(rule, on) => options.rules.switch(rule, on),
+            Setting::Rule(rule, on) => options.rules.set_enabled(rule, on),
             Setting::Protection(protection) => options.protection = protection,
-            Setting::ElectionTimeout(span) => self.election_timeout = span,
+            Setting::ElectionTimeout(timeout) => self.election_timeout = timeout,
             Setting::Heartbeat(us) => self.heartbeat_us = us,
         }
     }
@@ -372,8 +373,8 @@ impl ClusterSettings {
         let defaults = ClusterSettings::default().all_options();
         let mut changed = self.all_options();
         changed.retain(|setting| !defaults.contains(setting));
-        let off = self.options.rules.disabled().into_iter();
-        changed.extend(off.map(|rule| Setting::Rule(rule, false)));
+        let disabled = self.options.rules.disabled().into_iter();
+        changed.extend(disabled.map(|rule| Setting::Rule(rule, false)));
         changed
     }
 
@@ -402,13 +403,13 @@ impl ClusterSettings {
         all.extend(options.read_timeout_us.map(Setting::ReadTimeout));
         let limits = options.limits.iter();
         all.extend(limits.map(|&(limit, max)| Setting::Limit(limit, max)));
-        let own = options.overrides.iter();
-        all.extend(own.map(|&(server, own)| Setting::Override(server, own)));
+        let custom = options.overrides.iter();
+        all.extend(custom.map(|&(server, custom)| Setting::Override(server, custom)));
         all
     }
 
     /// Returns the value of `limit` if it has been overridden.
-    pub fn limit_override(&self, limit: Limit) -> Option<u64> {
+    pub fn limit_override(&self, limit: ResourceLimit) -> Option<u64> {
         let mut overrides = self.options.limits.iter();
         let (_, max) = overrides.find(|(other, _)| *other == limit)?;
         Some(*max)
@@ -458,9 +459,9 @@ impl ClusterSettings {
         for &(limit, max) in &options.limits {
             limit.apply(&mut config, max);
         }
-        let own = options.overrides.iter().filter(|(server, _)| *server == id);
+        let custom = options.overrides.iter().filter(|(server, _)| *server == id);
         let mut apply_latency = options.apply_latency;
-        own.for_each(|(_, own)| own.apply(&mut config, &mut apply_latency));
+        custom.for_each(|(_, custom)| custom.apply(&mut config, &mut apply_latency));
         (config, apply_latency)
     }
 }
@@ -554,9 +555,9 @@ impl ServerOverride {
 
     pub(super) fn apply(self, config: &mut Config, apply_latency: &mut ApplyLatency) {
         match self {
-            ServerOverride::ElectionTimeout(span) => {
-                config.election_timeout_min_us = span.min_us;
-                config.election_timeout_max_us = span.max_us;
+            ServerOverride::ElectionTimeout(timeout) => {
+                config.election_timeout_min_us = timeout.min_us;
+                config.election_timeout_max_us = timeout.max_us;
             }
             ServerOverride::Heartbeat(us) => config.heartbeat_interval_us = us,
             ServerOverride::PreVote(on) => config.pre_vote = on,

@@ -49,12 +49,12 @@ impl Timers {
     #[inline]
     pub(super) fn first_host(&self) -> Option<(Time, TimerKind, usize)> {
         let (key, index) = self.first_host?;
-        let due = if key % 2 == 0 {
+        let kind = if key % 2 == 0 {
             TimerKind::Write
         } else {
             TimerKind::Deadline
         };
-        Some((Time(key / 2), due, index))
+        Some((Time(key / 2), kind, index))
     }
 
     /// Returns the time and client index of the earliest client timer.
@@ -89,7 +89,7 @@ fn update_min(lowest: Option<(u64, usize)>, keys: &[u64], index: usize) -> Optio
 
 fn host_key(host: &Host) -> u64 {
     match host.next_timer() {
-        Some((time, due)) => time.0.saturating_mul(2).saturating_add(due as u64),
+        Some((time, kind)) => time.0.saturating_mul(2).saturating_add(kind as u64),
         None => NEVER,
     }
 }

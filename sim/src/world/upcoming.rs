@@ -47,12 +47,12 @@ impl World {
     ///
     /// This is only a forecast: processing the first event can add, move or cancel later ones.
     pub fn upcoming(&self) -> Vec<UpcomingEvent> {
-        let mut all: Vec<PendingEvent> = Vec::new();
+        let mut events: Vec<PendingEvent> = Vec::new();
         let (due, armed) = self.script.upcoming();
         for (time, index, step) in due {
             // A scenario step that is due runs before any work that a pause left overdue.
             let time = if time > self.now { time } else { Time(0) };
-            all.push((
+            events.push((
                 Some(time),
                 0,
                 index as u64,
@@ -61,20 +61,20 @@ impl World {
             ));
         }
         for step in armed {
-            all.push((None, 0, 0, 0, UpcomingKind::Step(Box::new(step))));
+            events.push((None, 0, 0, 0, UpcomingKind::Step(Box::new(step))));
         }
         for (index, host) in self.hosts.iter().enumerate().filter(|(_, host)| host.up) {
-            push_host_events(index as u64, host, &mut all);
+            push_host_events(index as u64, host, &mut events);
         }
-        for flight in self.queue.messages() {
-            let time = self.expected_end_time(flight);
-            let kind = UpcomingKind::Message(flight.id);
-            all.push((time, 2, ordering_key(flight.id), flight.ticket, kind));
+        for message in self.queue.messages() {
+            let time = self.expected_end_time(message);
+            let kind = UpcomingKind::Message(message.id);
+            events.push((time, 2, ordering_key(message.id), message.ticket, kind));
         }
         for (index, client) in self.clients.iter().enumerate() {
             if let Some(time) = client.wakes_at {
                 let kind = UpcomingKind::Client(client.id);
-                all.push((Some(time), 3, index as u64, 0, kind));
+                events.push((Some(time), 3, index as u64, 0, kind));
             }
         }
         let order = |time: Option<Time>, category, first, second| -> SortKey {
@@ -85,54 +85,57 @@ impl World {
                 second,
             )
         };
-        all.sort_by_key(|&(time, category, first, second, _)| order(time, category, first, second));
-        let all = all.into_iter();
-        all.map(|(time, .., kind)| UpcomingEvent {
-            at: time.map(|time| time.max(self.now)),
-            kind,
-        })
-        .collect()
+        events.sort_by_key(|&(time, category, first, second, _)| {
+            order(time, category, first, second)
+        });
+        let events = events.into_iter();
+        events
+            .map(|(time, .., kind)| UpcomingEvent {
+                at: time.map(|time| time.max(self.now)),
+                kind,
+            })
+            .collect()
     }
 
     /// Returns the time at which a message is delivered or lost, including any wait at a slow
     /// receiver. Returns `None` while it is held or its receiver is paused.
-    fn expected_end_time(&self, flight: &InFlightMessage) -> Option<Time> {
-        let receiver = match flight.id.to {
+    fn expected_end_time(&self, message: &InFlightMessage) -> Option<Time> {
+        let receiver = match message.id.to {
             Address::Server(id) => self.host(id),
             Address::Client(_) => None,
         };
         let receiver =
-            receiver.filter(|host| host.up && flight.outcome == DeliveryOutcome::Arrives);
-        if flight.held_at.is_some() || flight.clogged {
+            receiver.filter(|host| host.up && message.outcome == DeliveryOutcome::Arrives);
+        if message.held_at.is_some() || message.clogged {
             return None;
         }
         match receiver {
             Some(host) if host.paused => None,
-            Some(host) if host.slow_us > 0 && !flight.waited => {
-                Some(host.busy_until.max(flight.ends_at).after_us(host.slow_us))
+            Some(host) if host.slow_us > 0 && !message.was_queued => {
+                Some(host.busy_until.max(message.ends_at).after_us(host.slow_us))
             }
-            _ => Some(flight.ends_at),
+            _ => Some(message.ends_at),
         }
     }
 }
 
 /// Appends a host's pending writes and deadlines to `events`. Writes complete in order and win ties
 /// with deadlines.
-fn push_host_events(index: u64, host: &Host, all: &mut Vec<PendingEvent>) {
+fn push_host_events(index: u64, host: &Host, events: &mut Vec<PendingEvent>) {
     let running = !host.paused;
     let mut earliest = host.disk.next_done_at().filter(|_| running);
     for write in host.disk.pending() {
         earliest = earliest.map(|time| time.max(write.done_at));
         let time = earliest.map(|time| time.after_us(host.slow_us));
-        all.push((time, 1, 0, index, UpcomingKind::Write(host.id, write.id)));
+        events.push((time, 1, 0, index, UpcomingKind::Write(host.id, write.id)));
     }
     if let Some((done_at, _)) = host.applying {
         let time = Some(done_at).filter(|_| running);
-        all.push((time, 1, 1, index, UpcomingKind::Applied(host.id)));
+        events.push((time, 1, 1, index, UpcomingKind::Applied(host.id)));
     }
     let deadline = host.deadline();
     if deadline.is_some() || !running {
         let time = deadline.filter(|_| running);
-        all.push((time, 1, 1, index, UpcomingKind::Deadline(host.id)));
+        events.push((time, 1, 1, index, UpcomingKind::Deadline(host.id)));
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn expectation() -> impl Strategy<Value = Expectation> {
         4 => state_expectation(),
         1 => counted.prop_map(|(how_often, times, what, a, b)| Expectation {
             line: 0,
-            condition: Condition::EventCount { bound: how_often, times, what },
+            condition: Condition::EventCount { bound: how_often, times, trigger: what },
             timing: TimeConstraint::During { from: a.min(b), to: a.max(b) },
         }),
         1 => violated.prop_map(|(property, also, by)| Expectation {

@@ -320,7 +320,7 @@ fn trigger_kind() -> impl Strategy<Value = TriggerKind> {
         (0..9_u64).prop_map(|i| TriggerKind::Apply(Index(i))),
         Just(TriggerKind::GiveUp),
         Just(TriggerKind::Reply(None)),
-        Just(TriggerKind::Reply(Some(ReplyKind::Unequal))),
+        Just(TriggerKind::Reply(Some(ReplyKind::Mismatch))),
     ]
 }
 

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use raftworks_core::Index;
-use raftworks_sim::{ClockFault, DiskFault, DutyCycle, Fault, Shape, SurvivingWrites};
+use raftworks_sim::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 
 use super::{message, selector, spread};
 
@@ -48,9 +48,9 @@ pub(super) fn rare_fault() -> impl Strategy<Value = Fault> {
             to,
             duty_cycle: rhythm
         }),
-        who().prop_map(|who| Fault::Shape(Shape::Bridge(who))),
-        Just(Fault::Shape(Shape::Ring)),
-        Just(Fault::Shape(Shape::Chain)),
+        who().prop_map(|who| Fault::Shape(Topology::Bridge(who))),
+        Just(Fault::Shape(Topology::Ring)),
+        Just(Fault::Shape(Topology::Chain)),
         (message(), time()).prop_map(|(id, us)| Fault::Delay(id, us)),
         message().prop_map(Fault::Deliver),
         (who(), keeps).prop_map(|(who, keeps)| Fault::Crash {

@@ -13,17 +13,17 @@ use crate::app::share_link;
 use crate::explain::counterexample::property_violated_without;
 
 /// Number of simulated events after which the search gives up.
-const MOST_EVENTS: u64 = 20_000_000;
+const MAX_EVENTS: u64 = 20_000_000;
 /// Maximum length of a run to shrink, in events. Shrinking replays the run many times.
-const MOST_TO_SHRINK: u64 = 60_000;
+const MAX_SHRINK_EVENTS: u64 = 60_000;
 /// Maximum number of runs that the shrinker may try.
-const MOST_RUNS: u64 = 3_000;
+const MAX_SHRINK_RUNS: u64 = 3_000;
 /// Number of events that one search step simulates.
-const AT_ONCE: u64 = 2_000;
+const EVENTS_PER_STEP: u64 = 2_000;
 /// Duration of each fork, in simulated microseconds.
-const SPAN_US: u64 = 10_000_000;
+const FORK_DURATION_US: u64 = 10_000_000;
 /// Size of the range of fork numbers that is reserved for each worker.
-const SHARE: u64 = 1 << 32;
+const FORKS_PER_WORKER: u64 = 1 << 32;
 
 /// The input of a [`search`].
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -50,64 +50,65 @@ pub enum CounterexampleProgress {
 }
 
 /// A search in progress. It fuzzes forks until one fails, then shrinks that one.
-struct Job {
+struct SearchJob {
     run: Run,
     property: Property,
-    futures: ForkSearch,
+    forks: ForkSearch,
     shrinker: Option<Shrinker>,
 }
 
-impl Job {
+impl SearchJob {
     /// Starts a search. Returns `None` if the query is invalid or the rule protects no property.
-    fn new(order: &CounterexampleQuery) -> Option<Job> {
-        let rule = Rule::find(&order.rule)?;
+    fn new(query: &CounterexampleQuery) -> Option<SearchJob> {
+        let rule = Rule::find(&query.rule)?;
         let property = property_violated_without(rule)?;
-        let link = share_link::decode(&order.link).ok()?;
+        let link = share_link::decode(&query.link).ok()?;
         let mut run = link.run().ok()?;
         run.act(
             Time(link.time_us),
             Action::Switch(Setting::Rule(rule, false)),
         );
         let at = run.world().now();
-        let futures = ForkSearch::new(
+        let forks = ForkSearch::new(
             &run,
             at,
-            SPAN_US,
+            FORK_DURATION_US,
             FaultCategory::ALL.to_vec(),
             Some(property),
         );
-        let first = u64::from(order.worker) * SHARE + u64::from(order.attempt) * (SHARE >> 16);
-        Some(Job {
+        let first = u64::from(query.worker) * FORKS_PER_WORKER
+            + u64::from(query.attempt) * (FORKS_PER_WORKER >> 16);
+        Some(SearchJob {
             run,
             property,
-            futures: futures.skip_forks(first),
+            forks: forks.skip_forks(first),
             shrinker: None,
         })
     }
 
     /// Performs one step of fuzzing or shrinking and returns the progress.
-    fn go_on(&mut self) -> CounterexampleProgress {
+    fn step(&mut self) -> CounterexampleProgress {
         if let Some(shrinker) = &mut self.shrinker {
-            if shrinker.step(1) || shrinker.runs() >= MOST_RUNS {
+            if shrinker.step(1) || shrinker.runs() >= MAX_SHRINK_RUNS {
                 return CounterexampleProgress::Found(shrinker.as_test().to_string());
             }
-        } else if self.futures.events() >= MOST_EVENTS {
+        } else if self.forks.events() >= MAX_EVENTS {
             return CounterexampleProgress::NotFound;
-        } else if let Some(found) = self.futures.advance(AT_ONCE) {
-            self.shrinker = self.begin_to_shrink(&found);
+        } else if let Some(fork) = self.forks.advance(EVENTS_PER_STEP) {
+            self.shrinker = self.shrinker_for(&fork);
         }
-        CounterexampleProgress::Running(self.futures.completed_forks())
+        CounterexampleProgress::Running(self.forks.completed_forks())
     }
 
     /// Creates a shrinker for a failing fork. Returns `None` if the fork is too long or cannot be
     /// shrunk, in which case the search continues.
-    fn begin_to_shrink(&self, found: &FailingFork) -> Option<Shrinker> {
-        if found.violation.event > MOST_TO_SHRINK {
+    fn shrinker_for(&self, fork: &FailingFork) -> Option<Shrinker> {
+        if fork.violation.event > MAX_SHRINK_EVENTS {
             return None;
         }
-        let run = found.replay(&self.run);
+        let run = fork.replay(&self.run);
         let mut scenario = export::with_actions(&run);
-        scenario.until = found.violation.time;
+        scenario.until = fork.violation.time;
         // The original scenario's text and expectations do not apply to the fork.
         scenario.expectations.clear();
         scenario.translations.clear();
@@ -119,12 +120,12 @@ impl Job {
 
 /// Runs a search to its end. Calls `report` periodically, and with the final state.
 pub fn search(query: &CounterexampleQuery, report: &mut dyn FnMut(CounterexampleProgress)) {
-    let Some(mut job) = Job::new(query) else {
+    let Some(mut job) = SearchJob::new(query) else {
         return report(CounterexampleProgress::NotFound);
     };
-    for slice in 0_u64.. {
-        match job.go_on() {
-            CounterexampleProgress::Running(_) if !slice.is_multiple_of(32) => {}
+    for step in 0_u64.. {
+        match job.step() {
+            CounterexampleProgress::Running(_) if !step.is_multiple_of(32) => {}
             running @ CounterexampleProgress::Running(_) => report(running),
             finished => return report(finished),
         }
@@ -140,7 +141,7 @@ mod tests {
     use super::*;
     use crate::app::share_link::{ScenarioSource, ShareLink};
 
-    fn order(rule: &str, worker: u32) -> CounterexampleQuery {
+    fn query(rule: &str, worker: u32) -> CounterexampleQuery {
         let text = "servers 3\nclient pause 20ms\n".to_owned();
         let link = ShareLink {
             source: ScenarioSource::Text(text),
@@ -158,15 +159,15 @@ mod tests {
         }
     }
 
-    fn done(order: &CounterexampleQuery) -> CounterexampleProgress {
+    fn run_search(query: &CounterexampleQuery) -> CounterexampleProgress {
         let mut last = None;
-        search(order, &mut |progress| last = Some(progress));
+        search(query, &mut |progress| last = Some(progress));
         last.unwrap()
     }
 
     #[test]
-    fn the_reader_s_own_cluster_does_the_harm_that_the_rule_prevents() {
-        let CounterexampleProgress::Found(text) = done(&order("one-vote", 0)) else {
+    fn finds_and_shrinks_a_violation_of_the_protected_property() {
+        let CounterexampleProgress::Found(text) = run_search(&query("one-vote", 0)) else {
             panic!("two leaders are found");
         };
         let scenario = Arc::new(Scenario::parse(&text).unwrap());
@@ -178,23 +179,26 @@ mod tests {
         assert!(run.scenario().steps.len() < 7, "{text}");
         // A worker with a different range of forks also finds a counterexample.
         assert!(matches!(
-            done(&order("one-vote", 1)),
+            run_search(&query("one-vote", 1)),
             CounterexampleProgress::Found(_)
         ));
     }
 
     #[test]
-    fn what_cannot_be_done_is_said_at_once() {
-        assert_eq!(done(&order("noop", 0)), CounterexampleProgress::NotFound);
+    fn invalid_query_or_harmless_rule_finds_nothing() {
         assert_eq!(
-            done(&order("no-such-rule", 0)),
+            run_search(&query("noop", 0)),
+            CounterexampleProgress::NotFound
+        );
+        assert_eq!(
+            run_search(&query("no-such-rule", 0)),
             CounterexampleProgress::NotFound
         );
         let link = "v=9".to_owned();
         assert_eq!(
-            done(&CounterexampleQuery {
+            run_search(&CounterexampleQuery {
                 link,
-                ..order("one-vote", 0)
+                ..query("one-vote", 0)
             }),
             CounterexampleProgress::NotFound
         );

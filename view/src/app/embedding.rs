@@ -15,18 +15,18 @@ const EVENTS_PER_PAUSE: u32 = 64;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EmbedView {
     /// The cluster view.
-    Picture,
+    Cluster,
     /// The message sequence diagram.
     Sequence,
     /// The Raft vs. CRDTs comparison, the default for a scenario with an `application`.
-    Worlds,
+    Crdt,
     /// One of the playground's panels.
     Panel(Panel),
 }
 
 /// The values of the `views` attribute.
 pub const VIEWS: [(&str, EmbedView); 4] = [
-    ("picture", EmbedView::Picture),
+    ("picture", EmbedView::Cluster),
     ("logs", EmbedView::Panel(Panel::Logs)),
     ("sequence", EmbedView::Sequence),
     ("requests", EmbedView::Panel(Panel::Requests)),
@@ -63,16 +63,16 @@ pub struct Embedding {
 impl Default for Embedding {
     fn default() -> Embedding {
         Embedding {
-            views: vec![EmbedView::Picture],
+            views: vec![EmbedView::Cluster],
             controls: EmbedControls::default(),
         }
     }
 }
 
 /// Looks up a name in [`VIEWS`] or [`CONTROLS`].
-pub fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
-    let found = all.iter().find(|(known, _)| *known == name);
-    found.map(|(_, one)| *one)
+pub fn find<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
+    let found = table.iter().find(|(key, _)| *key == name);
+    found.map(|(_, value)| *value)
 }
 
 /// Advances the run to the first caption that starts with `prefix` and returns its time.

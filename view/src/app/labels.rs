@@ -6,8 +6,8 @@ use crate::selection::Selection;
 use crate::{describe, t};
 
 /// Returns the name of a tab. All labs share the name of the *Labs* tab.
-pub fn room(room: Tab) -> &'static str {
-    match room {
+pub fn tab(tab: Tab) -> &'static str {
+    match tab {
         Tab::Learn => t!("player-learn"),
         Tab::Explore => t!("player-explore"),
         Tab::BreakIt => t!("player-break-it"),
@@ -41,8 +41,8 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
 }
 
 /// Returns the heading of a category in the command palette.
-pub fn heading(kind: CommandCategory) -> &'static str {
-    match kind {
+pub fn heading(category: CommandCategory) -> &'static str {
+    match category {
         CommandCategory::Action => t!("player-to-do"),
         CommandCategory::View => t!("player-to-show"),
         CommandCategory::Chapter => t!("player-learn"),

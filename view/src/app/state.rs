@@ -229,7 +229,7 @@ pub enum UiChange {
     /// Stops defining a partition.
     EndPartition,
     /// Sets the parameters of a lab.
-    OpenQuorumLab(LabState),
+    SetLabState(LabState),
     /// Stores a link's query parameters until the lab can parse them, or clears them.
     SetPendingLabQuery(Option<Rc<str>>),
     /// Closes the bottom sheet.
@@ -281,71 +281,71 @@ impl AppState {
     /// Returns the state that results from applying `change`.
     #[must_use]
     pub fn with_change(&self, change: &UiChange) -> AppState {
-        let mut page = self.clone();
+        let mut next = self.clone();
         // Any other interaction dismisses a pending confirmation.
-        page.confirmation = None;
-        page.pending_lab_query = None;
+        next.confirmation = None;
+        next.pending_lab_query = None;
         match *change {
             UiChange::SwitchTab(tab) => {
                 // Returning to *Labs* reopens the lab that the user last visited.
-                let returns = tab == Tab::Labs && !self.tab.belongs_to(Tab::Labs);
-                let tab = if returns && self.last_lab.is_standalone_lab() {
+                let is_returning = tab == Tab::Labs && !self.tab.belongs_to(Tab::Labs);
+                let tab = if is_returning && self.last_lab.is_standalone_lab() {
                     self.last_lab
                 } else {
                     tab
                 };
                 if tab.belongs_to(Tab::Labs) {
-                    page.last_lab = tab;
+                    next.last_lab = tab;
                 }
-                page.tab = tab;
-                page.dialog = None;
-                page.question = None;
-                page.is_sheet_open = false;
+                next.tab = tab;
+                next.dialog = None;
+                next.question = None;
+                next.is_sheet_open = false;
                 if tab == Tab::Labs {
                     // The quorum lab takes its input from clicks on the servers in the ring.
-                    page.main_view = MainView::Ring;
+                    next.main_view = MainView::Ring;
                 }
                 if tab != Tab::Explore {
-                    page.selection = Selection::Nothing;
-                    page.panel = Panel::default();
+                    next.selection = Selection::Nothing;
+                    next.panel = Panel::default();
                 }
             }
             UiChange::ShowPanel(panel) => {
-                page.panel = panel;
-                page.dialog = None;
-                page.is_sheet_open = true;
+                next.panel = panel;
+                next.dialog = None;
+                next.is_sheet_open = true;
             }
-            UiChange::SetMainView(main_view) => page.main_view = main_view,
-            UiChange::Select(selection) => page.select(selection),
-            UiChange::ActionApplied => page.is_menu_dismissed = true,
+            UiChange::SetMainView(main_view) => next.main_view = main_view,
+            UiChange::Select(selection) => next.select(selection),
+            UiChange::ActionApplied => next.is_menu_dismissed = true,
             UiChange::SetConfirmation(ref confirmation) => {
-                page.confirmation.clone_from(confirmation)
+                next.confirmation.clone_from(confirmation)
             }
             UiChange::ShowControls(selection) => {
-                page.selection = selection;
-                page.panel = Panel::Controls;
-                page.is_sheet_open = true;
+                next.selection = selection;
+                next.panel = Panel::Controls;
+                next.is_sheet_open = true;
             }
-            UiChange::OpenDialog(dialog) => page.dialog = Some(dialog),
-            UiChange::CloseDialog => page.dialog = None,
+            UiChange::OpenDialog(dialog) => next.dialog = Some(dialog),
+            UiChange::CloseDialog => next.dialog = None,
             UiChange::StartPartition => {
-                page.partition_side = Some(Vec::new());
-                page.selection = Selection::Nothing;
-                page.main_view = MainView::Ring;
+                next.partition_side = Some(Vec::new());
+                next.selection = Selection::Nothing;
+                next.main_view = MainView::Ring;
             }
-            UiChange::EndPartition => page.partition_side = None,
-            UiChange::OpenQuorumLab(ref state) => page.set_lab_state(state.clone()),
-            UiChange::SetPendingLabQuery(ref link) => page.pending_lab_query.clone_from(link),
+            UiChange::EndPartition => next.partition_side = None,
+            UiChange::SetLabState(ref state) => next.set_lab_state(state.clone()),
+            UiChange::SetPendingLabQuery(ref query) => next.pending_lab_query.clone_from(query),
             UiChange::CloseSheet => {
-                page.is_sheet_open = false;
-                page.panel = Panel::default();
+                next.is_sheet_open = false;
+                next.panel = Panel::default();
             }
-            UiChange::AskWhy(ref question) => page.question.clone_from(question),
-            UiChange::TogglePresentation => page.is_presenting = !page.is_presenting,
+            UiChange::AskWhy(ref question) => next.question.clone_from(question),
+            UiChange::TogglePresentation => next.is_presenting = !next.is_presenting,
             UiChange::Back if self.confirmation.is_some() => {}
-            UiChange::Back => page.go_back(),
+            UiChange::Back => next.go_back(),
         }
-        page
+        next
     }
 
     fn select(&mut self, selection: Selection) {
@@ -382,12 +382,12 @@ impl AppState {
 }
 
 /// Inserts `id` into the sorted list, or removes it if it is already present.
-pub fn toggle_server(partition_side: &mut Vec<ServerId>, id: ServerId) {
-    match partition_side.binary_search(&id) {
+pub fn toggle_server(ids: &mut Vec<ServerId>, id: ServerId) {
+    match ids.binary_search(&id) {
         Ok(index) => {
-            partition_side.remove(index);
+            ids.remove(index);
         }
-        Err(index) => partition_side.insert(index, id),
+        Err(index) => ids.insert(index, id),
     }
 }
 

@@ -61,14 +61,14 @@ fn draw_client(
     // The user's own client is labelled by a button next to its icon instead.
     if !(is_user && options.has_user) {
         let size = (14.5 * k).max(13.0);
-        let beside = Point {
+        let text_at = Point {
             x: at.x + half + 12.0 * k,
             y: at.y - 3.0 * k,
         };
-        drawing.text("asks", beside, size, Anchor::Start, &title);
+        drawing.text("asks", text_at, size, Anchor::Start, &title);
         drawing.text(
             "note",
-            beside.offset(0.0, (18.0 * k).max(size * 1.15)),
+            text_at.offset(0.0, (18.0 * k).max(size * 1.15)),
             size,
             Anchor::Start,
             &status,

@@ -4,8 +4,8 @@
 const CHARTS_MARKER: &str = "/* Charts.";
 
 fn split_sheet() -> (&'static str, &'static str) {
-    let whole = include_str!("cluster.css");
-    whole.split_once(CHARTS_MARKER).unwrap_or((whole, ""))
+    let sheet = include_str!("cluster.css");
+    sheet.split_once(CHARTS_MARKER).unwrap_or((sheet, ""))
 }
 
 /// Strips comments, indentation and blank lines from CSS.

@@ -188,7 +188,7 @@ impl ClusterLayout {
             },
         );
         let above = above + self.client_row_height();
-        let beside = if !self.has_labels {
+        let side_margins = if !self.has_labels {
             2.0 * r + 32.0 * k
         } else if self.narrow {
             self.log_tail_width().max(2.0 * r + 28.0 * k) + 16.0
@@ -208,13 +208,13 @@ impl ClusterLayout {
             0.0
         };
         let padding = if self.narrow { 28.0 } else { 84.0 * k };
-        let across = (width - beside).max(20.0) / width_in_radii;
-        let down = (height - 2.0 * r - padding - above - below - bottom_margin).max(20.0)
+        let max_rx = (width - side_margins).max(20.0) / width_in_radii;
+        let max_ry = (height - 2.0 * r - padding - above - below - bottom_margin).max(20.0)
             / height_in_radii;
         // Stretch the ring into a slight ellipse if there is space. Labels above and below the
         // servers need a wider one.
         let max_aspect = if self.narrow { 2.0 } else { 1.3 };
-        let (rx, ry) = (across.min(max_aspect * down), down.min(1.16 * across));
+        let (rx, ry) = (max_rx.min(max_aspect * max_ry), max_ry.min(1.16 * max_rx));
         let spare = height - bottom_margin - above - below - height_in_radii * ry;
         self.centre = Point {
             x: width / 2.0,
@@ -228,15 +228,15 @@ impl ClusterLayout {
     }
 
     fn side(&self, angle: f64, count: usize) -> LabelSide {
-        let (across, up) = (angle.sin(), angle.cos());
-        if self.narrow || (count > 5 && across.abs() < 0.5) {
-            return if up > 0.0 {
+        let (sin, cos) = (angle.sin(), angle.cos());
+        if self.narrow || (count > 5 && sin.abs() < 0.5) {
+            return if cos > 0.0 {
                 LabelSide::Above
             } else {
                 LabelSide::Below
             };
         }
-        if across < -0.01 {
+        if sin < -0.01 {
             LabelSide::Left
         } else {
             LabelSide::Right
@@ -303,8 +303,8 @@ impl ClusterLayout {
     /// ring.
     pub fn server(&self, id: ServerId) -> (Point, LabelSide) {
         let index = (id.0 as usize).wrapping_sub(1);
-        let known = self.servers.get(index).copied();
-        known.unwrap_or((self.centre, LabelSide::Right))
+        let entry = self.servers.get(index).copied();
+        entry.unwrap_or((self.centre, LabelSide::Right))
     }
 
     /// Returns whether the cluster is small enough to label every server.

@@ -32,7 +32,7 @@ pub(super) fn links(
     options: &DrawOptions<'_>,
 ) -> Vec<LinkView> {
     let hosts = world.hosts();
-    let busy = |host: &Host| host.node().role() != Role::Follower;
+    let is_busy = |host: &Host| host.node().role() != Role::Follower;
     let mut links = Vec::new();
     for (index, a) in hosts.iter().enumerate() {
         for b in &hosts[index + 1..] {
@@ -42,7 +42,9 @@ pub(super) fn links(
             links.push(LinkView {
                 ends: (a.id(), b.id()),
                 is_cut: (forward_cut, reverse_cut),
-                is_active: works && (busy(a) || busy(b)) && options.violation_arrows.is_empty(),
+                is_active: works
+                    && (is_busy(a) || is_busy(b))
+                    && options.violation_arrows.is_empty(),
                 is_selected: options.selection == Selection::Link(a.id(), b.id()),
             });
         }

@@ -59,18 +59,18 @@ impl LogTable {
     pub(super) fn parts(&self, world: &World) -> Vec<SvgPart> {
         let all = 0..world.hosts().len();
         let rows = rows(world, self.first, self.columns, &all);
-        let mut head = Drawing::default();
+        let mut header = Drawing::default();
         for index in self.first..self.first + self.columns {
             let at = self.corner(0, index).offset(self.cell / 2.0, -9.0);
-            head.text("role", at, 13.0, Anchor::Middle, index);
+            header.text("role", at, 13.0, Anchor::Middle, index);
         }
-        let head = SvgPart::decorative("log-head", "log-head", head.into_markup());
+        let header = SvgPart::decorative("log-head", "log-head", header.into_markup());
         let rows = rows.iter().enumerate().map(|(row_index, row)| SvgPart {
             accessible_name: row.title.clone(),
             selection: Selection::Server(row.id),
             ..SvgPart::decorative(&format!("log-{}", row.id), "log", self.row(row_index, row))
         });
-        [head].into_iter().chain(rows).collect()
+        [header].into_iter().chain(rows).collect()
     }
 
     fn corner(&self, row: usize, index: u64) -> Point {

@@ -81,18 +81,18 @@ impl MessageMarker {
         }
         if self.has_note && !layout.narrow {
             // Extend the note back over the trail, so that the receiver never covers it.
-            let across = layout.endpoint(self.id.to).0.x - layout.endpoint(self.id.from).0.x;
-            let (x, anchor) = if across < 0.0 {
+            let dx = layout.endpoint(self.id.to).0.x - layout.endpoint(self.id.from).0.x;
+            let (x, anchor) = if dx < 0.0 {
                 (-size, Anchor::Start)
             } else {
                 (size, Anchor::End)
             };
-            let beside = Point {
+            let note_at = Point {
                 x,
                 y: -size - 9.0 * k,
             };
-            let words = t!("picture-in-flight");
-            drawing.text("note", beside, (14.0 * k).max(13.0), anchor, words);
+            let note = t!("picture-in-flight");
+            drawing.text("note", note_at, (14.0 * k).max(13.0), anchor, note);
         }
         SvgPart {
             key: self.id.to_string(),
@@ -153,31 +153,34 @@ pub(super) fn messages(
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<MessageMarker> {
-    let is_write = |flight: &&InFlightMessage| match flight.id.to {
-        Address::Server(id) => carries_entries(flight) && world.host(id).is_some_and(Host::is_up),
+    let is_write = |in_flight: &&InFlightMessage| match in_flight.id.to {
+        Address::Server(id) => {
+            carries_entries(in_flight) && world.host(id).is_some_and(Host::is_up)
+        }
         Address::Client(_) => false,
     };
     let annotated = world
         .in_flight_messages()
         .find(is_write)
-        .map(|flight| flight.id);
+        .map(|in_flight| in_flight.id);
     let annotated = annotated.filter(|_| options.topic == Some(CaptionTopic::Writes));
     let is_drawn = |end: Address| match end {
         Address::Server(_) => true,
         Address::Client(id) => layout.clients().contains(&id.0),
     };
-    let flights = world.in_flight_messages();
-    let flights = flights.filter(|flight| is_drawn(flight.id.from) && is_drawn(flight.id.to));
-    let view = |flight: &InFlightMessage| MessageMarker {
-        has_note: annotated == Some(flight.id),
-        is_selected: options.selection == Selection::Message(flight.id),
-        ..message(flight, world.hosts().len())
+    let messages = world.in_flight_messages();
+    let messages =
+        messages.filter(|in_flight| is_drawn(in_flight.id.from) && is_drawn(in_flight.id.to));
+    let view = |in_flight: &InFlightMessage| MessageMarker {
+        has_note: annotated == Some(in_flight.id),
+        is_selected: options.selection == Selection::Message(in_flight.id),
+        ..message(in_flight, world.hosts().len())
     };
-    flights.map(view).collect()
+    messages.map(view).collect()
 }
 
-fn carries_entries(flight: &InFlightMessage) -> bool {
-    match &flight.packet {
+fn carries_entries(in_flight: &InFlightMessage) -> bool {
+    match &in_flight.packet {
         raftworks_sim::Packet::Raft(message) => match &message.body {
             raftworks_sim::Body::AppendEntries { entries, .. } => !entries.is_empty(),
             _ => false,
@@ -187,23 +190,26 @@ fn carries_entries(flight: &InFlightMessage) -> bool {
 }
 
 /// Builds the view of a message, unselected and without a note.
-fn message(flight: &InFlightMessage, servers: usize) -> MessageMarker {
-    let (sign, small) = symbol(&flight.packet);
-    let client = matches!(flight.id.kind, MessageKind::Request | MessageKind::Response);
-    let will_be_lost = flight.outcome != DeliveryOutcome::Arrives;
+fn message(in_flight: &InFlightMessage, servers: usize) -> MessageMarker {
+    let (glyph, small) = symbol(&in_flight.packet);
+    let client = matches!(
+        in_flight.id.kind,
+        MessageKind::Request | MessageKind::Response
+    );
+    let will_be_lost = in_flight.outcome != DeliveryOutcome::Arrives;
     MessageMarker {
-        id: flight.id,
-        reply: flight.id.kind.is_reply(),
-        symbol: sign,
+        id: in_flight.id,
+        reply: in_flight.id.kind.is_reply(),
+        symbol: glyph,
         small,
         client,
         will_be_lost,
-        held: flight.held_at.is_some(),
-        forged: flight.tampering.is_some(),
-        has_entries: carries_entries(flight),
+        held: in_flight.held_at.is_some(),
+        forged: in_flight.tampering.is_some(),
+        has_entries: carries_entries(in_flight),
         has_note: false,
         is_selected: false,
-        hover_target: HoverTarget::from_message(flight, servers),
+        hover_target: HoverTarget::from_message(in_flight, servers),
     }
 }
 

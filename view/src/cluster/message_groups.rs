@@ -44,26 +44,26 @@ pub(super) fn by_direction(
     let servers = world.hosts().len();
     let lanes = servers + world.clients().len();
     let lane = |end| lane_of_address(end, servers);
-    let mut all = vec![Vec::new(); lanes * lanes];
-    for flight in world.in_flight_messages() {
-        let MessageId { from, to, .. } = flight.id;
-        if let Some(direction) = all.get_mut(lane(from) * lanes + lane(to)) {
-            direction.push(flight);
+    let mut groups = vec![Vec::new(); lanes * lanes];
+    for message in world.in_flight_messages() {
+        let MessageId { from, to, .. } = message.id;
+        if let Some(direction) = groups.get_mut(lane(from) * lanes + lane(to)) {
+            direction.push(message);
         }
     }
-    all.into_iter().filter_map(|flights| {
-        let MessageId { from, to, .. } = flights.first()?.id;
-        Some(((from, to), flights))
+    groups.into_iter().filter_map(|messages| {
+        let MessageId { from, to, .. } = messages.first()?.id;
+        Some(((from, to), messages))
     })
 }
 
 /// Returns one group for each direction that has messages in flight.
 pub(super) fn message_groups(world: &World) -> Vec<MessageGroup> {
-    let group = |(endpoints, flights): (Endpoints, Vec<&InFlightMessage>)| {
-        let latest = flights.iter().max_by_key(|flight| flight.id.term)?.id;
+    let group = |(endpoints, messages): (Endpoints, Vec<&InFlightMessage>)| {
+        let latest = messages.iter().max_by_key(|message| message.id.term)?.id;
         Some(MessageGroup {
             endpoints,
-            count: flights.len(),
+            count: messages.len(),
             term: latest.term,
             hover_target: HoverTarget::from_selection(
                 Selection::Message(latest),

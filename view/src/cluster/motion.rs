@@ -44,15 +44,15 @@ pub enum Pose {
 pub fn poses(world: &World, layout: &ClusterLayout, frame: AnimationFrame) -> Vec<(Motion, Pose)> {
     let mut poses = Vec::new();
     if has_too_many_messages(world) {
-        for (endpoints, flights) in by_direction(world) {
-            let at = group_position(layout, endpoints, &flights, frame);
+        for (endpoints, messages) in by_direction(world) {
+            let at = group_position(layout, endpoints, &messages, frame);
             poses.push((Motion::MessageGroup(endpoints), Pose::At(at, 1.0)));
         }
     } else {
-        for flight in world.in_flight_messages() {
-            let at = message_position(layout, flight, frame);
-            let opacity = message_opacity(flight, frame.now_us);
-            poses.push((Motion::Message(flight.id), Pose::At(at, opacity)));
+        for message in world.in_flight_messages() {
+            let at = message_position(layout, message, frame);
+            let opacity = message_opacity(message, frame.now_us);
+            poses.push((Motion::Message(message.id), Pose::At(at, opacity)));
         }
     }
     for host in world.hosts() {
@@ -76,8 +76,8 @@ pub fn position_of(
             frame,
         )),
         Motion::MessageGroup(endpoints) => {
-            let (_, flights) = by_direction(world).find(|(other, _)| *other == endpoints)?;
-            Some(group_position(layout, endpoints, &flights, frame))
+            let (_, messages) = by_direction(world).find(|(other, _)| *other == endpoints)?;
+            Some(group_position(layout, endpoints, &messages, frame))
         }
         Motion::Static | Motion::ElectionTimer(_) => None,
     }
@@ -87,30 +87,37 @@ pub fn position_of(
 fn group_position(
     layout: &ClusterLayout,
     endpoints: Endpoints,
-    flights: &[&InFlightMessage],
+    messages: &[&InFlightMessage],
     frame: AnimationFrame,
 ) -> Point {
-    let sum: f64 = flights.iter().map(|flight| progress(flight, frame)).sum();
+    let sum: f64 = messages
+        .iter()
+        .map(|message| progress(message, frame))
+        .sum();
     let [from, to] = message_path(layout, endpoints);
-    from.lerp(to, sum / flights.len().max(1) as f64)
+    from.lerp(to, sum / messages.len().max(1) as f64)
 }
 
 /// Returns the position of a message in this frame.
 pub fn message_position(
     layout: &ClusterLayout,
-    flight: &InFlightMessage,
+    message: &InFlightMessage,
     frame: AnimationFrame,
 ) -> Point {
-    let [from, to] = message_path(layout, (flight.id.from, flight.id.to));
-    from.lerp(to, progress(flight, frame))
+    let [from, to] = message_path(layout, (message.id.from, message.id.to));
+    from.lerp(to, progress(message, frame))
 }
 
 /// Returns the fraction of its path that a message has covered, from 0 to 1. With reduced motion,
 /// the message is first near the sender and then near the receiver.
-fn progress(flight: &InFlightMessage, frame: AnimationFrame) -> f64 {
-    let now = flight.held_at.map_or(frame.now_us, |at| at.0);
-    let total_us = flight.arrives_at.0.saturating_sub(flight.sent_at.0).max(1) as f64;
-    let elapsed_us = now.saturating_sub(flight.sent_at.0) as f64;
+fn progress(message: &InFlightMessage, frame: AnimationFrame) -> f64 {
+    let now = message.held_at.map_or(frame.now_us, |at| at.0);
+    let total_us = message
+        .arrives_at
+        .0
+        .saturating_sub(message.sent_at.0)
+        .max(1) as f64;
+    let elapsed_us = now.saturating_sub(message.sent_at.0) as f64;
     match (elapsed_us / total_us).clamp(0.0, 1.0) {
         fraction if !frame.reduced_motion => fraction,
         ..0.5 => 0.3,
@@ -132,12 +139,12 @@ pub(super) fn message_path(layout: &ClusterLayout, (from, to): Endpoints) -> [Po
 
 /// Returns the opacity of a message. Messages that will be lost fade from 1 to 0.1; all others stay
 /// at 1.
-pub fn message_opacity(flight: &InFlightMessage, now_us: u64) -> f64 {
-    if flight.outcome == DeliveryOutcome::Arrives {
+pub fn message_opacity(message: &InFlightMessage, now_us: u64) -> f64 {
+    if message.outcome == DeliveryOutcome::Arrives {
         return 1.0;
     }
-    let total_us = flight.ends_at.0.saturating_sub(flight.sent_at.0).max(1) as f64;
-    let elapsed_us = now_us.saturating_sub(flight.sent_at.0) as f64;
+    let total_us = message.ends_at.0.saturating_sub(message.sent_at.0).max(1) as f64;
+    let elapsed_us = now_us.saturating_sub(message.sent_at.0) as f64;
     (1.0 - ((elapsed_us / total_us) - 0.4) / 0.6).clamp(0.1, 1.0)
 }
 
@@ -146,11 +153,11 @@ pub fn message_opacity(flight: &InFlightMessage, now_us: u64) -> f64 {
 /// The fraction is relative to the longest election timeout in the cluster, so that all rings have
 /// the same scale. It is 0 for a leader and for a server that is down.
 pub fn election_timeout_left(world: &World, host: &Host, now_us: u64) -> f64 {
-    let server = host.node();
-    if !host.is_up() || server.is_leader() {
+    let node = host.node();
+    if !host.is_up() || node.is_leader() {
         return 0.0;
     }
-    let Some(deadline) = server.deadline() else {
+    let Some(deadline) = node.deadline() else {
         return 0.0;
     };
     // The deadline is on the server's local clock, so convert the time to that clock too.
@@ -183,10 +190,10 @@ pub fn nearest(
     let messages = world
         .in_flight_messages()
         .filter(|_| is_ungrouped)
-        .map(|flight| {
+        .map(|message| {
             let distance =
-                at.distance(message_position(layout, flight, frame)) - 9.0 * layout.scale;
-            (distance, Selection::Message(flight.id))
+                at.distance(message_position(layout, message, frame)) - 9.0 * layout.scale;
+            (distance, Selection::Message(message.id))
         });
     let elements = servers.chain(clients).chain(messages);
     let links = links(world, layout, &DrawOptions::default()).into_iter();

@@ -46,9 +46,9 @@ pub(super) fn servers(
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<super::SvgPart> {
-    let lasts = world.hosts().iter();
-    let max_last_index = lasts.map(|host| host.node().log().last().index.0).max();
-    let one = |host| {
+    let hosts = world.hosts().iter();
+    let max_last_index = hosts.map(|host| host.node().log().last().index.0).max();
+    let draw = |host| {
         let drawer = ServerDrawer {
             world,
             host,
@@ -56,19 +56,24 @@ pub(super) fn servers(
             options,
             max_last_index: max_last_index.unwrap_or(0),
         };
-        let (id, core) = (host.id(), host.node());
-        let log = (core.log().last().index, host.committed());
+        let (id, node) = (host.id(), host.node());
+        let log = (node.log().last().index, host.committed());
         super::SvgPart {
             key: format!("server-{id}"),
             class: drawer.class(),
-            accessible_name: server_name(id, (core.role(), core.term()), &drawer.role_label(), log),
+            accessible_name: accessible_name(
+                id,
+                (node.role(), node.term()),
+                &drawer.role_label(),
+                log,
+            ),
             selection: selection::Selection::Server(id),
             hover_target: HoverTarget::lane(lane_of(id)).to_string(),
             markup: drawer.draw(),
             motion: Motion::ElectionTimer(id),
         }
     };
-    world.hosts().iter().map(one).collect()
+    world.hosts().iter().map(draw).collect()
 }
 
 /// The context needed to draw one server.
@@ -84,12 +89,12 @@ struct ServerDrawer<'a> {
 /// Returns the status of each voter's vote for `host`, in the order of the configuration. The
 /// result is empty unless `host` is a running candidate or pre-candidate.
 pub fn votes(world: &World, host: &Host) -> Vec<VoteStatus> {
-    let core = host.node();
-    if !matches!(core.role(), Role::Candidate | Role::PreCandidate) || !host.is_up() {
+    let node = host.node();
+    if !matches!(node.role(), Role::Candidate | Role::PreCandidate) || !host.is_up() {
         return Vec::new();
     }
-    let voters = core.configuration().voters().iter();
-    let vote = |&voter: &ServerId| match core.votes().find(|(id, _)| *id == voter) {
+    let voters = node.configuration().voters().iter();
+    let vote = |&voter: &ServerId| match node.votes().find(|(id, _)| *id == voter) {
         Some((_, true)) => VoteStatus::Received,
         Some((_, false)) => VoteStatus::Refused,
         None if has_voted_for(world, voter, host) => VoteStatus::InFlight,
@@ -102,9 +107,9 @@ pub fn votes(world: &World, host: &Host) -> Vec<VoteStatus> {
 /// not counted the vote, it is still being persisted, in flight or lost.
 fn has_voted_for(world: &World, voter: ServerId, candidate: &Host) -> bool {
     world.host(voter).is_some_and(|host| {
-        let server = host.node();
-        let is_same_term = server.term() == candidate.node().term();
-        host.is_up() && is_same_term && server.voted_for() == Some(candidate.id())
+        let node = host.node();
+        let is_same_term = node.term() == candidate.node().term();
+        host.is_up() && is_same_term && node.voted_for() == Some(candidate.id())
     })
 }
 
@@ -113,15 +118,15 @@ impl ServerDrawer<'_> {
     fn class(&self) -> String {
         let (host, id) = (self.host, self.host.id());
         let mut class = ["server ", &term_class(host.node().term())].concat();
-        let part =
+        let membership =
             effective_configuration(self.world).map_or(MemberRole::Voter, |it| member_role(it, id));
         let is_selected = self.options.selection == selection::Selection::Server(id);
         let states = [
             (!self.is_up(), " down"),
             (host.is_paused(), " paused"),
-            (part == MemberRole::Learner, " learner"),
-            (part == MemberRole::Witness, " witness"),
-            (part == MemberRole::NonMember, " outside"),
+            (membership == MemberRole::Learner, " learner"),
+            (membership == MemberRole::Witness, " witness"),
+            (membership == MemberRole::NonMember, " outside"),
             (is_selected, " chosen"),
             (self.options.invited.contains(&id), " invited"),
             (self.options.partition_side.contains(&id), " on-side"),
@@ -134,9 +139,9 @@ impl ServerDrawer<'_> {
     }
 
     fn violation_label(&self) -> Option<&str> {
-        let wrong = self.options.violators.iter();
-        let mut mine = wrong.filter(|(id, _)| *id == self.host.id());
-        mine.next().map(|(_, labels)| labels.as_str())
+        let violators = self.options.violators.iter();
+        let mut matching = violators.filter(|(id, _)| *id == self.host.id());
+        matching.next().map(|(_, label)| label.as_str())
     }
 
     /// Returns whether the server is up, taking the what-if overlay into account.
@@ -156,7 +161,7 @@ impl ServerDrawer<'_> {
 
     /// Returns a short label for the server's role or status.
     fn role_label(&self) -> String {
-        let (host, core) = (self.host, self.host.node());
+        let (host, node) = (self.host, self.host.node());
         if let Some(labels) = self.violation_label() {
             return labels.to_owned();
         }
@@ -174,10 +179,10 @@ impl ServerDrawer<'_> {
         if is_regressed(self.world, host.id()) {
             return t!("picture-forgot").to_owned();
         }
-        let part = effective_configuration(self.world)
+        let membership = effective_configuration(self.world)
             .map_or(MemberRole::Voter, |it| member_role(it, host.id()));
-        match (core.role(), core.voted_for(), part) {
-            (Role::Leader, ..) if core.transfer_target().is_some() => {
+        match (node.role(), node.voted_for(), membership) {
+            (Role::Leader, ..) if node.transfer_target().is_some() => {
                 t!("picture-transferring").to_owned()
             }
             (Role::Leader, ..) => t!("picture-leader").to_owned(),
@@ -186,7 +191,7 @@ impl ServerDrawer<'_> {
             (_, _, MemberRole::Learner) => t!("picture-learner").to_owned(),
             (_, _, MemberRole::NonMember) => t!("picture-outside").to_owned(),
             (_, _, MemberRole::Witness) => t!("picture-witness").to_owned(),
-            (_, Some(candidate), _) if core.leader().is_none() && candidate != host.id() => {
+            (_, Some(candidate), _) if node.leader().is_none() && candidate != host.id() => {
                 t!("picture-votes-for", candidate)
             }
             _ => t!("picture-follower").to_owned(),
@@ -236,19 +241,19 @@ impl ServerDrawer<'_> {
         }
         let id = self.host.id();
         if self.layout.has_terms() {
-            let small = (12.0 * k).max(11.0);
-            let name = (21.0 * k).max(16.0);
+            let term_size = (12.0 * k).max(11.0);
+            let name_size = (21.0 * k).max(16.0);
             let lift = if self.layout.narrow { 2.0 } else { 3.0 };
             let term = t!("picture-term", term = self.host.node().term());
             drawing.text(
                 "name",
                 at.offset(0.0, lift * k),
-                name,
+                name_size,
                 Anchor::Middle,
                 format_args!("S{id}"),
             );
-            let below = at.offset(0.0, 8.0 * k + small * 0.82);
-            drawing.text("term", below, small, Anchor::Middle, term);
+            let below = at.offset(0.0, 8.0 * k + term_size * 0.82);
+            drawing.text("term", below, term_size, Anchor::Middle, term);
         } else {
             let size = (r * 0.8).clamp(11.0, 16.0);
             drawing.text(
@@ -288,8 +293,8 @@ impl ServerDrawer<'_> {
         // Position and anchor of the text, and left and top edges of the row.
         let (line, anchor, from, top) = match side {
             LabelSide::Right | LabelSide::Left => {
-                let out = if side == LabelSide::Right { 1.0 } else { -1.0 };
-                let edge = at.x + out * layout.label_offset();
+                let direction = if side == LabelSide::Right { 1.0 } else { -1.0 };
+                let edge = at.x + direction * layout.label_offset();
                 let (anchor, from) = if side == LabelSide::Right {
                     (Anchor::Start, edge)
                 } else {
@@ -335,11 +340,11 @@ impl ServerDrawer<'_> {
                 LabelSide::Above | LabelSide::Below => layout.viewport.width,
             };
             let fits = role.chars().count() as f64 * 0.56 * size <= available_width - 8.0;
-            let two = split_in_half(&role).filter(|_| !fits);
-            if let Some((above, _)) = two {
+            let split = split_in_half(&role).filter(|_| !fits);
+            if let Some((above, _)) = split {
                 drawing.text(class, line.offset(0.0, -1.15 * size), size, anchor, above);
             }
-            let rest = two.map_or(&*role, |(_, rest)| rest);
+            let rest = split.map_or(&*role, |(_, rest)| rest);
             drawing.text(class, line, size, anchor, rest);
         }
         if rings_only || !has_second_row {
@@ -364,12 +369,12 @@ impl ServerDrawer<'_> {
             .max(4.5)
             .min(available_width * 0.4);
         let step = available_width.min(radius * 2.7);
-        let wide = step * count;
+        let width = step * count;
         let first = match side {
             LabelSide::Right => from.x,
-            LabelSide::Left => from.x + self.layout.log_tail_width() - wide,
+            LabelSide::Left => from.x + self.layout.log_tail_width() - width,
             LabelSide::Above | LabelSide::Below => {
-                from.x + (self.layout.log_tail_width() - wide) / 2.0
+                from.x + (self.layout.log_tail_width() - width) / 2.0
             }
         };
         for (index, vote) in votes.iter().enumerate() {
@@ -418,9 +423,9 @@ impl ServerDrawer<'_> {
                 } else {
                     ("", 0.0)
                 };
-                let size_of = (cell - 2.0 * inset, cell_height - 2.0 * inset);
+                let rect_size = (cell - 2.0 * inset, cell_height - 2.0 * inset);
                 let rectangle = ["cell ", &term, class].concat();
-                drawing.rectangle(&rectangle, at.offset(inset, inset), size_of, cell / 4.4);
+                drawing.rectangle(&rectangle, at.offset(inset, inset), rect_size, cell / 4.4);
                 let symbol = match entry.payload {
                     Payload::Configuration(_) => "±".to_owned(),
                     _ => entry.term.to_string(),
@@ -461,7 +466,7 @@ impl ServerDrawer<'_> {
 
 /// Returns the accessible name of a server: its role, term and status, and the last and committed
 /// indexes of its log.
-fn server_name(
+fn accessible_name(
     id: ServerId,
     (role, term): (Role, Term),
     status: &str,

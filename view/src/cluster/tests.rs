@@ -33,7 +33,7 @@ fn cached_parts_match_a_fresh_drawing() {
     let text = "servers 9\nlatency 100ms\nheartbeat 5ms\nelection-timeout 1s..2s\n\
                 client pause 5ms\nat 2500ms partition 1 2 | rest\n";
     let (mut run, mut painter) = (run_of(text, 1), Painter::default());
-    let (mut before, mut kept, mut crowds) = (Vec::<Rc<SvgPart>>::new(), 0, 0);
+    let (mut before, mut kept, mut grouped) = (Vec::<Rc<SvgPart>>::new(), 0, 0);
     for (step, ms) in (1_000..3_000).step_by(20).chain([1_500, 0]).enumerate() {
         run.seek_time(Time(ms * 1_000));
         let world = run.world();
@@ -51,16 +51,19 @@ fn cached_parts_match_a_fresh_drawing() {
         assert!(parts.iter().map(|part| &**part).eq(&uncached), "at {ms} ms");
         let old_index = |part: &Rc<SvgPart>| before.iter().position(|old| old.key == part.key);
         assert!(parts.iter().filter_map(old_index).is_sorted(), "at {ms} ms");
-        let moves = uncached.iter().map(|part| part.motion);
+        let motion = uncached.iter().map(|part| part.motion);
         let poses = poses(world, &layout, AnimationFrame::at(world.now()));
-        let posed = poses.iter().map(|(moves, _)| *moves);
-        assert!(posed.eq(moves.filter(|moves| *moves != Motion::Static)));
+        let posed = poses.iter().map(|(motion, _)| *motion);
+        assert!(posed.eq(motion.filter(|motion| *motion != Motion::Static)));
         let is_kept = |part: &&Rc<SvgPart>| before.iter().any(|old| Rc::ptr_eq(old, part));
         kept += parts.iter().filter(is_kept).count();
-        crowds += usize::from(uncached.iter().any(|part| part.class.contains("crowd")));
+        grouped += usize::from(uncached.iter().any(|part| part.class.contains("crowd")));
         before = parts;
     }
-    assert!(kept > 3_000 && (1..90).contains(&crowds), "{kept} {crowds}");
+    assert!(
+        kept > 3_000 && (1..90).contains(&grouped),
+        "{kept} {grouped}"
+    );
 }
 
 #[test]
@@ -225,27 +228,27 @@ fn messages_move_towards_receiver_and_lost_ones_fade() {
     }
     let world = run.world();
     let layout = ClusterLayout::new(viewport(816.0, 656.0), 3, 0..1);
-    let flight = world.in_flight_messages().next().unwrap();
-    let early = message_opacity(flight, flight.sent_at.0);
-    let late = message_opacity(flight, flight.ends_at.0);
+    let message = world.in_flight_messages().next().unwrap();
+    let early = message_opacity(message, message.sent_at.0);
+    let late = message_opacity(message, message.ends_at.0);
     assert!(early > 0.99 && late < 0.2, "{early} to {late}");
     let at = |now_us| {
         let frame = AnimationFrame {
             now_us,
             reduced_motion: false,
         };
-        message_position(&layout, flight, frame)
+        message_position(&layout, message, frame)
     };
-    let to = layout.endpoint(flight.id.to).0;
-    assert!(at(flight.arrives_at.0).distance(to) < at(flight.sent_at.0).distance(to));
+    let to = layout.endpoint(message.id.to).0;
+    assert!(at(message.arrives_at.0).distance(to) < at(message.sent_at.0).distance(to));
     // A click that narrowly misses a message still selects it.
     let frame = AnimationFrame {
-        now_us: flight.sent_at.0,
+        now_us: message.sent_at.0,
         reduced_motion: false,
     };
-    let near = at(flight.sent_at.0).offset(0.0, 14.0);
+    let near = at(message.sent_at.0).offset(0.0, 14.0);
     let hit = nearest(world, &layout, frame, near, 22.0);
-    assert_eq!(hit, Some(selection::Selection::Message(flight.id)));
+    assert_eq!(hit, Some(selection::Selection::Message(message.id)));
     let corner = Point { x: 800.0, y: 5.0 };
     assert_eq!(nearest(world, &layout, frame, corner, 22.0), None);
 }
@@ -320,30 +323,34 @@ fn still_image_has_no_animation() {
 fn animation_shows_captions_long_enough_to_read() {
     let text = "servers 3\nwhen election say \"One asks for votes. So it begins.\"\n\
                 then when leader say \"It leads.\"\n";
-    let film = record_cluster(text, 0, 600_000);
+    let animation = record_cluster(text, 0, 600_000);
     assert_eq!(
-        film.alt_text(),
+        animation.alt_text(),
         "One asks for votes. So it begins. It leads."
     );
-    let needed: f64 = film
+    let needed: f64 = animation
         .captions
         .iter()
-        .map(|said| caption_pacing::reading_ms(said))
+        .map(|caption| caption_pacing::reading_ms(caption))
         .sum();
-    assert!(film.duration_ms > needed, "{} ms", film.duration_ms);
-    let svg = film.to_svg(None);
+    assert!(
+        animation.duration_ms > needed,
+        "{} ms",
+        animation.duration_ms
+    );
+    let svg = animation.to_svg(None);
     assert_well_formed(&svg);
     assert!(svg.contains(">So it begins.</text>"));
     // Vote messages move, and are visible only while in flight.
     assert!(svg.contains("transform:translate(") && svg.contains("visibility=\"hidden\""));
-    assert!(film.css.contains("prefers-reduced-motion"));
+    assert!(animation.css.contains("prefers-reduced-motion"));
 }
 
 #[test]
 fn heartbeats_reuse_sprites() {
-    let film = |until_us| record_cluster("servers 3\n", 1_000_000, until_us).markup;
-    let messages = |picture: &str| picture.matches("message t").count();
-    let (short, long) = (film(1_200_000), film(1_900_000));
+    let markup = |until_us| record_cluster("servers 3\n", 1_000_000, until_us).markup;
+    let messages = |svg: &str| svg.matches("message t").count();
+    let (short, long) = (markup(1_200_000), markup(1_900_000));
     assert!(messages(&short) > 0);
     assert!(
         messages(&long) <= messages(&short) + 2,
@@ -360,8 +367,8 @@ fn log_cells_appear_without_moving() {
     assert_well_formed(&late);
     let entries = |svg: &str| svg.matches("class=\"cell t1\"").count();
     assert!(entries(&early) < entries(&late), "{}", entries(&late));
-    let film = record_subject(animated_svg::ImageSubject::Logs, text, (400_000, 900_000));
-    let svg = film.to_svg(None);
+    let animation = record_subject(animated_svg::ImageSubject::Logs, text, (400_000, 900_000));
+    let svg = animation.to_svg(None);
     assert_well_formed(&svg);
     // Cells appear and disappear, but nothing moves.
     assert!(svg.contains("visibility=\"hidden\"") && !svg.contains("transform:translate("));
@@ -371,12 +378,12 @@ fn log_cells_appear_without_moving() {
 #[test]
 fn sequence_animation_moves_only_the_playhead() {
     let text = "servers 3\nclient pause 20ms\n";
-    let film = record_subject(
+    let animation = record_subject(
         animated_svg::ImageSubject::Sequence,
         text,
         (400_000, 500_000),
     );
-    let svg = film.to_svg(None);
+    let svg = animation.to_svg(None);
     assert_well_formed(&svg);
     assert!(svg.contains(">S3</text>") && svg.contains("class=\"needle\""));
     assert_eq!(

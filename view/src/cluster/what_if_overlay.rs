@@ -43,8 +43,8 @@ pub(super) fn quorum_outlines(
     };
     let term = world.leader().and_then(|id| world.host(id));
     let term = term.map_or(raftworks_sim::Term(0), |host| host.node().term());
-    let wrong = if overlay.is_unsafe { " is-wrong" } else { "" };
-    let class = ["needed ", &term_colours::term_class(term), wrong].concat();
+    let unsafe_class = if overlay.is_unsafe { " is-wrong" } else { "" };
+    let class = ["needed ", &term_colours::term_class(term), unsafe_class].concat();
     let outline = |(index, servers): (usize, &Vec<ServerId>)| {
         let centres = servers.iter().map(|id| layout.server(*id).0);
         let stroke_width = 2.0 * (layout.radius + 14.0 * layout.scale);

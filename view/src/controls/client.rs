@@ -66,10 +66,10 @@ impl WorkloadClient {
         set: fn(&mut ClientSettings, u32),
     ) -> Control {
         let fits = |Percent(ppm): &Percent| *ppm <= max_ppm;
-        let shares = [0, 1, 5, 10, 20, 50, 80, 100].map(|percent| Percent(percent * 10_000));
-        let shares: Vec<Percent> = shares.into_iter().filter(fits).collect();
+        let presets = [0, 1, 5, 10, 20, 50, 80, 100].map(|percent| Percent(percent * 10_000));
+        let presets: Vec<Percent> = presets.into_iter().filter(fits).collect();
         let change = |Percent(ppm)| self.restart_with(keyword, |client| set(client, ppm));
-        Control::slider(id, Percent(current_ppm).to_string(), &shares, change)
+        Control::slider(id, Percent(current_ppm).to_string(), &presets, change)
     }
 
     /// Builds a drop-down from `(value, key, label)` triples.
@@ -126,7 +126,7 @@ impl WorkloadClient {
             .with_consequence(request_rate(current, round_trip_us)),
         ];
         if let Some(max_outstanding) = current.open_loop_limit {
-            let steps = [1, 2, 4, 8, 16, 32, 64];
+            let presets = [1, 2, 4, 8, 16, 32, 64];
             let open = |max_outstanding| {
                 self.restart_with("outstanding", |client| {
                     client.open_loop_limit = Some(max_outstanding)
@@ -136,7 +136,7 @@ impl WorkloadClient {
             controls.push(Control::slider(
                 ControlId::ClientOpen,
                 max_outstanding,
-                &steps,
+                &presets,
                 open,
             ));
         }
@@ -153,7 +153,7 @@ impl WorkloadClient {
             (ReadMode::Stale, "stale", t!("controls-read-stale")),
             (ReadMode::Log, "log", t!("controls-read-log")),
         ];
-        let spreads = [
+        let distributions = [
             (
                 KeyDistribution::Uniform,
                 "uniform",
@@ -191,9 +191,9 @@ impl WorkloadClient {
             ),
             self.select(
                 ControlId::ClientSpread,
-                &spreads,
+                &distributions,
                 current.key_distribution,
-                |client, spread| client.key_distribution = spread,
+                |client, distribution| client.key_distribution = distribution,
             ),
         ]
     }

@@ -1,6 +1,6 @@
 //! Cluster-wide controls: partitions, links, election timers, disks, clocks and the initial setup.
 
-use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Shape, World};
+use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Topology, World};
 
 use super::{
     Consequence, Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link,
@@ -30,7 +30,7 @@ pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
 fn partitions(world: &World) -> Vec<Control> {
     use Selector::{All, Leader, Majority, Newest, Rest};
     let has_leader = world.leader().is_some();
-    let of_leader = |id, action: Action| Control::button(id, action).enabled_if(has_leader);
+    let leader_button = |id, action: Action| Control::button(id, action).enabled_if(has_leader);
     let cut = |from, to| Action::Cut { from, to };
     let shape = |id, shape| Control::button(id, Action::Fault(Fault::Shape(shape)));
     let flaps = Action::Fault(Fault::Flap {
@@ -40,14 +40,14 @@ fn partitions(world: &World) -> Vec<Control> {
     });
     let majority = Action::Partition(vec![vec![Majority], vec![Rest]]);
     vec![
-        of_leader(ControlId::IsolateLeader, server::isolate(Leader)),
-        of_leader(ControlId::LeaderMute, cut(Leader, All)),
-        of_leader(ControlId::LeaderDeaf, cut(All, Leader)),
-        of_leader(ControlId::LeaderFlaps, flaps),
+        leader_button(ControlId::IsolateLeader, server::isolate(Leader)),
+        leader_button(ControlId::LeaderMute, cut(Leader, All)),
+        leader_button(ControlId::LeaderDeaf, cut(All, Leader)),
+        leader_button(ControlId::LeaderFlaps, flaps),
         Control::button(ControlId::Majority, majority),
-        shape(ControlId::Bridge, Shape::Bridge(Newest)),
-        shape(ControlId::Ring, Shape::Ring),
-        shape(ControlId::Chain, Shape::Chain),
+        shape(ControlId::Bridge, Topology::Bridge(Newest)),
+        shape(ControlId::Ring, Topology::Ring),
+        shape(ControlId::Chain, Topology::Chain),
         Control::button(ControlId::HealAll, Action::Heal).with_consequence(leader_reach(world)),
     ]
 }
@@ -61,14 +61,14 @@ fn leader_reach(world: &World) -> Consequence {
         return Consequence::NoLeader;
     };
     let (leader, configuration) = (host.id(), host.node().configuration());
-    let open = |from: ServerId, to: ServerId| {
+    let is_open = |from: ServerId, to: ServerId| {
         let link = world.link(from, to);
         link.is_some_and(|link| !link.cut && !link.clogged)
     };
     let is_reachable = |host: &&Host| {
         let id = host.id();
-        let both = id == leader || (open(leader, id) && open(id, leader));
-        both && host.is_up() && !host.is_paused() && configuration.is_voter(id)
+        let is_connected = id == leader || (is_open(leader, id) && is_open(id, leader));
+        is_connected && host.is_up() && !host.is_paused() && configuration.is_voter(id)
     };
     Consequence::LeaderReach {
         leader: leader.0,
@@ -102,8 +102,8 @@ fn timers(world: &World) -> Vec<Control> {
 /// Returns the server's id and the time left on its election timer, or `None` if that timer is not
 /// running.
 fn remaining_us(world: &World, host: &Host) -> Option<(ServerId, u64)> {
-    let waits = host.is_up() && !host.is_paused() && !host.is_leader();
-    let timer = host.node().timer().filter(|_| waits)?;
+    let is_running = host.is_up() && !host.is_paused() && !host.is_leader();
+    let timer = host.node().timer().filter(|_| is_running)?;
     let now = host.clock().local_time(world.now());
     Some((host.id(), timer.0.saturating_sub(now.0)))
 }

@@ -157,10 +157,10 @@ fn min_election_timeout_us(world: &World) -> u64 {
 
 /// Returns a practical upper bound for a delay. A log-normal delay occasionally reaches twice its
 /// nominal maximum.
-fn upper_bound_us(span: DelayDistribution) -> u64 {
-    match span.shape {
-        raftworks_sim::DistributionShape::LogNormal => span.max_us * 2,
-        raftworks_sim::DistributionShape::Uniform => span.max_us,
+fn upper_bound_us(delay: DelayDistribution) -> u64 {
+    match delay.shape {
+        raftworks_sim::DistributionShape::LogNormal => delay.max_us * 2,
+        raftworks_sim::DistributionShape::Uniform => delay.max_us,
     }
 }
 
@@ -175,11 +175,11 @@ fn max_link_latency_us(world: &World) -> u64 {
 }
 
 fn max_disk_latency_us(world: &World) -> u64 {
-    let takes = world
+    let latencies = world
         .hosts()
         .iter()
         .filter_map(|host| host.disk().latency());
-    takes
+    latencies
         .chain([world.settings().disk])
         .map(upper_bound_us)
         .max()
@@ -212,11 +212,11 @@ fn excess_drift(world: &World) -> Option<(u32, u32)> {
 
 /// Raises a probability, given in parts per million, to a power. The exponent is capped at 64.
 fn power(ppm: u32, exponent: u64) -> u32 {
-    let mut all = MILLION;
+    let mut product = MILLION;
     for _ in 0..exponent.min(64) {
-        all = all * u64::from(ppm) / MILLION;
+        product = product * u64::from(ppm) / MILLION;
     }
-    all as u32
+    product as u32
 }
 
 impl Consequence {
@@ -239,9 +239,9 @@ impl Consequence {
     }
 
     pub(super) fn reordering(link: &LinkSettings) -> Consequence {
-        let span = link.latency;
+        let latency = link.latency;
         Consequence::Reordering {
-            us: upper_bound_us(span) - span.min_us + 2 * link.jitter_us,
+            us: upper_bound_us(latency) - latency.min_us + 2 * link.jitter_us,
         }
     }
 
@@ -260,16 +260,16 @@ impl Consequence {
         }
     }
 
-    pub(super) fn flaps(world: &World, rhythm: DutyCycle) -> Consequence {
-        let up = u128::from(rhythm.period_us) * u128::from(rhythm.up_ppm) / u128::from(MILLION);
+    pub(super) fn flaps(world: &World, cycle: DutyCycle) -> Consequence {
+        let up = u128::from(cycle.period_us) * u128::from(cycle.up_ppm) / u128::from(MILLION);
         Consequence::Flaps {
-            down_us: rhythm.period_us.saturating_sub(up as u64),
+            down_us: cycle.period_us.saturating_sub(up as u64),
             min_timeout_us: min_election_timeout_us(world),
         }
     }
 
-    pub(super) fn disk_latency(world: &World, span: DelayDistribution) -> Consequence {
-        let us = upper_bound_us(span);
+    pub(super) fn disk_latency(world: &World, latency: DelayDistribution) -> Consequence {
+        let us = upper_bound_us(latency);
         Consequence::DiskLatency {
             us,
             commit_us: 2 * max_link_latency_us(world) + us,
@@ -293,12 +293,12 @@ impl Consequence {
             Setting::Heartbeat(us) => Consequence::HeartbeatsPerTimeout {
                 heartbeats: min_election_timeout_us(world) / (*us).max(1),
             },
-            Setting::ElectionTimeout(span) => {
-                let us = span.max_us - span.min_us;
-                if round_trip_us * 2 > span.min_us {
+            Setting::ElectionTimeout(timeout) => {
+                let us = timeout.max_us - timeout.min_us;
+                if round_trip_us * 2 > timeout.min_us {
                     return Some(Consequence::RoundTrip {
                         us: round_trip_us,
-                        min_timeout_us: span.min_us,
+                        min_timeout_us: timeout.min_us,
                     });
                 }
                 Consequence::TimeoutRange {
@@ -308,18 +308,18 @@ impl Consequence {
             }
             Setting::Lease(drift) => Consequence::Lease {
                 us: drift.map(|drift| {
-                    let whole = MILLION + u64::from(drift);
+                    let divisor = MILLION + u64::from(drift);
                     (u128::from(min_election_timeout_us(world)) * u128::from(MILLION)
-                        / u128::from(whole)) as u64
+                        / u128::from(divisor)) as u64
                 }),
                 round_trip_us,
                 excess_drift_ppm: excess_drift(world),
             },
             Setting::Batch(_) | Setting::Window(_) => {
                 let options = &settings.options;
-                let at_once = options.batch.saturating_mul(options.window.into());
+                let in_flight = options.batch.saturating_mul(options.window.into());
                 Consequence::ReplicationThroughput {
-                    per_second: at_once.saturating_mul(MILLION) / round_trip_us.max(1),
+                    per_second: in_flight.saturating_mul(MILLION) / round_trip_us.max(1),
                 }
             }
             Setting::Backoff(backoff) => Consequence::ElectionRetry {
@@ -396,11 +396,11 @@ pub(super) fn request_rate(
         .think_time
         .min_us
         .midpoint(settings.think_time.max_us);
-    let each = match settings.open_loop_limit {
+    let interval_us = match settings.open_loop_limit {
         Some(_) => pause,
         None => pause + 2 * round_trip_us,
     };
     Consequence::RequestRate {
-        in_ten_seconds: 10 * MILLION / each.max(1),
+        in_ten_seconds: 10 * MILLION / interval_us.max(1),
     }
 }

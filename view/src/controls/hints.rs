@@ -1,10 +1,10 @@
 //! Text of the hint that explains the effect of a control's value.
 
 use super::{Consequence, labels};
-use crate::i18n::span;
+use crate::i18n::duration;
 use crate::t;
 
-fn chance(ppm: u32) -> String {
+fn format_percent(ppm: u32) -> String {
     match ppm {
         0 => t!("consequence-never").to_owned(),
         1..100 => t!("consequence-almost-never").to_owned(),
@@ -28,33 +28,30 @@ pub fn consequence(consequence: &Consequence) -> String {
         | Consequence::Duplication { .. }
         | Consequence::TransmissionTime { .. }
         | Consequence::Capacity { .. }
-        | Consequence::Flaps { .. } => of_links(consequence),
+        | Consequence::Flaps { .. } => link_hint(consequence),
         Consequence::DiskLatency { .. }
         | Consequence::Disk(_)
         | Consequence::ProcessingDelay { .. }
-        | Consequence::Clock { .. } => of_servers(consequence),
-        _ => of_settings(consequence),
+        | Consequence::Clock { .. } => server_hint(consequence),
+        _ => option_hint(consequence),
     }
 }
 
-fn of_links(consequence: &Consequence) -> String {
-    let warns = consequence.is_warning();
+fn link_hint(consequence: &Consequence) -> String {
+    let is_warning = consequence.is_warning();
     match *consequence {
-        Consequence::RoundTrip {
-            us,
-            min_timeout_us: shortest_us,
-        } => {
-            if warns {
+        Consequence::RoundTrip { us, min_timeout_us } => {
+            if is_warning {
                 t!(
                     "consequence-round-trip-near",
-                    duration = span(us),
-                    timeout = span(shortest_us)
+                    duration = duration(us),
+                    timeout = duration(min_timeout_us)
                 )
             } else {
                 t!(
                     "consequence-round-trip",
-                    duration = span(us),
-                    timeout = span(shortest_us)
+                    duration = duration(us),
+                    timeout = duration(min_timeout_us)
                 )
             }
         }
@@ -66,71 +63,71 @@ fn of_links(consequence: &Consequence) -> String {
         Consequence::HeartbeatLoss { one_ppm: 0, .. } => t!("consequence-none-lost").to_owned(),
         Consequence::HeartbeatLoss {
             one_ppm,
-            heartbeats: fit,
+            heartbeats,
             all_ppm,
-            corrupt: damaged,
+            corrupt,
         } => {
-            if damaged {
+            if corrupt {
                 t!(
                     "consequence-damaged",
-                    chance = chance(one_ppm),
-                    count = fit,
-                    chance_of_all = chance(all_ppm)
+                    chance = format_percent(one_ppm),
+                    count = heartbeats,
+                    chance_of_all = format_percent(all_ppm)
                 )
             } else {
                 t!(
                     "consequence-misses",
-                    chance = chance(one_ppm),
-                    count = fit,
-                    chance_of_all = chance(all_ppm)
+                    chance = format_percent(one_ppm),
+                    count = heartbeats,
+                    chance_of_all = format_percent(all_ppm)
                 )
             }
         }
         Consequence::Reordering { us: 0 } => t!("consequence-in-order").to_owned(),
-        Consequence::Reordering { us } => t!("consequence-overtakes", duration = span(us)),
+        Consequence::Reordering { us } => t!("consequence-overtakes", duration = duration(us)),
         Consequence::Stragglers { ppm: 0, .. } => t!("consequence-none-late").to_owned(),
         Consequence::Stragglers { ppm, by_us, .. } => {
-            if warns {
+            if is_warning {
                 t!(
                     "consequence-late-old",
-                    duration = span(by_us),
-                    chance = chance(ppm)
+                    duration = duration(by_us),
+                    chance = format_percent(ppm)
                 )
             } else {
                 t!(
                     "consequence-late",
-                    duration = span(by_us),
-                    chance = chance(ppm)
+                    duration = duration(by_us),
+                    chance = format_percent(ppm)
                 )
             }
         }
         Consequence::Duplication { ppm: 0 } => t!("consequence-once").to_owned(),
-        Consequence::Duplication { ppm } => t!("consequence-twice", chance = chance(ppm)),
+        Consequence::Duplication { ppm } => t!("consequence-twice", chance = format_percent(ppm)),
         Consequence::TransmissionTime { us: None, .. } => t!("consequence-at-once").to_owned(),
         Consequence::TransmissionTime { us: Some(us), .. } => {
-            if warns {
-                t!("consequence-leaves-near", duration = span(us))
+            if is_warning {
+                t!("consequence-leaves-near", duration = duration(us))
             } else {
-                t!("consequence-leaves", duration = span(us))
+                t!("consequence-leaves", duration = duration(us))
             }
         }
         Consequence::Capacity { max_messages: 0 } => t!("consequence-any-number").to_owned(),
-        Consequence::Capacity { max_messages: most } => t!("consequence-crowded", count = most),
+        Consequence::Capacity { max_messages } => t!("consequence-crowded", count = max_messages),
         Consequence::Flaps {
             down_us,
-            min_timeout_us: shortest_us,
+            min_timeout_us,
         } => {
-            if warns {
+            if is_warning {
                 t!(
                     "consequence-flaps-long",
-                    duration = span(down_us),
-                    timeout = span(shortest_us)
+                    duration = duration(down_us),
+                    timeout = duration(min_timeout_us)
                 )
             } else {
                 t!(
                     "consequence-flaps",
-                    duration = span(down_us),
-                    timeout = span(shortest_us)
+                    duration = duration(down_us),
+                    timeout = duration(min_timeout_us)
                 )
             }
         }
@@ -138,21 +135,21 @@ fn of_links(consequence: &Consequence) -> String {
     }
 }
 
-fn of_servers(consequence: &Consequence) -> String {
-    let warns = consequence.is_warning();
+fn server_hint(consequence: &Consequence) -> String {
+    let is_warning = consequence.is_warning();
     match *consequence {
         Consequence::DiskLatency {
             us,
             commit_us,
-            min_timeout_us: shortest_us,
+            min_timeout_us,
         } => {
-            let (us, commit) = (span(us), span(commit_us));
-            if warns {
+            let (us, commit) = (duration(us), duration(commit_us));
+            if is_warning {
                 t!(
                     "consequence-writes-near",
                     write = us,
                     commit,
-                    timeout = span(shortest_us)
+                    timeout = duration(min_timeout_us)
                 )
             } else {
                 t!("consequence-writes", write = us, commit)
@@ -165,16 +162,16 @@ fn of_servers(consequence: &Consequence) -> String {
         }
         Consequence::Clock {
             timeout_us,
-            excess_drift_ppm: beyond_ppm,
+            excess_drift_ppm,
             ..
-        } => match (timeout_us, beyond_ppm) {
+        } => match (timeout_us, excess_drift_ppm) {
             (None, _) => t!("consequence-stands-still").to_owned(),
-            (_, Some(beyond)) => drifts(beyond),
+            (_, Some(excess)) => drift_warning(excess),
             (Some(us), None) => {
-                if warns {
-                    t!("consequence-lasts-short", duration = span(us))
+                if is_warning {
+                    t!("consequence-lasts-short", duration = duration(us))
                 } else {
-                    t!("consequence-lasts", duration = span(us))
+                    t!("consequence-lasts", duration = duration(us))
                 }
             }
         },
@@ -182,44 +179,39 @@ fn of_servers(consequence: &Consequence) -> String {
     }
 }
 
-fn of_settings(consequence: &Consequence) -> String {
-    let warns = consequence.is_warning();
+fn option_hint(consequence: &Consequence) -> String {
+    let is_warning = consequence.is_warning();
     match *consequence {
-        Consequence::HeartbeatsPerTimeout { .. } if warns => {
+        Consequence::HeartbeatsPerTimeout { .. } if is_warning => {
             t!("options-few-heartbeats").to_owned()
         }
-        Consequence::HeartbeatsPerTimeout { heartbeats: fit } => t!("consequence-fit", count = fit),
-        Consequence::TimeoutRange {
-            us,
-            round_trips: times,
-        } => {
-            if warns {
+        Consequence::HeartbeatsPerTimeout { heartbeats } => {
+            t!("consequence-fit", count = heartbeats)
+        }
+        Consequence::TimeoutRange { us, round_trips } => {
+            if is_warning {
                 t!(
                     "consequence-spread-narrow",
-                    duration = span(us),
-                    round_trips = times
+                    duration = duration(us),
+                    round_trips
                 )
             } else {
-                t!(
-                    "consequence-spread",
-                    duration = span(us),
-                    round_trips = times
-                )
+                t!("consequence-spread", duration = duration(us), round_trips)
             }
         }
         Consequence::Lease { us: None, .. } => t!("consequence-no-lease").to_owned(),
         Consequence::Lease {
             us: Some(us),
-            excess_drift_ppm: beyond_ppm,
+            excess_drift_ppm,
             round_trip_us,
-        } => match beyond_ppm {
-            Some(beyond) => drifts(beyond),
-            None if warns => t!(
+        } => match excess_drift_ppm {
+            Some(excess) => drift_warning(excess),
+            None if is_warning => t!(
                 "consequence-lease-short",
-                duration = span(us),
-                round_trip = span(round_trip_us)
+                duration = duration(us),
+                round_trip = duration(round_trip_us)
             ),
-            None => t!("consequence-lease", duration = span(us)),
+            None => t!("consequence-lease", duration = duration(us)),
         },
         Consequence::NoLeader => t!("members-nobody-is-asked").to_owned(),
         Consequence::ReplicationThroughput { per_second } => {
@@ -230,17 +222,17 @@ fn of_settings(consequence: &Consequence) -> String {
             us: Some(us),
             round_trip_us,
         } => {
-            if warns {
+            if is_warning {
                 t!(
                     "consequence-again-soon",
-                    duration = span(us),
-                    round_trip = span(round_trip_us)
+                    duration = duration(us),
+                    round_trip = duration(round_trip_us)
                 )
             } else {
                 t!(
                     "consequence-again",
-                    duration = span(us),
-                    round_trip = span(round_trip_us)
+                    duration = duration(us),
+                    round_trip = duration(round_trip_us)
                 )
             }
         }
@@ -256,7 +248,7 @@ fn of_settings(consequence: &Consequence) -> String {
             reachable: reaches,
             quorum: needs,
         } => {
-            if warns {
+            if is_warning {
                 t!("consequence-reach-few", leader, reaches, needs)
             } else {
                 t!("consequence-reach", leader, reaches, needs)
@@ -266,10 +258,10 @@ fn of_settings(consequence: &Consequence) -> String {
     }
 }
 
-fn drifts((bound, differs): (u32, u32)) -> String {
+fn drift_warning((bound, drift): (u32, u32)) -> String {
     t!(
         "consequence-drifts",
-        drift = chance(differs),
-        bound = chance(bound)
+        drift = format_percent(drift),
+        bound = format_percent(bound)
     )
 }

@@ -1,11 +1,11 @@
 //! Labels and descriptions of the controls, their values and the Raft options.
 
-use raftworks_sim::{Limit, Rule, ServerOverride, Setting};
+use raftworks_sim::{ResourceLimit, Rule, ServerOverride, Setting};
 
 use super::timer_check::TimerWarning;
 use super::{ControlId, ControlTopic, DiskCondition, LatencyModel, LinkScope, OptionGroup};
 use crate::describe::rule_text;
-use crate::i18n::span;
+use crate::i18n::duration;
 use crate::t;
 
 /// The localized text of a control.
@@ -220,24 +220,24 @@ pub fn option_text(setting: Setting) -> OptionText {
         Setting::Priority(..) => option_text!("option-priority"),
         Setting::ReadTimeout(_) => option_text!("option-read-timeout"),
         Setting::Limit(limit, _) => match limit {
-            Limit::UncommittedEntries => option_text!("option-limit-uncommitted-entries"),
-            Limit::UncommittedBytes => option_text!("option-limit-uncommitted-bytes"),
-            Limit::LogEntries => option_text!("option-limit-log-entries"),
-            Limit::CommandBytes => option_text!("option-limit-command-bytes"),
-            Limit::MessageBytes => option_text!("option-limit-message-bytes"),
-            Limit::InFlightBytes => option_text!("option-limit-flight-bytes"),
-            Limit::Reads => option_text!("option-limit-reads"),
-            Limit::Snapshots => option_text!("option-limit-snapshots-sent"),
-            Limit::SnapshotBytes => option_text!("option-limit-snapshot-bytes"),
-            Limit::SnapshotParts => option_text!("option-limit-snapshot-parts"),
-            Limit::MessagesPerSecond => option_text!("option-limit-messages-per-second"),
+            ResourceLimit::UncommittedEntries => option_text!("option-limit-uncommitted-entries"),
+            ResourceLimit::UncommittedBytes => option_text!("option-limit-uncommitted-bytes"),
+            ResourceLimit::LogEntries => option_text!("option-limit-log-entries"),
+            ResourceLimit::CommandBytes => option_text!("option-limit-command-bytes"),
+            ResourceLimit::MessageBytes => option_text!("option-limit-message-bytes"),
+            ResourceLimit::InFlightBytes => option_text!("option-limit-flight-bytes"),
+            ResourceLimit::Reads => option_text!("option-limit-reads"),
+            ResourceLimit::Snapshots => option_text!("option-limit-snapshots-sent"),
+            ResourceLimit::SnapshotBytes => option_text!("option-limit-snapshot-bytes"),
+            ResourceLimit::SnapshotParts => option_text!("option-limit-snapshot-parts"),
+            ResourceLimit::MessagesPerSecond => option_text!("option-limit-messages-per-second"),
         },
         Setting::ElectionTimeout(_) => option_text!("option-election-timeout"),
         Setting::Heartbeat(_) => option_text!("option-heartbeat"),
         Setting::Apply(_) => option_text!("option-apply"),
         Setting::Load(_) => option_text!("option-load"),
         Setting::Protection(_) => option_text!("option-protection"),
-        Setting::Override(_, own) => match own {
+        Setting::Override(_, server_override) => match server_override {
             ServerOverride::ElectionTimeout(_) => option_text!("option-election-timeout"),
             ServerOverride::Heartbeat(_) => option_text!("option-heartbeat"),
             ServerOverride::PreVote(_) => option_text!("option-pre-vote"),
@@ -246,18 +246,18 @@ pub fn option_text(setting: Setting) -> OptionText {
             ServerOverride::Campaign(_) => option_text!("option-campaign"),
             ServerOverride::Apply(_) => option_text!("option-apply"),
             ServerOverride::Load(_) => option_text!("option-load"),
-            ServerOverride::Rule(which, _) => rule_option(Rule::Raft(which)),
+            ServerOverride::Rule(rule, _) => rule_option(Rule::Raft(rule)),
         },
-        Setting::Rule(which, _) => rule_option(which),
+        Setting::Rule(rule, _) => rule_option(rule),
     }
 }
 
-fn rule_option(which: Rule) -> OptionText {
-    let text = rule_text(which);
+fn rule_option(rule: Rule) -> OptionText {
+    let text = rule_text(rule);
     OptionText {
         label: text.sentence,
         purpose: "",
-        also: text.also,
+        also: text.keywords,
     }
 }
 
@@ -278,12 +278,12 @@ pub fn timer_warning(warning: TimerWarning) -> String {
         TimerWarning::Heartbeat => t!("options-few-heartbeats").to_owned(),
         TimerWarning::RoundTrip {
             round_trip_us,
-            min_timeout_us: shortest_us,
+            min_timeout_us,
         } => {
             t!(
                 "options-slow-votes",
-                round_trip = span(round_trip_us),
-                timeout = span(shortest_us)
+                round_trip = duration(round_trip_us),
+                timeout = duration(min_timeout_us)
             )
         }
     }

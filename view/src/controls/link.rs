@@ -67,7 +67,7 @@ pub(super) fn groups(
     scope: LinkScope,
 ) -> Vec<ControlGroup> {
     let (forward, reverse) = ((a, b), (b, a));
-    let of = |directions: &[(ServerId, ServerId)]| Links {
+    let links_for = |directions: &[(ServerId, ServerId)]| Links {
         links: directions
             .iter()
             .filter_map(|&(from, to)| world.link(from, to))
@@ -78,12 +78,12 @@ pub(super) fn groups(
             .collect(),
     };
     let directions = [forward, reverse].into_iter();
-    let connectivity_controls =
-        directions.flat_map(|direction| connectivity_controls(world, &of(&[direction]), direction));
+    let connectivity_controls = directions
+        .flat_map(|direction| connectivity_controls(world, &links_for(&[direction]), direction));
     let chosen = match scope {
-        LinkScope::Forward => of(&[forward]),
-        LinkScope::Reverse => of(&[reverse]),
-        LinkScope::Both => of(&[forward, reverse]),
+        LinkScope::Forward => links_for(&[forward]),
+        LinkScope::Reverse => links_for(&[reverse]),
+        LinkScope::Both => links_for(&[forward, reverse]),
         LinkScope::All => all(world),
     };
     vec![
@@ -111,8 +111,8 @@ fn connectivity_controls(
     (from, to): (ServerId, ServerId),
 ) -> [Control; 2] {
     let now = world.now();
-    let stopped = |link: &&Link| link.is_cut(now) || link.flaps.is_some();
-    let cut = link.links.iter().any(stopped);
+    let is_cut = |link: &&Link| link.is_cut(now) || link.flaps.is_some();
+    let cut = link.links.iter().any(is_cut);
     let clogged = link.links.iter().any(|link| link.clogged);
     let button = |id, action: fn(Selector, Selector) -> Action| {
         let mut control = Control::button(id, link.each(action));
@@ -153,12 +153,12 @@ impl Links<'_> {
     fn slider<T: Display + Copy>(
         &self,
         id: ControlId,
-        now: impl Fn(&LinkSettings) -> T,
+        current: impl Fn(&LinkSettings) -> T,
         values: &[T],
         change: impl Fn(T) -> LinkChange,
     ) -> Control {
-        let now = common_value(self.links.iter().map(|link| now(&link.settings)));
-        Control::slider(id, now, values, |value| self.change(change(value)))
+        let current = common_value(self.links.iter().map(|link| current(&link.settings)));
+        Control::slider(id, current, values, |value| self.change(change(value)))
     }
 
     /// Returns the worst value of each setting across the links, or `None` if there are no links.
@@ -189,25 +189,25 @@ pub(super) fn settings(world: &World, selected: &Links<'_>) -> Vec<Control> {
         return Vec::new();
     };
     let flaps = selected.links.iter().find_map(|link| link.flaps);
-    let rhythm = format!(
+    let cycle = format!(
         "{} up {}",
         DisplayMicros(DEFAULT_DUTY_CYCLE.period_us),
         Percent(DEFAULT_DUTY_CYCLE.up_ppm)
     );
     let flap = selected.each(|from, to| {
-        let rhythm = DEFAULT_DUTY_CYCLE;
+        let cycle = DEFAULT_DUTY_CYCLE;
         Action::Fault(Fault::Flap {
             from,
             to,
-            duty_cycle: rhythm,
+            duty_cycle: cycle,
         })
     });
     let mut controls = latency(world, selected, worst.latency);
     controls.extend(probabilities(world, selected, &worst));
     controls.extend(delays(world, selected, &worst));
     controls.extend([
-        Control::field(ControlId::Flap, rhythm, flap)
-            .with_consequence(flaps.map(|(rhythm, _)| Consequence::flaps(world, rhythm))),
+        Control::field(ControlId::Flap, cycle, flap)
+            .with_consequence(flaps.map(|(cycle, _)| Consequence::flaps(world, cycle))),
         Control::button(ControlId::PlainLink, selected.change(defaults())),
     ]);
     controls
@@ -288,7 +288,7 @@ fn delays(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control
         capacity: Some(max_messages as u32),
         ..unchanged()
     };
-    let late = [
+    let presets = [
         (0, 0),
         (1, 100),
         (1, 1_000),
@@ -297,7 +297,7 @@ fn delays(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control
         (20, 100),
         (20, 1_000),
     ];
-    let late = late
+    let presets = presets
         .map(|(percent, ms)| Stragglers(percent * 10_000, DelayDistribution::exactly(ms * 1_000)));
     let bytes = [
         0, 1_000_000, 100_000, 50_000, 20_000, 10_000, 5_000, 2_000, 1_000,
@@ -305,7 +305,7 @@ fn delays(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control
     .map(OrOff);
     let jitters = [0, 1, 2, 5, 10, 20, 50, 100].map(|ms| DisplayMicros(ms * 1_000));
     let max_messages = [0, 100, 50, 20, 10, 5, 2, 1].map(OrOff);
-    let straggling = |s: &LinkSettings| Stragglers(s.straggler_ppm, s.straggler);
+    let stragglers_of = |s: &LinkSettings| Stragglers(s.straggler_ppm, s.straggler);
     let capacity_of = |s: &LinkSettings| OrOff(s.capacity.into());
     [
         selected
@@ -317,7 +317,7 @@ fn delays(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control
             )
             .with_consequence(Consequence::reordering(worst)),
         selected
-            .slider(ControlId::Stragglers, straggling, &late, stragglers)
+            .slider(ControlId::Stragglers, stragglers_of, &presets, stragglers)
             .with_consequence(Consequence::stragglers(world, worst)),
         selected
             .slider(
@@ -352,30 +352,30 @@ fn defaults() -> LinkChange {
 
 /// Returns the latency slider and the drop-down for its distribution.
 fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec<Control> {
-    let latency = |span| {
+    let latency = |delay| {
         selected.change(LinkChange {
-            latency: Some(span),
+            latency: Some(delay),
             ..LinkChange::default()
         })
     };
     let all = || selected.links.iter().map(|link| link.settings.latency);
     let (model, centre_us) = (LatencyModel::of(worst), centre_us(worst));
-    let steps = [0, 1, 2, 5, 10, 20, 40, 60, 80, 120, 200, 400, 1_000];
-    let mut steps = steps.map(|ms| model.around(ms * 1_000)).to_vec();
-    steps.dedup();
+    let presets = [0, 1, 2, 5, 10, 20, 40, 60, 80, 120, 200, 400, 1_000];
+    let mut presets = presets.map(|ms| model.around(ms * 1_000)).to_vec();
+    presets.dedup();
     let models = LATENCY_MODELS.map(|model| {
-        let span = model.around(centre_us);
+        let delay = model.around(centre_us);
         ControlChoice {
-            value: span.to_string(),
+            value: delay.to_string(),
             name: labels::latency_model(model).to_owned(),
-            effect: latency(span),
+            effect: latency(delay),
         }
     });
-    let now = common_value(all().map(|span| LatencyModel::of(span).around(centre_us)));
+    let current = common_value(all().map(|delay| LatencyModel::of(delay).around(centre_us)));
     vec![
-        Control::slider(ControlId::Latency, common_value(all()), &steps, latency)
+        Control::slider(ControlId::Latency, common_value(all()), &presets, latency)
             .with_consequence(Consequence::round_trip(world, worst)),
-        Control::select(ControlId::LatencyModel, now, models.to_vec()),
+        Control::select(ControlId::LatencyModel, current, models.to_vec()),
     ]
 }
 
@@ -397,10 +397,12 @@ const LATENCY_MODELS: [LatencyModel; 3] = [
 ];
 
 impl LatencyModel {
-    fn of(span: DelayDistribution) -> LatencyModel {
-        match span.shape {
+    fn of(latency: DelayDistribution) -> LatencyModel {
+        match latency.shape {
             DistributionShape::LogNormal => LatencyModel::LogNormal,
-            DistributionShape::Uniform if span.min_us == span.max_us => LatencyModel::Constant,
+            DistributionShape::Uniform if latency.min_us == latency.max_us => {
+                LatencyModel::Constant
+            }
             DistributionShape::Uniform => LatencyModel::Uniform,
         }
     }
@@ -420,6 +422,6 @@ impl LatencyModel {
     }
 }
 
-fn centre_us(span: DelayDistribution) -> u64 {
-    u64::midpoint(span.min_us, span.max_us)
+fn centre_us(latency: DelayDistribution) -> u64 {
+    u64::midpoint(latency.min_us, latency.max_us)
 }

@@ -9,10 +9,10 @@ use super::{Control, ControlGroup, ControlId, group};
 const DEFAULT_DELAY_US: u64 = 50_000;
 
 pub(super) fn groups(world: &World, id: MessageId) -> Vec<ControlGroup> {
-    let Some(flight) = world.in_flight_message(id) else {
+    let Some(message) = world.in_flight_message(id) else {
         return Vec::new();
     };
-    let held = if flight.held_at.is_some() {
+    let hold_or_release = if message.held_at.is_some() {
         Control::button(ControlId::Release, Action::Release(id))
     } else {
         Control::button(ControlId::Hold, Action::Hold(id))
@@ -21,7 +21,7 @@ pub(super) fn groups(world: &World, id: MessageId) -> Vec<ControlGroup> {
     let controls = vec![
         Control::button(ControlId::Drop, Action::Drop(id)),
         Control::button(ControlId::Duplicate, Action::Duplicate(id)),
-        held,
+        hold_or_release,
         Control::button(ControlId::Deliver, Action::Fault(Fault::Deliver(id))),
         Control::field(ControlId::Delay, DisplayMicros(DEFAULT_DELAY_US), delay),
     ];

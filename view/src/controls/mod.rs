@@ -289,9 +289,11 @@ impl Control {
 }
 
 /// Returns the value that all items share, or [`MIXED`] if they differ.
-fn common_value<T: ToString>(mut all: impl Iterator<Item = T>) -> String {
-    let first = all.next().map_or(String::new(), |first| first.to_string());
-    let same = all.all(|other| other.to_string() == first);
+fn common_value<T: ToString>(mut values: impl Iterator<Item = T>) -> String {
+    let first = values
+        .next()
+        .map_or(String::new(), |first| first.to_string());
+    let same = values.all(|other| other.to_string() == first);
     if same { first } else { MIXED.to_owned() }
 }
 

@@ -1,7 +1,7 @@
 //! Controls for the Raft options, such as pre-vote and the heartbeat interval, grouped by topic.
 
 use raftworks_sim::{
-    Action, Backoff, ClusterSettings, DelayDistribution, Host, LIMITS, Limit, PROTECTIONS,
+    Action, Backoff, ClusterSettings, DelayDistribution, Host, LIMITS, PROTECTIONS, ResourceLimit,
     ServerId, Setting, World,
 };
 
@@ -119,12 +119,12 @@ fn view(world: &World, setting: Setting) -> OptionView {
 /// Splits a setting's scenario syntax into name and value, such as `limit reads` and `4096`.
 fn name_and_value(setting: Setting) -> (String, String) {
     let text = setting.to_string();
-    let words = match setting {
+    let name_len = match setting {
         Setting::Override(..) => 3,
         Setting::Limit(..) | Setting::Priority(..) => 2,
         _ => 1,
     };
-    let end = text.match_indices(' ').nth(words - 1);
+    let end = text.match_indices(' ').nth(name_len - 1);
     let (key, value) = text.split_at(end.map_or(text.len(), |(end, _)| end));
     (key.to_owned(), value.trim_start().to_owned())
 }
@@ -146,8 +146,9 @@ fn input(world: &World, setting: Setting, current: String) -> ControlInput {
             choices: backoff_choices(world.settings()),
         },
         setting => {
-            let choice =
-                |step| ControlChoice::new(name_and_value(step).1, Action::Switch(step).into());
+            let choice = |preset| {
+                ControlChoice::new(name_and_value(preset).1, Action::Switch(preset).into())
+            };
             let choices = presets(setting).into_iter().map(choice).collect();
             ControlInput::Slider { current, choices }
         }
@@ -157,7 +158,7 @@ fn input(world: &World, setting: Setting, current: String) -> ControlInput {
 /// Returns the preset values of an option's slider.
 fn presets(setting: Setting) -> Vec<Setting> {
     const MS: u64 = 1_000;
-    let span = |(min_ms, max_ms)| {
+    let timeout = |(min_ms, max_ms)| {
         Setting::ElectionTimeout(DelayDistribution::between(min_ms * MS, max_ms * MS))
     };
     match setting {
@@ -200,7 +201,7 @@ fn presets(setting: Setting) -> Vec<Setting> {
             (300, 600),
             (500, 1_000),
         ]
-        .map(span)
+        .map(timeout)
         .to_vec(),
         Setting::Priority(id, _) => [0, 1, 2, 3, 5, 10]
             .map(|priority| Setting::Priority(id, priority))
@@ -213,18 +214,20 @@ fn presets(setting: Setting) -> Vec<Setting> {
     }
 }
 
-fn limit_presets(limit: Limit) -> &'static [u64] {
+fn limit_presets(limit: ResourceLimit) -> &'static [u64] {
     match limit {
-        Limit::CommandBytes | Limit::MessageBytes => &[16, 256, 4_096, 65_536, 1 << 20],
-        Limit::InFlightBytes => &[256, 4_096, 65_536, 1 << 20, 1 << 24],
-        Limit::UncommittedEntries => &[1, 4, 16, 64, 1_024, 65_536],
-        Limit::UncommittedBytes => &[64, 1_024, 65_536, 1 << 20, 1 << 26],
-        Limit::LogEntries => &[10, 100, 1_000, 10_000, 1 << 24],
-        Limit::Reads => &[1, 4, 16, 256, 4_096],
-        Limit::Snapshots => &[1, 2, 4],
-        Limit::SnapshotBytes => &[64, 1_024, 65_536, 1 << 20, 1 << 30],
-        Limit::SnapshotParts => &[1, 4, 16, 64],
-        Limit::MessagesPerSecond => &[20, 50, 100, 200, 1_000, 10_000, 1_000_000],
+        ResourceLimit::CommandBytes | ResourceLimit::MessageBytes => {
+            &[16, 256, 4_096, 65_536, 1 << 20]
+        }
+        ResourceLimit::InFlightBytes => &[256, 4_096, 65_536, 1 << 20, 1 << 24],
+        ResourceLimit::UncommittedEntries => &[1, 4, 16, 64, 1_024, 65_536],
+        ResourceLimit::UncommittedBytes => &[64, 1_024, 65_536, 1 << 20, 1 << 26],
+        ResourceLimit::LogEntries => &[10, 100, 1_000, 10_000, 1 << 24],
+        ResourceLimit::Reads => &[1, 4, 16, 256, 4_096],
+        ResourceLimit::Snapshots => &[1, 2, 4],
+        ResourceLimit::SnapshotBytes => &[64, 1_024, 65_536, 1 << 20, 1 << 30],
+        ResourceLimit::SnapshotParts => &[1, 4, 16, 64],
+        ResourceLimit::MessagesPerSecond => &[20, 50, 100, 200, 1_000, 10_000, 1_000_000],
     }
 }
 

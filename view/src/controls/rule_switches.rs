@@ -29,7 +29,7 @@ pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
     };
     let tutorial_rules: Vec<Rule> = (1..=chapter_count()).filter_map(chapter_rule).collect();
     let first = tutorial_rules.iter().copied().map(view).collect();
-    let mut groups: Vec<(&'static str, Vec<RuleView>)> = vec![(describe::first_rules(), first)];
+    let mut groups: Vec<(&'static str, Vec<RuleView>)> = vec![(describe::starter_rules(), first)];
     let others = Rule::all()
         .into_iter()
         .filter(|rule| !tutorial_rules.contains(rule));
@@ -53,12 +53,12 @@ pub fn modified_badge(world: &World) -> Option<String> {
 /// Returns the badge text that counts the rules that are disabled now (`off`) or, if there are
 /// none, those that were disabled earlier (`ever_off`). Returns `None` if both are empty.
 pub fn modified_label(off: &[Rule], ever_off: &[Rule]) -> Option<String> {
-    let name = |rules: &[Rule]| match rules {
+    let count_text = |rules: &[Rule]| match rules {
         [] => None,
         _ => Some(t!("page-rules", count = rules.len())),
     };
-    let now = name(off).map(|rules| t!("page-without", rules));
-    now.or_else(|| name(ever_off).map(|rules| t!("page-without-before", rules)))
+    let now = count_text(off).map(|rules| t!("page-without", rules));
+    now.or_else(|| count_text(ever_off).map(|rules| t!("page-without-before", rules)))
 }
 
 #[cfg(test)]
@@ -85,15 +85,15 @@ mod tests {
     #[test]
     fn badge_remains_after_the_rule_is_enabled_again() {
         let text = "servers 3\nat 10ms switch rule noop off\nat 20ms switch rule noop on\n";
-        let mark = |until_us: u64| modified_badge(run_of(text, until_us).world());
-        assert_eq!(mark(5_000), None);
-        assert_eq!(mark(15_000).as_deref(), Some("Raft without a rule"));
-        let after = mark(25_000);
+        let badge = |until_us: u64| modified_badge(run_of(text, until_us).world());
+        assert_eq!(badge(5_000), None);
+        assert_eq!(badge(15_000).as_deref(), Some("Raft without a rule"));
+        let after = badge(25_000);
         assert_eq!(after.as_deref(), Some("Raft, for a while without a rule"));
     }
 
     #[test]
-    fn a_modified_run_says_so() {
+    fn badge_counts_disabled_rules() {
         let all = Rule::all();
         assert_eq!(modified_label(&[], &[]), None);
         let one = modified_label(&all[..1], &all[..1]);

@@ -43,8 +43,8 @@ fn basic_controls(host: &Host, target: &Selector) -> Vec<Control> {
         } else {
             button(ControlId::Pause, Action::Pause)
         });
-        let can = !host.is_leader() && !host.is_paused();
-        controls.push(button(ControlId::StartElection, Action::Campaign).enabled_if(can));
+        let can_campaign = !host.is_leader() && !host.is_paused();
+        controls.push(button(ControlId::StartElection, Action::Campaign).enabled_if(can_campaign));
     } else {
         controls.push(button(ControlId::Restart, Action::Restart));
     }
@@ -62,16 +62,16 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
     let button = |id, action: fn(Selector) -> Action| Control::button(id, action(target.clone()));
     let change = |id, change| Control::button(id, Action::Change { change, by: None });
     let id = host.id();
-    let part =
+    let role =
         effective_configuration(world).map_or(MemberRole::NonMember, |it| member_role(it, id));
     let voter = || change(ControlId::AddVoter, MemberChange::AddVoter(id.into()));
     let learner = || change(ControlId::AddLearner, MemberChange::AddLearner(id.into()));
     let witness = || change(ControlId::AddWitness, MemberChange::AddWitness(id.into()));
     let remove = || change(ControlId::Remove, MemberChange::Remove(id.into()));
-    let can_lead = host.is_up() && !host.is_leader() && part == MemberRole::Voter;
+    let can_lead = host.is_up() && !host.is_leader() && role == MemberRole::Voter;
     let transfer = |to| Action::Transfer { to, by: None };
     let mut controls = vec![button(ControlId::Transfer, transfer).enabled_if(can_lead)];
-    controls.extend(match part {
+    controls.extend(match role {
         MemberRole::Voter => vec![learner(), remove()],
         MemberRole::Witness => vec![remove()],
         MemberRole::Learner => vec![voter(), remove()],
@@ -90,9 +90,9 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
 /// Returns an action that forces the configuration down to the voters that `host` can reach. It is
 /// offered only if those voters are not a quorum and `host` can campaign.
 fn force_members(world: &World, host: &Host) -> Option<Action> {
-    let (outlook, configuration) = (QuorumAnalysis::new(world), host.node().configuration());
+    let (analysis, configuration) = (QuorumAnalysis::new(world), host.node().configuration());
     let is_reachable = |id: ServerId| {
-        outlook
+        analysis
             .obstacle(host.id(), id, Contribution::Vote)
             .is_none()
     };
@@ -122,10 +122,10 @@ fn force_members(world: &World, host: &Host) -> Option<Action> {
 fn data_loss_controls(host: &Host, target: &Selector) -> Vec<Control> {
     let target = || target.clone();
     let crash = |writes, torn| {
-        let keeps = SurvivingWrites { writes, torn };
+        let surviving = SurvivingWrites { writes, torn };
         Action::Fault(Fault::Crash {
             who: target(),
-            surviving: keeps,
+            surviving,
         })
     };
     let mut controls = Vec::new();
@@ -140,8 +140,8 @@ fn data_loss_controls(host: &Host, target: &Selector) -> Vec<Control> {
         controls.push(Control::button(ControlId::RollBack, roll_back));
     }
     let last = Index(host.node().log().last().index.0.max(1));
-    let loses = disk_fault(target(), DiskFault::Truncate(last));
-    controls.push(Control::field(ControlId::DiskLoses, last, loses));
+    let truncate = disk_fault(target(), DiskFault::Truncate(last));
+    controls.push(Control::field(ControlId::DiskLoses, last, truncate));
     controls
 }
 
@@ -165,32 +165,33 @@ fn tuning_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control
     let id = host.id();
     let config = world.settings().server_config(id);
     let current = config.priority.to_string();
-    let prefer = |priority| Action::Switch(Setting::Priority(id, priority)).into();
-    let steps = [0, 1, 2, 3, 5, 10];
+    let set_priority = |priority| Action::Switch(Setting::Priority(id, priority)).into();
+    let presets = [0, 1, 2, 3, 5, 10];
     controls.push(Control::slider(
         ControlId::Priority,
         current,
-        &steps,
-        prefer,
+        &presets,
+        set_priority,
     ));
-    let own = |own| ControlEffect::from(Action::Switch(Setting::Override(id, own)));
+    let set_override =
+        |set_override| ControlEffect::from(Action::Switch(Setting::Override(id, set_override)));
     let current = DelayDistribution::between(
         config.election_timeout_min_us,
         config.election_timeout_max_us,
     );
-    let usual = world.settings().election_timeout;
-    let spans = [1, 2, 4, 8]
-        .map(|times| DelayDistribution::between(usual.min_us * times, usual.max_us * times));
-    let wait = |span| own(ServerOverride::ElectionTimeout(span));
+    let default = world.settings().election_timeout;
+    let timeouts = [1, 2, 4, 8]
+        .map(|factor| DelayDistribution::between(default.min_us * factor, default.max_us * factor));
+    let set_timeout = |timeout| set_override(ServerOverride::ElectionTimeout(timeout));
     controls.push(Control::slider(
         ControlId::OwnTimeout,
         current.to_string(),
-        &spans,
-        wait,
+        &timeouts,
+        set_timeout,
     ));
     let (on, toggle) = (
         config.campaigns,
-        own(ServerOverride::Campaign(!config.campaigns)),
+        set_override(ServerOverride::Campaign(!config.campaigns)),
     );
     controls.push(Control::new(
         ControlId::MayLead,
@@ -202,15 +203,17 @@ fn tuning_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control
 /// Returns the controls for disk condition, disk latency and processing delay.
 pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
     const MS: u64 = 1_000;
-    let usual = world.settings().disk;
+    let default = world.settings().disk;
     let hosts = selected_hosts(world, target);
-    let takes = || {
+    let latencies = || {
         hosts
             .iter()
-            .map(|host| host.disk().latency().unwrap_or(usual))
+            .map(|host| host.disk().latency().unwrap_or(default))
     };
-    let longest = takes().max_by_key(|span| span.max_us).unwrap_or(usual);
-    let spans = [
+    let longest = latencies()
+        .max_by_key(|latency| latency.max_us)
+        .unwrap_or(default);
+    let presets = [
         DelayDistribution::exactly(0),
         DelayDistribution::between(500, 2 * MS),
         DelayDistribution::between(2 * MS, 8 * MS),
@@ -219,7 +222,7 @@ pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
         DelayDistribution::between(100 * MS, 200 * MS),
         DelayDistribution::between(300 * MS, 600 * MS),
     ];
-    let take = |span| disk_fault(target.clone(), DiskFault::Latency(span)).into();
+    let set_latency = |latency| disk_fault(target.clone(), DiskFault::Latency(latency)).into();
     let slow = hosts.iter().map(|host| host.slow_us()).max().unwrap_or(0);
     let current_delay = common_value(hosts.iter().map(|host| ProcessingDelay(host.slow_us())));
     let delays = [0, 1, 2, 5, 10, 20, 50, 100].map(|ms| ProcessingDelay(ms * MS));
@@ -231,8 +234,13 @@ pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
     };
     vec![
         condition(&hosts, target),
-        Control::slider(ControlId::DiskTakes, common_value(takes()), &spans, take)
-            .with_consequence(Consequence::disk_latency(world, longest)),
+        Control::slider(
+            ControlId::DiskTakes,
+            common_value(latencies()),
+            &presets,
+            set_latency,
+        )
+        .with_consequence(Consequence::disk_latency(world, longest)),
         Control::slider(ControlId::Slow, current_delay, &delays, delay)
             .with_consequence(Consequence::ProcessingDelay { us: slow }),
     ]
@@ -329,15 +337,15 @@ pub(super) fn clocks(world: &World, target: &Selector) -> Vec<Control> {
         let target = target.clone();
         ControlEffect::from(Action::Fault(Fault::Clock { who: target, fault }))
     };
-    let steps = [0, 25, 50, 80, 90, 99, 100, 101, 110, 120, 150, 200, 400];
-    let steps = steps.map(|percent| as_percent(percent * 10));
-    let run_at = |Percent(ppm)| fault(ClockFault::Rate(ppm / 1_000));
+    let presets = [0, 25, 50, 80, 90, 99, 100, 101, 110, 120, 150, 200, 400];
+    let presets = presets.map(|percent| as_percent(percent * 10));
+    let set_rate = |Percent(ppm)| fault(ClockFault::Rate(ppm / 1_000));
     let jump = |id, jump: fn(u64) -> ClockFault| {
         Control::field(id, DisplayMicros(JUMP_US), fault(jump(JUMP_US)))
     };
     let current = common_value(rates().map(as_percent));
     let mut controls = vec![
-        Control::slider(ControlId::ClockRate, current, &steps, run_at)
+        Control::slider(ControlId::ClockRate, current, &presets, set_rate)
             .with_consequence(Consequence::clock(world, rate)),
         jump(ControlId::ClockAhead, ClockFault::Ahead),
         jump(ControlId::ClockBack, ClockFault::Back),

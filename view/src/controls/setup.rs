@@ -61,10 +61,10 @@ impl SetupChange {
 
     /// Returns this change with its value replaced by one that the user typed.
     pub(super) fn with_typed_value(self, value: &str) -> Result<SetupChange, ParseError> {
-        let read = |line: String| Scenario::parse(&(line + "\n")).map(|read| read.cluster);
+        let parse = |line: String| Scenario::parse(&(line + "\n")).map(|parse| parse.cluster);
         Ok(match self {
             SetupChange::Servers(_) => {
-                SetupChange::Servers(read(format!("servers {value}"))?.servers)
+                SetupChange::Servers(parse(format!("servers {value}"))?.servers)
             }
             SetupChange::Client {
                 id,
@@ -72,12 +72,12 @@ impl SetupChange {
                 keyword,
             } => {
                 let text = settings.to_string();
-                let mut words: Vec<&str> = text.split(' ').collect();
-                match words.iter().position(|other| *other == keyword) {
-                    Some(index) if index + 1 < words.len() => words[index + 1] = value,
-                    _ => words.extend([keyword, value]),
+                let mut tokens: Vec<&str> = text.split(' ').collect();
+                match tokens.iter().position(|other| *other == keyword) {
+                    Some(index) if index + 1 < tokens.len() => tokens[index + 1] = value,
+                    _ => tokens.extend([keyword, value]),
                 }
-                let cluster = read(format!("client {}", words.join(" ")))?;
+                let cluster = parse(format!("client {}", tokens.join(" ")))?;
                 let settings = cluster.clients.first().copied().unwrap_or(settings);
                 SetupChange::Client {
                     id,
@@ -94,11 +94,11 @@ impl SetupChange {
 pub(super) fn controls(run: &Run) -> Vec<Control> {
     let cluster = &run.scenario().cluster;
     let current = cluster.servers.to_string();
-    let steps = [1, 2, 3, 4, 5, 6, 7, 9, 11, 15, 25];
+    let presets = [1, 2, 3, 4, 5, 6, 7, 9, 11, 15, 25];
     let servers = |servers| ControlEffect::Restart(SetupChange::Servers(servers));
     let button = |id, change| Control::button(id, ControlEffect::Restart(change));
     let mut controls = vec![
-        Control::slider(ControlId::Servers, current, &steps, servers),
+        Control::slider(ControlId::Servers, current, &presets, servers),
         button(ControlId::AddClient, SetupChange::AddClient),
     ];
     if !cluster.clients.is_empty() {

@@ -23,7 +23,7 @@ fn all_controls(run: &Run) -> Vec<Control> {
     selections.extend(
         world
             .in_flight_messages()
-            .map(|flight| selection::Selection::Message(flight.id)),
+            .map(|message| selection::Selection::Message(message.id)),
     );
     selections.extend((0..world.clients().len() as u32).map(selection::Selection::Client));
     let groups = selections.into_iter().flat_map(|selection| {
@@ -77,7 +77,7 @@ fn sample_runs() -> Vec<Run> {
             .world()
             .in_flight_messages()
             .next()
-            .map(|flight| flight.id);
+            .map(|message| message.id);
         if let Some(first) = first {
             let now = run.world().now();
             run.act(now, Action::Hold(first));
@@ -115,8 +115,8 @@ fn every_control_is_offered_and_its_effect_round_trips_as_text() {
                 match effect {
                     ControlEffect::Act(actions) => {
                         for action in actions {
-                            let read = parse_action(&action.to_string());
-                            assert_eq!(read, Ok(action), "{}", control.key);
+                            let parsed = parse_action(&action.to_string());
+                            assert_eq!(parsed, Ok(action), "{}", control.key);
                         }
                     }
                     // May fail, because the scenario can list more members than the new server
@@ -132,12 +132,12 @@ fn every_control_is_offered_and_its_effect_round_trips_as_text() {
         }
     }
     for id in ControlId::ALL {
-        let is_it = |key: &&String| {
+        let matches_id = |key: &&String| {
             let rest = key.strip_prefix(id.key());
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
         };
         assert!(
-            keys.iter().any(|key| is_it(&key)),
+            keys.iter().any(|key| matches_id(&key)),
             "{id:?} is offered nowhere"
         );
     }
@@ -155,8 +155,8 @@ fn typed_value_has_the_same_effect_as_the_preset() {
         }
         let choices = control.choices();
         for choice in choices {
-            let read = choices[0].effect_of_typed(&choice.value);
-            assert_eq!(read, Ok(choice.effect.clone()), "{}", control.key);
+            let parsed = choices[0].effect_of_typed(&choice.value);
+            assert_eq!(parsed, Ok(choice.effect.clone()), "{}", control.key);
             typed += 1;
         }
         assert!(control.effect_of("nonsense").is_err(), "{}", control.key);
@@ -171,11 +171,9 @@ fn control(run: &Run, selection: Selection, scope: LinkScope, id: ControlId) -> 
     found.unwrap_or_else(|| panic!("no {id:?}"))
 }
 
-fn now(control: &Control) -> &str {
+fn shown_value(control: &Control) -> &str {
     match &control.input {
-        ControlInput::Slider { current: now, .. } | ControlInput::Select { current: now, .. } => {
-            now
-        }
+        ControlInput::Slider { current, .. } | ControlInput::Select { current, .. } => current,
         other => panic!("{other:?}"),
     }
 }
@@ -210,11 +208,15 @@ fn control_shows_the_chosen_value() {
     ] {
         let mut run = run_after("");
         let before = control(&run, selection, scope, id);
-        assert_ne!(now(&before), value, "{id:?}");
+        assert_ne!(shown_value(&before), value, "{id:?}");
         let choice = before.choices().iter().find(|it| it.value == value);
         let choice = choice.unwrap_or_else(|| panic!("{id:?}: {:?}", before.input));
         perform(&mut run, choice.effect.clone());
-        assert_eq!(now(&control(&run, selection, scope, id)), value, "{id:?}");
+        assert_eq!(
+            shown_value(&control(&run, selection, scope, id)),
+            value,
+            "{id:?}"
+        );
     }
 }
 
@@ -222,14 +224,14 @@ fn control_shows_the_chosen_value() {
 fn differing_values_are_shown_as_mixed() {
     let run = run_after("set 1 -> 2 loss 10%");
     let both = control(&run, LINK, LinkScope::Both, ControlId::Loss);
-    assert_eq!(now(&both), MIXED);
+    assert_eq!(shown_value(&both), MIXED);
     // The hint is computed from the worst link.
     let Some(Consequence::HeartbeatLoss { one_ppm, .. }) = both.consequence else {
         panic!("{:?}", both.consequence)
     };
     assert_eq!(one_ppm, 100_000);
     let one = control(&run, LINK, LinkScope::Forward, ControlId::Loss);
-    assert_eq!(now(&one), "10%");
+    assert_eq!(shown_value(&one), "10%");
     let run = run_after("disk 2 full");
     let disks = control(
         &run,
@@ -237,7 +239,7 @@ fn differing_values_are_shown_as_mixed() {
         LinkScope::Forward,
         ControlId::DiskState,
     );
-    assert_eq!(now(&disks), MIXED);
+    assert_eq!(shown_value(&disks), MIXED);
 }
 
 /// Switching the distribution keeps the midpoint, and the slider presets follow the new
@@ -246,13 +248,13 @@ fn differing_values_are_shown_as_mixed() {
 fn latency_presets_follow_the_chosen_distribution() {
     let mut run = run_after("");
     let model = control(&run, LINK, LinkScope::Forward, ControlId::LatencyModel);
-    assert_eq!(now(&model), "8ms..12ms");
+    assert_eq!(shown_value(&model), "8ms..12ms");
     let values = model.choices().iter().map(|choice| choice.value.as_str());
     let values: Vec<&str> = values.collect();
     assert_eq!(values, ["10ms", "8ms..12ms", "5ms~15ms"]);
     perform(&mut run, model.choices()[0].effect.clone());
     let latency = control(&run, LINK, LinkScope::Forward, ControlId::Latency);
-    assert_eq!(now(&latency), "10ms");
+    assert_eq!(shown_value(&latency), "10ms");
     let steps = latency.choices().iter();
     let mut of_this_model = steps.filter(|choice| choice.value == "40ms");
     assert!(of_this_model.next().is_some(), "{:?}", latency.input);
@@ -266,11 +268,11 @@ fn election_timers_can_be_synchronized_and_staggered() {
         for effect in effects(&control) {
             perform(&mut run, effect);
         }
-        let ends = run.world().hosts().iter();
-        let ends = ends.filter_map(raftworks_sim::Host::deadline);
-        let mut ends: Vec<u64> = ends.map(|at| at.0).collect();
-        ends.sort_unstable();
-        ends
+        let times = run.world().hosts().iter();
+        let times = times.filter_map(raftworks_sim::Host::deadline);
+        let mut times: Vec<u64> = times.map(|at| at.0).collect();
+        times.sort_unstable();
+        times
     };
     let together = deadlines(ControlId::TimersTogether);
     assert!(
@@ -342,23 +344,23 @@ fn link_controls_have_hints_and_warnings() {
     assert!(warns("set 1 -> 2 latency 60ms", ControlId::Latency));
     // Three heartbeats of 50 ms fit into 150 ms, so all are lost with probability 0.5³.
     let (hint, text) = consequence_after("set 1 -> 2 loss 50%", LINK, ControlId::Loss);
-    let missing = Consequence::HeartbeatLoss {
+    let expected = Consequence::HeartbeatLoss {
         one_ppm: 500_000,
         heartbeats: 3,
         all_ppm: 125_000,
         corrupt: false,
     };
-    assert_eq!(hint, missing);
+    assert_eq!(hint, expected);
     assert!(hint.is_warning(), "{text}");
     assert!(text.contains("50 %") && text.contains("12 %"), "{text}");
     assert!(!warns("set 1 -> 2 loss 5%", ControlId::Loss));
     assert!(warns("set 1 -> 2 stragglers 1% 1s", ControlId::Stragglers));
     let (hint, _) = consequence_after("set 1 -> 2 bandwidth 2000", LINK, ControlId::Bandwidth);
-    let leaves = Consequence::TransmissionTime {
+    let expected = Consequence::TransmissionTime {
         us: Some(50_000),
         min_timeout_us: 150_000,
     };
-    assert_eq!(hint, leaves);
+    assert_eq!(hint, expected);
 }
 
 #[test]
@@ -436,7 +438,7 @@ fn options_show_their_values() {
         ("backoff", "redraw"),
     ] {
         let control = all.iter().find(|control| control.key == key).unwrap();
-        assert_eq!(now(control), value);
+        assert_eq!(shown_value(control), value);
     }
 }
 
@@ -455,10 +457,10 @@ fn every_hint_is_a_short_sentence() {
 fn custom_value_is_inserted_in_order_among_presets() {
     let steps = ["off", "1ms", "5ms", "1s"];
     let choices = steps.map(|step| ControlChoice::new(step, ControlEffect::Act(Vec::new())));
-    let place = |now: &str| slider_values(now, &choices);
-    assert_eq!(place("5ms"), (steps.map(str::to_owned).to_vec(), 2));
-    assert_eq!(place("7ms").1, 3);
-    assert_eq!(place("500us").1, 1);
-    assert_eq!(place("2s").1, 4);
-    assert_eq!(place("2s").0.len(), 5);
+    let values_for = |current: &str| slider_values(current, &choices);
+    assert_eq!(values_for("5ms"), (steps.map(str::to_owned).to_vec(), 2));
+    assert_eq!(values_for("7ms").1, 3);
+    assert_eq!(values_for("500us").1, 1);
+    assert_eq!(values_for("2s").1, 4);
+    assert_eq!(values_for("2s").0.len(), 5);
 }

@@ -5,47 +5,52 @@ use std::fmt::Display;
 use raftworks_sim::{Action, Attack, MemberChange, ReadMode, Selector, ServerId, SkipReason};
 
 use super::names::value_or_nothing;
-use super::refusals::why_skipped;
+use super::refusals::skip_reason;
 use super::sentence::sentence;
 use super::{Sentence, servers};
 use crate::t;
 
-pub(super) fn acted(
+pub(super) fn action_sentence(
     action: &Action,
     groups: &[Vec<ServerId>],
     skipped: Option<&SkipReason>,
 ) -> Sentence {
     if let Some(skipped) = skipped {
-        return sentence!("action-skipped", action, reason = why_skipped(skipped));
+        return sentence!("action-skipped", action, reason = skip_reason(skipped));
     }
-    let [first, second] = meant(action);
-    let named = |place: usize, who: Option<&Selector>| match (who, groups.get(place)) {
-        (Some(Selector::All), Some(group)) if group.len() > 1 => {
-            t!("action-all-servers").to_owned()
-        }
-        (_, Some(group)) => servers(group),
-        _ => String::new(),
-    };
+    let [first, second] = targets(action);
+    let target_name =
+        |index: usize, selector: Option<&Selector>| match (selector, groups.get(index)) {
+            (Some(Selector::All), Some(group)) if group.len() > 1 => {
+                t!("action-all-servers").to_owned()
+            }
+            (_, Some(group)) => servers(group),
+            _ => String::new(),
+        };
     let sides: Vec<String> = groups.iter().map(|group| servers(group)).collect();
-    let text = done(action, [&named(0, first), &named(1, second)], &sides);
+    let text = action_text(
+        action,
+        [&target_name(0, first), &target_name(1, second)],
+        &sides,
+    );
     sentence!("action-from-outside", text)
 }
 
 /// Returns the selectors of an action's targets, in the order in which its sentence names them.
-pub(super) fn meant(action: &Action) -> [Option<&Selector>; 2] {
+pub(super) fn targets(action: &Action) -> [Option<&Selector>; 2] {
     match action {
-        Action::Attack(attack) => attacked(attack),
+        Action::Attack(attack) => attack_targets(attack),
         _ => action.selectors(),
     }
 }
 
 /// Describes an action, given the names of its targets and, for a partition, of its sides.
-pub(super) fn done(
+pub(super) fn action_text(
     action: &Action,
     [first, second]: [&dyn Display; 2],
     sides: &[String],
 ) -> String {
-    let all = meant(action) == [Some(&Selector::All); 2];
+    let all = targets(action) == [Some(&Selector::All); 2];
     match action {
         Action::Crash(_) => t!("action-crash", servers = first),
         Action::Restart(_) => t!("action-restart", servers = first),
@@ -108,7 +113,7 @@ pub(super) fn done(
 }
 
 /// Returns the targets of an attack: a sender and a receiver, or the servers whose keys are stolen.
-fn attacked(attack: &Attack) -> [Option<&Selector>; 2] {
+fn attack_targets(attack: &Attack) -> [Option<&Selector>; 2] {
     match attack {
         Attack::Tap { from, to } => [Some(from), Some(to)],
         Attack::Replay(message)
@@ -117,7 +122,7 @@ fn attacked(attack: &Attack) -> [Option<&Selector>; 2] {
         | Attack::Forge { message, .. }
         | Attack::Hold(message)
         | Attack::Release(message) => [Some(&message.from), Some(&message.to)],
-        Attack::StealKeys(who) => [Some(who), None],
+        Attack::StealKeys(selector) => [Some(selector), None],
         Attack::ForgeChange(_) | Attack::RenewKeys => [None, None],
     }
 }
@@ -137,12 +142,12 @@ fn attack_text(attack: &Attack, [from, to]: [&dyn Display; 2]) -> String {
     }
 }
 
-fn member_change(change: &MemberChange, who: &dyn Display) -> String {
+fn member_change(change: &MemberChange, target: &dyn Display) -> String {
     match change {
-        MemberChange::AddVoter(_) => t!("action-add-voter", servers = who),
-        MemberChange::AddLearner(_) => t!("action-add-learner", servers = who),
-        MemberChange::AddWitness(_) => t!("action-add-witness", servers = who),
-        MemberChange::Remove(_) => t!("action-remove", servers = who),
+        MemberChange::AddVoter(_) => t!("action-add-voter", servers = target),
+        MemberChange::AddLearner(_) => t!("action-add-learner", servers = target),
+        MemberChange::AddWitness(_) => t!("action-add-witness", servers = target),
+        MemberChange::Remove(_) => t!("action-remove", servers = target),
         MemberChange::Replace { members, .. } => t!("action-replace", members),
         MemberChange::Leave => t!("action-leave").to_owned(),
         MemberChange::Quorums(quorums) => t!(

@@ -6,37 +6,37 @@ use crate::{describe, t};
 
 /// The label of a command, with its search keywords.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Named {
+pub struct CommandName {
     /// Localized label.
     pub name: &'static str,
     /// Additional search keywords, matched regardless of case.
-    pub also: &'static str,
+    pub keywords: &'static str,
 }
 
 /// Looks up a [`CommandName`](crate::describe::CommandName) by message id.
 #[macro_export]
 macro_rules! command_name {
     ($id:literal) => {
-        $crate::describe::Named {
+        $crate::describe::CommandName {
             name: $crate::t!($id),
-            also: $crate::t!(concat!($id, ".also")),
+            keywords: $crate::t!(concat!($id, ".also")),
         }
     };
 }
 
 /// Returns the button label for a write.
-pub fn write_it(key: &str, value: &str) -> String {
+pub fn write_label(key: &str, value: &str) -> String {
     t!("command-write-it", key, value)
 }
 
 /// Returns the button label for a read.
-pub fn read_it(key: &str) -> String {
+pub fn read_label(key: &str) -> String {
     t!("command-read-it", key)
 }
 
 /// Returns the button label for `action`.
 pub fn action_label(action: &Action) -> String {
-    let named = match action {
+    let label = match action {
         Action::Crash(_) => command_name!("command-crash"),
         Action::Restart(_) => command_name!("command-restart"),
         Action::Pause(_) => command_name!("command-pause"),
@@ -45,15 +45,15 @@ pub fn action_label(action: &Action) -> String {
         Action::Transfer { .. } => command_name!("command-transfer"),
         Action::Snapshot(_) => command_name!("command-snapshot"),
         Action::Heal => command_name!("command-reconnect"),
-        Action::Write { key, value, .. } => return describe::write_it(key, value),
-        Action::Read { key, .. } => return describe::read_it(key),
-        other => return do_action(&other.to_string()),
+        Action::Write { key, value, .. } => return describe::write_label(key, value),
+        Action::Read { key, .. } => return describe::read_label(key),
+        other => return fallback_label(&other.to_string()),
     };
-    named.name.to_owned()
+    label.name.to_owned()
 }
 
 /// Turns an action's text in the scenario language into a label by capitalizing it.
-pub fn do_action(text: &str) -> String {
+pub fn fallback_label(text: &str) -> String {
     let mut text = text.to_owned();
     // Keywords of the scenario language are ASCII.
     if let Some(first) = text.get_mut(..1) {

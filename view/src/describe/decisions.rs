@@ -59,15 +59,15 @@ pub(super) fn election_reason(reason: ElectionReason) -> &'static str {
 pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
     match note {
         Note::ElectionStarted { term, reason } => {
-            let why = election_reason(*reason);
-            sentence!("note-election", server, reason = why, term)
+            let cause = election_reason(*reason);
+            sentence!("note-election", server, reason = cause, term)
         }
         Note::VoteGranted { candidate, term } => {
             sentence!("note-vote-granted", server, candidate, term)
         }
         Note::VoteRefused {
             candidate, reason, ..
-        } => why_refused(&t!("note-refuses-vote", server, candidate), reason),
+        } => vote_refused(&t!("note-refuses-vote", server, candidate), reason),
         Note::VoteCounted {
             voter,
             granted,
@@ -86,7 +86,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
             sentence!("note-term-adopted", server, term = new, from)
         }
         Note::SteppedDown { was, reason } => {
-            let why = match reason {
+            let cause = match reason {
                 StepDownReason::HigherTerm { term, from } => {
                     t!("note-higher-term", server = from, term)
                 }
@@ -100,15 +100,19 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
                 "note-stepped-down",
                 server,
                 role = role_name(*was),
-                reason = why
+                reason = cause
             )
         }
         Note::EntriesAppended { first, last } => {
-            sentence!("note-appended", server, entries = entries(first.0, last.0))
+            sentence!(
+                "note-appended",
+                server,
+                entries = entry_range(first.0, last.0)
+            )
         }
         Note::EntriesRemoved { first, last } => {
-            let what = entries(first.0, last.0);
-            sentence!("note-entries-removed", server, entries = what)
+            let range = entry_range(first.0, last.0);
+            sentence!("note-entries-removed", server, entries = range)
         }
         Note::AppendRefused { leader, reason } => append_refused(server, *leader, reason),
         Note::MatchAdvanced {
@@ -129,7 +133,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
     }
 }
 
-fn entries(first: u64, last: u64) -> String {
+fn entry_range(first: u64, last: u64) -> String {
     if first == last {
         t!("note-one-entry", index = first)
     } else {
@@ -137,58 +141,58 @@ fn entries(first: u64, last: u64) -> String {
     }
 }
 
-pub(super) fn why_refused(start: &str, reason: &VoteRefusal) -> Sentence {
+pub(super) fn vote_refused(prefix: &str, reason: &VoteRefusal) -> Sentence {
     match reason {
         VoteRefusal::StaleTerm { current } => {
-            sentence!("note-stale-term", refusal = start, current)
+            sentence!("note-stale-term", refusal = prefix, current)
         }
         VoteRefusal::AlreadyVoted { for_candidate } => {
             sentence!(
                 "note-already-voted",
-                refusal = start,
+                refusal = prefix,
                 candidate = for_candidate
             )
         }
         VoteRefusal::LogBehind {
-            candidate: theirs,
+            candidate: last,
             voter,
         } => {
-            let theirs = (theirs.index, theirs.term);
+            let last = (last.index, last.term);
             sentence!(
                 "note-log-behind",
-                refusal = start,
-                candidate_index = theirs.0,
-                candidate_term = theirs.1,
+                refusal = prefix,
+                candidate_index = last.0,
+                candidate_term = last.1,
                 index = voter.index,
                 term = voter.term
             )
         }
-        VoteRefusal::Leading => sentence!("note-leading", refusal = start),
+        VoteRefusal::Leading => sentence!("note-leading", refusal = prefix),
         VoteRefusal::LeaderAlive { leader, .. } => {
-            sentence!("note-leader-alive", refusal = start, leader)
+            sentence!("note-leader-alive", refusal = prefix, leader)
         }
         VoteRefusal::LowerPriority { candidate, voter } => {
             sentence!(
                 "note-lower-priority",
-                refusal = start,
+                refusal = prefix,
                 priority = voter,
                 candidate_priority = candidate
             )
         }
-        VoteRefusal::LeasePromised { .. } => sentence!("note-lease-promised", refusal = start),
+        VoteRefusal::LeasePromised { .. } => sentence!("note-lease-promised", refusal = prefix),
     }
 }
 
 fn append_refused(server: ServerId, leader: ServerId, reason: &AppendRefusal) -> Sentence {
-    let start = t!("note-refuses-entries", server, leader);
+    let prefix = t!("note-refuses-entries", server, leader);
     match reason {
         AppendRefusal::StaleTerm { current } => {
-            sentence!("note-stale-term", refusal = start, current)
+            sentence!("note-stale-term", refusal = prefix, current)
         }
         AppendRefusal::TooShort { probed, last } => {
             sentence!(
                 "note-too-short",
-                refusal = start,
+                refusal = prefix,
                 probed,
                 index = last.index
             )
@@ -196,7 +200,7 @@ fn append_refused(server: ServerId, leader: ServerId, reason: &AppendRefusal) ->
         AppendRefusal::TermMismatch { leader, follower } => {
             sentence!(
                 "note-term-mismatch",
-                refusal = start,
+                refusal = prefix,
                 index = leader.index,
                 term = follower,
                 leader_term = leader.term
@@ -209,15 +213,15 @@ fn append_refused(server: ServerId, leader: ServerId, reason: &AppendRefusal) ->
 pub(super) fn extension_sentence(server: ServerId, note: &Note) -> Sentence {
     match note {
         Note::PreElectionStarted { term, reason } => {
-            let why = election_reason(*reason);
-            sentence!("extension-pre-election", server, reason = why, term)
+            let cause = election_reason(*reason);
+            sentence!("extension-pre-election", server, reason = cause, term)
         }
         Note::PreVoteGranted { candidate, .. } => {
             sentence!("extension-pre-vote-granted", server, candidate)
         }
         Note::PreVoteRefused {
             candidate, reason, ..
-        } => why_refused(&t!("extension-refuses-pre-vote", server, candidate), reason),
+        } => vote_refused(&t!("extension-refuses-pre-vote", server, candidate), reason),
         Note::PreVoteCounted {
             voter,
             granted,
@@ -247,20 +251,20 @@ pub(super) fn extension_sentence(server: ServerId, note: &Note) -> Sentence {
         Note::CaughtUp { follower, rounds } => {
             sentence!("extension-caught-up", server, follower, rounds)
         }
-        other => more(server, other),
+        other => transfer_snapshot_or_read(server, other),
     }
 }
 
-fn more(server: ServerId, note: &Note) -> Sentence {
+fn transfer_snapshot_or_read(server: ServerId, note: &Note) -> Sentence {
     match note {
         Note::TransferStarted { target } => sentence!("extension-transfer-started", server, target),
         Note::TransferAsked { target } => sentence!("extension-transfer-asked", server, target),
         Note::TransferEnded { target, end } => {
-            let why = match end {
+            let cause = match end {
                 TransferEnd::TimedOut => t!("extension-took-too-long"),
                 TransferEnd::Replaced => t!("extension-replaced"),
             };
-            sentence!("extension-transfer-ended", server, target, reason = why)
+            sentence!("extension-transfer-ended", server, target, reason = cause)
         }
         Note::SnapshotTaken { last, compacted_to } => {
             sentence!(

@@ -6,37 +6,39 @@ use raftworks_sim::{
 };
 
 use super::Sentence;
-use super::actions::acted;
+use super::actions::action_sentence;
 use super::decisions::{note_sentence, weight};
 use super::names::{command, message_name, read_of, value_or_nothing};
-use super::refusals::denial;
+use super::refusals::request_refusal;
 use super::sentence::sentence;
 use crate::t;
 
 /// Returns the sentence shown before the first event.
-pub fn nothing_yet() -> Sentence {
+pub fn initial_sentence() -> Sentence {
     sentence!("event-nothing-yet")
 }
 
 /// Describes the latest event in `world`, or says that nothing has happened yet.
-pub fn event_sentence_or_none(world: &World) -> String {
+pub fn last_event_text(world: &World) -> String {
     let last = world.last_event();
-    last.map_or_else(nothing_yet, event_sentence).text
+    last.map_or_else(initial_sentence, event_sentence).text
 }
 
 /// Describes an event. If it led to several decisions, the sentence covers the most important one.
 pub fn event_sentence(event: &Event) -> Sentence {
-    let weightiest = event.notes.iter().max_by_key(|(_, note)| weight(note));
-    if let Some((server, note)) = weightiest
+    let main_note = event.notes.iter().max_by_key(|(_, note)| weight(note));
+    if let Some((server, note)) = main_note
         && weight(note) > 0
     {
         return note_sentence(*server, note);
     }
     match &event.kind {
         // The packet is missing only after `World::omit_packets`, which is for bulk runs.
-        EventKind::Delivered { message, packet } => packet
-            .as_ref()
-            .map_or_else(nothing_yet, |packet| delivered(event, *message, packet)),
+        EventKind::Delivered { message, packet } => {
+            packet.as_ref().map_or_else(initial_sentence, |packet| {
+                delivered(event, *message, packet)
+            })
+        }
         EventKind::Lost {
             message, reason, ..
         } => lost(*message, *reason),
@@ -51,7 +53,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
             groups,
             skipped,
             ..
-        } => acted(action, groups, skipped.as_ref()),
+        } => action_sentence(action, groups, skipped.as_ref()),
     }
 }
 
@@ -97,22 +99,20 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
             }
         }
         Packet::Request(request) => {
-            let what = match &request.invocation {
+            let operation = match &request.invocation {
                 Invocation::Command(command) => self::command(command),
                 Invocation::Read { key, .. } => read_of(key),
             };
             let refused = event.effects.iter().find_map(|effect| match effect {
-                Effect::Refused {
-                    by, reason: why, ..
-                } => Some((by, why)),
+                Effect::Refused { by, reason, .. } => Some((by, reason)),
                 _ => None,
             });
-            if let Some((by, why)) = refused {
+            if let Some((by, reason)) = refused {
                 return sentence!(
                     "event-refuses",
                     server = by,
-                    request = what,
-                    reason = denial(why)
+                    request = operation,
+                    reason = request_refusal(reason)
                 );
             }
             let redirected = event.effects.iter().find_map(|effect| match effect {
@@ -121,13 +121,15 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
             });
             match redirected {
                 Some((by, Some(leader))) => {
-                    sentence!("event-redirects", server = by, request = what, leader)
+                    sentence!("event-redirects", server = by, request = operation, leader)
                 }
-                Some((by, None)) => sentence!("event-knows-no-leader", server = by, request = what),
-                None => sentence!("event-takes", server = subject(to), request = what),
+                Some((by, None)) => {
+                    sentence!("event-knows-no-leader", server = by, request = operation)
+                }
+                None => sentence!("event-takes", server = subject(to), request = operation),
             }
         }
-        Packet::Response(response) => answered(&subject(to), &response.body),
+        Packet::Response(response) => response_sentence(&subject(to), &response.body),
         Packet::Key { .. } => sentence!(
             "event-agree-on-key",
             from = address(id.from),
@@ -137,28 +139,28 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
 }
 
 /// Describes a response that a client receives.
-fn answered(who: &str, answer: &ResponseBody) -> Sentence {
-    match answer {
+fn response_sentence(client: &str, body: &ResponseBody) -> Sentence {
+    match body {
         ResponseBody::Value { value, applied } => {
             let value = value_or_nothing(value.as_deref());
-            sentence!("event-reads", client = who, value, applied)
+            sentence!("event-reads", client, value, applied)
         }
         ResponseBody::Done {
             outcome: CommandResult::Mismatch { current },
             ..
         } => {
             let current = value_or_nothing(current.as_deref());
-            sentence!("event-not-set", client = who, current)
+            sentence!("event-not-set", client, current)
         }
-        ResponseBody::Done { .. } => sentence!("event-write-done", client = who),
+        ResponseBody::Done { .. } => sentence!("event-write-done", client),
         ResponseBody::NotLeader {
             leader: Some(leader),
-        } => sentence!("event-sent-on", client = who, leader),
+        } => sentence!("event-sent-on", client, leader),
         ResponseBody::NotLeader { leader: None } | ResponseBody::Busy => {
-            sentence!("event-try-later", client = who)
+            sentence!("event-try-later", client)
         }
-        ResponseBody::Overwritten => sentence!("event-overwritten", client = who),
-        ResponseBody::Failed => sentence!("event-failed", client = who),
+        ResponseBody::Overwritten => sentence!("event-overwritten", client),
+        ResponseBody::Failed => sentence!("event-failed", client),
     }
 }
 
@@ -176,20 +178,20 @@ fn with_article(name: &str) -> String {
 fn lost(id: MessageId, reason: LossReason) -> Sentence {
     let name = with_article(message_name(id.kind));
     let (from, to) = (address(id.from), address(id.to));
-    let what = t!("event-a-message", message = name, from, to);
-    let became = match reason {
-        LossReason::Lost => t!("event-lost-in-network", message = what),
-        LossReason::Cut => t!("event-cut", message = what),
-        LossReason::Dropped => t!("event-dropped", message = what),
-        LossReason::ReceiverDown => t!("event-receiver-down", message = what),
-        LossReason::LinkFull => t!("event-link-full", message = what),
-        LossReason::Corrupt => t!("event-corrupt", message = what),
-        LossReason::Forged => t!("event-forged", message = what),
-        LossReason::Replayed => t!("event-repeated", message = what),
-        LossReason::TooOld => t!("event-too-old", message = what),
-        LossReason::RateLimited => t!("event-too-many", message = what),
+    let message = t!("event-a-message", message = name, from, to);
+    let text = match reason {
+        LossReason::Lost => t!("event-lost-in-network", message),
+        LossReason::Cut => t!("event-cut", message),
+        LossReason::Dropped => t!("event-dropped", message),
+        LossReason::ReceiverDown => t!("event-receiver-down", message),
+        LossReason::LinkFull => t!("event-link-full", message),
+        LossReason::Corrupt => t!("event-corrupt", message),
+        LossReason::Forged => t!("event-forged", message),
+        LossReason::Replayed => t!("event-repeated", message),
+        LossReason::TooOld => t!("event-too-old", message),
+        LossReason::RateLimited => t!("event-too-many", message),
     };
-    sentence!("event-lost", description = became)
+    sentence!("event-lost", description = text)
 }
 
 fn client_acted(event: &Event) -> Sentence {
@@ -244,9 +246,9 @@ pub fn servers(ids: &[ServerId]) -> String {
     match ids {
         [] => t!("event-nobody").to_owned(),
         [one] => t!("event-one-server", server = one),
-        [most @ .., last] => {
-            let most: Vec<String> = most.iter().map(ToString::to_string).collect();
-            t!("event-many-servers", others = most.join(", "), last)
+        [others @ .., last] => {
+            let others: Vec<String> = others.iter().map(ToString::to_string).collect();
+            t!("event-many-servers", others = others.join(", "), last)
         }
     }
 }

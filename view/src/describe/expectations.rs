@@ -7,12 +7,12 @@ use raftworks_sim::scenario::{
 use raftworks_sim::{DelayDistribution, ServerId};
 
 use super::{role_name, servers, violation};
-use crate::i18n::{join, span, time};
+use crate::i18n::{duration, join, time};
 use crate::t;
 
 /// Describes when an expectation failed, and the actual state.
-pub fn seen(seen: &ExpectationFailure) -> String {
-    match seen {
+pub fn expectation_failure(failure: &ExpectationFailure) -> String {
+    match failure {
         ExpectationFailure::At(at, actual) => t!(
             "outcome-at",
             time = format_time(at.0),
@@ -24,8 +24,8 @@ pub fn seen(seen: &ExpectationFailure) -> String {
 }
 
 /// Describes what a healed cluster failed to achieve in time.
-pub fn missing(missing: &LivenessFailure) -> String {
-    match missing {
+pub fn liveness_failure(failure: &LivenessFailure) -> String {
+    match failure {
         LivenessFailure::Leader {
             within_us,
             returns,
@@ -47,7 +47,10 @@ pub fn missing(missing: &LivenessFailure) -> String {
             });
             format!("{problem}; {}", join(roles, t!("outcome-separator")))
         }
-        LivenessFailure::Responses { asked, within_us } => {
+        LivenessFailure::Responses {
+            since: asked,
+            within_us,
+        } => {
             t!(
                 "outcome-missing-answers",
                 time = format_time(asked.0),
@@ -81,7 +84,7 @@ fn format_duration(us: u64) -> String {
     t!(
         "outcome-time",
         literal = DelayDistribution::exactly(us),
-        localized = span(us)
+        localized = duration(us)
     )
 }
 
@@ -93,9 +96,9 @@ fn describe_actual(actual: &ActualState) -> String {
         ActualState::Leaderless(states) => {
             format!("{}; {}", t!("outcome-no-leader"), describe_servers(states))
         }
-        ActualState::Wrote(write) => t!("outcome-wrote", write),
-        ActualState::Answer(Some(answer)) => answer.clone(),
-        ActualState::Answer(None) => t!("outcome-no-answer").to_owned(),
+        ActualState::Write(write) => t!("outcome-wrote", write),
+        ActualState::Read(Some(answer)) => answer.clone(),
+        ActualState::Read(None) => t!("outcome-no-answer").to_owned(),
         ActualState::Violations(all) if all.is_empty() => t!("outcome-no-violation").to_owned(),
         ActualState::Violations(all) => join(all.iter().map(violation), "; "),
         ActualState::EventCount(count) => t!("outcome-happened", count),
@@ -103,11 +106,11 @@ fn describe_actual(actual: &ActualState) -> String {
 }
 
 fn describe_servers(states: &[(ServerId, Option<ActualServerState>)]) -> String {
-    let each = states.iter().map(|(server, state)| match state {
+    let parts = states.iter().map(|(server, state)| match state {
         Some(state) => t!("outcome-server", server, state = describe_state(state)),
         None => t!("outcome-server", server, state = t!("outcome-down")),
     });
-    join(each, "; ")
+    join(parts, "; ")
 }
 
 fn describe_state(state: &ActualServerState) -> String {
@@ -123,10 +126,10 @@ fn describe_state(state: &ActualServerState) -> String {
         ActualServerState::Terms(terms) if terms.is_empty() => t!("outcome-empty-log").to_owned(),
         ActualServerState::Terms(terms) => t!("outcome-log", terms = join(terms, " ")),
         ActualServerState::Term(term) => t!("outcome-term", term),
-        ActualServerState::Voters(voters, stage) => {
+        ActualServerState::Voters(voters, status) => {
             let ids = join(voters.iter().map(|id| format!(" {id}")), "");
             let voters = t!("outcome-voters", ids, servers = servers(voters));
-            match stage {
+            match status {
                 ConfigurationStatus::Committed => voters,
                 ConfigurationStatus::Uncommitted => t!("outcome-uncommitted", voters),
                 ConfigurationStatus::Joint => t!("outcome-joint", voters),
@@ -149,12 +152,12 @@ mod tests {
     }
 
     #[test]
-    fn what_was_seen_is_said_in_both_languages() {
+    fn expectation_failures_are_described_in_both_languages() {
         let position = Position {
             index: Index(7),
             term: Term(3),
         };
-        for (what, english, german) in [
+        for (failure, english, german) in [
             (
                 ExpectationFailure::At(Time(1_500_000), ActualState::Leader(None)),
                 "at 1500ms: there is no leader",
@@ -176,7 +179,7 @@ mod tests {
                 "bis zum Ende: keine Verletzung",
             ),
             (
-                ExpectationFailure::AtEnd(ActualState::Answer(None)),
+                ExpectationFailure::AtEnd(ActualState::Read(None)),
                 "at the end: no answer",
                 "bis zum Ende: keine Antwort",
             ),
@@ -204,14 +207,14 @@ mod tests {
                 "bis zum Ende: Server 1: Wähler: Server 1 und 3, gemeinsam; Server 2: aus",
             ),
         ] {
-            assert_eq!(seen(&what), english);
-            assert_eq!(in_german(|| seen(&what)), german);
+            assert_eq!(expectation_failure(&failure), english);
+            assert_eq!(in_german(|| expectation_failure(&failure)), german);
         }
     }
 
     #[test]
-    fn what_is_missing_is_said_in_both_languages() {
-        for (what, english, german) in [
+    fn liveness_failures_are_described_in_both_languages() {
+        for (failure, english, german) in [
             (
                 LivenessFailure::Leader {
                     within_us: 500_000,
@@ -235,8 +238,8 @@ mod tests {
                 "die Konfiguration von Server 3 ist noch gemeinsam",
             ),
         ] {
-            assert_eq!(missing(&what), english);
-            assert_eq!(in_german(|| missing(&what)), german);
+            assert_eq!(liveness_failure(&failure), english);
+            assert_eq!(in_german(|| liveness_failure(&failure)), german);
         }
     }
 }

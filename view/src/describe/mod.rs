@@ -26,25 +26,25 @@ mod rules;
 mod sentence;
 mod violations;
 
-pub use commands::{Named, action_label, do_action, read_it, write_it};
+pub use commands::{CommandName, action_label, fallback_label, read_label, write_label};
 pub use events::{
-    address, client_name, event_sentence, event_sentence_or_none, nothing_yet, servers,
+    address, client_name, event_sentence, initial_sentence, last_event_text, servers,
 };
-pub use expectations::{missing, seen};
+pub use expectations::{expectation_failure, liveness_failure};
 pub use names::{
-    NO_VALUE, answer_name, axis_time, client_lane, command, configuration, fate_name, lane,
-    message, message_kind, message_name, mode, outcome, payload, read_mode, read_of, role_letter,
-    role_name, value_or_nothing,
+    NO_VALUE, axis_time, client_lane, command, configuration, delivery_name, lane, message,
+    message_kind, message_name, outcome, payload, read_mode, read_of, replication_mode,
+    response_name, role_letter, role_name, value_or_nothing,
 };
-pub use parse_errors::{mistake, problem};
-pub use phrases::{capital, number, who};
-pub use planned_actions::{planned_step, your_action};
+pub use parse_errors::{parse_error, parse_problem};
+pub use phrases::{capitalize, number_word, servers_or_count};
+pub use planned_actions::{planned_action, planned_step};
 pub use properties::{PropertyText, property_text};
-pub use refusals::why_skipped;
-pub use rules::{RuleText, fault_text, first_rules, rule_group, rule_text};
+pub use refusals::skip_reason;
+pub use rules::{RuleText, fault_text, rule_group, rule_text, starter_rules};
 pub use sentence::Sentence;
 pub(crate) use sentence::sentence;
-pub use violations::{detail, finding, violation};
+pub use violations::{abort_reason, detail, violation};
 
 #[cfg(test)]
 pub(crate) mod tests {
@@ -55,18 +55,18 @@ pub(crate) mod tests {
 
     /// Returns the numbers in `text`, sorted because word order differs between languages.
     pub(crate) fn numbers(text: &str) -> Vec<&str> {
-        let digits = |c: char| !c.is_ascii_digit();
-        let mut numbers: Vec<&str> = text.split(digits).filter(|n| !n.is_empty()).collect();
+        let is_separator = |c: char| !c.is_ascii_digit();
+        let mut numbers: Vec<&str> = text.split(is_separator).filter(|n| !n.is_empty()).collect();
         numbers.sort_unstable();
         numbers
     }
 
-    pub(crate) fn in_german<R>(say: impl FnOnce() -> R) -> R {
-        crate::i18n::with_language(Language::German, say)
+    pub(crate) fn in_german<R>(f: impl FnOnce() -> R) -> R {
+        crate::i18n::with_language(Language::German, f)
     }
 
     #[test]
-    fn every_event_of_every_scenario_is_told_alike_in_all_languages() {
+    fn event_sentences_have_the_same_numbers_in_all_languages() {
         for file in crate::scenarios::LIST {
             let mut run = run_of(file.text(), 0);
             let until = run.scenario().until;
@@ -100,20 +100,22 @@ pub(crate) mod tests {
 
     /// Users search for the symptom that they see, rather than for the paper's term.
     #[test]
-    fn rules_properties_and_controls_are_found_by_what_people_see() {
-        let known = || {
+    fn keywords_include_common_symptoms() {
+        let keywords = || {
             let rules = raftworks_sim::Rule::all().into_iter();
             let controls = crate::controls::ControlId::ALL.iter();
             [
-                rules.map(|rule| rule_text(rule).also).collect::<Vec<_>>(),
+                rules
+                    .map(|rule| rule_text(rule).keywords)
+                    .collect::<Vec<_>>(),
                 raftworks_sim::PROPERTIES
-                    .map(|property| property_text(property).also)
+                    .map(|property| property_text(property).keywords)
                     .to_vec(),
                 controls.map(|&id| control_text(id).also).collect(),
             ]
         };
-        let (english, german) = (known(), in_german(known));
-        for (typed, getippt) in [
+        let (english, german) = (keywords(), in_german(keywords));
+        for (term_en, term_de) in [
             ("two leaders", "zwei Leader"),
             ("split brain", "Split Brain"),
             ("stale read", "veraltete Antwort"),
@@ -121,9 +123,15 @@ pub(crate) mod tests {
             ("power loss", "Stromausfall"),
             ("stuck", "steckt fest"),
         ] {
-            for (kind, art) in english.iter().zip(&german) {
-                assert!(kind.iter().any(|also| also.contains(typed)), "{typed}");
-                assert!(art.iter().any(|also| also.contains(getippt)), "{getippt}");
+            for (list_en, list_de) in english.iter().zip(&german) {
+                assert!(
+                    list_en.iter().any(|text| text.contains(term_en)),
+                    "{term_en}"
+                );
+                assert!(
+                    list_de.iter().any(|text| text.contains(term_de)),
+                    "{term_de}"
+                );
             }
         }
     }

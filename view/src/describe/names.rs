@@ -62,8 +62,8 @@ pub fn value_or_nothing(value: Option<&str>) -> &str {
 }
 
 /// Returns a short description of a response to a client.
-pub fn answer_name(answer: &ResponseBody) -> String {
-    match answer {
+pub fn response_name(body: &ResponseBody) -> String {
+    match body {
         ResponseBody::Done { index, outcome } => match outcome {
             CommandResult::Mismatch { current } => {
                 let current = value_or_nothing(current.as_deref());
@@ -160,7 +160,7 @@ pub fn configuration(configuration: &Configuration) -> String {
 
 /// Describes a follower's replication mode, as a suffix for another label. Returns an empty string
 /// for normal replication.
-pub fn mode(progress: &FollowerProgress) -> String {
+pub fn replication_mode(progress: &FollowerProgress) -> String {
     match (progress.mode, progress.snapshot) {
         (Mode::Replicate, _) => String::new(),
         (Mode::Probe, _) => t!("label-probing").to_owned(),
@@ -177,8 +177,8 @@ pub fn mode(progress: &FollowerProgress) -> String {
 }
 
 /// Describes the delivery outcome of an in-flight message.
-pub fn fate_name(fate: DeliveryOutcome) -> &'static str {
-    match fate {
+pub fn delivery_name(outcome: DeliveryOutcome) -> &'static str {
+    match outcome {
         DeliveryOutcome::Arrives => t!("label-arrives"),
         DeliveryOutcome::Lost => t!("label-lost"),
         DeliveryOutcome::Cut => t!("label-cut"),

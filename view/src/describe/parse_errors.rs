@@ -3,21 +3,21 @@
 use raftworks_sim::DelayDistribution;
 use raftworks_sim::scenario::{Expected, Limit, ParseError, Thing};
 
-use super::refusals::no_members;
+use super::refusals::members_error;
 use crate::t;
 
 /// Describes a parse error, with its line and column.
-pub fn mistake(error: &ParseError) -> String {
+pub fn parse_error(error: &ParseError) -> String {
     t!(
         "parse-error",
         line = error.line,
         column = error.column,
-        problem = problem(error)
+        problem = parse_problem(error)
     )
 }
 
 /// Describes a parse error without its position, for single-line input.
-pub fn problem(error: &ParseError) -> String {
+pub fn parse_problem(error: &ParseError) -> String {
     let found = match &error.found {
         Some(word) => t!("parse-quoted", word),
         None => describe_thing(Thing::EndOfLine).to_owned(),
@@ -43,7 +43,7 @@ fn describe_expected(expected: &Expected) -> String {
             "parse-expected-before-end",
             end = DelayDistribution::exactly(end.0)
         ),
-        Expected::Members(error) => t!("parse-expected-members", reason = no_members(error)),
+        Expected::Members(error) => t!("parse-expected-members", reason = members_error(error)),
     }
 }
 
@@ -156,12 +156,12 @@ mod tests {
     use super::*;
     use crate::describe::tests::{in_german, numbers};
 
-    fn first(text: &str) -> ParseError {
+    fn first_error(text: &str) -> ParseError {
         Scenario::parse(text).expect_err(text)
     }
 
     #[test]
-    fn what_can_be_expected_is_said_alike_in_all_languages() {
+    fn every_expected_token_and_limit_is_translated() {
         let things = Thing::ALL.iter().map(|&thing| Expected::from(thing));
         let limits = Limit::ALL
             .iter()
@@ -174,7 +174,7 @@ mod tests {
                 expected,
                 suggestion: Some("crash".to_owned()),
             };
-            let (english, german) = (mistake(&error), in_german(|| mistake(&error)));
+            let (english, german) = (parse_error(&error), in_german(|| parse_error(&error)));
             assert_eq!(numbers(&english), numbers(&german), "{german}");
             assert!(english.contains(&error.expected.to_string()), "{english}");
             assert!(!german.contains(&error.expected.to_string()), "{german}");
@@ -185,12 +185,12 @@ mod tests {
     }
 
     #[test]
-    fn a_mistake_is_said_with_its_place_and_the_nearest_word() {
-        let said = |text: &str| {
-            let error = first(text);
-            (mistake(&error), in_german(|| mistake(&error)))
+    fn error_includes_position_and_suggestion() {
+        let messages = |text: &str| {
+            let error = first_error(text);
+            (parse_error(&error), in_german(|| parse_error(&error)))
         };
-        let (english, german) = said("servers 3\nat 1s crsh leader\n");
+        let (english, german) = messages("servers 3\nat 1s crsh leader\n");
         let expected = "line 2, column 7: expected an action or a caption, found “crsh”; did you mean “crash”?";
         assert_eq!(english, expected);
         let expected = "Zeile 2, Spalte 7: erwartet: etwas, das zu tun ist; gefunden: „crsh“; ist „crash“ gemeint?";
@@ -215,16 +215,16 @@ mod tests {
             ("seed", "erwartet: eine Zahl; gefunden: das Ende der Zeile"),
             ("at 1s cut 1 by", "erwartet: „->“; gefunden: „by“"),
         ] {
-            let (_, german) = said(text);
+            let (_, german) = messages(text);
             assert!(german.ends_with(expected), "{german}");
         }
     }
 
     #[test]
-    fn a_text_of_a_few_words_has_no_place() {
+    fn problem_omits_the_position() {
         let error = parse_action("crash").expect_err("nobody");
-        assert!(problem(&error).starts_with("expected servers: a number"));
-        let german = in_german(|| problem(&error));
+        assert!(parse_problem(&error).starts_with("expected servers: a number"));
+        let german = in_german(|| parse_problem(&error));
         assert!(
             german.starts_with("erwartet: Server: eine Zahl"),
             "{german}"

@@ -6,26 +6,26 @@ use super::events::servers;
 use crate::t;
 
 /// Maximum number of servers that are listed individually.
-const MOST_NAMED: usize = 4;
+const MAX_LISTED: usize = 4;
 
 /// Formats a number for running text. Small numbers are spelled out.
-pub fn number(number: usize) -> String {
-    t!("format-number-word", count = number)
+pub fn number_word(n: usize) -> String {
+    t!("format-number-word", count = n)
 }
 
 /// Capitalizes the first character of `text` if it is an ASCII letter.
-pub fn capital(text: &str) -> String {
-    let mut letters = text.chars();
-    let first = letters.next().map(|letter| letter.to_ascii_uppercase());
-    first.into_iter().chain(letters).collect()
+pub fn capitalize(text: &str) -> String {
+    let mut chars = text.chars();
+    let first = chars.next().map(|c| c.to_ascii_uppercase());
+    first.into_iter().chain(chars).collect()
 }
 
 /// Lists the servers by ID, or gives only their count if there are more than four.
-pub fn who(ids: &[ServerId]) -> String {
-    if ids.len() <= MOST_NAMED {
+pub fn servers_or_count(ids: &[ServerId]) -> String {
+    if ids.len() <= MAX_LISTED {
         servers(ids)
     } else {
-        t!("status-count", count = number(ids.len()))
+        t!("status-count", count = number_word(ids.len()))
     }
 }
 
@@ -34,7 +34,7 @@ pub fn who(ids: &[ServerId]) -> String {
 macro_rules! about_servers {
     ($ids:expr, $id:literal) => {{
         let ids: &[raftworks_sim::ServerId] = $ids;
-        let servers = $crate::describe::who(ids);
-        $crate::describe::capital(&$crate::t!($id, count = ids.len(), servers))
+        let servers = $crate::describe::servers_or_count(ids);
+        $crate::describe::capitalize(&$crate::t!($id, count = ids.len(), servers))
     }};
 }

@@ -3,69 +3,70 @@
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, Selector};
 
-use super::actions::{done, meant};
+use super::actions::{action_text, targets};
 use crate::t;
 
 /// Describes a recorded user action that lies after the playhead.
-pub fn your_action(action: &Action) -> String {
-    t!("planned-yours", description = said(action))
+pub fn planned_action(action: &Action) -> String {
+    t!("planned-yours", description = planned_text(action))
 }
 
 /// Describes a scenario step that has not run yet. `localize` translates the scenario's captions
 /// and questions.
-pub fn planned_step(step: &ScenarioStep, told: impl Fn(&str) -> std::sync::Arc<str>) -> String {
+pub fn planned_step(step: &ScenarioStep, localize: impl Fn(&str) -> std::sync::Arc<str>) -> String {
     match &step.directive {
         Directive::Act(action) => {
-            let said = said(action);
+            let description = planned_text(action);
             // The caller already shows the time of a timed step.
             if matches!(step.when, Schedule::At(_)) {
-                return t!("planned-scenario", description = said);
+                return t!("planned-scenario", description);
             }
-            let (line, what) = (step.to_string(), action.to_string());
-            let when = line.strip_suffix(&what).unwrap_or_default().trim();
-            t!("planned-scenario-when", trigger = when, description = said)
+            let (line, suffix) = (step.to_string(), action.to_string());
+            let when = line.strip_suffix(&suffix).unwrap_or_default().trim();
+            t!("planned-scenario-when", trigger = when, description)
         }
         Directive::Say { text, .. } | Directive::Remember(text) => {
-            t!("planned-scenario-says", text = told(text))
+            t!("planned-scenario-says", text = localize(text))
         }
-        Directive::Ask(question) => t!("planned-scenario-asks", text = told(&question.text)),
+        Directive::Ask(question) => t!("planned-scenario-asks", text = localize(&question.text)),
         Directive::Invite(_) | Directive::Name { .. } => t!("planned-scenario-line", step),
     }
 }
 
-fn said(action: &Action) -> String {
-    let [mut first, second] = meant(action).map(|who| who.map_or(String::new(), whom));
+fn planned_text(action: &Action) -> String {
+    let [mut first, second] =
+        targets(action).map(|selector| selector.map_or(String::new(), selector_text));
     if *action == Action::Settle {
         t!("planned-core").clone_into(&mut first);
     }
     let sides: Vec<String> = match action {
-        Action::Partition(sides) => sides.iter().map(|side| all_of(side)).collect(),
+        Action::Partition(sides) => sides.iter().map(|side| group_text(side)).collect(),
         _ => Vec::new(),
     };
-    done(action, [&first, &second], &sides)
+    action_text(action, [&first, &second], &sides)
 }
 
 /// Describes a group of servers, such as one side of a partition.
-fn all_of(side: &[Selector]) -> String {
-    let ids = side.iter().map(|who| match who {
+fn group_text(side: &[Selector]) -> String {
+    let ids = side.iter().map(|selector| match selector {
         Selector::Server(id) => Some(*id),
         _ => None,
     });
     if let Some(ids) = ids.collect::<Option<Vec<_>>>() {
         return super::servers(&ids);
     }
-    let each: Vec<String> = side.iter().map(whom).collect();
-    each.join(", ")
+    let names: Vec<String> = side.iter().map(selector_text).collect();
+    names.join(", ")
 }
 
 /// Describes the servers that a selector matches, such as "the leader".
-fn whom(who: &Selector) -> String {
-    let name = match who {
+fn selector_text(selector: &Selector) -> String {
+    let name = match selector {
         Selector::Server(id) => return t!("event-one-server", server = id),
         Selector::With(index) => return t!("planned-with-entry", index),
         Selector::Without(index) => return t!("planned-without-entry", index),
         Selector::Named(name) => return t!("planned-named", name),
-        Selector::Several(all) => return all_of(all),
+        Selector::Several(all) => return group_text(all),
         Selector::All => t!("action-all-servers"),
         Selector::Leader => t!("planned-leader"),
         Selector::Follower => t!("planned-follower"),
@@ -95,26 +96,26 @@ mod tests {
     use crate::{i18n, run_of};
 
     #[test]
-    fn what_scenarios_plan_is_said_in_all_languages() {
+    fn every_scenario_step_is_described_in_all_languages() {
         for file in crate::scenarios::LIST {
             let run = run_of(file.text(), 0);
             for step in &run.scenario().steps {
-                let say = || planned_step(step, |text| i18n::localize(run.world(), text));
-                let (english, german) = (say(), in_german(say));
+                let describe = || planned_step(step, |text| i18n::localize(run.world(), text));
+                let (english, german) = (describe(), in_german(describe));
                 assert_ne!(english, german, "{}", file.key);
-                for said in [english, german] {
-                    assert!(said.ends_with('.') && !said.contains("  "), "{said}");
+                for text in [english, german] {
+                    assert!(text.ends_with('.') && !text.contains("  "), "{text}");
                 }
             }
         }
     }
 
     #[test]
-    fn whom_it_will_meet_is_said_in_words() {
-        let says = |text: &str| {
+    fn selectors_are_described_in_words() {
+        let describe = |text: &str| {
             t!(
                 "planned-scenario",
-                description = said(&parse_action(text).unwrap())
+                description = planned_text(&parse_action(text).unwrap())
             )
         };
         for (text, english, german) in [
@@ -149,9 +150,9 @@ mod tests {
                 "Alle Verbindungen: „latency 5ms“.",
             ),
         ] {
-            assert!(says(text).contains(english), "{}", says(text));
-            let said = in_german(|| says(text));
-            assert!(said.contains(german), "{said}");
+            assert!(describe(text).contains(english), "{}", describe(text));
+            let actual = in_german(|| describe(text));
+            assert!(actual.contains(german), "{actual}");
         }
     }
 }

@@ -10,7 +10,7 @@ pub struct PropertyText {
     /// The property in one sentence.
     pub meaning: &'static str,
     /// Search keywords: the symptoms of a violation.
-    pub also: &'static str,
+    pub keywords: &'static str,
 }
 
 /// Looks up a [`PropertyText`] by message id.
@@ -18,7 +18,7 @@ macro_rules! property_text {
     ($id:literal) => {
         PropertyText {
             meaning: t!($id),
-            also: t!(concat!($id, ".also")),
+            keywords: t!(concat!($id, ".also")),
         }
     };
 }

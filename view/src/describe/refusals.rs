@@ -9,14 +9,14 @@ use raftworks_sim::{
 use crate::{i18n, t};
 
 /// Explains why an action was skipped.
-pub fn why_skipped(skipped: &SkipReason) -> String {
+pub fn skip_reason(skipped: &SkipReason) -> String {
     match skipped {
-        SkipReason::NoMatch(who) => t!("refusal-means-nobody", selector = who),
-        SkipReason::Ambiguous(who) => t!("refusal-means-several", selector = who),
+        SkipReason::NoMatch(selector) => t!("refusal-means-nobody", selector),
+        SkipReason::Ambiguous(selector) => t!("refusal-means-several", selector),
         SkipReason::NoSuchServer(id) => t!("refusal-no-such-server", server = id),
         SkipReason::NoSuchMessage(id) => t!("refusal-no-such-message", message = id),
         SkipReason::NothingToDo => t!("refusal-nothing-to-do").to_owned(),
-        SkipReason::NotPossible(hindrance) => match hindrance {
+        SkipReason::NotPossible(precondition) => match precondition {
             FailedPrecondition::Down(id) => t!("refusal-is-down", server = id),
             FailedPrecondition::Paused(id) => t!("refusal-is-paused", server = id),
             FailedPrecondition::IsLeader(id) => t!("refusal-leads", server = id),
@@ -32,20 +32,20 @@ pub fn why_skipped(skipped: &SkipReason) -> String {
         },
         SkipReason::CorruptDisk(id) => t!("refusal-unreadable", server = id),
         SkipReason::ClientBusy => t!("refusal-client-busy").to_owned(),
-        SkipReason::Refused(why) => refusal(why),
+        SkipReason::Refused(reason) => admin_refusal(reason),
     }
 }
 
-fn refusal(refusal: &AdminRefusal) -> String {
+fn admin_refusal(refusal: &AdminRefusal) -> String {
     match refusal {
         AdminRefusal::Transfer(TransferRefusal::NotLeader { leader }) => not_leader(*leader),
         AdminRefusal::Transfer(TransferRefusal::LeadsAlready) => {
             t!("refusal-leads-already").to_owned()
         }
         AdminRefusal::Transfer(TransferRefusal::CannotLead) => t!("refusal-cannot-lead").to_owned(),
-        AdminRefusal::Change(refusal) => no_change(refusal),
-        AdminRefusal::Members(error) => no_members(error),
-        AdminRefusal::Settings(error) => no_settings(*error).to_owned(),
+        AdminRefusal::Change(refusal) => change_refusal(refusal),
+        AdminRefusal::Members(error) => members_error(error),
+        AdminRefusal::Settings(error) => settings_error(*error).to_owned(),
     }
 }
 
@@ -56,7 +56,7 @@ fn not_leader(leader: Option<ServerId>) -> String {
     }
 }
 
-fn no_change(refusal: &ChangeRefusal) -> String {
+fn change_refusal(refusal: &ChangeRefusal) -> String {
     match refusal {
         ChangeRefusal::NotLeader { leader } => not_leader(*leader),
         ChangeRefusal::NothingCommittedYet { first } => {
@@ -78,7 +78,7 @@ fn no_change(refusal: &ChangeRefusal) -> String {
         ChangeRefusal::WitnessStays { server } => t!("refusal-witness-stays", server),
         ChangeRefusal::NobodyCouldLead => t!("refusal-nobody-could-lead").to_owned(),
         ChangeRefusal::Disjoint(pair) => t!("refusal-takes-joint", problem = disjoint(pair)),
-        ChangeRefusal::Configuration(error) => no_members(error),
+        ChangeRefusal::Configuration(error) => members_error(error),
     }
 }
 
@@ -91,7 +91,7 @@ fn disjoint(DisjointQuorums(first, second): &DisjointQuorums) -> String {
 }
 
 /// Explains why a configuration is invalid.
-pub(super) fn no_members(error: &ConfigurationError) -> String {
+pub(super) fn members_error(error: &ConfigurationError) -> String {
     let text = match error {
         ConfigurationError::NoVoters => t!("refusal-no-voters"),
         ConfigurationError::IdIsZero => t!("refusal-id-is-zero"),
@@ -105,7 +105,7 @@ pub(super) fn no_members(error: &ConfigurationError) -> String {
     text.to_owned()
 }
 
-fn no_settings(error: ConfigError) -> &'static str {
+fn settings_error(error: ConfigError) -> &'static str {
     match error {
         ConfigError::IdIsZero => t!("refusal-id-is-zero"),
         ConfigError::TimeoutsReversed => t!("refusal-timeouts-reversed"),
@@ -118,8 +118,8 @@ fn no_settings(error: ConfigError) -> &'static str {
 }
 
 /// Explains why a server refused a client request.
-pub(super) fn denial(why: &RequestRefusal) -> String {
-    let text = match why {
+pub(super) fn request_refusal(reason: &RequestRefusal) -> String {
+    let text = match reason {
         RequestRefusal::Read(refusal) => return read_refusal(refusal),
         RequestRefusal::Write(ProposeRefusal::NotLeader { leader }) => return not_leader(*leader),
         RequestRefusal::Write(ProposeRefusal::TooLarge { size_bytes }) => {

@@ -13,7 +13,7 @@ pub struct RuleText {
     /// The section of the paper or dissertation that states the rule.
     pub section: &'static str,
     /// Search keywords: the symptoms of disabling the rule.
-    pub also: &'static str,
+    pub keywords: &'static str,
 }
 
 /// Looks up a [`RuleText`] by message id.
@@ -22,7 +22,7 @@ macro_rules! rule_text {
         RuleText {
             sentence: t!($id),
             section: t!(concat!($id, ".section")),
-            also: t!(concat!($id, ".also")),
+            keywords: t!(concat!($id, ".also")),
         }
     };
 }
@@ -205,7 +205,7 @@ pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
 }
 
 /// Returns the heading for the rules that the course teaches, which are listed first.
-pub fn first_rules() -> &'static str {
+pub fn starter_rules() -> &'static str {
     t!("rules-first")
 }
 

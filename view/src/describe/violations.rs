@@ -16,14 +16,14 @@ pub fn violation(violation: &Violation) -> String {
 /// Describes the state that violated a property.
 pub fn detail(detail: &ViolationDetail) -> String {
     match detail {
-        ViolationDetail::Aborted(finding) => stopped(finding),
+        ViolationDetail::Aborted(reason) => abort_text(reason),
         ViolationDetail::TwoLeaders { .. }
         | ViolationDetail::TwoVotes { .. }
         | ViolationDetail::VoteNotDurable { .. }
         | ViolationDetail::VoteForOutdated { .. }
         | ViolationDetail::LeadsWithoutQuorum { .. }
         | ViolationDetail::TermWrong { .. }
-        | ViolationDetail::TermNotDurable { .. } => of_elections(detail),
+        | ViolationDetail::TermNotDurable { .. } => election_detail(detail),
         ViolationDetail::LeaderRemoved { .. }
         | ViolationDetail::LogsDiffer { .. }
         | ViolationDetail::LeaderLacks { .. }
@@ -32,16 +32,16 @@ pub fn detail(detail: &ViolationDetail) -> String {
         | ViolationDetail::CommitUnjustified { .. }
         | ViolationDetail::CommittedRemoved { .. }
         | ViolationDetail::IndicesOutOfOrder { .. }
-        | ViolationDetail::IndexDecreased { .. } => of_logs(detail),
+        | ViolationDetail::IndexDecreased { .. } => log_detail(detail),
         ViolationDetail::FalseAck { .. }
         | ViolationDetail::MatchUnacknowledged { .. }
         | ViolationDetail::MatchDecreased { .. }
         | ViolationDetail::NextOutOfRange { .. }
         | ViolationDetail::AppendFromNonLeader { .. }
-        | ViolationDetail::AppendNotInLog { .. } => of_replication(detail),
+        | ViolationDetail::AppendNotInLog { .. } => replication_detail(detail),
         ViolationDetail::ConfigurationBreaksRule { .. }
         | ViolationDetail::DisjointQuorums { .. }
-        | ViolationDetail::SnapshotWrong { .. } => of_members(detail),
+        | ViolationDetail::SnapshotWrong { .. } => membership_detail(detail),
         ViolationDetail::AppliedDifferently { .. }
         | ViolationDetail::StatesDiffer { .. }
         | ViolationDetail::AppliedOutOfOrder { .. }
@@ -51,11 +51,11 @@ pub fn detail(detail: &ViolationDetail) -> String {
         | ViolationDetail::WriteOutOfOrder { .. }
         | ViolationDetail::WrongResponse { .. }
         | ViolationDetail::NotLinearizable { .. }
-        | ViolationDetail::StaleRead { .. } => of_clients(detail),
+        | ViolationDetail::StaleRead { .. } => client_detail(detail),
     }
 }
 
-fn of_elections(detail: &ViolationDetail) -> String {
+fn election_detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::TwoLeaders {
             term,
@@ -92,8 +92,8 @@ fn of_elections(detail: &ViolationDetail) -> String {
             term,
             votes,
         } => {
-            let voters = (0..128_u32).filter(|place| votes >> place & 1 == 1);
-            let voters: Vec<String> = voters.map(|place| (place + 1).to_string()).collect();
+            let voters = (0..128_u32).filter(|bit| votes >> bit & 1 == 1);
+            let voters: Vec<String> = voters.map(|bit| (bit + 1).to_string()).collect();
             if voters.is_empty() {
                 t!("violation-no-votes", leader, term)
             } else {
@@ -119,7 +119,7 @@ fn of_elections(detail: &ViolationDetail) -> String {
     }
 }
 
-fn of_logs(detail: &ViolationDetail) -> String {
+fn log_detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::LeaderRemoved {
             leader,
@@ -177,7 +177,7 @@ fn of_logs(detail: &ViolationDetail) -> String {
     }
 }
 
-fn of_replication(detail: &ViolationDetail) -> String {
+fn replication_detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::FalseAck {
             server,
@@ -233,26 +233,21 @@ fn of_replication(detail: &ViolationDetail) -> String {
     }
 }
 
-fn of_members(detail: &ViolationDetail) -> String {
+fn membership_detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::ConfigurationBreaksRule {
             server,
             index,
             rule,
         } => {
-            let wrong = match rule {
+            let problem = match rule {
                 ConfigurationRule::OneAtATime => t!("violation-one-at-a-time"),
                 ConfigurationRule::OwnTermFirst => t!("violation-own-term-first"),
                 ConfigurationRule::OneVoter => t!("violation-one-voter"),
                 ConfigurationRule::JointCommitted => t!("violation-joint-committed"),
                 ConfigurationRule::EffectiveOnAppend => t!("violation-counts-when-appended"),
             };
-            t!(
-                "violation-configuration-wrong",
-                index,
-                server,
-                problem = wrong
-            )
+            t!("violation-configuration-wrong", index, server, problem)
         }
         ViolationDetail::DisjointQuorums {
             server,
@@ -271,9 +266,9 @@ fn of_members(detail: &ViolationDetail) -> String {
         ViolationDetail::SnapshotWrong {
             server,
             last,
-            fault: what,
+            fault,
         } => {
-            let wrong = match what {
+            let problem = match fault {
                 SnapshotFault::LastEntry => t!("violation-last-entry"),
                 SnapshotFault::Configuration => t!("violation-configuration"),
                 SnapshotFault::State => t!("violation-state"),
@@ -285,14 +280,14 @@ fn of_members(detail: &ViolationDetail) -> String {
                 server,
                 index = last.index,
                 term = last.term,
-                problem = wrong
+                problem
             )
         }
         _ => String::new(),
     }
 }
 
-fn of_clients(detail: &ViolationDetail) -> String {
+fn client_detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::AppliedDifferently { server, index } => {
             t!("violation-applied-differently", server, index)
@@ -364,12 +359,12 @@ fn of_clients(detail: &ViolationDetail) -> String {
 }
 
 /// Explains why a run was aborted.
-pub fn finding(finding: &AbortReason) -> String {
-    detail(&ViolationDetail::Aborted(*finding))
+pub fn abort_reason(reason: &AbortReason) -> String {
+    detail(&ViolationDetail::Aborted(*reason))
 }
 
-fn stopped(finding: &AbortReason) -> String {
-    match finding {
+fn abort_text(reason: &AbortReason) -> String {
+    match reason {
         AbortReason::TimeStalled { time, events } => {
             t!("violation-stands-still", events, time = time.0)
         }

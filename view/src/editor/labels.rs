@@ -2,7 +2,7 @@
 
 use raftworks_sim::scenario::ParseError;
 
-use crate::describe::mistake;
+use crate::describe::parse_error;
 use crate::t;
 
 /// File name for a downloaded scenario.
@@ -18,19 +18,19 @@ pub fn errors(errors: &[ParseError]) -> String {
         [first, ..] => t!(
             "editor-errors",
             count = errors.len(),
-            error = mistake(first)
+            error = parse_error(first)
         ),
     }
 }
 
 /// Returns the note that `count` further errors are not listed.
-pub fn more_errors(more: usize) -> String {
-    t!("editor-more-errors", count = more)
+pub fn more_errors(count: usize) -> String {
+    t!("editor-more-errors", count)
 }
 
 /// Returns the error message for a file of `bytes` bytes that exceeds the size limit.
-pub fn file_too_large(bytes: u64, most: u64) -> String {
-    t!("editor-file-too-large", bytes, limit = most)
+pub fn file_too_large(bytes: u64, limit: u64) -> String {
+    t!("editor-file-too-large", bytes, limit)
 }
 
 /// Returns the pages of the book about the scenario language, with their link texts.

@@ -39,9 +39,9 @@ pub fn editor(text: &str) -> EditorView {
     let errors = Scenario::check(text);
     let mut segments: Vec<(String, bool)> = vec![(String::new(), false)];
     let mut line_numbers = segments.clone();
-    let append = |to: &mut Vec<(String, bool)>, part: &str, wrong: bool| match to.last_mut() {
-        Some((last, kind)) if *kind == wrong => last.push_str(part),
-        _ => to.push((part.to_owned(), wrong)),
+    let append = |to: &mut Vec<(String, bool)>, part: &str, marked: bool| match to.last_mut() {
+        Some((last, kind)) if *kind == marked => last.push_str(part),
+        _ => to.push((part.to_owned(), marked)),
     };
     for (line, number) in text.split('\n').zip(1_u32..) {
         let error = errors.iter().find(|error| error.line == number);
@@ -50,8 +50,8 @@ pub fn editor(text: &str) -> EditorView {
             let start = byte_offset(line, error.column);
             let end = start + token_len(&line[start..]);
             append(&mut segments, &line[..start], false);
-            let wrong = if start == end { " " } else { &line[start..end] };
-            append(&mut segments, wrong, true);
+            let marked = if start == end { " " } else { &line[start..end] };
+            append(&mut segments, marked, true);
             append(&mut segments, &line[end..], false);
         } else {
             append(&mut segments, line, false);
@@ -85,12 +85,12 @@ fn token_len(rest: &str) -> usize {
 /// Returns the start and end of the token that `error` refers to, in UTF-16 code units.
 pub fn error_range_utf16(text: &str, error: &ParseError) -> (u32, u32) {
     let mut lines = text.split_inclusive('\n');
-    let text_before: String = lines.by_ref().take(error.line as usize - 1).collect();
+    let before: String = lines.by_ref().take(error.line as usize - 1).collect();
     let line = lines.next().unwrap_or_default().trim_end_matches('\n');
     let start = byte_offset(line, error.column);
     let end = start + token_len(&line[start..]);
     let units = |text: &str| text.encode_utf16().count() as u32;
-    let from = units(&text_before) + units(&line[..start]);
+    let from = units(&before) + units(&line[..start]);
     (from, from + units(&line[start..end]))
 }
 
@@ -98,9 +98,9 @@ pub fn error_range_utf16(text: &str, error: &ParseError) -> (u32, u32) {
 pub fn text_before(text: &str, cursor: u32) -> &str {
     let mut units = 0;
     let after = text.char_indices().find(|(_, c)| {
-        let here = units >= cursor;
+        let reached = units >= cursor;
         units += c.len_utf16() as u32;
-        here
+        reached
     });
     &text[..after.map_or(text.len(), |(at, _)| at)]
 }
@@ -122,28 +122,31 @@ pub fn completion_suffix(completions: &Completion, word: &str) -> String {
 mod tests {
     use super::*;
 
-    fn wrong(text: &str) -> Vec<String> {
+    fn error_segments(text: &str) -> Vec<String> {
         let view = editor(text);
-        let together: String = view
+        let joined: String = view
             .segments
             .iter()
             .map(|(segment, _)| &**segment)
             .collect();
         assert_eq!(
-            together.replace(' ', ""),
+            joined.replace(' ', ""),
             format!("{text}\n").replace(' ', "")
         );
-        let wrong = view.segments.into_iter().filter(|(_, wrong)| *wrong);
-        wrong.map(|(segment, _)| segment).collect()
+        let marked = view.segments.into_iter().filter(|(_, marked)| *marked);
+        marked.map(|(segment, _)| segment).collect()
     }
 
     #[test]
     fn only_the_offending_tokens_are_highlighted() {
-        assert_eq!(wrong("servers 3\n"), Vec::<String>::new());
-        assert_eq!(wrong("at 1s crsh leader\nseed"), ["crsh", " "]);
-        assert_eq!(wrong("at 1s say \"\u{e9}\" \"b c\" d"), ["\"b c\""]);
-        assert_eq!(wrong("title \"half"), [" "]);
-        assert_eq!(wrong(""), Vec::<String>::new());
+        assert_eq!(error_segments("servers 3\n"), Vec::<String>::new());
+        assert_eq!(error_segments("at 1s crsh leader\nseed"), ["crsh", " "]);
+        assert_eq!(
+            error_segments("at 1s say \"\u{e9}\" \"b c\" d"),
+            ["\"b c\""]
+        );
+        assert_eq!(error_segments("title \"half"), [" "]);
+        assert_eq!(error_segments(""), Vec::<String>::new());
     }
 
     #[test]
@@ -152,7 +155,7 @@ mod tests {
         let line_numbers: Vec<(&str, bool)> = view
             .line_numbers
             .iter()
-            .map(|(text, wrong)| (&**text, *wrong))
+            .map(|(text, is_error)| (&**text, *is_error))
             .collect();
         assert_eq!(
             line_numbers,

@@ -28,10 +28,10 @@ pub struct SeedCheckResult {
 /// seed has failed.
 type SeedFailures = Option<(u64, String, u64)>;
 
-fn record_failure(failure: &mut SeedFailures, seed: u64, seen: &str) {
+fn record_failure(failure: &mut SeedFailures, seed: u64, actual: &str) {
     match failure {
         Some((_, _, count)) => *count += 1,
-        None => *failure = Some((seed, seen.to_owned(), 1)),
+        None => *failure = Some((seed, actual.to_owned(), 1)),
     }
 }
 
@@ -47,36 +47,36 @@ pub fn check_with_seeds(scenario: Scenario) -> Vec<SeedCheckResult> {
         if seeds > 0 && events >= MAX_EVENTS {
             break;
         }
-        let (run, verdicts) = run_with_seed(&scenario, seed);
-        for (failure, verdict) in failures.iter_mut().zip(verdicts) {
-            if let Some(seen) = &verdict.failure {
-                record_failure(failure, seed, &describe::seen(seen));
+        let (run, results) = run_with_seed(&scenario, seed);
+        for (failure, result) in failures.iter_mut().zip(results) {
+            if let Some(actual) = &result.failure {
+                record_failure(failure, seed, &describe::expectation_failure(actual));
             }
         }
         let world = run.world();
         let violation = scenario.unexpected_violations(world.violations()).next();
-        let finding = world.abort_reason().map(describe::finding);
-        if let Some(seen) = violation.map(describe::violation).or(finding) {
-            record_failure(&mut unexpected, seed, &seen);
+        let abort = world.abort_reason().map(describe::abort_reason);
+        if let Some(actual) = violation.map(describe::violation).or(abort) {
+            record_failure(&mut unexpected, seed, &actual);
         }
         seeds += 1;
         events += run.moment();
     }
     let expectations = scenario.expectations.iter().zip(failures);
     let expectations = expectations.map(|(expectation, failure)| {
-        let description = line_says(expectation.line, &expectation.to_string());
-        tried(&description, failure, seeds)
+        let description = with_line(expectation.line, &expectation.to_string());
+        summarize(&description, failure, seeds)
     });
-    let properties = tried(t!("editor-properties-hold"), unexpected, seeds);
+    let properties = summarize(t!("editor-properties-hold"), unexpected, seeds);
     expectations.chain([properties]).collect()
 }
 
-fn tried(description: &str, failure: SeedFailures, seeds: u64) -> SeedCheckResult {
+fn summarize(description: &str, failure: SeedFailures, seeds: u64) -> SeedCheckResult {
     SeedCheckResult {
         passed: failure.is_none(),
         text: match failure {
-            None => came_out(description, seeds),
-            Some((seed, seen, count)) => did_not_come_out(description, seed, &seen, count, seeds),
+            None => passed_text(description, seeds),
+            Some((seed, actual, count)) => failed_text(description, seed, &actual, count, seeds),
         },
     }
 }
@@ -88,28 +88,28 @@ fn run_with_seed(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<ExpectationRe
     while run.moment() < MAX_EVENTS && run.next_event_by(scenario.until).is_some() {
         checker.observe(run.world());
     }
-    let verdicts = checker.finish(run.world());
-    (run, verdicts)
+    let results = checker.finish(run.world());
+    (run, results)
 }
 
 /// Prefixes an expectation with its line number.
-fn line_says(line: u32, what: &str) -> String {
-    t!("editor-line-says", line, expectation = what)
+fn with_line(line: u32, check: &str) -> String {
+    t!("editor-line-says", line, expectation = check)
 }
 
 /// Reports that a check passed with all `seeds` seeds.
-fn came_out(what: &str, seeds: u64) -> String {
-    t!("editor-passed", expectation = what, count = seeds)
+fn passed_text(check: &str, seeds: u64) -> String {
+    t!("editor-passed", expectation = check, count = seeds)
 }
 
 /// Reports that a check failed with `count` of `seeds` seeds. `actual` is the state observed with
 /// `seed`, the first that failed.
-fn did_not_come_out(what: &str, seed: u64, seen: &str, count: u64, seeds: u64) -> String {
+fn failed_text(check: &str, seed: u64, actual: &str, count: u64, seeds: u64) -> String {
     t!(
         "editor-failed",
-        expectation = what,
+        expectation = check,
         seed,
-        actual = seen,
+        actual,
         count,
         seeds
     )
@@ -119,15 +119,15 @@ fn did_not_come_out(what: &str, seed: u64, seen: &str, count: u64, seeds: u64) -
 mod tests {
     use super::*;
 
-    fn tried(text: &str) -> Vec<(bool, String)> {
+    fn summarize(text: &str) -> Vec<(bool, String)> {
         let scenario = Scenario::parse(text).unwrap();
-        let tried = check_with_seeds(scenario).into_iter();
-        tried.map(|one| (one.passed, one.text)).collect()
+        let results = check_with_seeds(scenario).into_iter();
+        results.map(|result| (result.passed, result.text)).collect()
     }
 
     #[test]
     fn reports_success_with_all_seeds() {
-        let all = tried("servers 3\nuntil 2s\nexpect leader by 2s\n");
+        let all = summarize("servers 3\nuntil 2s\nexpect leader by 2s\n");
         assert_eq!(
             all,
             [
@@ -145,21 +145,21 @@ mod tests {
 
     #[test]
     fn failure_reports_the_seed_and_the_observed_state() {
-        let all = tried("servers 3\nseed 7\nuntil 1s\nexpect term 9 by 1s\n");
+        let all = summarize("servers 3\nseed 7\nuntil 1s\nexpect term 9 by 1s\n");
         assert!(!all[0].0 && all[1].0);
-        let begin = "line 4: expect term 9 by 1s: not with seed 7 (21 of 21 seeds): at the end: ";
-        assert!(all[0].1.starts_with(begin), "{}", all[0].1);
+        let prefix = "line 4: expect term 9 by 1s: not with seed 7 (21 of 21 seeds): at the end: ";
+        assert!(all[0].1.starts_with(prefix), "{}", all[0].1);
         let unsound = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
-        let all = tried(unsound);
+        let all = summarize(unsound);
         assert!(!all[0].0 && all[0].1.contains("Log Matching"), "{all:?}");
-        let all = tried(&format!("{unsound}expect violates log-matching by 1ms\n"));
+        let all = summarize(&format!("{unsound}expect violates log-matching by 1ms\n"));
         assert!(all.iter().all(|(passed, _)| *passed), "{all:?}");
     }
 
     /// The event limit keeps the check short.
     #[test]
     fn a_long_run_is_tried_with_fewer_seeds() {
-        let all = tried("servers 7\nuntil 3600s\nexpect leader by 1s\n");
+        let all = summarize("servers 7\nuntil 3600s\nexpect leader by 1s\n");
         assert!(
             all[0].1.ends_with("so with the scenario's own seed"),
             "{all:?}"

@@ -7,7 +7,7 @@ use raftworks_sim::analysis::impact::{ImpactReport, ImpactWatcher};
 use raftworks_sim::{Action, EventKind, Run, RunAction};
 
 use crate::describe::event_sentence;
-use crate::i18n::span;
+use crate::i18n::duration;
 use crate::panels::inspector::{InfoCard, InspectorField};
 use crate::t;
 
@@ -20,11 +20,11 @@ pub struct ActionReporter(RefCell<Option<Measurement>>);
 struct Measurement {
     seed: u64,
     /// The run's actions up to and including the measured one.
-    done: Vec<RunAction>,
+    actions: Vec<RunAction>,
     /// Total number of actions in the run when measurement began.
     action_count: usize,
     title: String,
-    aftermath: ImpactWatcher,
+    watcher: ImpactWatcher,
     /// The position at which recovery was seen to be complete, and the finished report.
     finished: Option<(u64, InfoCard)>,
 }
@@ -37,39 +37,36 @@ pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
         !it.action.is_request() && it.action != Action::TakeOver && it.number < moment
     };
     let last = actions.iter().rposition(is_intervention)?;
-    let done = actions.get(..=last)?;
+    let prefix = actions.get(..=last)?;
     let mut measurement = reporter.0.borrow_mut();
     // Later actions affect an unfinished measurement, so they restart it.
     let is_same = |it: &Measurement| {
         let is_current = it.finished.is_some() || it.action_count == actions.len();
-        it.seed == run.seed() && it.done == done && is_current
+        it.seed == run.seed() && it.actions == prefix && is_current
     };
     if !measurement.as_ref().is_some_and(is_same) {
-        *measurement = start_measurement(run, done);
+        *measurement = start_measurement(run, prefix);
     }
     let measurement = measurement.as_mut()?;
     if measurement.finished.is_none() {
-        let action_report = measurement.aftermath.advance(moment)?;
-        measurement.finished = Some((
-            moment,
-            report_card(measurement.title.clone(), &action_report),
-        ));
+        let report = measurement.watcher.advance(moment)?;
+        measurement.finished = Some((moment, report_card(measurement.title.clone(), &report)));
     }
     let finished = measurement
         .finished
         .as_ref()
-        .filter(|(known, _)| *known <= moment);
-    finished.map(|(_, report_card)| report_card.clone())
+        .filter(|(finished_at, _)| *finished_at <= moment);
+    finished.map(|(_, card)| card.clone())
 }
 
-fn start_measurement(run: &Run, done: &[RunAction]) -> Option<Measurement> {
+fn start_measurement(run: &Run, actions: &[RunAction]) -> Option<Measurement> {
     // Actions with the same timestamp count as one.
-    let last = done.last()?;
+    let last = actions.last()?;
     let is_simultaneous = |it: &&RunAction| it.time == last.time && it.action != Action::TakeOver;
-    let candidates = done.iter().filter(is_simultaneous).filter_map(|it| {
+    let candidates = actions.iter().filter(is_simultaneous).filter_map(|it| {
         let mut before = run.fork();
         before.seek(it.number);
-        let aftermath = ImpactWatcher::new(before.fork());
+        let watcher = ImpactWatcher::new(before.fork());
         let event = before.step_forward()?;
         let is_skipped = matches!(
             event.kind,
@@ -78,46 +75,43 @@ fn start_measurement(run: &Run, done: &[RunAction]) -> Option<Measurement> {
                 ..
             }
         );
-        Some((is_skipped, event_sentence(event).text, aftermath))
+        Some((is_skipped, event_sentence(event).text, watcher))
     });
     // The first action that was not skipped provides the title.
-    let (_, caption, aftermath) = candidates.min_by_key(|(is_skipped, ..)| *is_skipped)?;
+    let (_, caption, watcher) = candidates.min_by_key(|(is_skipped, ..)| *is_skipped)?;
     // Drop the part of the caption that describes the immediate effect.
     let title = caption.split(':').next().unwrap_or_default();
     Some(Measurement {
         seed: run.seed(),
-        done: done.to_vec(),
+        actions: actions.to_vec(),
         action_count: run.actions().len(),
         title: title.trim_end_matches('.').to_owned(),
-        aftermath,
+        watcher,
         finished: None,
     })
 }
 
-fn report_card(title: String, action_report: &ImpactReport) -> InfoCard {
+fn report_card(title: String, report: &ImpactReport) -> InfoCard {
     let mut fields = vec![
         (
             t!("status-writes-stopped"),
-            match action_report.downtime_us {
+            match report.downtime_us {
                 0 => t!("status-never").to_owned(),
-                us => t!("status-so-long", duration = span(us)),
+                us => t!("status-so-long", duration = duration(us)),
             },
         ),
         (
             t!("status-caught-up"),
-            match action_report.caught_up_us.unwrap_or(0) {
+            match report.caught_up_us.unwrap_or(0) {
                 0 => t!("status-at-once").to_owned(),
-                us => t!("status-after", duration = span(us)),
+                us => t!("status-after", duration = duration(us)),
             },
         ),
     ];
-    if action_report.answered > 0 {
-        fields.push((
-            t!("status-longest-wait"),
-            span(action_report.max_latency_us),
-        ));
+    if report.answered > 0 {
+        fields.push((t!("status-longest-wait"), duration(report.max_latency_us)));
     }
-    let agree = if action_report.consistent {
+    let agree = if report.consistent {
         t!("status-agree")
     } else {
         t!("status-differ")
@@ -152,10 +146,10 @@ mod tests {
         run.seek_time(Time(1_050_000));
         assert_eq!(action_report(&run), None, "nobody leads yet");
         run.seek_time(Time(3_000_000));
-        let told = action_report(&run).unwrap();
-        assert!(told.title.starts_with("Crash of server "), "{}", told.title);
-        let [stopped, caught_up, longest, agree] = &told.fields[..] else {
-            panic!("{told:?}");
+        let card = action_report(&run).unwrap();
+        assert!(card.title.starts_with("Crash of server "), "{}", card.title);
+        let [stopped, caught_up, longest, agree] = &card.fields[..] else {
+            panic!("{card:?}");
         };
         assert!(stopped.value.ends_with(" ms"), "{stopped:?}");
         assert!(caught_up.value.starts_with("after "), "{caught_up:?}");
@@ -167,7 +161,7 @@ mod tests {
         // A client write does not start a new report.
         run.act(Time(3_000_000), parse_action("write x=1").unwrap());
         run.seek_time(Time(4_000_000));
-        assert_eq!(action_report(&run), Some(told));
+        assert_eq!(action_report(&run), Some(card));
     }
 
     #[test]
@@ -177,7 +171,7 @@ mod tests {
             run.act(Time(1_000_000), parse_action(action).unwrap());
         }
         run.seek_time(Time(3_000_000));
-        let told = action_report(&ActionReporter::default(), &run).unwrap();
-        assert!(told.title.starts_with("Crash of server "), "{}", told.title);
+        let card = action_report(&ActionReporter::default(), &run).unwrap();
+        assert!(card.title.starts_with("Crash of server "), "{}", card.title);
     }
 }

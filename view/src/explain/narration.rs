@@ -22,7 +22,7 @@ pub enum CaptionPiece {
     /// Plain text.
     Text(String),
     /// An inline icon that shows how the preceding word is drawn in the cluster view.
-    Shape(Shape),
+    Icon(CaptionIcon),
 }
 
 /// The origin of a caption.
@@ -70,12 +70,12 @@ pub enum Audience {
 }
 
 /// Returns the caption for the current playhead position.
-pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
+pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
     let world = run.world();
     let last = world.last_event();
-    let event = last.map_or_else(describe::nothing_yet, describe::event_sentence);
+    let event = last.map_or_else(describe::initial_sentence, describe::event_sentence);
     let mut paper: Vec<String> = vec![event.paper.to_owned(), event.section.to_owned()];
-    paper.extend(last.map(|event| numbered_event(event.number)));
+    paper.extend(last.map(|event| event_label(event.number)));
     paper.retain(|part| !part.is_empty());
     let leader = world.leader().and_then(|id| world.host(id));
     let term = leader.map_or(Term(0), |host| host.node().term());
@@ -93,8 +93,8 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
     let is_undisturbed = !user_has_acted(run);
     // After a user action, show its effect on the cluster rather than repeating the action.
     let is_user_action = last.is_some_and(|event| {
-        let mut own = run.actions().iter().rev();
-        own.any(|it| it.number == event.number && !it.action.is_request())
+        let mut actions = run.actions().iter().rev();
+        actions.any(|it| it.number == event.number && !it.action.is_request())
     });
     let prefers_scenario = match audience {
         Audience::Learner => true,
@@ -106,15 +106,15 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
         Some(caption)
             if prefers_scenario
                 || is_new_caption
-                || (head.playing && !caption.remember && is_undisturbed) =>
+                || (playhead.playing && !caption.remember && is_undisturbed) =>
         {
             let text = localize(world, &caption.text);
-            let (headline, more) = split_first_sentence(&text);
+            let (headline, rest) = split_first_sentence(&text);
             narration.source = CaptionSource::Scenario;
             headline.clone_into(&mut narration.headline);
-            narration.details = with_shapes(world, &caption.text, more);
+            narration.details = with_icons(world, &caption.text, rest);
         }
-        None if audience == Audience::Guest && !head.playing && is_undisturbed => {
+        None if audience == Audience::Guest && !playhead.playing && is_undisturbed => {
             let scenario = world.scenario();
             if !scenario.title.is_empty() {
                 narration.source = CaptionSource::Scenario;
@@ -124,14 +124,14 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
                 )];
             }
         }
-        _ if head.playing || is_user_action => {
-            let situation = crate::explain::status::cluster_status(run);
+        _ if playhead.playing || is_user_action => {
+            let status = crate::explain::status::cluster_status(run);
             narration.source = CaptionSource::Status;
-            narration.headline = situation.headline;
-            if !situation.details.is_empty() {
-                narration.details = vec![CaptionPiece::Text(situation.details)];
+            narration.headline = status.headline;
+            if !status.details.is_empty() {
+                narration.details = vec![CaptionPiece::Text(status.details)];
             }
-            narration.remedy = situation.remedies.into_iter().next();
+            narration.remedy = status.remedies.into_iter().next();
         }
         _ => {}
     }
@@ -140,15 +140,17 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
 
 /// Returns whether the user has acted since the scenario's latest caption.
 fn user_has_acted(run: &Run) -> bool {
-    let said = run.world().caption().map(|caption| caption.time);
-    let done = run.actions().iter().rev();
-    let mut done = done.skip_while(|action| action.number >= run.moment());
-    done.next().is_some_and(|action| Some(action.time) >= said)
+    let caption_time = run.world().caption().map(|caption| caption.time);
+    let actions = run.actions().iter().rev();
+    let mut actions = actions.skip_while(|action| action.number >= run.moment());
+    actions
+        .next()
+        .is_some_and(|action| Some(action.time) >= caption_time)
 }
 
 /// Splits `rest_of_caption` into pieces, adding an icon after each term that the scenario uses for
 /// the first time. `original` is the whole untranslated caption.
-fn with_shapes(world: &World, original: &str, rest_of_caption: &str) -> Vec<CaptionPiece> {
+fn with_icons(world: &World, original: &str, rest_of_caption: &str) -> Vec<CaptionPiece> {
     let earlier: Vec<String> = {
         // Skip the scenario's title and description.
         let texts = world.scenario().texts().skip(2);
@@ -161,18 +163,18 @@ fn with_shapes(world: &World, original: &str, rest_of_caption: &str) -> Vec<Capt
     let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
     let mut pieces = Vec::new();
     let mut rest = rest_of_caption;
-    let mut found: Vec<(usize, Shape)> = words_with_shapes()
+    let mut found: Vec<(usize, CaptionIcon)> = icon_words()
         .into_iter()
-        .filter(|(_, shape)| !(several_leaders && *shape == Shape::Leader))
+        .filter(|(_, icon)| !(several_leaders && *icon == CaptionIcon::Leader))
         .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
-        .filter_map(|(word, shape)| Some((find_word(rest_of_caption, word)? + word.len(), shape)))
+        .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)))
         .collect();
     found.sort_by_key(|(offset, _)| *offset);
     let mut before = 0;
-    for (offset, shape) in found {
-        let (words, after) = rest.split_at(offset - before);
-        pieces.push(CaptionPiece::Text(words.to_owned()));
-        pieces.push(CaptionPiece::Shape(shape));
+    for (offset, icon) in found {
+        let (text, after) = rest.split_at(offset - before);
+        pieces.push(CaptionPiece::Text(text.to_owned()));
+        pieces.push(CaptionPiece::Icon(icon));
         (rest, before) = (after, offset);
     }
     if !rest.is_empty() {
@@ -211,14 +213,14 @@ pub fn caption(world: &World) -> CaptionView {
         text: world
             .caption()
             .map(|caption| localize(world, &caption.text)),
-        event: last.map_or_else(describe::nothing_yet, describe::event_sentence),
+        event: last.map_or_else(describe::initial_sentence, describe::event_sentence),
         number: last.map(|event| event.number),
     }
 }
 
 /// An inline icon in a caption, drawn like the corresponding element of the cluster view.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Shape {
+pub enum CaptionIcon {
     /// A leader.
     Leader,
     /// An in-flight write.
@@ -230,21 +232,21 @@ pub enum Shape {
 }
 
 /// Returns the localized words that are followed by an icon, each with its icon.
-fn words_with_shapes() -> Vec<(&'static str, Shape)> {
+fn icon_words() -> Vec<(&'static str, CaptionIcon)> {
     let all = [
-        (t!("player-leader-words"), Shape::Leader),
-        (t!("player-write-words"), Shape::Write),
-        (t!("player-vote-words"), Shape::Vote),
-        (t!("player-ring-words"), Shape::Ring),
+        (t!("player-leader-words"), CaptionIcon::Leader),
+        (t!("player-write-words"), CaptionIcon::Write),
+        (t!("player-vote-words"), CaptionIcon::Vote),
+        (t!("player-ring-words"), CaptionIcon::Ring),
     ];
     let each = all
         .into_iter()
-        .flat_map(|(words, shape)| words.split(", ").map(move |word| (word, shape)));
+        .flat_map(|(words, icon)| words.split(", ").map(move |word| (word, icon)));
     each.collect()
 }
 
 /// Returns the label that refers to an event by its number.
-fn numbered_event(number: u64) -> String {
+fn event_label(number: u64) -> String {
     t!("player-event", event = number)
 }
 
@@ -255,28 +257,28 @@ mod tests {
     use crate::timeline::caption_pacing::reading_ms;
 
     fn at(run: &Run, playing: bool) -> Narration {
-        let head = Playhead {
+        let playhead = Playhead {
             time_us: run.world().now().0,
             playing,
             speed: 1.0,
         };
-        narration(run, head, Audience::Explorer)
+        narration(run, playhead, Audience::Explorer)
     }
 
     #[test]
     fn playing_shows_the_scenario_caption_and_pausing_the_event() {
         let text = "servers 3\nclient pause 20ms\nwhen leader say \"Somebody leads. The leader writes.\"\n";
         let run = run_of(text, 1_000_000);
-        let story = at(&run, true);
+        let playing = at(&run, true);
         assert_eq!(
-            (story.source, story.headline.as_str()),
+            (playing.source, playing.headline.as_str()),
             (CaptionSource::Scenario, "Somebody leads.")
         );
-        let shapes = story
+        let icons = playing
             .details
             .iter()
-            .filter(|piece| matches!(piece, CaptionPiece::Shape(_)));
-        assert_eq!(shapes.count(), 1, "{:?}", story.details);
+            .filter(|piece| matches!(piece, CaptionPiece::Icon(_)));
+        assert_eq!(icons.count(), 1, "{:?}", playing.details);
         let event = at(&run, false);
         assert_eq!(event.source, CaptionSource::Event);
         assert!(event.paper.contains("event "), "{}", event.paper);
@@ -286,12 +288,12 @@ mod tests {
     fn embed_shows_the_scenario_caption_until_the_user_acts() {
         let text = "title \"Our database\"\nservers 3\nwhen leader say \"Somebody leads.\"\n";
         let paused = |run: &Run| {
-            let head = Playhead {
+            let playhead = Playhead {
                 time_us: run.world().now().0,
                 playing: false,
                 speed: 1.0,
             };
-            narration(run, head, Audience::Guest).headline
+            narration(run, playhead, Audience::Guest).headline
         };
         assert_eq!(paused(&run_of(text, 0)), "Our database");
         let mut run = run_of(text, 1_000_000);
@@ -324,7 +326,7 @@ mod tests {
         let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
         let run = run_of(text, 0);
         assert_eq!(caption(run.world()).text, None);
-        assert_eq!(caption(run.world()).event, describe::nothing_yet());
+        assert_eq!(caption(run.world()).event, describe::initial_sentence());
         let run = run_of(text, 1_000_000);
         let view = caption(run.world());
         assert_eq!(view.text.as_deref(), Some("Somebody leads."));

@@ -68,15 +68,15 @@ fn last_committed(world: &World) -> Option<(Index, Term)> {
 /// Returns whether a server that lacks this entry could lead, or whether several leaders can commit
 /// at once.
 fn is_at_risk(world: &World, (index, term): (Index, Term)) -> bool {
-    let outlook = QuorumAnalysis::new(world);
-    let commits = |host: &&Host| host.is_leader() && outlook.can_commit(host);
+    let analysis = QuorumAnalysis::new(world);
+    let commits = |host: &&Host| host.is_leader() && analysis.can_commit(host);
     let mut could_lead = world.hosts().iter().filter(|host| {
         let (log, commit_index) = (host.node().log(), host.node().commit_index());
         // The term of a compacted entry is unknown, so rely on the commit index.
-        let has_it = log
+        let has_entry = log
             .term_at(index)
             .map_or(commit_index >= index, |it| it == term);
-        !has_it && (commits(host) || outlook.could_win(host.id()))
+        !has_entry && (commits(host) || analysis.could_win(host.id()))
     });
     could_lead.next().is_some() || world.hosts().iter().filter(commits).count() > 1
 }
@@ -107,37 +107,37 @@ pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
     }
     let world = run.world();
     let with_actions = dry_run(world, actions);
-    let endangered = last_committed(world).filter(|known| is_at_risk(&with_actions, *known));
-    let stops = is_unavailable(&with_actions);
-    if !stops && endangered.is_none() {
+    let endangered = last_committed(world).filter(|entry| is_at_risk(&with_actions, *entry));
+    let unavailable = is_unavailable(&with_actions);
+    if !unavailable && endangered.is_none() {
         return None;
     }
     let without_actions = dry_run(world, &[]);
-    let is_lost = endangered.is_some_and(|known| !is_at_risk(&without_actions, known));
-    if !is_lost && (!stops || is_unavailable(&without_actions)) {
+    let risks_loss = endangered.is_some_and(|entry| !is_at_risk(&without_actions, entry));
+    if !risks_loss && (!unavailable || is_unavailable(&without_actions)) {
         return None;
     }
     let mut remedies = QuorumAnalysis::new(&with_actions).remedies().into_iter();
     let precaution = remedies.find(|precaution| {
-        let done = [std::slice::from_ref(precaution), actions].concat();
-        !is_lost && !actions.contains(precaution) && !is_unavailable(&dry_run(world, &done))
+        let trial = [std::slice::from_ref(precaution), actions].concat();
+        !risks_loss && !actions.contains(precaution) && !is_unavailable(&dry_run(world, &trial))
     });
-    let mut done = run.fork();
+    let mut trial = run.fork();
     for action in actions {
-        let now = done.world().now();
-        done.act(now, action.clone());
+        let now = trial.world().now();
+        trial.act(now, action.clone());
     }
-    let (headline, details) = if is_lost {
+    let (headline, details) = if risks_loss {
         (t!("status-could-be-lost"), t!("status-why-lost").to_owned())
     } else {
         (
             t!("status-nobody-could-write"),
-            cluster_status(&done).headline,
+            cluster_status(&trial).headline,
         )
     };
     let label = actions.first().map_or_else(String::new, action_label);
     let server = actions.iter().find_map(|action| match action {
-        Action::Crash(who) | Action::Pause(who) => world.resolve(who).first().copied(),
+        Action::Crash(target) | Action::Pause(target) => world.resolve(target).first().copied(),
         _ => None,
     });
     Some(PreflightWarning {

@@ -5,8 +5,8 @@ use raftworks_sim::ServerId;
 use crate::t;
 
 /// Returns the feedback for a correct or incorrect answer.
-pub fn verdict(right: bool) -> &'static str {
-    if right {
+pub fn feedback(is_correct: bool) -> &'static str {
+    if is_correct {
         t!("editor-right")
     } else {
         t!("editor-wrong")
@@ -15,8 +15,8 @@ pub fn verdict(right: bool) -> &'static str {
 
 /// Returns the note shown next to a choice once the question is answered. It marks the user's
 /// choice and the correct one, and is empty for the others.
-pub fn choice_note(mine: bool, right: bool) -> &'static str {
-    match (mine, right) {
+pub fn choice_note(is_chosen: bool, is_correct: bool) -> &'static str {
+    match (is_chosen, is_correct) {
         (true, _) => t!("editor-your-answer"),
         (false, true) => t!("editor-right-answer"),
         (false, false) => "",
@@ -26,12 +26,12 @@ pub fn choice_note(mine: bool, right: bool) -> &'static str {
 /// Describes the outcome of the user's bet on server `bet`, given the servers that count as
 /// winners.
 pub fn bet_outcome(bet: ServerId, winners: &[ServerId]) -> String {
-    let (is_right, is_one) = (winners.contains(&bet), winners.len() == 1);
-    if is_right && is_one {
+    let (is_correct, is_unique) = (winners.contains(&bet), winners.len() == 1);
+    if is_correct && is_unique {
         return t!("player-you-bet-right", bet);
     }
     let winners: Vec<String> = winners.iter().map(|id| format!("S{id}")).collect();
-    if is_right {
+    if is_correct {
         return t!(
             "player-you-bet-well",
             bet,

@@ -106,8 +106,8 @@ pub fn question_text(question: CausalQuery) -> String {
         CausalQuery::Overwritten(id) => t!("why-entries-overwritten", server = id),
         CausalQuery::Down(id) => t!("why-server-down", server = id),
         CausalQuery::Entry(index) => t!("why-not-committed", index),
-        CausalQuery::Waiting(id) => t!("why-waiting", client = client(id.0, false)),
-        CausalQuery::Stale(id) => t!("why-so-old", client = client(id.0, false)),
+        CausalQuery::Waiting(id) => t!("why-waiting", client = client_name(id.0, false)),
+        CausalQuery::Stale(id) => t!("why-so-old", client = client_name(id.0, false)),
         CausalQuery::NoProgress => t!("why-silence").to_owned(),
     }
 }
@@ -120,11 +120,11 @@ fn fact_sentence(fact: &CausalFact) -> Sentence {
             sentence!("why-heard-nothing", server, time = time(since.0))
         }
         CausalFact::Quorum {
-            need,
+            need: purpose,
             have,
             missing,
             needed,
-        } => quorum(*need, have, missing, *needed),
+        } => quorum_sentence(*purpose, have, missing, *needed),
         CausalFact::Missing { server, obstacle } => Sentence {
             text: t!("why-missing", server, obstacle = obstacle_text(*obstacle)),
             paper: "",
@@ -145,12 +145,12 @@ fn fact_sentence(fact: &CausalFact) -> Sentence {
             sentence!("why-election-comes", server, time = time(at.0))
         }
         CausalFact::LogBehind { candidate, voter } => sentence!("why-log-behind", voter, candidate),
-        other => of_client(other),
+        other => client_fact_sentence(other),
     }
 }
 
-fn client(id: u32, first: bool) -> String {
-    match (id, first) {
+fn client_name(id: u32, starts_sentence: bool) -> String {
+    match (id, starts_sentence) {
         (0, false) => t!("why-your-client").to_owned(),
         (0, true) => t!("why-your-client-first").to_owned(),
         (id, false) => t!("why-client", client = id),
@@ -158,7 +158,7 @@ fn client(id: u32, first: bool) -> String {
     }
 }
 
-fn of_client(fact: &CausalFact) -> Sentence {
+fn client_fact_sentence(fact: &CausalFact) -> Sentence {
     match fact {
         CausalFact::RequestPending {
             client: id,
@@ -170,10 +170,10 @@ fn of_client(fact: &CausalFact) -> Sentence {
                 0 | 1 => String::new(),
                 n => t!("why-times", attempt = n),
             };
-            let (who, since) = (client(id.0, true), time(since.0));
+            let (name, since) = (client_name(id.0, true), time(since.0));
             sentence!(
                 "why-client-asked",
-                client = who,
+                client = name,
                 since,
                 server,
                 attempt = times
@@ -217,9 +217,14 @@ fn of_client(fact: &CausalFact) -> Sentence {
     }
 }
 
-fn quorum(need: QuorumPurpose, have: &[ServerId], missing: &[ServerId], needed: usize) -> Sentence {
+fn quorum_sentence(
+    purpose: QuorumPurpose,
+    have: &[ServerId],
+    missing: &[ServerId],
+    needed: usize,
+) -> Sentence {
     let (have, missing) = (servers(have), servers(missing));
-    match need {
+    match purpose {
         QuorumPurpose::Elect(id) => sentence!("why-elect", server = id, needed, have, missing),
         QuorumPurpose::Commit(index) => sentence!("why-commit", index, needed, have, missing),
         QuorumPurpose::Lead(id) => sentence!("why-lead", server = id, needed, have, missing),
@@ -276,8 +281,8 @@ mod tests {
                         let good = text.ends_with('.') && text.len() < 230;
                         assert!(good, "{}: {question:?}: {text:?}", file.key);
                     }
-                    let words = question_text(question);
-                    assert!(words.ends_with('?') && words.len() < 60, "{words}");
+                    let text = question_text(question);
+                    assert!(text.ends_with('?') && text.len() < 60, "{text}");
                 }
             }
         }

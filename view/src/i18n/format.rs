@@ -12,7 +12,7 @@ pub fn time(time_us: u64) -> String {
 }
 
 /// Formats a duration in the unit that suits it: `250 µs`, `1.5 ms`, `150 ms` or `1.516 s`.
-pub fn span(us: u64) -> String {
+pub fn duration(us: u64) -> String {
     let separator = t!("format-decimal-separator");
     match us {
         0..1_000 => format!("{us} µs"),
@@ -46,7 +46,7 @@ pub fn join(items: impl IntoIterator<Item: Display>, separator: &str) -> String 
 ///
 /// `str::to_lowercase` would add kilobytes of Unicode tables to the download.
 pub fn fold_case(text: &str) -> String {
-    let fold = |letter: char| match letter {
+    let fold = |c: char| match c {
         'Ä' => 'ä',
         'Ö' => 'ö',
         'Ü' => 'ü',
@@ -62,7 +62,7 @@ mod tests {
 
     #[test]
     fn the_decimal_separator_depends_on_the_language() {
-        let samples = || [time(1_516_000), span(1_500), decimal(0.25, 3)];
+        let samples = || [time(1_516_000), duration(1_500), decimal(0.25, 3)];
         assert_eq!(samples(), ["1.516 s", "1.5 ms", "0.25"]);
         let german = with_language(Language::German, samples);
         assert_eq!(german, ["1,516 s", "1,5 ms", "0,25"]);

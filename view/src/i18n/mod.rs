@@ -27,7 +27,7 @@ mod language;
 use std::sync::Arc;
 
 pub use catalog::{Catalog, Signature};
-pub use format::{decimal, fold_case, join, span, speed, time};
+pub use format::{decimal, duration, fold_case, join, speed, time};
 pub use language::{LANGUAGES, Language, language, set_language, with_language};
 use raftworks_sim::World;
 

@@ -249,22 +249,22 @@ mod tests {
 
     #[test]
     fn edits_require_identical_structure() {
-        let drawn = |class, line, words| {
+        let markup = |class, stroke, text| {
             let mut drawing = Drawing::default();
             drawing.group("tail", |drawing| {
-                drawing.text("n", Point::default(), 11.0, Anchor::End, words);
+                drawing.text("n", Point::default(), 11.0, Anchor::End, text);
             });
-            drawing.circle(class, Point::default(), 3.0, line);
+            drawing.circle(class, Point::default(), 3.0, stroke);
             drawing.into_markup()
         };
-        let (before, after) = (drawn("a", None, "1"), drawn("a b", None, "<\"2>"));
+        let (before, after) = (markup("a", None, "1"), markup("a b", None, "<\"2>"));
         let expected = vec![
             (1, SvgEdit::Text("&lt;&quot;2&gt;")),
             (2, SvgEdit::Attribute("class", "a b")),
         ];
         assert_eq!(edits(&before, &after), Some(expected));
         assert_eq!(edits(&before, &before), Some(Vec::new()));
-        for other in [drawn("a", Some(2.0), "1"), before.repeat(2), String::new()] {
+        for other in [markup("a", Some(2.0), "1"), before.repeat(2), String::new()] {
             assert_eq!(
                 (edits(&before, &other), edits(&other, &before)),
                 (None, None)

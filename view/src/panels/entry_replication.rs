@@ -44,16 +44,18 @@ pub struct EntryReplicationView {
 }
 
 fn status(world: &World, id: ServerId, index: Index, term: Term) -> EntryStatus {
-    let Some(server) = world.host(id).map(raftworks_sim::Host::node) else {
+    let Some(node) = world.host(id).map(raftworks_sim::Host::node) else {
         return EntryStatus::Absent;
     };
-    if index < server.log().base().index {
+    if index < node.log().base().index {
         return EntryStatus::Durable;
     }
-    match server.log().term_at(index) {
-        Some(own) if own == term && index <= server.stable_index() => EntryStatus::Durable,
-        Some(own) if own == term => EntryStatus::InMemory,
-        Some(own) => EntryStatus::Conflicting(own),
+    match node.log().term_at(index) {
+        Some(local_term) if local_term == term && index <= node.stable_index() => {
+            EntryStatus::Durable
+        }
+        Some(local_term) if local_term == term => EntryStatus::InMemory,
+        Some(local_term) => EntryStatus::Conflicting(local_term),
         None => EntryStatus::Absent,
     }
 }
@@ -68,10 +70,11 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
     let ids: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
     let is_committed = |world: &World| {
         let hosts = world.hosts().iter();
-        let mut knowing = hosts.filter(|host| host.node().commit_index() >= index);
-        knowing.any(|host| {
+        let mut committed = hosts.filter(|host| host.node().commit_index() >= index);
+        committed.any(|host| {
             let log = host.node().log();
-            log.term_at(index).is_none_or(|own| own == term)
+            log.term_at(index)
+                .is_none_or(|local_term| local_term == term)
         })
     };
     // Find when each of these became true: one condition per server that has persisted the entry,
@@ -108,14 +111,14 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
 }
 
 /// Returns the title of an entry, with its index, term and payload.
-fn entry_title(index: u64, term: u64, what: &str) -> String {
-    t!("log-entry-title", index, term, payload = what)
+fn entry_title(index: u64, term: u64, payload: &str) -> String {
+    t!("log-entry-title", index, term, payload)
 }
 
 /// Returns the label for a replica whose [`EntryReplica::since`] is `None`. Such a replica, if
 /// durable, has held the entry from the start of the run.
-pub fn status_label(stand: EntryStatus) -> String {
-    match stand {
+pub fn status_label(status: EntryStatus) -> String {
+    match status {
         EntryStatus::Durable => t!("log-from-the-beginning").to_owned(),
         EntryStatus::InMemory => t!("log-in-memory").to_owned(),
         EntryStatus::Conflicting(term) => t!("log-of-term", term),

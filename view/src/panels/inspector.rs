@@ -133,7 +133,7 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
             None => InspectorView::Nothing,
         },
         Selection::Message(id) => match world.in_flight_message(id) {
-            Some(flight) => message(flight, now_us),
+            Some(in_flight) => message(in_flight, now_us),
             None => InspectorView::Gone {
                 title: describe::message(id),
             },
@@ -145,7 +145,7 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
 }
 
 fn server(host: &Host, now_us: u64) -> InspectorView {
-    let core = host.node();
+    let node = host.node();
     let or_none =
         |id: Option<ServerId>| id.map_or(t!("inspector-nobody").to_owned(), |id| id.to_string());
     // Volatile state is lost in a crash.
@@ -156,49 +156,49 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
             t!("inspector-lost").to_owned()
         }
     };
-    let last = core.log().last();
+    let last = node.log().last();
     let mut fields = vec![
-        field("currentTerm", &core.term()),
-        field("votedFor", &or_none(core.voted_for())),
-        field(t!("inspector-leader"), &or_none(core.leader())),
+        field("currentTerm", &node.term()),
+        field("votedFor", &or_none(node.voted_for())),
+        field(t!("inspector-leader"), &or_none(node.leader())),
         field(
             t!("inspector-log"),
             &t!("inspector-position", index = last.index, term = last.term),
         ),
-        field("commitIndex", &in_memory(core.commit_index())),
-        field("lastApplied", &in_memory(core.last_applied())),
+        field("commitIndex", &in_memory(node.commit_index())),
+        field("lastApplied", &in_memory(node.last_applied())),
         field(
             t!("inspector-on-disk"),
-            &t!("inspector-to-index", index = core.stable_index()),
+            &t!("inspector-to-index", index = node.stable_index()),
         ),
         field(t!("inspector-pending"), &host.disk().pending().count()),
         field(t!("inspector-starts"), &(host.incarnation() + 1)),
         field(
             t!("inspector-voters"),
-            &describe::configuration(core.configuration()),
+            &describe::configuration(node.configuration()),
         ),
     ];
-    if let Some(snapshot) = core.snapshot() {
+    if let Some(snapshot) = node.snapshot() {
         let (last, size) = (snapshot.last.index, snapshot.size_bytes);
         fields.push(field(
             t!("inspector-snapshot"),
             &&t!("inspector-snapshot-to", last, size),
         ));
     }
-    if let Some(snapshot) = core.incoming_snapshot() {
+    if let Some(snapshot) = node.incoming_snapshot() {
         let (received, size) = (snapshot.received_bytes, snapshot.size_bytes);
         fields.push(field(
             t!("inspector-receives"),
             &&t!("inspector-bytes-of", received, size),
         ));
     }
-    if let Some(target) = core.transfer_target() {
+    if let Some(target) = node.transfer_target() {
         fields.push(field(
             t!("inspector-transfers-to"),
             &t!("inspector-server", server = target),
         ));
     }
-    if let Some(until) = core.lease_until() {
+    if let Some(until) = node.lease_until() {
         let remaining = until.0.saturating_sub(now_us) / 10_000 * 10;
         fields.push(field(
             t!("inspector-lease"),
@@ -208,33 +208,33 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
     if host.is_up() && !host.is_paused() {
         fields.extend(timer(host, now_us));
     }
-    if core.role() == Role::Leader && host.is_up() {
-        for progress in core.followers() {
+    if node.role() == Role::Leader && host.is_up() {
+        for progress in node.followers() {
             fields.push(InspectorField {
                 name: t!("inspector-server", server = progress.id).into(),
                 value: t!(
                     "inspector-progress",
                     match_index = progress.match_index,
                     next_index = progress.next_index,
-                    mode = describe::mode(&progress)
+                    mode = describe::replication_mode(&progress)
                 ),
             });
         }
     }
     let state = match (host.is_up(), host.is_paused()) {
         (false, _) => t!("inspector-down").to_owned(),
-        (true, true) => t!("inspector-paused", role = describe::role_name(core.role())),
+        (true, true) => t!("inspector-paused", role = describe::role_name(node.role())),
         (true, false) => t!(
             "inspector-in-term",
-            role = describe::role_name(core.role()),
-            term = core.term()
+            role = describe::role_name(node.role()),
+            term = node.term()
         ),
     };
     let values = host.store().values();
     InspectorView::Server {
         id: host.id(),
         title: t!("inspector-server-title", server = host.id(), state),
-        term_class: term_class(core.term()),
+        term_class: term_class(node.term()),
         fields,
         state: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
     }
@@ -243,10 +243,10 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
 /// Returns the time until the next heartbeat or election timeout, or `None` if the server has no
 /// timer running.
 fn timer(host: &Host, now_us: u64) -> Option<InspectorField> {
-    let core = host.node();
+    let node = host.node();
     let now = host.clock().local_time(Time(now_us));
-    let remaining = core.timer()?.0.saturating_sub(now.0);
-    let name = if core.is_leader() {
+    let remaining = node.timer()?.0.saturating_sub(now.0);
+    let name = if node.is_leader() {
         t!("inspector-next-heartbeat")
     } else {
         t!("inspector-election-timeout")
@@ -275,10 +275,10 @@ fn client(world: &World, id: u32) -> InspectorView {
         ));
         fields.push(field(t!("inspector-attempts"), &operation.attempts));
     }
-    if let Some((invocation, answer)) = client.last_completed() {
+    if let Some((invocation, response)) = client.last_completed() {
         fields.push(field(
             t!("inspector-last"),
-            &&format!("{invocation}: {}", describe::answer_name(answer)),
+            &&format!("{invocation}: {}", describe::response_name(response)),
         ));
     }
     let waiting = client.queued().count();
@@ -294,13 +294,13 @@ fn client(world: &World, id: u32) -> InspectorView {
     }
 }
 
-fn message(flight: &InFlightMessage, now_us: u64) -> InspectorView {
-    let id = flight.id;
+fn message(in_flight: &InFlightMessage, now_us: u64) -> InspectorView {
+    let id = in_flight.id;
     let mut fields = vec![
         field(t!("inspector-from"), &describe::address(id.from)),
         field(t!("inspector-to"), &describe::address(id.to)),
     ];
-    match &flight.packet {
+    match &in_flight.packet {
         Packet::Raft(message) => {
             fields.push(field(t!("inspector-term"), &message.term));
             body_fields(&message.body, &mut fields);
@@ -324,38 +324,40 @@ fn message(flight: &InFlightMessage, now_us: u64) -> InspectorView {
             fields.push(field(t!("inspector-sequence"), &response.sequence));
             fields.push(field(
                 t!("inspector-answer"),
-                &describe::answer_name(&response.body),
+                &describe::response_name(&response.body),
             ));
         }
         Packet::Key { .. } => {}
     }
-    let transit_us = flight.arrives_at.0.saturating_sub(flight.sent_at.0);
-    let elapsed_us = now_us.min(flight.held_at.map_or(now_us, |at| at.0));
-    let elapsed_us = elapsed_us.saturating_sub(flight.sent_at.0).min(transit_us);
+    let transit_us = in_flight.arrives_at.0.saturating_sub(in_flight.sent_at.0);
+    let elapsed_us = now_us.min(in_flight.held_at.map_or(now_us, |at| at.0));
+    let elapsed_us = elapsed_us
+        .saturating_sub(in_flight.sent_at.0)
+        .min(transit_us);
     fields.push(field(
         t!("inspector-sent-at"),
-        &i18n::time(flight.sent_at.0),
+        &i18n::time(in_flight.sent_at.0),
     ));
-    let part = elapsed_us * 10 / transit_us.max(1) * 10;
+    let progress = elapsed_us * 10 / transit_us.max(1) * 10;
     fields.push(field(
         t!("inspector-travels"),
         &t!(
             "inspector-percent-done",
-            duration = i18n::span(transit_us),
-            percent = part
+            duration = i18n::duration(transit_us),
+            percent = progress
         ),
     ));
     fields.push(field(
         t!("inspector-fate"),
-        &describe::fate_name(flight.outcome),
+        &describe::delivery_name(in_flight.outcome),
     ));
-    if let Some(original) = flight.copy_of {
+    if let Some(original) = in_flight.copy_of {
         fields.push(field(
             t!("inspector-copy-of"),
             &t!("inspector-number", number = original),
         ));
     }
-    let held = flight.held_at.is_some();
+    let held = in_flight.held_at.is_some();
     let name = describe::message_name(id.kind);
     InspectorView::Message {
         title: format!(
@@ -457,12 +459,12 @@ fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
             fields.push(field("lastIncludedIndex", &snapshot.last.index));
             fields.push(field("lastIncludedTerm", &snapshot.last.term));
             fields.push(field(t!("inspector-offset"), &offset));
-            let part = t!(
+            let chunk = t!(
                 "inspector-bytes-of",
                 received = data.len(),
                 size = snapshot.size_bytes
             );
-            fields.push(field(t!("inspector-data"), &part));
+            fields.push(field(t!("inspector-data"), &chunk));
             fields.push(field(t!("inspector-done"), &yes_or_no(*done)));
         }
         Body::InstallSnapshotReply {
@@ -543,8 +545,8 @@ mod tests {
         for _ in 0..600 {
             run.step_forward();
             let world = run.world();
-            for flight in world.in_flight_messages() {
-                let selection = Selection::Message(flight.id);
+            for in_flight in world.in_flight_messages() {
+                let selection = Selection::Message(in_flight.id);
                 match inspector(world, world.now().0, selection) {
                     InspectorView::Message { fields, .. } => {
                         names.extend(fields.into_iter().map(|f| f.name));
@@ -568,10 +570,10 @@ mod tests {
     #[test]
     fn message_no_longer_in_flight_is_shown_as_gone() {
         let run = run_of("servers 3\n", 1_100_000);
-        let flight = run.world().in_flight_messages().next().unwrap().id;
+        let in_flight = run.world().in_flight_messages().next().unwrap().id;
         let gone = MessageId {
             number: 9_999,
-            ..flight
+            ..in_flight
         };
         let view = inspector(run.world(), 0, Selection::Message(gone));
         assert!(matches!(view, InspectorView::Gone { .. }));

@@ -127,28 +127,28 @@ pub fn rows(
 }
 
 fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> LogRow {
-    let server = host.node();
+    let node = host.node();
     let progress = leader.and_then(|leader| leader.node().follower(host.id()));
     let cells = (first..first + columns).map(|index| LogCell {
         index,
         entry: entry(host, Index(index)),
-        in_snapshot: index <= server.log().base().index.0,
+        in_snapshot: index <= node.log().base().index.0,
         is_match: progress.is_some_and(|p| p.match_index.0 == index),
         is_next: progress.is_some_and(|p| p.next_index.0 == index),
-        is_commit: server.commit_index().0 == index,
-        is_applied: server.last_applied().0 == index,
+        is_commit: node.commit_index().0 == index,
+        is_applied: node.last_applied().0 == index,
     });
-    let reached = [
-        server.commit_index(),
-        server.last_applied(),
-        server.log().last().index,
+    let indexes = [
+        node.commit_index(),
+        node.last_applied(),
+        node.log().last().index,
     ];
-    let known = progress.map(|p| [p.match_index.0, p.next_index.0]);
+    let leader_view = progress.map(|p| [p.match_index.0, p.next_index.0]);
     LogRow {
         id: host.id(),
         role: role_label(host),
         up: host.is_up(),
-        title: log_reached(reached.map(|index| index.0), known),
+        title: row_title(indexes.map(|index| index.0), leader_view),
         cells: cells.collect(),
     }
 }
@@ -165,10 +165,10 @@ pub(crate) fn role_label(host: &Host) -> &'static str {
 }
 
 fn entry(host: &Host, index: Index) -> Option<EntryView> {
-    let server = host.node();
-    let entry = server.log().get(index)?;
+    let node = host.node();
+    let entry = node.log().get(index)?;
     let committed = index <= host.committed();
-    let durable = index <= server.stable_index();
+    let durable = index <= node.stable_index();
     let payload = describe::payload(&entry.payload);
     let kind = match entry.payload {
         Payload::Command(_) => "",
@@ -185,7 +185,7 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
         term: entry.term.0,
         term_class: term_class(entry.term),
         committed,
-        applied: index <= server.last_applied(),
+        applied: index <= node.last_applied(),
         durable,
         kind,
         title: t!("cluster-entry", index, term = entry.term, payload, state),
@@ -194,16 +194,16 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
 
 /// Returns a row's tooltip: the server's commit, applied and last indexes, followed by the leader's
 /// `matchIndex` and `nextIndex` for it, if known.
-fn log_reached([commit, applied, last]: [u64; 3], known: Option<[u64; 2]>) -> String {
-    let own = t!("log-progress", commit, applied, last);
-    match known {
-        Some([matches, next]) => t!(
+fn row_title([commit, applied, last]: [u64; 3], leader_view: Option<[u64; 2]>) -> String {
+    let text = t!("log-progress", commit, applied, last);
+    match leader_view {
+        Some([matched, next]) => t!(
             "log-at-the-leader",
-            progress = own,
-            match_index = matches,
+            progress = text,
+            match_index = matched,
             next_index = next
         ),
-        None => own,
+        None => text,
     }
 }
 

@@ -95,7 +95,7 @@ pub struct MembersView {
 pub fn members(world: &World) -> MembersView {
     let configuration = effective_configuration(world);
     let members = configuration.and_then(Configuration::members);
-    let of = |id: ServerId| match members {
+    let role_of = |id: ServerId| match members {
         Some(members) if members.witnesses().contains(&id) => MemberRole::Witness,
         Some(members) if members.voters().contains(&id) => MemberRole::Voter,
         Some(members) if members.learners().contains(&id) => MemberRole::Learner,
@@ -105,7 +105,7 @@ pub fn members(world: &World) -> MembersView {
     let majority = Quorums::majority(members.map_or(0, |members| members.voters().len()));
     let quorums = members.map_or(majority, Members::quorums);
     MembersView {
-        roles: hosts.map(|host| (host.id(), of(host.id()))).collect(),
+        roles: hosts.map(|host| (host.id(), role_of(host.id()))).collect(),
         outgoing: configuration
             .and_then(Configuration::outgoing)
             .map_or(Vec::new(), |outgoing| outgoing.voters().to_vec()),
@@ -126,10 +126,10 @@ pub fn parse_members(
     (election, commit): (&str, &str),
 ) -> Result<MemberSettings, String> {
     let list = |wanted: &[MemberRole]| -> Vec<ServerId> {
-        let them = roles
+        let matching = roles
             .iter()
             .filter(|(_, member_role)| wanted.contains(member_role));
-        them.map(|(id, _)| *id).collect()
+        matching.map(|(id, _)| *id).collect()
     };
     let typed = !(election.is_empty() && commit.is_empty());
     let quorums = typed.then(|| parse_action(&format!("quorums {election} {commit}")));
@@ -139,7 +139,7 @@ pub fn parse_members(
             ..
         })) => Some(quorums),
         Ok(_) => None,
-        Err(error) => return Err(describe::problem(&error)),
+        Err(error) => return Err(describe::parse_problem(&error)),
     };
     let members = MemberSettings {
         voters: list(&[MemberRole::Voter, MemberRole::Witness]),
@@ -149,7 +149,7 @@ pub fn parse_members(
     };
     match members.build() {
         Ok(_) => Ok(members),
-        Err(error) => Err(describe::why_skipped(&SkipReason::Refused(
+        Err(error) => Err(describe::skip_reason(&SkipReason::Refused(
             AdminRefusal::Members(error),
         ))),
     }
@@ -157,7 +157,7 @@ pub fn parse_members(
 
 /// Describes the current quorum sizes, or the outgoing voters during joint consensus, and names the
 /// leader that handles membership changes.
-pub fn governs(view: &MembersView) -> String {
+pub fn summary(view: &MembersView) -> String {
     let leader = match view.leader {
         Some(leader) => t!("members-leader-is-asked", leader),
         None => t!("members-nobody-is-asked").to_owned(),
@@ -175,8 +175,8 @@ pub fn governs(view: &MembersView) -> String {
 }
 
 /// Returns the name of a membership role.
-pub fn part_name(part: MemberRole) -> &'static str {
-    match part {
+pub fn member_role_name(role: MemberRole) -> &'static str {
+    match role {
         MemberRole::Voter => t!("cluster-voter"),
         MemberRole::Witness => t!("cluster-witness"),
         MemberRole::Learner => t!("cluster-learner"),

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 
 use raftworks_sim::{AvailabilityChange, EventFlags, EventTag, Run};
 
-use crate::i18n::{decimal, span};
+use crate::i18n::{decimal, duration};
 use crate::markup::number::{Fixed, tenths};
 use crate::timeline::WIDTH;
 use crate::{describe, t};
@@ -67,7 +67,7 @@ impl Default for MetricsCollector {
 
 /// The quantity that a chart plots.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Metric {
+pub enum RunMetric {
     /// Fraction of time during which there is a leader.
     Leader,
     /// Fraction of time during which a write could commit.
@@ -81,19 +81,19 @@ pub enum Metric {
 }
 
 /// All metrics, in display order.
-pub const METRICS: [Metric; 5] = [
-    Metric::Leader,
-    Metric::Availability,
-    Metric::Latency,
-    Metric::Elections,
-    Metric::Messages,
+pub const METRICS: [RunMetric; 5] = [
+    RunMetric::Leader,
+    RunMetric::Availability,
+    RunMetric::Latency,
+    RunMetric::Elections,
+    RunMetric::Messages,
 ];
 
 /// A chart, ready to draw.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MetricChart {
     /// The plotted metric.
-    pub metric: Metric,
+    pub metric: RunMetric,
     /// SVG path of the area under the curve.
     pub path: String,
     /// Label for the top of the y-axis.
@@ -116,7 +116,7 @@ pub struct MetricsView {
 impl MetricsCollector {
     /// Counts the events added since the last call. Starts over if `generation` has changed.
     pub fn update(&mut self, run: &Run, generation: u64) {
-        let Some(outline) = run.event_index() else {
+        let Some(index) = run.event_index() else {
             return;
         };
         if self.generation != generation {
@@ -125,7 +125,7 @@ impl MetricsCollector {
                 ..MetricsCollector::default()
             };
         }
-        let (summaries, commits) = (outline.summaries(), outline.metrics().commits());
+        let (summaries, commits) = (index.summaries(), index.metrics().commits());
         for summary in summaries.iter_from(self.events) {
             let message = matches!(
                 summary.tag,
@@ -140,10 +140,10 @@ impl MetricsCollector {
         }
         self.events = summaries.len();
         for commit in commits.iter_from(self.commits) {
-            if let Some(waited_us) = commit.latency_us {
+            if let Some(latency_us) = commit.latency_us {
                 let bucket = self.bucket(commit.time.0);
                 bucket.commits += 1;
-                bucket.total_latency_us += waited_us;
+                bucket.total_latency_us += latency_us;
             }
         }
         self.commits = commits.len();
@@ -184,29 +184,30 @@ impl MetricsCollector {
     /// Returns the charts for the time range `0..duration_us`, with the playhead at `now_us`. Call
     /// [`Self::update`] first.
     pub fn view(&self, run: &Run, duration_us: u64, now_us: u64) -> MetricsView {
-        let services: Vec<AvailabilityChange> =
-            run.event_index().map_or_else(Vec::new, |outline| {
-                outline
-                    .metrics()
-                    .availability_changes()
-                    .iter()
-                    .copied()
-                    .collect()
-            });
+        let changes: Vec<AvailabilityChange> = run.event_index().map_or_else(Vec::new, |index| {
+            index
+                .metrics()
+                .availability_changes()
+                .iter()
+                .copied()
+                .collect()
+        });
         let frontier_us = run.frontier_time().0;
         let column_us = (duration_us / COLUMNS).max(self.bucket_us);
-        let value = |metric: Metric, from_us: u64, to_us: u64| match metric {
-            Metric::Leader => Some(time_fraction(&services, |it| it.has_leader, from_us, to_us)),
-            Metric::Availability => {
-                Some(time_fraction(&services, |it| it.available, from_us, to_us))
+        let value = |metric: RunMetric, from_us: u64, to_us: u64| match metric {
+            RunMetric::Leader => Some(time_fraction(&changes, |it| it.has_leader, from_us, to_us)),
+            RunMetric::Availability => {
+                Some(time_fraction(&changes, |it| it.available, from_us, to_us))
             }
             _ => {
                 let (sum, width_us) = self.sum(from_us, to_us);
                 let per_minute = |count: u32| Some(f64::from(count) * MINUTE_US / width_us);
                 match metric {
-                    Metric::Latency if sum.commits == 0 => None,
-                    Metric::Latency => Some(sum.total_latency_us as f64 / f64::from(sum.commits)),
-                    Metric::Elections => per_minute(sum.elections),
+                    RunMetric::Latency if sum.commits == 0 => None,
+                    RunMetric::Latency => {
+                        Some(sum.total_latency_us as f64 / f64::from(sum.commits))
+                    }
+                    RunMetric::Elections => per_minute(sum.elections),
                     _ => per_minute(sum.messages),
                 }
             }
@@ -220,7 +221,7 @@ impl MetricsCollector {
             let columns: Vec<_> = columns.collect();
             let values = columns.iter().filter_map(|column| column.2);
             let max = match metric {
-                Metric::Leader | Metric::Availability => 1.0,
+                RunMetric::Leader | RunMetric::Availability => 1.0,
                 _ => round_up(values.fold(0.0, f64::max)),
             };
             let formatted = |value: Option<f64>| {
@@ -247,22 +248,22 @@ impl MetricsCollector {
 
 /// Returns the fraction of the interval during which `holds` was true.
 fn time_fraction(
-    services: &[AvailabilityChange],
+    changes: &[AvailabilityChange],
     holds: impl Fn(&AvailabilityChange) -> bool,
     from_us: u64,
     to_us: u64,
 ) -> f64 {
-    let first = services.partition_point(|it| it.time.0 <= from_us);
+    let first = changes.partition_point(|it| it.time.0 <= from_us);
     let mut sum = 0;
-    for index in first.saturating_sub(1)..services.len() {
-        let begins = services[index].time.0.max(from_us);
+    for index in first.saturating_sub(1)..changes.len() {
+        let begins = changes[index].time.0.max(from_us);
         if begins >= to_us {
             break;
         }
-        let ends = services
+        let ends = changes
             .get(index + 1)
             .map_or(to_us, |next| next.time.0.min(to_us));
-        if holds(&services[index]) {
+        if holds(&changes[index]) {
             sum += ends.saturating_sub(begins);
         }
     }
@@ -303,25 +304,25 @@ fn path(columns: &[(u64, u64, Option<f64>)], max: f64, duration_us: u64) -> Stri
 }
 
 /// Returns the title and description of a metric's chart.
-pub fn chart_labels(chart: Metric) -> (&'static str, &'static str) {
-    match chart {
-        Metric::Leader => (
+pub fn chart_labels(metric: RunMetric) -> (&'static str, &'static str) {
+    match metric {
+        RunMetric::Leader => (
             t!("panel-chart-leader"),
             t!("panel-chart-leader.description"),
         ),
-        Metric::Availability => (
+        RunMetric::Availability => (
             t!("panel-chart-availability"),
             t!("panel-chart-availability.description"),
         ),
-        Metric::Latency => (
+        RunMetric::Latency => (
             t!("panel-chart-latency"),
             t!("panel-chart-latency.description"),
         ),
-        Metric::Elections => (
+        RunMetric::Elections => (
             t!("panel-chart-elections"),
             t!("panel-chart-elections.description"),
         ),
-        Metric::Messages => (
+        RunMetric::Messages => (
             t!("panel-chart-messages"),
             t!("panel-chart-messages.description"),
         ),
@@ -329,12 +330,12 @@ pub fn chart_labels(chart: Metric) -> (&'static str, &'static str) {
 }
 
 /// Formats a value of `metric` with its unit. Fractions are shown as percentages.
-fn format_value(chart: Metric, value: f64) -> String {
-    match chart {
-        Metric::Leader | Metric::Availability => decimal(value * 100.0, 1) + " %",
-        Metric::Latency => span(value as u64),
-        Metric::Elections => decimal(value, 1) + "/min",
-        Metric::Messages => decimal(value, 0) + "/min",
+fn format_value(metric: RunMetric, value: f64) -> String {
+    match metric {
+        RunMetric::Leader | RunMetric::Availability => decimal(value * 100.0, 1) + " %",
+        RunMetric::Latency => duration(value as u64),
+        RunMetric::Elections => decimal(value, 1) + "/min",
+        RunMetric::Messages => decimal(value, 0) + "/min",
     }
 }
 
@@ -395,37 +396,43 @@ mod tests {
     fn charts_reflect_partition_and_crashes() {
         let run = run_of(TEXT, 8_000_000);
         let metrics = counted(&run);
-        let at = |us: u64, metric: Metric| {
+        let at = |us: u64, metric: RunMetric| {
             let view = metrics.view(&run, 8_000_000, us);
             view.charts
                 .into_iter()
                 .find(|it| it.metric == metric)
                 .unwrap()
         };
-        assert_eq!(at(2_000_000, Metric::Leader).current, "100 %");
-        assert_eq!(at(7_500_000, Metric::Leader).current, "0 %");
+        assert_eq!(at(2_000_000, RunMetric::Leader).current, "100 %");
+        assert_eq!(at(7_500_000, RunMetric::Leader).current, "0 %");
         // The isolated leader cannot commit, so the cluster is unavailable until the others elect a
         // new one.
-        let services = run.event_index().unwrap().metrics().availability_changes();
-        let gap = services
+        let changes = run.event_index().unwrap().metrics().availability_changes();
+        let gap = changes
             .iter()
             .find(|it| it.has_leader && !it.available)
             .unwrap();
         assert!(gap.time.0 >= 2_000_000);
-        let whole = at(8_000_000, Metric::Availability);
-        let own: f64 = whole.overall.trim_end_matches(" %").parse().unwrap();
-        assert!((40.0..75.0).contains(&own), "{own}");
-        assert_eq!(at(7_900_000, Metric::Latency).current, describe::NO_VALUE);
-        assert_ne!(at(1_900_000, Metric::Latency).current, describe::NO_VALUE);
-        assert!(at(1_900_000, Metric::Messages).path.starts_with('M'));
+        let whole = at(8_000_000, RunMetric::Availability);
+        let percent: f64 = whole.overall.trim_end_matches(" %").parse().unwrap();
+        assert!((40.0..75.0).contains(&percent), "{percent}");
+        assert_eq!(
+            at(7_900_000, RunMetric::Latency).current,
+            describe::NO_VALUE
+        );
+        assert_ne!(
+            at(1_900_000, RunMetric::Latency).current,
+            describe::NO_VALUE
+        );
+        assert!(at(1_900_000, RunMetric::Messages).path.starts_with('M'));
         let summaries = run.event_index().unwrap().summaries().iter();
         let elections = summaries
             .filter(|summary| summary.flags.intersects(EventFlags::ELECTION))
             .count() as f64;
-        let formatted = at(8_000_000, Metric::Elections).overall;
+        let formatted = at(8_000_000, RunMetric::Elections).overall;
         assert_eq!(
             formatted,
-            format_value(Metric::Elections, elections * 60.0 / 8.0)
+            format_value(RunMetric::Elections, elections * 60.0 / 8.0)
         );
     }
 

@@ -29,8 +29,8 @@ pub fn properties(world: &World) -> Vec<PropertyView> {
     let properties = raftworks_sim::PROPERTIES.into_iter();
     properties
         .map(|property| {
-            let mut found = world.violations().iter().chain(world.warnings());
-            let first = found.find(|v| v.property == property);
+            let mut violations = world.violations().iter().chain(world.warnings());
+            let first = violations.find(|v| v.property == property);
             let text = describe::property_text(property);
             PropertyView {
                 number: property.number(),
@@ -38,7 +38,7 @@ pub fn properties(world: &World) -> Vec<PropertyView> {
                 is_warning: property.severity() == raftworks_sim::Severity::Warning,
                 name: property.name(),
                 meaning: text.meaning,
-                keywords: text.also,
+                keywords: text.keywords,
                 first_violation: first.map(|v| (v.event, describe::detail(&v.detail))),
             }
         })

@@ -11,8 +11,8 @@ use raftworks_sim::{
     ResponseBody, ServerId, Time, World,
 };
 
-use crate::describe::{missing, servers};
-use crate::i18n::{span, time};
+use crate::describe::{liveness_failure, servers};
+use crate::i18n::{duration, time};
 use crate::{describe, t};
 
 /// Step limit of the linearizability search, per key.
@@ -71,28 +71,31 @@ pub struct ObservedOperation {
 
 /// Checks the client history of `world` for linearizability.
 pub fn check_linearizability(world: &World) -> LinearizabilityView {
-    let found = world.linearizability(MAX_SEARCH_STEPS);
-    let keys = found.searched.into_iter();
+    let report = world.linearizability(MAX_SEARCH_STEPS);
+    let keys = report.searched.into_iter();
     LinearizabilityView {
-        result: found.result,
+        result: report.result,
         operations: world.history().len(),
         keys: keys
-            .map(|(key, one)| key_linearization(world, key, &one))
+            .map(|(key, analysis)| key_linearization(world, key, &analysis))
             .collect(),
     }
 }
 
-fn key_linearization(world: &World, key: Arc<str>, one: &KeyAnalysis) -> KeyLinearization {
+fn key_linearization(world: &World, key: Arc<str>, analysis: &KeyAnalysis) -> KeyLinearization {
     let operation = |number: &u64| world.history().get(*number).map(observed_operation);
-    let omitted = one.order.len().saturating_sub(MAX_SHOWN_OPERATIONS);
+    let omitted = analysis.order.len().saturating_sub(MAX_SHOWN_OPERATIONS);
     KeyLinearization {
         key,
-        result: one.result,
-        steps: one.steps,
-        order: one.order[omitted..].iter().filter_map(operation).collect(),
+        result: analysis.result,
+        steps: analysis.steps,
+        order: analysis.order[omitted..]
+            .iter()
+            .filter_map(operation)
+            .collect(),
         omitted,
-        stuck: one.stuck.as_ref().and_then(operation),
-        conflict: one.conflict.as_ref().and_then(operation),
+        stuck: analysis.stuck.as_ref().and_then(operation),
+        conflict: analysis.conflict.as_ref().and_then(operation),
     }
 }
 
@@ -100,7 +103,9 @@ fn observed_operation(record: &OperationRecord) -> ObservedOperation {
     use raftworks_sim::check::history::OperationStatus;
     let response = match &record.status {
         OperationStatus::Completed { outcome, .. } => Some(describe::outcome(outcome)),
-        OperationStatus::Failed { .. } => Some(crate::describe::answer_name(&ResponseBody::Failed)),
+        OperationStatus::Failed { .. } => {
+            Some(crate::describe::response_name(&ResponseBody::Failed))
+        }
         OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
     };
     ObservedOperation {
@@ -119,7 +124,7 @@ pub struct RecoveryView {
     /// The servers in the healed quorum.
     pub healed: Vec<ServerId>,
     /// The overall outcome.
-    pub end: RecoveryOutcome,
+    pub outcome: RecoveryOutcome,
     /// Each liveness requirement with its deadline and, if it was met, the time it took. Both are
     /// in microseconds since healing.
     pub requirements: Vec<(LivenessRequirement, u64, Option<u64>)>,
@@ -145,14 +150,14 @@ pub enum RecoveryOutcome {
 pub fn check_recovery(world: &World, at: Time) -> RecoveryView {
     let mut world = world.clone();
     world.act(at, Action::Settle);
-    let done = matches!(
+    let applied = matches!(
         world.last_event().map(|event| &event.kind),
         Some(EventKind::Acted { skipped: None, .. })
     );
-    let Some(mut liveness) = LivenessChecker::new(&world).filter(|_| done) else {
+    let Some(mut liveness) = LivenessChecker::new(&world).filter(|_| applied) else {
         return RecoveryView {
             healed: Vec::new(),
-            end: RecoveryOutcome::NoQuorum,
+            outcome: RecoveryOutcome::NoQuorum,
             requirements: Vec::new(),
         };
     };
@@ -163,11 +168,11 @@ pub fn check_recovery(world: &World, at: Time) -> RecoveryView {
     }
     let healed = world
         .healed_quorum()
-        .map_or(Vec::new(), |calm| calm.servers.clone());
+        .map_or(Vec::new(), |quorum| quorum.servers.clone());
     let Some(verdict) = liveness.verdict() else {
         return RecoveryView {
             healed,
-            end: RecoveryOutcome::Unknown,
+            outcome: RecoveryOutcome::Unknown,
             requirements: Vec::new(),
         };
     };
@@ -175,7 +180,7 @@ pub fn check_recovery(world: &World, at: Time) -> RecoveryView {
         .results
         .iter()
         .filter_map(|outcome| outcome.failure.clone());
-    let end = match missing.next() {
+    let recovery = match missing.next() {
         Some(missing) => RecoveryOutcome::Failed(missing),
         None if verdict.guaranteed => RecoveryOutcome::Recovered,
         None => RecoveryOutcome::NotGuaranteed,
@@ -192,14 +197,14 @@ pub fn check_recovery(world: &World, at: Time) -> RecoveryView {
     });
     RecoveryView {
         healed,
-        end,
+        outcome: recovery,
         requirements: requirements.collect(),
     }
 }
 
 /// Returns the deadline of a liveness requirement, in microseconds since healing.
-fn deadline_us(demand: LivenessRequirement, bounds: &LivenessBounds) -> u64 {
-    let after_leader = match demand {
+fn deadline_us(requirement: LivenessRequirement, bounds: &LivenessBounds) -> u64 {
+    let after_leader = match requirement {
         LivenessRequirement::Leader => 0,
         LivenessRequirement::StableLeader => bounds.stable_leader_us,
         LivenessRequirement::Responses => bounds.response_us,
@@ -270,7 +275,7 @@ pub fn linearizability_text(view: &LinearizabilityView) -> String {
 }
 
 /// Describes an operation and its response, as the client observed them.
-fn heard(operation: &ObservedOperation) -> String {
+fn operation_text(operation: &ObservedOperation) -> String {
     let (client, invocation) = (&operation.client, &operation.invocation);
     match &operation.response {
         Some(answer) if answer == t!("verdict-done") => t!("verdict-asked", client, invocation),
@@ -281,37 +286,38 @@ fn heard(operation: &ObservedOperation) -> String {
 
 /// Describes the longest linearization found for a key and, if the search failed, the operation
 /// that could not be linearized.
-pub fn key_order(view: &KeyLinearization) -> String {
-    let order: Vec<String> = view.order.iter().map(heard).collect();
-    let dots = if view.omitted > 0 { "… " } else { "" };
-    let tried = t!(
+pub fn linearization_text(view: &KeyLinearization) -> String {
+    let order: Vec<String> = view.order.iter().map(operation_text).collect();
+    let ellipsis = if view.omitted > 0 { "… " } else { "" };
+    let text = t!(
         "verdict-order",
         key = view.key,
         steps = view.steps,
-        order = format!("{dots}{}", order.join("; "))
+        order = format!("{ellipsis}{}", order.join("; "))
     );
     let Some(stuck) = &view.stuck else {
-        return tried;
+        return text;
     };
-    let (what, when) = (heard(stuck), time(stuck.from_us));
-    tried
-        + &match &view.conflict {
-            Some(conflict) => t!(
-                "verdict-stuck-by",
-                operation = what,
-                time = when,
-                conflict = heard(conflict)
-            ),
-            None => t!("verdict-stuck", operation = what, time = when),
-        }
+    let (description, invoked_at) = (operation_text(stuck), time(stuck.from_us));
+    text + &match &view.conflict {
+        Some(conflict) => t!(
+            "verdict-stuck-by",
+            operation = description,
+            time = invoked_at,
+            conflict = operation_text(conflict)
+        ),
+        None => t!("verdict-stuck", operation = description, time = invoked_at),
+    }
 }
 
 /// Describes the outcome of the recovery check.
 pub fn recovery_text(view: &RecoveryView) -> String {
     let core = servers(&view.healed);
-    match &view.end {
+    match &view.outcome {
         RecoveryOutcome::Recovered => t!("verdict-recovered", core),
-        RecoveryOutcome::Failed(what) => t!("verdict-missing", core, missing = missing(what)),
+        RecoveryOutcome::Failed(failure) => {
+            t!("verdict-missing", core, missing = liveness_failure(failure))
+        }
         RecoveryOutcome::NotGuaranteed => t!("verdict-not-promised", core),
         RecoveryOutcome::NoQuorum => t!("verdict-no-core").to_owned(),
         RecoveryOutcome::Unknown => t!("verdict-unknown-recovery", core),
@@ -319,8 +325,8 @@ pub fn recovery_text(view: &RecoveryView) -> String {
 }
 
 /// Returns the label of a liveness requirement.
-pub fn requirement_label(demand: LivenessRequirement) -> &'static str {
-    match demand {
+pub fn requirement_label(requirement: LivenessRequirement) -> &'static str {
+    match requirement {
         LivenessRequirement::Leader => t!("verdict-liveness-leader"),
         LivenessRequirement::StableLeader => t!("verdict-liveness-stable-leader"),
         LivenessRequirement::Responses => t!("verdict-liveness-answers"),
@@ -331,20 +337,24 @@ pub fn requirement_label(demand: LivenessRequirement) -> &'static str {
 
 /// Describes how long a liveness requirement took to meet and its deadline, or that it was not met
 /// if `took_us` is `None`.
-pub fn demanded(bound_us: u64, took_us: Option<u64>) -> String {
+pub fn deadline_text(bound_us: u64, took_us: Option<u64>) -> String {
     match took_us {
-        Some(took) => t!("verdict-met", duration = span(took), bound = span(bound_us)),
-        None => t!("verdict-late", duration = span(bound_us)),
+        Some(took) => t!(
+            "verdict-met",
+            duration = duration(took),
+            bound = duration(bound_us)
+        ),
+        None => t!("verdict-late", duration = duration(bound_us)),
     }
 }
 
 /// Returns the label of a link to event number `event`.
-pub fn to_event(event: u64) -> String {
+pub fn event_link_label(event: u64) -> String {
     t!("verdict-event", event)
 }
 
 /// Returns the heading of a coverage group, stating that `seen` of its `total` items occurred.
-pub fn exercised(group: &str, seen: usize, all: usize) -> String {
+pub fn coverage_heading(group: &str, seen: usize, total: usize) -> String {
     let name = match group {
         "message" => t!("verdict-exercised-messages"),
         "decision" => t!("verdict-exercised-decisions"),
@@ -356,7 +366,7 @@ pub fn exercised(group: &str, seen: usize, all: usize) -> String {
         "danger" => t!("verdict-exercised-dangers"),
         other => other,
     };
-    t!("verdict-exercised", name, seen, total = all)
+    t!("verdict-exercised", name, seen, total)
 }
 
 #[cfg(test)]
@@ -397,48 +407,48 @@ mod tests {
         );
         assert!(conflict.invocation.contains('='), "{conflict:?}");
         assert!(!key.order.is_empty() && key.order.len() <= MAX_SHOWN_OPERATIONS);
-        let text = key_order(key);
+        let text = linearization_text(key);
         assert!(
             text.contains(&stuck.invocation) && text.contains(&conflict.invocation),
             "{text}"
         );
     }
 
-    fn recovers(text: &str, until_us: u64) -> RecoveryView {
+    fn recovery_after(text: &str, until_us: u64) -> RecoveryView {
         let run = run_of(text, until_us);
         check_recovery(run.world(), Time(until_us))
     }
 
     #[test]
-    fn a_cluster_whose_faults_end_recovers_within_its_bounds() {
-        let view = recovers(
+    fn cluster_recovers_within_the_deadlines() {
+        let view = recovery_after(
             "servers 5\nclient pause 20ms\nat 1s partition 1 2 | 3 4 | 5\nat 1s crash 3\n",
             2_000_000,
         );
-        assert_eq!(view.end, RecoveryOutcome::Recovered);
+        assert_eq!(view.outcome, RecoveryOutcome::Recovered);
         assert!(
             view.healed.len() >= 3 && view.requirements.len() == 5,
             "{view:?}"
         );
-        for (demand, bound, took) in view.requirements {
-            assert!(took.unwrap() <= bound, "{demand:?}");
+        for (requirement, bound, took) in view.requirements {
+            assert!(took.unwrap() <= bound, "{requirement:?}");
         }
     }
 
     #[test]
     fn recovery_is_not_guaranteed_with_a_fixed_election_timeout() {
-        let none = recovers(
+        let none = recovery_after(
             "servers 3\nmembers 1 2 3\nelection-timeout 150ms\n",
             100_000,
         );
-        assert_eq!(none.end, RecoveryOutcome::NotGuaranteed);
-        let view = recovers(
+        assert_eq!(none.outcome, RecoveryOutcome::NotGuaranteed);
+        let view = recovery_after(
             "servers 3\nrule random-timeouts off\nelection-timeout 150ms..300ms\n",
             100_000,
         );
         assert!(
             matches!(
-                view.end,
+                view.outcome,
                 RecoveryOutcome::Failed(_)
                     | RecoveryOutcome::NotGuaranteed
                     | RecoveryOutcome::Recovered
@@ -460,8 +470,8 @@ mod tests {
             .iter()
             .map(|group| group.seen.len() + group.missing.len())
             .sum();
-        let there_are = run.world().coverage().items().filter(can_happen).count();
-        assert_eq!(all, there_are);
+        let expected = run.world().coverage().items().filter(can_happen).count();
+        assert_eq!(all, expected);
         let actions = &groups[3];
         assert_eq!(actions.seen, [("crash done".to_owned(), 1)]);
         assert!(actions.missing.contains(&"wipe done".to_owned()));

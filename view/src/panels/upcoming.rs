@@ -7,7 +7,7 @@ use raftworks_sim::{
 };
 
 use crate::describe::{client_name, lane, message_name};
-use crate::i18n::span;
+use crate::i18n::duration;
 use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
@@ -89,7 +89,7 @@ pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
         let mut user_row = empty_row(format!("own-{}", action.number), "plan");
         user_row.in_us = Some(action.time.0.saturating_sub(now_us));
         user_row.time = i18n::time(action.time.0);
-        user_row.text = describe::your_action(&action.action);
+        user_row.text = describe::planned_action(&action.action);
         rows.insert(index, user_row);
     }
     UpcomingView { rows, omitted }
@@ -132,9 +132,9 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
         UpcomingKind::Message(id) => message(run, *id),
         UpcomingKind::Client(client) => {
             let mut row = empty_row(format!("client-{}", client.0), "client");
-            let waits = run.world().clients().get(client.0 as usize);
-            let waits = waits.is_some_and(|client| client.current().is_some());
-            row.text = coming_client(client.0, waits);
+            let is_waiting = run.world().clients().get(client.0 as usize);
+            let is_waiting = is_waiting.is_some_and(|client| client.current().is_some());
+            row.text = client_text(client.0, is_waiting);
             row.selection = Selection::Client(client.0);
             row
         }
@@ -142,8 +142,8 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
     let servers = run.world().hosts().len();
     row.hover_target = match &upcoming.kind {
         UpcomingKind::Message(id) => {
-            let flight = run.world().in_flight_message(*id);
-            flight.map(|flight| HoverTarget::from_message(flight, servers))
+            let in_flight = run.world().in_flight_message(*id);
+            in_flight.map(|in_flight| HoverTarget::from_message(in_flight, servers))
         }
         _ => HoverTarget::from_selection(row.selection, servers),
     };
@@ -154,13 +154,13 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
 
 fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
     let mut row = empty_row(format!("deadline-{server}"), "timer");
-    let leads = run
+    let is_leader = run
         .world()
         .host(server)
         .is_some_and(raftworks_sim::Host::is_leader);
-    row.text = coming_deadline(server, leads);
+    row.text = timer_text(server, is_leader);
     row.selection = Selection::Server(server);
-    if !leads {
+    if !is_leader {
         let now = Action::TimeOut(Selector::Server(server));
         row.buttons.push((UpcomingButton::Now, now));
     }
@@ -170,34 +170,34 @@ fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
 fn message(run: &Run, id: MessageId) -> UpcomingRow {
     let mut row = empty_row(id.to_string(), "message");
     row.selection = Selection::Message(id);
-    let Some(flight) = run.world().in_flight_message(id) else {
+    let Some(in_flight) = run.world().in_flight_message(id) else {
         return row;
     };
-    row.text = coming_message(flight);
+    row.text = message_text(in_flight);
     row.term_class = match (id.from, id.to) {
         (Address::Server(_), Address::Server(_)) => term_class(id.term),
         _ => "of-client".to_owned(),
     };
     row.buttons
         .push((UpcomingButton::Now, Action::Fault(Fault::Deliver(id))));
-    row.buttons.push(match flight.held_at {
+    row.buttons.push(match in_flight.held_at {
         Some(_) => (UpcomingButton::Release, Action::Release(id)),
         None => (UpcomingButton::Hold, Action::Hold(id)),
     });
-    if flight.outcome == DeliveryOutcome::Arrives {
+    if in_flight.outcome == DeliveryOutcome::Arrives {
         row.buttons.push((UpcomingButton::Drop, Action::Drop(id)));
     }
     row
 }
 
 /// Formats the delay until an event, with a leading plus sign.
-pub fn in_time(us: u64) -> String {
-    "+".to_owned() + &span(us)
+pub fn format_delay(us: u64) -> String {
+    "+".to_owned() + &duration(us)
 }
 
 /// Describes a server's next timer event: heartbeats for a leader, an election timeout otherwise.
-fn coming_deadline(server: ServerId, leads: bool) -> String {
-    if leads {
+fn timer_text(server: ServerId, is_leader: bool) -> String {
+    if is_leader {
         t!("panel-coming-heartbeats", server)
     } else {
         t!("panel-coming-timeout", server)
@@ -206,8 +206,8 @@ fn coming_deadline(server: ServerId, leads: bool) -> String {
 
 /// Describes a client's next action: a retry if it is waiting for a response, a new request
 /// otherwise.
-fn coming_client(client: u32, waits: bool) -> String {
-    if waits {
+fn client_text(client: u32, is_waiting: bool) -> String {
+    if is_waiting {
         t!("panel-coming-retry", client = client_name(client))
     } else {
         t!("panel-coming-request", client = client_name(client))
@@ -215,13 +215,13 @@ fn coming_client(client: u32, waits: bool) -> String {
 }
 
 /// Describes an in-flight message: its kind, endpoints, contents and delivery outcome.
-fn coming_message(flight: &InFlightMessage) -> String {
-    let id = flight.id;
-    let end = |address: Address| match address {
+fn message_text(in_flight: &InFlightMessage) -> String {
+    let id = in_flight.id;
+    let endpoint = |address: Address| match address {
         Address::Server(server) => format!("S{server}"),
         Address::Client(client) => lane(client.0 as usize, 0),
     };
-    let fate = match (flight.held_at, flight.clogged, flight.outcome) {
+    let fate = match (in_flight.held_at, in_flight.clogged, in_flight.outcome) {
         (Some(_), ..) => t!("panel-held"),
         (_, true, _) => t!("panel-clogged"),
         (_, _, DeliveryOutcome::Arrives) => t!("panel-arrives"),
@@ -230,8 +230,8 @@ fn coming_message(flight: &InFlightMessage) -> String {
         (_, _, DeliveryOutcome::Corrupt) => t!("panel-corrupt"),
         (_, _, DeliveryOutcome::Evicted) => t!("panel-crowded"),
     };
-    let ends = end(id.from) + "→" + &end(id.to);
-    let carries = carried(&flight.packet);
+    let ends = endpoint(id.from) + "→" + &endpoint(id.to);
+    let carries = contents_text(&in_flight.packet);
     t!(
         "panel-coming-message",
         message = message_name(id.kind),
@@ -242,7 +242,7 @@ fn coming_message(flight: &InFlightMessage) -> String {
 }
 
 /// Summarizes a packet's contents as a suffix for the message's name. The result may be empty.
-fn carried(packet: &Packet) -> String {
+fn contents_text(packet: &Packet) -> String {
     let text = match packet {
         Packet::Raft(message) => match &message.body {
             Body::AppendEntries { entries, .. } if entries.is_empty() => t!("panel-a-heartbeat"),
@@ -277,8 +277,8 @@ fn carried(packet: &Packet) -> String {
 }
 
 /// Returns the label and tooltip of a button.
-pub fn next_act(act: UpcomingButton) -> (&'static str, &'static str) {
-    match act {
+pub fn button_labels(button: UpcomingButton) -> (&'static str, &'static str) {
+    match button {
         UpcomingButton::Now => (t!("panel-action-now"), t!("panel-action-now.description")),
         UpcomingButton::Hold => (t!("panel-action-hold"), t!("panel-action-hold.description")),
         UpcomingButton::Release => (
@@ -323,14 +323,14 @@ mod tests {
                 view.rows
             );
             for row in view.rows.iter().filter(|_| run.moment() % 50 == 7) {
-                for (act, action) in &row.buttons {
+                for (button, action) in &row.buttons {
                     let mut other = run.clone();
                     let event = other.act(run.world().now(), action.clone()).unwrap();
                     let EventKind::Acted { skipped, .. } = &event.kind else {
                         panic!("an action is an event");
                     };
                     assert_eq!(*skipped, None, "{action}");
-                    done[*act as usize / 2] += 1;
+                    done[*button as usize / 2] += 1;
                 }
             }
             let first = view.rows[0].clone();
@@ -343,7 +343,7 @@ mod tests {
     #[test]
     fn delivering_now_makes_a_message_the_next_one() {
         let mut run = run_of(TEXT, 400_000);
-        let late = |run: &Run| {
+        let last_message = |run: &Run| {
             let rows = upcoming_events(run, run.world().now().0).rows;
             let mut messages = rows.into_iter().filter(|row| row.class == "message");
             messages.next_back().unwrap()
@@ -351,7 +351,7 @@ mod tests {
         while fewer_than_two_messages(&run) {
             run.step_forward();
         }
-        let row = late(&run);
+        let row = last_message(&run);
         run.act(run.world().now(), row.buttons[0].1.clone());
         assert_eq!(
             upcoming_events(&run, run.world().now().0).rows[0].key,

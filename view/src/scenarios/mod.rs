@@ -190,8 +190,8 @@ pub fn find(key: &str) -> Option<&'static ScenarioFile> {
 }
 
 /// Returns the heading of a category.
-pub fn category_label(shelf: ScenarioCategory) -> &'static str {
-    match shelf {
+pub fn category_label(category: ScenarioCategory) -> &'static str {
+    match category {
         ScenarioCategory::Course => t!("player-learn"),
         ScenarioCategory::Elections => t!("player-elections"),
         ScenarioCategory::Logs => t!("player-logs"),

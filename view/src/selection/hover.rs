@@ -82,10 +82,10 @@ impl HoverTarget {
     }
 
     /// Creates a target for an in-flight message and the entries that it carries.
-    pub fn from_message(flight: &InFlightMessage, servers: usize) -> HoverTarget {
-        let message = Selection::Message(flight.id);
+    pub fn from_message(in_flight: &InFlightMessage, servers: usize) -> HoverTarget {
+        let message = Selection::Message(in_flight.id);
         let ends = HoverTarget::from_selection(message, servers).unwrap_or_default();
-        let Packet::Raft(message) = &flight.packet else {
+        let Packet::Raft(message) = &in_flight.packet else {
             return ends;
         };
         match &message.body {

@@ -19,7 +19,7 @@ struct Bin {
     term: u64,
 }
 
-pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>) {
+pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
     let columns = (plot.width / BIN_WIDTH).ceil().max(1.0) as usize;
     let lanes: Vec<(usize, f64)> = plot.lanes().collect();
     let lane_count = lanes.iter().map(|(lane, _)| lane + 1).max().unwrap_or(0);
@@ -39,16 +39,16 @@ pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>) {
             && lane < lane_count
             && bin_index < columns
         {
-            let column = &mut counts[lane * columns + bin_index];
-            column.events += 1;
-            column.term = column.term.max(summary.term().0);
+            let bin = &mut counts[lane * columns + bin_index];
+            bin.events += 1;
+            bin.term = bin.term.max(summary.term().0);
         }
-        draw_mark(picture, plot, summary, x, &mut last_marks);
+        draw_mark(list, plot, summary, x, &mut last_marks);
         number += stride;
     }
     let max_count = counts
         .iter()
-        .map(|column| column.events)
+        .map(|bin| bin.events)
         .max()
         .unwrap_or(1)
         .max(1);
@@ -66,7 +66,7 @@ pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>) {
                 term_paint(term)
             };
             let x = bin_index as f64 * BIN_WIDTH;
-            picture.rect(
+            list.rect(
                 ShapeStyle::fill(3, paint, 42),
                 [x, y - height / 2.0, BIN_WIDTH, height],
             );
@@ -77,7 +77,7 @@ pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>) {
 /// Draws a marker if the event is a new leader, a fault, a recovery or a violation. `last` holds
 /// the x coordinate of each lane's previous marker, to avoid overlaps.
 fn draw_mark(
-    picture: &mut DisplayList,
+    list: &mut DisplayList,
     plot: &Plot<'_>,
     summary: &raftworks_sim::EventSummary,
     x: f64,
@@ -97,7 +97,7 @@ fn draw_mark(
     }
     last[slot] = x;
     if is_violation {
-        picture.line(
+        list.line(
             ShapeStyle::stroke(6, Paint::Bad, 25, 100),
             [x, plot.top, x, plot.height],
         );
@@ -105,20 +105,20 @@ fn draw_mark(
     }
     match summary.lane().and_then(|lane| plot.y_of(lane)) {
         Some(y) if summary.flags.intersects(EventFlags::LEADER) => {
-            picture.dot(
+            list.dot(
                 ShapeStyle::fill(5, term_paint(summary.term().0), 100),
                 x,
                 y,
                 4.5,
             );
         }
-        Some(y) => picture.line(
+        Some(y) => list.line(
             ShapeStyle::stroke(5, Paint::Ink, 20, 100),
             [x, y - 7.0, x, y + 7.0],
         ),
         None => {
-            let across = ShapeStyle::stroke(4, Paint::Muted, 12, 80).dashed();
-            picture.line(across, [x, plot.top, x, plot.height]);
+            let divider = ShapeStyle::stroke(4, Paint::Muted, 12, 80).dashed();
+            list.line(divider, [x, plot.top, x, plot.height]);
         }
     }
 }

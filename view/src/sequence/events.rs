@@ -16,7 +16,7 @@ use crate::selection::hover::HoverTarget;
 const MAX_LABELLED_EVENTS: u64 = 260;
 
 pub(super) fn draw(
-    picture: &mut DisplayList,
+    list: &mut DisplayList,
     plot: &Plot<'_>,
     highlight: Highlight,
     now: DiagramPlayhead,
@@ -25,7 +25,7 @@ pub(super) fn draw(
     let (first, end) = plot.range_with_lookahead();
     let labelled = end - first <= MAX_LABELLED_EVENTS;
     // Avoid overlapping the leader labels that are already on the lanes.
-    let leader_labels = picture.labels.iter().filter(|label| !label.centred);
+    let leader_labels = list.labels.iter().filter(|label| !label.centred);
     let mut label_positions: Vec<(f64, f64)> = leader_labels
         .map(|label| (label.x + 30.0, label.y))
         .collect();
@@ -39,28 +39,28 @@ pub(super) fn draw(
         match plot.geometry(number, summary) {
             Some(EventGeometry::Arrow { from, to }) => {
                 let is_highlighted = is_highlighted(number, summary, highlight);
-                draw_arrow(picture, summary, from, to, is_highlighted);
+                draw_arrow(list, summary, from, to, is_highlighted);
                 let wants_label = plot.category(summary) != Some(EventCategory::Heartbeats);
                 if labelled && wants_label && number < now.moment {
-                    let text = labels::carries(summary);
-                    label(picture, &mut label_positions, text, summary, (from, to));
+                    let text = labels::arrow_label(summary);
+                    label(list, &mut label_positions, text, summary, (from, to));
                 }
                 if summary.lane().is_some() && to.0 <= plot.width {
-                    draw_marks(picture, plot, summary, to);
+                    draw_marks(list, plot, summary, to);
                 }
             }
             Some(EventGeometry::Mark(x, y)) if x <= plot.width => {
                 if highlight.hover == Some(number) {
-                    picture.dot(ShapeStyle::stroke(6, Paint::Accent, 20, 100), x, y, 10.0);
+                    list.dot(ShapeStyle::stroke(6, Paint::Accent, 20, 100), x, y, 10.0);
                 }
-                draw_marks(picture, plot, summary, (x, y));
+                draw_marks(list, plot, summary, (x, y));
             }
-            Some(EventGeometry::ClusterWide(x)) => draw_cluster_event(picture, plot, summary, x),
+            Some(EventGeometry::ClusterWide(x)) => draw_cluster_event(list, plot, summary, x),
             _ => {}
         }
     }
-    for flight in in_flight {
-        draw_in_flight(picture, plot, flight, now);
+    for arrow in in_flight {
+        draw_in_flight(list, plot, arrow, now);
     }
 }
 
@@ -73,19 +73,19 @@ fn is_highlighted(number: u64, summary: &EventSummary, highlight: Highlight) -> 
         .message
         .is_some_and(|(cause, to)| summary.cause() == Some(cause) && summary.lane() == Some(to));
     // Hovering in the diagram takes precedence over hovering in other views.
-    let pointed = highlight
+    let hovered = highlight
         .external_hover
         .filter(|_| highlight.hover.is_none());
     between
         || message
         || highlight.hover == Some(number)
-        || pointed.is_some_and(|it| it.highlights(HoverTarget::from_event(summary)))
+        || hovered.is_some_and(|it| it.highlights(HoverTarget::from_event(summary)))
 }
 
 /// Draws a message arrow. Replies and heartbeats are fainter than requests; lost messages are
 /// dashed and end in a cross.
 fn draw_arrow(
-    picture: &mut DisplayList,
+    list: &mut DisplayList,
     summary: &EventSummary,
     from: (f64, f64),
     to: (f64, f64),
@@ -113,12 +113,12 @@ fn draw_arrow(
     if lost {
         style = style.dashed();
     }
-    picture.line(style, [from.0, from.1, to.0, to.1]);
+    list.line(style, [from.0, from.1, to.0, to.1]);
     if lost {
         let (x, y) = to;
         let cross = ShapeStyle::stroke(level.max(4), Paint::Ink, 14, 100);
-        picture.line(cross, [x - 3.5, y - 3.5, x + 3.5, y + 3.5]);
-        picture.line(cross, [x - 3.5, y + 3.5, x + 3.5, y - 3.5]);
+        list.line(cross, [x - 3.5, y - 3.5, x + 3.5, y + 3.5]);
+        list.line(cross, [x - 3.5, y + 3.5, x + 3.5, y - 3.5]);
         return;
     }
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
@@ -140,13 +140,13 @@ fn draw_arrow(
     } else {
         ShapeStyle::fill(level, paint, percent)
     };
-    picture.add(style, DiagramShape::Poly(head));
+    list.add(style, DiagramShape::Poly(head));
 }
 
 /// Labels an arrow with the message's contents, unless the arrow is too short or the label would
 /// overlap another.
 fn label(
-    picture: &mut DisplayList,
+    list: &mut DisplayList,
     label_positions: &mut Vec<(f64, f64)>,
     text: String,
     summary: &EventSummary,
@@ -174,7 +174,7 @@ fn label(
         Some(MessageKind::Request | MessageKind::Response) => Paint::Ink,
         _ => term_paint(summary.term().0),
     };
-    picture.labels.push(TextLabel {
+    list.labels.push(TextLabel {
         x,
         y,
         text,
@@ -185,29 +185,24 @@ fn label(
 }
 
 /// Draws the markers for an event's effects, such as an election or a commit, on its lane.
-fn draw_marks(
-    picture: &mut DisplayList,
-    plot: &Plot<'_>,
-    summary: &EventSummary,
-    (x, y): (f64, f64),
-) {
+fn draw_marks(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary, (x, y): (f64, f64)) {
     let Some(y) = summary.lane().and_then(|lane| plot.y_of(lane)).or(Some(y)) else {
         return;
     };
     let term = term_paint(summary.term().0);
-    let marks = summary.flags;
+    let flags = summary.flags;
     let line = |paint| ShapeStyle::stroke(5, paint, 18, 100);
-    if marks.intersects(EventFlags::ELECTION) {
+    if flags.intersects(EventFlags::ELECTION) {
         let corners = |r: f64| vec![(x, y - r), (x + r, y), (x, y + r), (x - r, y)];
-        picture.add(
+        list.add(
             ShapeStyle::fill(4, Paint::Surface, 100),
             DiagramShape::Poly(corners(7.0)),
         );
-        picture.add(line(term), DiagramShape::Poly(corners(7.0)));
+        list.add(line(term), DiagramShape::Poly(corners(7.0)));
     }
-    if marks.intersects(EventFlags::LEADER) {
+    if flags.intersects(EventFlags::LEADER) {
         let corner = |(a, b): (f64, f64)| (x + a * 8.0, y + b * 8.0);
-        let six = [
+        let hexagon = [
             (0.0, -1.0),
             (0.87, -0.5),
             (0.87, 0.5),
@@ -215,143 +210,143 @@ fn draw_marks(
             (-0.87, 0.5),
             (-0.87, -0.5),
         ];
-        picture.add(
+        list.add(
             ShapeStyle::fill(5, term, 100),
-            DiagramShape::Poly(six.into_iter().map(corner).collect()),
+            DiagramShape::Poly(hexagon.into_iter().map(corner).collect()),
         );
     }
-    if marks.intersects(EventFlags::COMMIT) {
+    if flags.intersects(EventFlags::COMMIT) {
         let above = vec![(x - 4.5, y - 15.0), (x + 4.5, y - 15.0), (x, y - 8.0)];
-        picture.add(
+        list.add(
             ShapeStyle::fill(5, Paint::Ok, 100),
             DiagramShape::Poly(above),
         );
     }
-    if marks.intersects(EventFlags::STEP_DOWN) {
+    if flags.intersects(EventFlags::STEP_DOWN) {
         let below = vec![(x - 5.0, y - 1.0), (x + 5.0, y - 1.0), (x, y + 7.0)];
-        picture.add(
+        list.add(
             ShapeStyle::fill(4, Paint::Surface, 100),
             DiagramShape::Poly(below.clone()),
         );
-        picture.add(line(term), DiagramShape::Poly(below));
+        list.add(line(term), DiagramShape::Poly(below));
     }
-    if marks.intersects(EventFlags::VOTE) {
-        picture.dot(ShapeStyle::fill(5, Paint::Ink, 100), x, y, 3.4);
+    if flags.intersects(EventFlags::VOTE) {
+        list.dot(ShapeStyle::fill(5, Paint::Ink, 100), x, y, 3.4);
     }
-    if marks.intersects(EventFlags::REFUSED) {
-        picture.line(line(Paint::Ink), [x - 5.0, y - 8.0, x + 5.0, y - 8.0]);
+    if flags.intersects(EventFlags::REFUSED) {
+        list.line(line(Paint::Ink), [x - 5.0, y - 8.0, x + 5.0, y - 8.0]);
     }
-    if marks.intersects(EventFlags::REMOVED) {
-        picture.rect(line(Paint::Ink), [x - 4.0, y + 6.0, 8.0, 8.0]);
+    if flags.intersects(EventFlags::REMOVED) {
+        list.rect(line(Paint::Ink), [x - 4.0, y + 6.0, 8.0, 8.0]);
     }
-    if marks.intersects(EventFlags::REPLY) {
-        picture.dot(ShapeStyle::fill(5, Paint::Ok, 100), x, y, 4.0);
+    if flags.intersects(EventFlags::REPLY) {
+        list.dot(ShapeStyle::fill(5, Paint::Ok, 100), x, y, 4.0);
     }
-    if marks.intersects(EventFlags::VIOLATION) {
-        picture.line(
+    if flags.intersects(EventFlags::VIOLATION) {
+        list.line(
             ShapeStyle::stroke(6, Paint::Bad, 25, 100),
             [x, plot.top, x, plot.height],
         );
     }
     match summary.tag {
         EventTag::Written => {
-            picture.rect(
+            list.rect(
                 ShapeStyle::fill(4, Paint::Muted, 80),
                 [x - 2.0, y + 5.0, 4.0, 4.0],
             );
         }
-        EventTag::Deadline if marks == EventFlags::default() => {
-            picture.line(
+        EventTag::Deadline if flags == EventFlags::default() => {
+            list.line(
                 ShapeStyle::stroke(4, term, 12, 80),
                 [x, y - 5.0, x, y + 5.0],
             );
         }
         EventTag::Client => {
-            picture.dot(ShapeStyle::stroke(4, Paint::Ink, 14, 100), x, y, 3.6);
+            list.dot(ShapeStyle::stroke(4, Paint::Ink, 14, 100), x, y, 3.6);
         }
-        _ => draw_fault(picture, summary, x, y),
+        _ => draw_fault(list, summary, x, y),
     }
 }
 
-fn draw_fault(picture: &mut DisplayList, summary: &EventSummary, x: f64, y: f64) {
+fn draw_fault(list: &mut DisplayList, summary: &EventSummary, x: f64, y: f64) {
     let strong = ShapeStyle::stroke(5, Paint::Ink, 24, 100);
     match summary.tag {
         EventTag::Crash => {
-            picture.line(strong, [x - 5.5, y - 5.5, x + 5.5, y + 5.5]);
-            picture.line(strong, [x - 5.5, y + 5.5, x + 5.5, y - 5.5]);
+            list.line(strong, [x - 5.5, y - 5.5, x + 5.5, y + 5.5]);
+            list.line(strong, [x - 5.5, y + 5.5, x + 5.5, y - 5.5]);
         }
         EventTag::Restart | EventTag::Resume => {
             let corners = vec![(x - 4.5, y - 6.0), (x + 6.5, y), (x - 4.5, y + 6.0)];
-            picture.add(
+            list.add(
                 ShapeStyle::fill(5, Paint::Ink, 100),
                 DiagramShape::Poly(corners),
             );
         }
         EventTag::Pause => {
-            picture.line(strong, [x - 2.6, y - 6.0, x - 2.6, y + 6.0]);
-            picture.line(strong, [x + 2.6, y - 6.0, x + 2.6, y + 6.0]);
+            list.line(strong, [x - 2.6, y - 6.0, x - 2.6, y + 6.0]);
+            list.line(strong, [x + 2.6, y - 6.0, x + 2.6, y + 6.0]);
         }
-        EventTag::Acted => picture.dot(ShapeStyle::fill(5, Paint::Ink, 100), x, y, 3.6),
+        EventTag::Acted => list.dot(ShapeStyle::fill(5, Paint::Ink, 100), x, y, 3.6),
         _ => {}
     }
 }
 
 /// Draws an event that affects several lanes or the whole cluster.
-fn draw_cluster_event(picture: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary, x: f64) {
+fn draw_cluster_event(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary, x: f64) {
     if x > plot.width {
         return;
     }
     if summary.flags.intersects(EventFlags::VIOLATION) {
-        picture.line(
+        list.line(
             ShapeStyle::stroke(6, Paint::Bad, 25, 100),
             [x, plot.top, x, plot.height],
         );
     }
-    let concerned = summary.target_mask();
+    let targets = summary.target_mask();
     if matches!(summary.tag, EventTag::Cut | EventTag::Heal) {
-        let across = ShapeStyle::stroke(4, Paint::Muted, 14, 100).dashed();
-        picture.line(across, [x, plot.top, x, plot.height]);
-        picture.labels.push(TextLabel {
+        let divider = ShapeStyle::stroke(4, Paint::Muted, 14, 100).dashed();
+        list.line(divider, [x, plot.top, x, plot.height]);
+        list.labels.push(TextLabel {
             x: x + 4.0,
             y: plot.height - 5.0,
-            text: labels::cut_or_healed(summary.tag == EventTag::Cut).to_owned(),
+            text: labels::partition_label(summary.tag == EventTag::Cut).to_owned(),
             paint: Paint::Muted,
             centred: false,
             background: LabelBackground::Plate,
         });
         return;
     }
-    for lane in (0..32).filter(|lane| concerned & (1 << lane) != 0) {
+    for lane in (0..32).filter(|lane| targets & (1 << lane) != 0) {
         if let Some(y) = plot.y_of(lane) {
-            draw_fault(picture, summary, x, y);
+            draw_fault(list, summary, x, y);
         }
     }
 }
 
 fn draw_in_flight(
-    picture: &mut DisplayList,
+    list: &mut DisplayList,
     plot: &Plot<'_>,
-    flight: &InFlightArrow,
+    arrow: &InFlightArrow,
     now: DiagramPlayhead,
 ) {
-    let send_event = plot.event_index.summaries().get(flight.cause as usize);
+    let send_event = plot.event_index.summaries().get(arrow.cause as usize);
     let (Some(send_event), Some(a), Some(b)) =
-        (send_event, plot.y_of(flight.from), plot.y_of(flight.to))
+        (send_event, plot.y_of(arrow.from), plot.y_of(arrow.to))
     else {
         return;
     };
-    let x = plot.x_at(flight.cause, send_event.time);
-    let y = a + (b - a) * flight.progress;
-    let client = matches!(flight.kind, MessageKind::Request | MessageKind::Response);
+    let x = plot.x_at(arrow.cause, send_event.time);
+    let y = a + (b - a) * arrow.progress;
+    let client = matches!(arrow.kind, MessageKind::Request | MessageKind::Response);
     let paint = if client {
         Paint::Ink
     } else {
-        term_paint(flight.term)
+        term_paint(arrow.term)
     };
-    let head = plot.playhead_x(now);
-    picture.line(
+    let tip = plot.playhead_x(now);
+    list.line(
         ShapeStyle::stroke(3, paint, 12, 90).dashed(),
-        [x, a, head, y],
+        [x, a, tip, y],
     );
-    picture.dot(ShapeStyle::fill(5, paint, 100), head, y, 3.0);
+    list.dot(ShapeStyle::fill(5, paint, 100), tip, y, 3.0);
 }

@@ -8,7 +8,7 @@ use crate::i18n::time;
 use crate::t;
 
 /// Returns the legend: each symbol with its meaning.
-pub fn shapes() -> [(&'static str, &'static str); 14] {
+pub fn legend() -> [(&'static str, &'static str); 14] {
     [
         ("━", t!("sequence-legend-leads")),
         ("┅", t!("sequence-legend-down")),
@@ -28,7 +28,7 @@ pub fn shapes() -> [(&'static str, &'static str); 14] {
 }
 
 /// Returns the label of a leader's bar, such as "leads term 3".
-pub fn leads(term: u64) -> String {
+pub fn leader_label(term: u64) -> String {
     t!("sequence-leads", term)
 }
 
@@ -39,24 +39,24 @@ pub fn event_number(number: u64) -> String {
 
 /// Returns the label of a message's arrow, such as the indexes of its entries. It is empty for a
 /// heartbeat.
-pub fn carries(brief: &EventSummary) -> String {
-    let (index, count) = (brief.index(), u64::from(brief.count()));
-    let no = brief.flags.intersects(EventFlags::NEGATIVE);
-    let Some(kind) = brief.message() else {
+pub fn arrow_label(summary: &EventSummary) -> String {
+    let (index, count) = (summary.index(), u64::from(summary.count()));
+    let refused = summary.flags.intersects(EventFlags::NEGATIVE);
+    let Some(kind) = summary.message() else {
         return String::new();
     };
-    let word = match kind {
+    let label = match kind {
         MessageKind::AppendEntries if count == 0 => "",
         MessageKind::AppendEntries if count == 1 => return index.to_string(),
         MessageKind::AppendEntries => return format!("{}–{index}", index + 1 - count),
-        MessageKind::AppendEntriesReply if no => return format!("−{index}"),
+        MessageKind::AppendEntriesReply if refused => return format!("−{index}"),
         MessageKind::AppendEntriesReply => return format!("✓{index}"),
         MessageKind::RequestVote => t!("sequence-vote"),
         MessageKind::RequestPreVote => t!("sequence-pre-vote"),
         MessageKind::RequestVoteReply
         | MessageKind::RequestPreVoteReply
         | MessageKind::Response
-            if no =>
+            if refused =>
         {
             t!("sequence-no")
         }
@@ -72,11 +72,11 @@ pub fn carries(brief: &EventSummary) -> String {
         MessageKind::KeyRequest => t!("sequence-key"),
         MessageKind::KeyReply => return format!("{}✓", t!("sequence-key")),
     };
-    word.to_owned()
+    label.to_owned()
 }
 
 /// Returns the label of the line that marks where links were cut or restored.
-pub fn cut_or_healed(cut: bool) -> &'static str {
+pub fn partition_label(cut: bool) -> &'static str {
     if cut {
         t!("sequence-cut")
     } else {
@@ -85,8 +85,8 @@ pub fn cut_or_healed(cut: bool) -> &'static str {
 }
 
 /// Returns the name of an event category in the filter.
-pub fn kind(kind: EventCategory) -> &'static str {
-    match kind {
+pub fn category_label(category: EventCategory) -> &'static str {
+    match category {
         EventCategory::Votes => t!("sequence-votes"),
         EventCategory::Entries => t!("sequence-entries"),
         EventCategory::Heartbeats => t!("sequence-heartbeats"),
@@ -98,12 +98,12 @@ pub fn kind(kind: EventCategory) -> &'static str {
 }
 
 /// Returns the diagram's accessible name, for screen readers.
-pub fn diagram_name(lanes: usize, events: u64) -> String {
+pub fn aria_label(lanes: usize, events: u64) -> String {
     t!("sequence-spoken", events, lanes)
 }
 
 /// Describes an event with its number and time.
-pub fn at_event(event: &Event) -> String {
+pub fn event_label(event: &Event) -> String {
     let sentence = event_sentence(event);
     format!(
         "#{} · {} · {}",

@@ -8,29 +8,29 @@ use super::{Highlight, Plot, labels, term_paint};
 use crate::describe;
 use crate::selection::lane_of;
 
-pub(super) fn draw(picture: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight) {
-    draw_axis(picture, plot);
+pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight) {
+    draw_axis(list, plot);
     for (lane, y) in plot.lanes() {
         let height = plot.row_height();
         if highlight.lane == Some(lane) {
             let band = ShapeStyle::fill(0, Paint::Soft, 100);
-            picture.rect(band, [0.0, y - height / 2.0, plot.width, height]);
+            list.rect(band, [0.0, y - height / 2.0, plot.width, height]);
         }
-        picture.line(
+        list.line(
             ShapeStyle::stroke(1, Paint::Line, 10, 100),
             [0.0, y, plot.width, y],
         );
     }
-    draw_roles(picture, plot);
+    draw_roles(list, plot);
 }
 
-fn draw_axis(picture: &mut DisplayList, plot: &Plot<'_>) {
+fn draw_axis(list: &mut DisplayList, plot: &Plot<'_>) {
     let window = plot.window;
     let step = axis_step(window.span, (plot.width / 90.0).max(2.0));
     let mut position = (window.from / step).ceil() * step;
     while position <= window.from + window.span {
         let x = plot.x_of(position);
-        picture.line(
+        list.line(
             ShapeStyle::stroke(0, Paint::Line, 10, 60),
             [x, plot.top, x, plot.height],
         );
@@ -39,7 +39,7 @@ fn draw_axis(picture: &mut DisplayList, plot: &Plot<'_>) {
         } else {
             describe::axis_time(position as u64, step as u64)
         };
-        picture.labels.push(TextLabel {
+        list.labels.push(TextLabel {
             x,
             y: 14.0,
             text,
@@ -53,16 +53,16 @@ fn draw_axis(picture: &mut DisplayList, plot: &Plot<'_>) {
 
 /// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
 /// thin for a follower, and dashed while the server is down.
-fn draw_roles(picture: &mut DisplayList, plot: &Plot<'_>) {
-    let outline = plot.event_index;
-    let count = outline.summaries().len() as u64;
-    let last_time = outline
+fn draw_roles(list: &mut DisplayList, plot: &Plot<'_>) {
+    let index = plot.event_index;
+    let count = index.summaries().len() as u64;
+    let last_time = index
         .summaries()
         .last()
         .map_or(Time(0), |summary| summary.time);
     let mut open: Vec<Option<RoleChange>> = Vec::new();
     let end_of_window = plot.window.from + plot.window.span;
-    for change in outline.role_changes().iter() {
+    for change in index.role_changes().iter() {
         let position = if plot.window.compact {
             change.number as f64
         } else {
@@ -76,21 +76,16 @@ fn draw_roles(picture: &mut DisplayList, plot: &Plot<'_>) {
             open.resize(lane + 1, None);
         }
         if let Some(before) = open[lane].replace(*change) {
-            draw_role_span(
-                picture,
-                plot,
-                &before,
-                plot.x_at(change.number, change.time),
-            );
+            draw_role_span(list, plot, &before, plot.x_at(change.number, change.time));
         }
     }
     let end = plot.x_at(count, last_time).min(plot.width);
     for change in open.into_iter().flatten() {
-        draw_role_span(picture, plot, &change, end);
+        draw_role_span(list, plot, &change, end);
     }
 }
 
-fn draw_role_span(picture: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, to: f64) {
+fn draw_role_span(list: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, to: f64) {
     // The initial role precedes the first event, so it starts at the origin.
     let is_initial = change.time == Time(0) && change.number == 0;
     let from = if is_initial {
@@ -108,9 +103,9 @@ fn draw_role_span(picture: &mut DisplayList, plot: &Plot<'_>, change: &RoleChang
     let paint = term_paint(change.term.0);
     let (height, percent) = match change.role {
         None => {
-            let gone = ShapeStyle::stroke(2, Paint::Surface, 30, 100);
-            picture.line(gone, [left, y, right, y]);
-            picture.line(
+            let eraser = ShapeStyle::stroke(2, Paint::Surface, 30, 100);
+            list.line(eraser, [left, y, right, y]);
+            list.line(
                 ShapeStyle::stroke(3, Paint::Muted, 12, 80).dashed(),
                 [left, y, right, y],
             );
@@ -121,16 +116,16 @@ fn draw_role_span(picture: &mut DisplayList, plot: &Plot<'_>, change: &RoleChang
         Some(Role::Follower) => (2.6, 60),
     };
     let percent = if change.paused { percent / 3 } else { percent };
-    picture.rect(
+    list.rect(
         ShapeStyle::fill(2, paint, percent),
         [left, y - height / 2.0, right - left, height],
     );
     let wide = right - left > 96.0 && plot.row_height() > 26.0;
     if change.role == Some(Role::Leader) && wide {
-        picture.labels.push(TextLabel {
+        list.labels.push(TextLabel {
             x: left + 6.0,
             y: y - 8.0,
-            text: labels::leads(change.term.0),
+            text: labels::leader_label(change.term.0),
             paint,
             centred: false,
             background: LabelBackground::Plate,

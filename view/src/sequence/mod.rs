@@ -139,35 +139,35 @@ pub fn draw(
     now: DiagramPlayhead,
     in_flight: &[InFlightArrow],
 ) -> DisplayList {
-    let mut picture = DisplayList::new(plot.width, plot.height);
-    lanes::draw(&mut picture, plot, highlight);
+    let mut list = DisplayList::new(plot.width, plot.height);
+    lanes::draw(&mut list, plot, highlight);
     if plot.is_dense() {
-        density::draw(&mut picture, plot);
+        density::draw(&mut list, plot);
     } else {
-        events::draw(&mut picture, plot, highlight, now, in_flight);
+        events::draw(&mut list, plot, highlight, now, in_flight);
     }
-    draw_playhead(&mut picture, plot, now);
-    picture.finish();
-    picture
+    draw_playhead(&mut list, plot, now);
+    list.finish();
+    list
 }
 
 /// Draws the playhead and dims everything after it.
-fn draw_playhead(picture: &mut DisplayList, plot: &Plot<'_>, now: DiagramPlayhead) {
+fn draw_playhead(list: &mut DisplayList, plot: &Plot<'_>, now: DiagramPlayhead) {
     let x = plot.playhead_x(now);
     if x < plot.width {
         let left = x.max(0.0);
         let overlay = ShapeStyle::fill(7, Paint::Surface, 60);
-        picture.rect(
+        list.rect(
             overlay,
             [left, plot.top, plot.width - left, plot.height - plot.top],
         );
     }
     if (-1.0..=plot.width + 1.0).contains(&x) {
-        picture.line(
+        list.line(
             ShapeStyle::stroke(8, Paint::Ink, 20, 100),
             [x, 0.0, x, plot.height],
         );
-        picture.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
+        list.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
     }
 }
 

@@ -23,17 +23,17 @@ fn playhead_of(run: &Run) -> DiagramPlayhead {
     }
 }
 
-fn plot<'a>(run: &'a Run, window: ViewWindow, choice: &'a DiagramFilter) -> Plot<'a> {
-    Plot::new(run.event_index().unwrap(), window, choice, LANES, SIZE)
+fn plot<'a>(run: &'a Run, window: ViewWindow, filter: &'a DiagramFilter) -> Plot<'a> {
+    Plot::new(run.event_index().unwrap(), window, filter, LANES, SIZE)
 }
 
-fn picture(
+fn render(
     run: &Run,
     window: ViewWindow,
-    choice: &DiagramFilter,
+    filter: &DiagramFilter,
     highlight: Highlight,
 ) -> DisplayList {
-    draw(&plot(run, window, choice), highlight, playhead_of(run), &[])
+    draw(&plot(run, window, filter), highlight, playhead_of(run), &[])
 }
 
 fn window_around(time_us: f64) -> ViewWindow {
@@ -44,16 +44,16 @@ fn window_around(time_us: f64) -> ViewWindow {
     }
 }
 
-fn count(picture: &DisplayList, wanted: impl Fn(&DiagramShape) -> bool) -> usize {
-    let shapes = picture.batches().iter().flat_map(|(_, shapes)| shapes);
+fn count(list: &DisplayList, wanted: impl Fn(&DiagramShape) -> bool) -> usize {
+    let shapes = list.batches().iter().flat_map(|(_, shapes)| shapes);
     shapes.filter(|shape| wanted(shape)).count()
 }
 
 #[test]
 fn messages_are_arrows_from_sender_to_receiver() {
     let run = run_of(FAULTS, 2_000_000);
-    let (window, choice) = (window_around(300_000.0), DiagramFilter::default());
-    let plot = plot(&run, window, &choice);
+    let (window, filter) = (window_around(300_000.0), DiagramFilter::default());
+    let plot = plot(&run, window, &filter);
     let (first, end) = plot.range();
     assert!(end - first > 10 && !plot.is_dense());
     let mut arrows = 0;
@@ -78,15 +78,14 @@ fn messages_are_arrows_from_sender_to_receiver() {
         assert!(near.message().is_some());
     }
     assert!(arrows > 5);
-    let picture = picture(&run, window, &choice, Highlight::default());
+    let list = render(&run, window, &filter, Highlight::default());
     let lines = count(
-        &picture,
+        &list,
         |shape| matches!(shape, DiagramShape::Line([_, a, _, b]) if (a - b).abs() > 30.0),
     );
     assert!(lines >= arrows, "{lines} lines for {arrows} arrows");
     assert!(
-        picture
-            .labels
+        list.labels
             .iter()
             .any(|label| label.background == LabelBackground::Plate)
     );
@@ -95,15 +94,15 @@ fn messages_are_arrows_from_sender_to_receiver() {
 #[test]
 fn lost_message_ends_halfway_and_missed_message_ends_at_lane() {
     let run = run_of(FAULTS, 2_000_000);
-    let choice = DiagramFilter::default();
-    let plot = plot(&run, window_around(1_300_000.0), &choice);
-    let briefs = plot.event_index.summaries();
-    let ends_at_lane = |what: EventTag| {
-        let found = briefs
+    let filter = DiagramFilter::default();
+    let plot = plot(&run, window_around(1_300_000.0), &filter);
+    let summaries = plot.event_index.summaries();
+    let ends_at_lane = |tag: EventTag| {
+        let found = summaries
             .iter()
-            .position(|b| b.tag == what && b.lane().is_some())
+            .position(|b| b.tag == tag && b.lane().is_some())
             .unwrap();
-        let summary = briefs.get(found).unwrap();
+        let summary = summaries.get(found).unwrap();
         let Some(EventGeometry::Arrow { to, .. }) = plot.geometry(found as u64, summary) else {
             panic!("a message");
         };
@@ -135,8 +134,8 @@ fn filter_hides_lanes_and_categories() {
             assert_eq!(plot.geometry(number, summary), None);
         }
     }
-    let fewer = picture(&run, window_around(300_000.0), &some, Highlight::default());
-    let whole = picture(&run, window_around(300_000.0), &all, Highlight::default());
+    let fewer = render(&run, window_around(300_000.0), &some, Highlight::default());
+    let whole = render(&run, window_around(300_000.0), &all, Highlight::default());
     assert!(fewer.shape_count() < whole.shape_count());
     some.toggle(EventCategory::Heartbeats);
     some.toggle_lane(2);
@@ -150,7 +149,7 @@ fn filter_hides_lanes_and_categories() {
         SIZE,
     );
     plot.selected_lane = Some(1);
-    let mine = plot
+    let shown = plot
         .event_index
         .summaries()
         .iter()
@@ -158,7 +157,7 @@ fn filter_hides_lanes_and_categories() {
     let is_unrelated = |summary: &&raftworks_sim::EventSummary| {
         summary.lane().is_some() && summary.lane() != Some(1) && summary.sender_lane() != Some(1)
     };
-    assert_eq!(mine.filter(is_unrelated).count(), 0);
+    assert_eq!(shown.filter(is_unrelated).count(), 0);
 }
 
 #[test]
@@ -170,18 +169,18 @@ fn shape_count_of_dense_plot_is_bounded_by_width() {
     run.seek(100_000);
     let mut window = ViewWindow::default();
     window.fit(run.frontier_time().0 as f64);
-    let choice = DiagramFilter::default();
-    let plot = Plot::new(run.event_index().unwrap(), window, &choice, 8, SIZE);
+    let filter = DiagramFilter::default();
+    let plot = Plot::new(run.event_index().unwrap(), window, &filter, 8, SIZE);
     assert!(plot.is_dense());
-    let picture = draw(&plot, Highlight::default(), playhead_of(&run), &[]);
+    let list = draw(&plot, Highlight::default(), playhead_of(&run), &[]);
     let columns = SIZE.0 / 2.0;
     assert!(
-        picture.shape_count() < (columns as usize) * 8 + 2_000,
+        list.shape_count() < (columns as usize) * 8 + 2_000,
         "{}",
-        picture.shape_count()
+        list.shape_count()
     );
     let busy = count(
-        &picture,
+        &list,
         |shape| matches!(shape, DiagramShape::Rect([_, _, w, _]) if (w - 2.0).abs() < 1e-9),
     );
     assert!(busy > 500, "{busy} columns");
@@ -193,7 +192,7 @@ fn shape_count_of_dense_plot_is_bounded_by_width() {
         run.event_index().unwrap(),
     );
     window.zoom(1e-9, run.moment() as f64, run.moment() as f64);
-    let plot = Plot::new(run.event_index().unwrap(), window, &choice, 8, SIZE);
+    let plot = Plot::new(run.event_index().unwrap(), window, &filter, 8, SIZE);
     assert!(!plot.is_dense());
 }
 
@@ -202,7 +201,7 @@ fn future_is_dimmed_and_in_flight_messages_are_drawn() {
     let mut run = run_of(FAULTS, 2_000_000);
     run.seek_time(Time(300_000));
     let window = window_around(300_000.0);
-    let rewound = picture(
+    let rewound = render(
         &run,
         window,
         &DiagramFilter::default(),
@@ -210,24 +209,24 @@ fn future_is_dimmed_and_in_flight_messages_are_drawn() {
     );
     let overlay = rewound.batches().iter().find(|(style, _)| style.level == 7);
     let (_, overlay) = overlay.expect("a veil");
-    let head = plot(&run, window, &DiagramFilter::default()).playhead_x(playhead_of(&run));
-    assert!(matches!(overlay[0], DiagramShape::Rect([x, ..]) if (x - head).abs() < 1e-6));
+    let playhead_x = plot(&run, window, &DiagramFilter::default()).playhead_x(playhead_of(&run));
+    assert!(matches!(overlay[0], DiagramShape::Rect([x, ..]) if (x - playhead_x).abs() < 1e-6));
     let mut fresh = run_of(FAULTS, 0);
     while fresh.world().in_flight_messages().next().is_none() {
         fresh.step_forward();
     }
-    let flight = fresh.world().in_flight_messages().next().unwrap();
+    let message = fresh.world().in_flight_messages().next().unwrap();
     let in_flight = [InFlightArrow {
-        cause: flight.sent_in,
+        cause: message.sent_in,
         from: 0,
         to: 1,
         progress: 0.5,
-        kind: flight.id.kind,
+        kind: message.id.kind,
         term: 1,
     }];
     let window = window_around(fresh.world().now().0 as f64);
-    let choice = DiagramFilter::default();
-    let plot = plot(&fresh, window, &choice);
+    let filter = DiagramFilter::default();
+    let plot = plot(&fresh, window, &filter);
     let with = draw(&plot, Highlight::default(), playhead_of(&fresh), &in_flight);
     let without = draw(&plot, Highlight::default(), playhead_of(&fresh), &[]);
     assert_eq!(with.shape_count(), without.shape_count() + 2);
@@ -242,14 +241,13 @@ fn selection_is_highlighted_and_svg_export_is_complete() {
         ..Highlight::default()
     };
     let accents = |highlight: Highlight| {
-        let picture = picture(
+        let list = render(
             &run,
             window_around(300_000.0),
             &DiagramFilter::default(),
             highlight,
         );
-        picture
-            .batches()
+        list.batches()
             .iter()
             .filter(|(style, _)| style.paint == Paint::Accent)
             .count()
@@ -260,21 +258,21 @@ fn selection_is_highlighted_and_svg_export_is_complete() {
         .iter()
         .map(|name| format!("#{}", name.len()))
         .collect();
-    let mut picture = picture(
+    let mut list = render(
         &run,
         window_around(300_000.0),
         &DiagramFilter::default(),
         highlight,
     );
-    picture.margin = 64.0;
-    let svg = picture.to_svg(&colours);
+    list.margin = 64.0;
+    let svg = list.to_svg(&colours);
     assert!(svg.starts_with("<svg xmlns=") && svg.ends_with("</svg>\n"));
-    assert_eq!(svg.matches("<text").count(), picture.labels.len());
-    let plates = picture
+    assert_eq!(svg.matches("<text").count(), list.labels.len());
+    let plates = list
         .labels
         .iter()
         .filter(|label| label.plate_rect().is_some());
     assert_eq!(svg.matches("<rect").count(), 1 + plates.count());
-    assert_eq!(svg.matches("<path").count(), picture.batches().len());
+    assert_eq!(svg.matches("<path").count(), list.batches().len());
     assert!(svg.contains("width=\"764\"") && !svg.contains("NaN") && !svg.contains("--"));
 }

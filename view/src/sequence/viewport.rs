@@ -83,19 +83,19 @@ impl ViewWindow {
 
     /// Switches between the event axis and the time axis, keeping a similar range around the
     /// playhead.
-    pub fn set_compact(&mut self, compact: bool, moment: u64, time_us: u64, outline: &EventIndex) {
+    pub fn set_compact(&mut self, compact: bool, moment: u64, time_us: u64, index: &EventIndex) {
         if compact == self.compact {
             return;
         }
-        let after = |us: f64| outline.moment_at(Time(us.max(0.0) as u64)) as f64;
+        let after = |us: f64| index.moment_at(Time(us.max(0.0) as u64)) as f64;
         let span = if compact {
             (after(self.from + self.span) - after(self.from)).max(40.0)
         } else {
             let time = |number: f64| {
-                let brief = outline.summaries().get(number.max(0.0) as usize);
-                brief
-                    .or(outline.summaries().last())
-                    .map_or(0.0, |brief| brief.time.0 as f64)
+                let summary = index.summaries().get(number.max(0.0) as usize);
+                summary
+                    .or(index.summaries().last())
+                    .map_or(0.0, |summary| summary.time.0 as f64)
             };
             (time(self.from + self.span) - time(self.from)).max(INITIAL_SPAN_US / 4.0)
         };
@@ -179,14 +179,14 @@ mod tests {
     #[test]
     fn switching_axis_keeps_a_similar_range() {
         let run = run_of("servers 3\nclient pause 5ms\n", 2_000_000);
-        let outline = run.event_index().unwrap();
+        let index = run.event_index().unwrap();
         let (moment, time) = (run.moment(), run.world().now().0);
         let mut window = ViewWindow::default();
         window.reveal(time as f64);
         let before = window;
-        window.set_compact(true, moment, time, outline);
+        window.set_compact(true, moment, time, index);
         assert!(window.from < moment as f64 && moment as f64 <= window.from + window.span);
-        window.set_compact(false, moment, time, outline);
+        window.set_compact(false, moment, time, index);
         assert!(window.from < time as f64 && window.span > before.span * 0.5);
         assert!(window.span < before.span * 2.0);
     }
@@ -198,8 +198,8 @@ mod tests {
             (90.0, 10.0, 10.0),
             (7.0, 8.0, 1.0),
         ];
-        for (span, most, step) in table {
-            assert!((axis_step(span, most) - step).abs() < 1e-9);
+        for (span, max_ticks, step) in table {
+            assert!((axis_step(span, max_ticks) - step).abs() < 1e-9);
         }
     }
 }

@@ -6,12 +6,12 @@ use raftworks_sim::{Run, World};
 pub fn split_first_sentence(text: &str) -> (&str, &str) {
     let ends = text
         .char_indices()
-        .filter(|(_, letter)| matches!(letter, '.' | '?' | '!' | ':'));
-    for (offset, letter) in ends {
-        let after = offset + letter.len_utf8();
+        .filter(|(_, c)| matches!(c, '.' | '?' | '!' | ':'));
+    for (offset, c) in ends {
+        let after = offset + c.len_utf8();
         let rest = &text[after..];
-        let begins = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
-        if letter != ':' && begins.is_some_and(|letter| !letter.is_lowercase()) {
+        let next = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
+        if c != ':' && next.is_some_and(|c| !c.is_lowercase()) {
             return (&text[..after], rest.trim_start());
         }
     }
@@ -33,16 +33,16 @@ const UNSCRIPTED_LOOK_AHEAD_EVENTS: u32 = 500;
 /// microseconds. Returns `None` if there is none within the look-ahead limit.
 pub fn until_next_caption(run: &Run) -> Option<(u64, u64)> {
     let has_script = run.world().has_script();
-    let sentence = |world: &World| world.caption().map(|caption| caption.number);
-    has_script.then(|| until_change(run, MAX_LOOK_AHEAD_EVENTS, sentence))?
+    let key = |world: &World| world.caption().map(|caption| caption.number);
+    has_script.then(|| until_change(run, MAX_LOOK_AHEAD_EVENTS, key))?
 }
 
 /// Like [`until_next_caption`], but also stops at the first violation, whose explanation replaces
 /// the caption.
 pub fn until_next_caption_or_violation(run: &Run) -> Option<(u64, u64)> {
-    let text = |world: &World| {
-        let said = world.caption().map(|caption| caption.number);
-        (said, world.violations().is_empty())
+    let key = |world: &World| {
+        let number = world.caption().map(|caption| caption.number);
+        (number, world.violations().is_empty())
     };
     let has_script = run.world().has_script();
     until_change(
@@ -52,7 +52,7 @@ pub fn until_next_caption_or_violation(run: &Run) -> Option<(u64, u64)> {
         } else {
             UNSCRIPTED_LOOK_AHEAD_EVENTS
         },
-        text,
+        key,
     )
 }
 
@@ -61,10 +61,10 @@ fn until_change<T: PartialEq>(
     max_events: u32,
     key: impl Fn(&World) -> T,
 ) -> Option<(u64, u64)> {
-    let (mut ahead, from, now) = (run.fork(), run.world().now().0, key(run.world()));
+    let (mut ahead, from, initial) = (run.fork(), run.world().now().0, key(run.world()));
     for _ in 0..max_events {
         let number = ahead.step_forward()?.number;
-        if key(ahead.world()) != now {
+        if key(ahead.world()) != initial {
             return Some((number, ahead.world().now().0.saturating_sub(from)));
         }
     }

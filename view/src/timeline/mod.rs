@@ -215,19 +215,19 @@ impl TimelineBuilder {
             }
             self.add_milestone(mark, x);
         }
-        let who = mark.server;
+        let target = mark.server;
         match mark.kind {
             // Ignore elections while a leader can still commit: an isolated candidate deposes no
             // one.
             MarkKind::Election if !is_available(run, mark) => self.begin_band(mark.term, false, x),
             MarkKind::Leader => self.begin_band(mark.term, true, x),
-            MarkKind::Crash | MarkKind::Pause => self.open_outages.push((who, x)),
+            MarkKind::Crash | MarkKind::Pause => self.open_outages.push((target, x)),
             MarkKind::Partition
                 if !self.open_outages.iter().any(|(server, _)| server.is_none()) =>
             {
                 self.open_outages.push((None, x));
             }
-            MarkKind::Restart | MarkKind::Resume => self.end_outage(who, x),
+            MarkKind::Restart | MarkKind::Resume => self.end_outage(target, x),
             MarkKind::Heal => self.end_outage(None, x),
             _ => {}
         }
@@ -282,11 +282,11 @@ impl TimelineBuilder {
         }
     }
 
-    fn end_outage(&mut self, who: Option<ServerId>, to: f64) {
+    fn end_outage(&mut self, target: Option<ServerId>, to: f64) {
         if let Some(index) = self
             .open_outages
             .iter()
-            .position(|(server, _)| *server == who)
+            .position(|(server, _)| *server == target)
         {
             let (server, x) = self.open_outages.remove(index);
             self.outages.push(outage(server, x, to));
@@ -302,7 +302,7 @@ impl TimelineBuilder {
         let ongoing = self
             .open_outages
             .iter()
-            .map(|&(who, x)| outage(who, x, end));
+            .map(|&(target, x)| outage(target, x, end));
         let [commits, elections, captions, replies, violations] =
             self.lanes.each_ref().map(|lane| lane.path.clone());
         TimelineView {
@@ -324,15 +324,15 @@ impl TimelineBuilder {
 
 /// Returns whether a leader could commit a write after this event.
 fn is_available(run: &Run, mark: &RunMark) -> bool {
-    let Some(services) = run
+    let Some(changes) = run
         .event_index()
-        .map(|outline| outline.metrics().availability_changes())
+        .map(|index| index.metrics().availability_changes())
     else {
         return false;
     };
-    let known = services.partition_point(|service| service.number <= mark.number);
-    let latest = services.get(known.saturating_sub(1));
-    latest.is_some_and(|service| service.available)
+    let count = changes.partition_point(|change| change.number <= mark.number);
+    let latest = changes.get(count.saturating_sub(1));
+    latest.is_some_and(|change| change.available)
 }
 
 fn outage(server: Option<ServerId>, x: f64, to: f64) -> OutageSpan {

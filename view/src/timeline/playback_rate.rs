@@ -108,16 +108,20 @@ pub fn next_speed(speed: f64, faster: bool) -> f64 {
 }
 
 /// Describes a playback rate relative to real time, or as reading pace.
-pub fn rate_label(pace: PlaybackRate) -> String {
-    match pace {
+pub fn rate_label(rate: PlaybackRate) -> String {
+    match rate {
         PlaybackRate::Reading => t!("player-reading-pace").to_owned(),
-        PlaybackRate::Fixed(fast) if (fast - 1.0).abs() < 0.01 => t!("player-real-time").to_owned(),
-        PlaybackRate::Fixed(fast) if fast < 1.0 => {
-            let times = 1.0 / fast;
+        PlaybackRate::Fixed(factor) if (factor - 1.0).abs() < 0.01 => {
+            t!("player-real-time").to_owned()
+        }
+        PlaybackRate::Fixed(factor) if factor < 1.0 => {
+            let times = 1.0 / factor;
             let digits = u32::from(times < 3.0);
             t!("player-slower", times = decimal(times, digits))
         }
-        PlaybackRate::Fixed(fast) => t!("player-faster", speed = speed(fast).trim_end_matches('×')),
+        PlaybackRate::Fixed(factor) => {
+            t!("player-faster", speed = speed(factor).trim_end_matches('×'))
+        }
     }
 }
 

@@ -28,7 +28,7 @@ pub struct StepMarker {
 pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     let mut drawing = Drawing::default();
     let px = |x: f64| x / WIDTH * width;
-    let bar = |x: f64, wide: f64| (Point { x, y: BAND_TOP }, (wide, BAND_HEIGHT));
+    let bar = |x: f64, w: f64| (Point { x, y: BAND_TOP }, (w, BAND_HEIGHT));
     let (at, size) = bar(0.0, width);
     drawing.rectangle("whole", at, size, 6.0);
     for band in &view.bands {
@@ -39,18 +39,18 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
             "band nobody".to_owned()
         };
         drawing.rectangle(&class, at, size, 0.0);
-        let name = t!("picture-term", term = band.term);
-        if band.has_leader && size.0 > name.chars().count() as f64 * CHAR_WIDTH + 14.0 {
+        let label = t!("picture-term", term = band.term);
+        if band.has_leader && size.0 > label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
             let class = ["band-n ", &band.term_class].concat();
-            drawing.text(&class, at.offset(8.0, 14.5), 12.0, Anchor::Start, name);
+            drawing.text(&class, at.offset(8.0, 14.5), 12.0, Anchor::Start, label);
         }
     }
     if width < MIN_WIDTH_FOR_LABELS {
         return drawing.into_markup();
     }
     let stretch = crate::markup::number::Fixed(width / WIDTH, 4);
-    let down = format!("translate(0 46) scale({stretch} 6)");
-    drawing.transformed_path("ticks", &view.commits, &down);
+    let transform = format!("translate(0 46) scale({stretch} 6)");
+    drawing.transformed_path("ticks", &view.commits, &transform);
     if steps.is_empty() {
         for (milestone, x) in placed_labels(&view.milestones, width) {
             let class = if milestone.kind == MilestoneKind::Violation {
@@ -58,14 +58,17 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
             } else {
                 "beat"
             };
-            name(&mut drawing, class, x, milestone_label(milestone.kind));
+            draw_label(&mut drawing, class, x, milestone_label(milestone.kind));
         }
     } else {
-        let whole = view.end_us.max(1) as f64;
+        let end_us = view.end_us.max(1) as f64;
         // Merge numbers that would overlap into one label.
         let mut marks: Vec<(f64, bool, String)> = Vec::new();
         for (index, step) in steps.iter().enumerate() {
-            let (x, number) = (step.time_us as f64 / whole * width, (index + 1).to_string());
+            let (x, number) = (
+                step.time_us as f64 / end_us * width,
+                (index + 1).to_string(),
+            );
             match marks.last_mut() {
                 Some((at, breaks_rule, text))
                     if x < *at + 11.0 + text.len() as f64 * CHAR_WIDTH =>
@@ -79,20 +82,20 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
         }
         for (x, breaks_rule, text) in marks {
             let class = if breaks_rule { "beat is-bad" } else { "beat" };
-            name(&mut drawing, class, x, &text);
+            draw_label(&mut drawing, class, x, &text);
         }
     }
     drawing.into_markup()
 }
 
-fn name(drawing: &mut Drawing, class: &str, x: f64, name: &str) {
+fn draw_label(drawing: &mut Drawing, class: &str, x: f64, text: &str) {
     drawing.group(class, |drawing| {
         drawing.line("beat-line", Point { x, y: 3.0 }, Point { x, y: BAND_TOP });
-        let beside = Point {
+        let at = Point {
             x: x + 7.0,
             y: 13.0,
         };
-        drawing.text("beat-n", beside, 12.0, Anchor::Start, name);
+        drawing.text("beat-n", at, 12.0, Anchor::Start, text);
     });
 }
 
@@ -101,19 +104,19 @@ fn name(drawing: &mut Drawing, class: &str, x: f64, name: &str) {
 pub fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> {
     let mut order: Vec<Milestone> = milestones.to_vec();
     order.sort_by_key(|milestone| std::cmp::Reverse(milestone.kind));
-    let mut placed_labels: Vec<(Milestone, f64, f64)> = Vec::new();
+    let mut placed: Vec<(Milestone, f64, f64)> = Vec::new();
     for milestone in order {
         let from = milestone.x / WIDTH * width;
         let chars = milestone_label(milestone.kind).chars().count() as f64;
         let to = from + 7.0 + chars * CHAR_WIDTH + 4.0;
-        let is_free = placed_labels.iter().all(|(_, a, b)| to <= *a || from >= *b);
+        let is_free = placed.iter().all(|(_, a, b)| to <= *a || from >= *b);
         if is_free && to <= width {
-            placed_labels.push((milestone, from, to));
+            placed.push((milestone, from, to));
         }
     }
     // Non-negative floats sort in the same order as their bit patterns.
-    placed_labels.sort_by_key(|(_, x, _)| x.to_bits());
-    placed_labels
+    placed.sort_by_key(|(_, x, _)| x.to_bits());
+    placed
         .into_iter()
         .map(|(milestone, x, _)| (milestone, x))
         .collect()
@@ -159,16 +162,16 @@ mod tests {
         let run = run_of(TEXT, 5_000_000);
         let view = TimelineBuilder::default().update(&run, 0);
         for width in [420.0, 816.0, 1_500.0] {
-            let placed_labels = placed_labels(&view.milestones, width);
-            assert!(placed_labels.len() >= 2, "{width}: {placed_labels:?}");
-            for pair in placed_labels.windows(2) {
+            let placed = placed_labels(&view.milestones, width);
+            assert!(placed.len() >= 2, "{width}: {placed:?}");
+            for pair in placed.windows(2) {
                 let chars = milestone_label(pair[0].0.kind).len() as f64;
                 assert!(
                     pair[0].1 + 7.0 + chars * CHAR_WIDTH + 2.0 <= pair[1].1,
-                    "{placed_labels:?}"
+                    "{placed:?}"
                 );
             }
-            for (milestone, x) in &placed_labels {
+            for (milestone, x) in &placed {
                 assert_eq!(
                     milestone_at(&view, width, (x + 9.0, 8.0)),
                     Some(milestone.number)

@@ -11,14 +11,14 @@ use raftworks_sim::trace::{AppliedCommand, Invariant, ObservedRole, ViolationEvi
 
 use super::MAX_OBSERVATIONS;
 use super::reader::{MAX_FILE_BYTES, TraceFileError};
-use crate::describe::{mistake, problem};
+use crate::describe::{parse_error, parse_problem};
 use crate::t;
 
 /// File name for an exported trace.
 pub const TRACE_FILE: &str = "raftworks-trace.jsonl";
 
 /// Maximum number of terms, entries or values to list for one observation.
-const MOST_TOLD: usize = 12;
+const MAX_LISTED: usize = 12;
 
 /// Returns the simulator's role for an observed role, and a noun phrase for it, such as "a
 /// follower".
@@ -31,61 +31,71 @@ pub fn observed_role(role: ObservedRole) -> (Role, &'static str) {
 }
 
 /// Joins the first [`MAX_LISTED`] items with spaces, and appends an ellipsis if there are more.
-fn some<T: Display>(all: &[T]) -> String {
-    let mut words: Vec<String> = all.iter().take(MOST_TOLD).map(T::to_string).collect();
-    if all.len() > MOST_TOLD {
-        words.push("\u{2026}".to_owned());
+fn join_truncated<T: Display>(items: &[T]) -> String {
+    let mut parts: Vec<String> = items.iter().take(MAX_LISTED).map(T::to_string).collect();
+    if items.len() > MAX_LISTED {
+        parts.push("\u{2026}".to_owned());
     }
-    words.join(" ")
+    parts.join(" ")
 }
 
 /// Summarizes an observation. The server's name is omitted, because it is displayed separately.
-pub fn told(told: &ImportedObservation) -> String {
-    let seen = &told.observation;
-    let mut all: Vec<String> = Vec::new();
-    if seen.wiped {
-        all.push(t!("trace-wiped").to_owned());
+pub fn observation_summary(imported: &ImportedObservation) -> String {
+    let state = &imported.observation;
+    let mut parts: Vec<String> = Vec::new();
+    if state.wiped {
+        parts.push(t!("trace-wiped").to_owned());
     }
-    if seen.started {
-        all.push(t!("trace-starts").to_owned());
+    if state.started {
+        parts.push(t!("trace-starts").to_owned());
     }
-    if let Some(role) = seen.role {
-        all.push(t!("trace-is-role", role = observed_role(role).1));
+    if let Some(role) = state.role {
+        parts.push(t!("trace-is-role", role = observed_role(role).1));
     }
-    all.extend(seen.term.map(|term| t!("trace-in-term", term)));
-    all.extend(seen.voted_for.as_ref().map(|vote| match vote {
+    parts.extend(state.term.map(|term| t!("trace-in-term", term)));
+    parts.extend(state.voted_for.as_ref().map(|vote| match vote {
         Some(candidate) => t!("trace-voted", candidate),
         None => t!("trace-no-vote").to_owned(),
     }));
-    let snapshot = seen.snapshot.as_ref();
-    all.extend(snapshot.map(|end| t!("trace-snapshot", index = end.index, term = end.term)));
-    all.extend(seen.log.as_ref().map(|log| {
+    let snapshot = state.snapshot.as_ref();
+    parts.extend(snapshot.map(|end| t!("trace-snapshot", index = end.index, term = end.term)));
+    parts.extend(state.log.as_ref().map(|log| {
         if log.terms.is_empty() {
             t!("trace-log-ends", last = log.from.saturating_sub(1))
         } else {
-            t!("trace-log", from = log.from, terms = some(&log.terms))
+            t!(
+                "trace-log",
+                from = log.from,
+                terms = join_truncated(&log.terms)
+            )
         }
     }));
-    all.extend(seen.last_index.map(|last| t!("trace-log-ends", last)));
-    let has = seen.has.iter().take(MOST_TOLD);
-    all.extend(has.map(|(index, term)| t!("trace-has", index, term)));
-    all.extend(
-        seen.commit_index
+    parts.extend(state.last_index.map(|last| t!("trace-log-ends", last)));
+    let has = state.has.iter().take(MAX_LISTED);
+    parts.extend(has.map(|(index, term)| t!("trace-has", index, term)));
+    parts.extend(
+        state
+            .commit_index
             .map(|commit| t!("trace-committed", commit)),
     );
-    all.extend(seen.last_applied.map(|last| t!("trace-applied-to", last)));
-    if !seen.applied.is_empty() {
+    parts.extend(state.last_applied.map(|last| t!("trace-applied-to", last)));
+    if !state.applied.is_empty() {
         let value = |entry: &AppliedCommand| {
             let value: String = entry.value.chars().take(40).collect();
             format!("{}: {value}", entry.index)
         };
-        let values: Vec<String> = seen.applied.iter().take(MOST_TOLD + 1).map(value).collect();
-        all.push(t!("trace-applies", values = some(&values)));
+        let values: Vec<String> = state
+            .applied
+            .iter()
+            .take(MAX_LISTED + 1)
+            .map(value)
+            .collect();
+        parts.push(t!("trace-applies", values = join_truncated(&values)));
     }
-    let all = all.join(", ");
-    match &told.event {
-        Some(event) => format!("{event}: {all}"),
-        None => all,
+    let parts = parts.join(", ");
+    match &imported.event {
+        Some(event) => format!("{event}: {parts}"),
+        None => parts,
     }
 }
 
@@ -202,10 +212,10 @@ pub fn evidence(evidence: &ViolationEvidence) -> String {
 }
 
 /// Explains which data the trace would need for `invariant` to be checked.
-pub fn not_judged(claim: Invariant) -> String {
+pub fn not_checked(invariant: Invariant) -> String {
     t!(
         "trace-not-checked",
-        requirement = match claim {
+        requirement = match invariant {
             Invariant::ElectionSafety => t!("trace-needs-election-safety"),
             Invariant::ElectedByMajority => t!("trace-needs-elected-by-majority"),
             Invariant::OneVote => t!("trace-needs-one-vote"),
@@ -232,23 +242,23 @@ pub fn traced_run(replay: &ReplayResult) -> String {
 }
 
 /// Describes the result of replaying a trace: either a match or the first divergence.
-pub fn replayed(replay: &ReplayResult) -> String {
+pub fn replay_summary(replay: &ReplayResult) -> String {
     match &replay.mismatch {
         None => t!("trace-same", events = replay.events),
-        Some(difference) => {
-            let what = differs(&difference.kind);
+        Some(mismatch) => {
+            let text = mismatch_text(&mismatch.kind);
             t!(
                 "trace-differs",
-                line = difference.line,
+                line = mismatch.line,
                 events = replay.events,
-                difference = what
+                difference = text
             )
         }
     }
 }
 
-fn differs(what: &MismatchKind) -> String {
-    match what {
+fn mismatch_text(kind: &MismatchKind) -> String {
+    match kind {
         MismatchKind::Truncated => t!("trace-breaks-off").to_owned(),
         MismatchKind::ReplayEnded => t!("trace-run-is-over").to_owned(),
         MismatchKind::TraceEnded => t!("trace-event-follows").to_owned(),
@@ -268,14 +278,14 @@ fn differs(what: &MismatchKind) -> String {
 }
 
 /// Returns the error message for a trace that could not be loaded or saved.
-pub fn trace_refused(refusal: &TraceFileError) -> String {
+pub fn file_error(failure: &TraceFileError) -> String {
     let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
-    match refusal {
-        TraceFileError::Malformed(error) if error.line == 0 => wrong(&error.kind),
+    match failure {
+        TraceFileError::Malformed(error) if error.line == 0 => trace_error_kind(&error.kind),
         TraceFileError::Malformed(error) => t!(
             "trace-wrong",
             line = error.line,
-            problem = wrong(&error.kind)
+            problem = trace_error_kind(&error.kind)
         ),
         TraceFileError::TooLarge(bytes) => t!(
             "trace-too-large",
@@ -290,8 +300,8 @@ pub fn trace_refused(refusal: &TraceFileError) -> String {
 }
 
 /// Describes a parse error, without its line number.
-fn wrong(wrong: &TraceErrorKind) -> String {
-    match wrong {
+fn trace_error_kind(kind: &TraceErrorKind) -> String {
+    match kind {
         TraceErrorKind::Empty => t!("trace-empty").to_owned(),
         TraceErrorKind::LineTooLong => t!("trace-line-too-long").to_owned(),
         TraceErrorKind::TooManyLines => t!("trace-too-many-lines", limit = MAX_EVENTS + 2),
@@ -307,10 +317,10 @@ fn wrong(wrong: &TraceErrorKind) -> String {
         TraceErrorKind::UnsupportedVersion(version) => {
             t!("trace-other-version", version, supported = VERSION)
         }
-        TraceErrorKind::Scenario(error) => t!("trace-in-scenario", error = mistake(error)),
+        TraceErrorKind::Scenario(error) => t!("trace-in-scenario", error = parse_error(error)),
         TraceErrorKind::TooManyActions => t!("trace-too-many-actions", limit = MAX_ACTIONS),
         TraceErrorKind::ActionNotString => t!("trace-actions-no-text").to_owned(),
-        TraceErrorKind::Action(error) => t!("trace-in-actions", problem = problem(error)),
+        TraceErrorKind::Action(error) => t!("trace-in-actions", problem = parse_problem(error)),
         TraceErrorKind::InvalidSeed => t!("trace-seed-no-digits").to_owned(),
     }
 }
@@ -326,10 +336,10 @@ mod tests {
     /// The English text must equal the CLI's output, and the German text must contain the same
     /// numbers.
     #[test]
-    fn a_breach_is_said_alike_on_the_command_line_and_in_all_languages() {
+    fn evidence_matches_the_cli_and_is_localized() {
         let name = |text: &str| text.into();
         let (server, other) = (name("s7"), name("s8"));
-        for seen in [
+        for case in [
             ViolationEvidence::TwoLeaders {
                 term: 3,
                 first: name("s7"),
@@ -409,21 +419,21 @@ mod tests {
                 other: name("s8"),
             },
         ] {
-            assert_eq!(evidence(&seen), seen.to_string());
-            let german = in_german(|| evidence(&seen));
-            assert_ne!(german, seen.to_string());
-            assert_eq!(numbers(&german), numbers(&seen.to_string()), "{german}");
+            assert_eq!(evidence(&case), case.to_string());
+            let german = in_german(|| evidence(&case));
+            assert_ne!(german, case.to_string());
+            assert_eq!(numbers(&german), numbers(&case.to_string()), "{german}");
         }
-        for claim in raftworks_sim::trace::INVARIANTS {
+        for invariant in raftworks_sim::trace::INVARIANTS {
             assert!(
-                not_judged(claim).ends_with(claim.required_data()),
+                not_checked(invariant).ends_with(invariant.required_data()),
                 "{}",
-                claim.name()
+                invariant.name()
             );
         }
     }
 
-    fn problems() -> Vec<TraceErrorKind> {
+    fn error_kinds() -> Vec<TraceErrorKind> {
         let parse = Scenario::parse("srvers 3").expect_err("no word");
         vec![
             TraceErrorKind::Empty,
@@ -454,14 +464,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_said_with_its_line_in_all_languages() {
-        for problem in problems() {
-            let refusal = TraceFileError::Malformed(TraceError {
+    fn errors_include_the_line_number_in_every_language() {
+        for problem in error_kinds() {
+            let error = TraceFileError::Malformed(TraceError {
                 line: 1234,
                 kind: problem,
             });
-            let english = trace_refused(&refusal);
-            let german = in_german(|| trace_refused(&refusal));
+            let english = file_error(&error);
+            let german = in_german(|| file_error(&error));
             assert_ne!(english, german);
             assert_eq!(numbers(&english), numbers(&german), "{german}");
             assert!(english.starts_with("Line 1234: ") && german.starts_with("Zeile 1234: "));
@@ -470,6 +480,6 @@ mod tests {
             line: 0,
             kind: TraceErrorKind::Empty,
         });
-        assert!(in_german(|| trace_refused(&empty)).starts_with("Erwartet"));
+        assert!(in_german(|| file_error(&empty)).starts_with("Erwartet"));
     }
 }

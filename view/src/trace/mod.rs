@@ -32,9 +32,9 @@ type ServerStates = Vec<ObservedServer>;
 #[derive(Debug)]
 pub struct Trace {
     /// The trace's format.
-    pub kind: TraceFormat,
+    pub format: TraceFormat,
     /// The check result for each invariant.
-    pub judgements: Vec<InvariantResult>,
+    pub results: Vec<InvariantResult>,
     /// Number of trailing observations that were dropped because of the size limit.
     pub omitted: u64,
     observations: Vec<ImportedObservation>,
@@ -87,14 +87,14 @@ impl TraceBuilder {
     /// Appends an observation, and takes a checkpoint if one is due.
     fn add(&mut self, observation: ImportedObservation) {
         let name = &observation.observation.server;
-        let index = self.names.iter().position(|known| known == name);
+        let index = self.names.iter().position(|state| state == name);
         let index = index.unwrap_or_else(|| {
             self.names.push(name.clone());
             self.current.push(ObservedServer::default());
             self.names.len() - 1
         });
-        if let Some(known) = self.current.get_mut(index) {
-            known.update(&observation.observation);
+        if let Some(state) = self.current.get_mut(index) {
+            state.update(&observation.observation);
         }
         self.observations.push(observation);
         if self
@@ -107,7 +107,7 @@ impl TraceBuilder {
     }
 
     /// Builds the trace. `total` counts all observations in the file, including dropped ones.
-    fn finish(self, kind: TraceFormat, total: u64, judgements: Vec<InvariantResult>) -> Trace {
+    fn finish(self, format: TraceFormat, total: u64, results: Vec<InvariantResult>) -> Trace {
         let mut order: Vec<usize> = (0..self.names.len()).collect();
         // Sort numeric names by value, followed by the other names alphabetically.
         let key = |index: &usize| {
@@ -115,12 +115,10 @@ impl TraceBuilder {
             (name.parse::<u64>().unwrap_or(u64::MAX), name)
         };
         order.sort_unstable_by_key(key);
-        let lines = judgements
-            .iter()
-            .flat_map(|judgement| match &judgement.verdict {
-                InvariantStatus::Violated { violations } => violations.as_slice(),
-                _ => &[],
-            });
+        let lines = results.iter().flat_map(|result| match &result.verdict {
+            InvariantStatus::Violated { violations } => violations.as_slice(),
+            _ => &[],
+        });
         let index_of_line = |line: u64| {
             self.observations
                 .partition_point(|observation| observation.line < line)
@@ -132,8 +130,8 @@ impl TraceBuilder {
         violations.sort_unstable();
         violations.dedup();
         Trace {
-            kind,
-            judgements,
+            format,
+            results,
             omitted: total.saturating_sub(self.observations.len() as u64),
             observations: self.observations,
             names: self.names,
@@ -186,8 +184,8 @@ impl Trace {
                 .names
                 .iter()
                 .position(|name| *name == observation.observation.server);
-            if let Some(known) = server.and_then(|server| servers.get_mut(server)) {
-                known.update(&observation.observation);
+            if let Some(state) = server.and_then(|server| servers.get_mut(server)) {
+                state.update(&observation.observation);
             }
         }
         servers
@@ -219,10 +217,10 @@ impl Trace {
     /// Returns the invariants violated on file line `line`, with their evidence.
     fn evidence(&self, line: u64) -> Vec<(Invariant, ViolationEvidence)> {
         let mut all = Vec::new();
-        for judgement in &self.judgements {
-            if let InvariantStatus::Violated { violations } = &judgement.verdict {
+        for result in &self.results {
+            if let InvariantStatus::Violated { violations } = &result.verdict {
                 let here = violations.iter().filter(|violation| violation.line == line);
-                all.extend(here.map(|violation| (judgement.invariant, violation.detail.clone())));
+                all.extend(here.map(|violation| (result.invariant, violation.detail.clone())));
             }
         }
         all

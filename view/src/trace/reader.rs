@@ -28,7 +28,7 @@ pub const MAX_FILE_BYTES: u64 = 128 << 20;
 
 /// Parses and checks a trace that arrives in chunks.
 pub struct TraceReader {
-    import: TraceImporter,
+    importer: TraceImporter,
     /// The observations collected for the viewer.
     builder: TraceBuilder,
     /// Whether the limit on observations has been reached.
@@ -52,7 +52,7 @@ pub struct ReplayedTrace {
     /// The comparison between the trace and the replay.
     pub replay: ReplayResult,
     /// The check result for each invariant.
-    pub judgements: Vec<InvariantResult>,
+    pub results: Vec<InvariantResult>,
     /// The replayed run, up to the end of the trace or the first divergence.
     pub run: Run,
     /// The source text of the scenario.
@@ -81,7 +81,7 @@ pub enum TraceFileError {
 impl Default for TraceReader {
     fn default() -> TraceReader {
         TraceReader {
-            import: TraceImporter::new().with_event_index(),
+            importer: TraceImporter::new().with_event_index(),
             builder: TraceBuilder::default(),
             full: false,
             bytes: Vec::new(),
@@ -118,7 +118,7 @@ impl TraceReader {
 
     /// Returns the number of lines read so far.
     pub fn lines(&self) -> u64 {
-        self.import.lines()
+        self.importer.lines()
     }
 
     /// Processes the remaining input and returns the loaded trace.
@@ -132,21 +132,21 @@ impl TraceReader {
         if rest > 0 {
             self.read_line(rest)?;
         }
-        let imported = self.import.finish().map_err(TraceFileError::Malformed)?;
+        let imported = self.importer.finish().map_err(TraceFileError::Malformed)?;
         let builder = Some(self.builder).filter(|it| !it.observations.is_empty());
         let observations = imported.observations;
-        let judgements = imported.results;
+        let results = imported.results;
         let (Some(replay), Some((run, text))) = (imported.replay, imported.run) else {
             let builder = builder.ok_or(TraceFileError::NoObservations)?;
-            let trace = builder.finish(imported.format, observations, judgements);
+            let trace = builder.finish(imported.format, observations, results);
             return Ok(LoadedTrace::External(Rc::new(trace)));
         };
         let builder = builder.filter(|_| !replay.is_match());
         let trace =
-            builder.map(|it| it.finish(TraceFormat::Raftworks, observations, judgements.clone()));
+            builder.map(|it| it.finish(TraceFormat::Raftworks, observations, results.clone()));
         Ok(LoadedTrace::Raftworks(Box::new(ReplayedTrace {
             replay,
-            judgements,
+            results,
             run,
             scenario_text: text,
             trace: trace.map(Rc::new),
@@ -155,13 +155,13 @@ impl TraceReader {
 
     fn read_line(&mut self, count: usize) -> Result<(), TraceFileError> {
         let line = self.bytes.get(self.offset..self.offset + count);
-        let observed = self.import.line(line.unwrap_or_default());
+        let observed = self.importer.line(line.unwrap_or_default());
         self.offset += count;
         let observed = observed.map_err(TraceFileError::Malformed)?;
         self.full |= self.builder.observations.len() + observed.len() > MAX_OBSERVATIONS;
         if self.full {
             // A Raftworks trace can still be replayed without keeping its observations.
-            return match self.import.format() {
+            return match self.importer.format() {
                 Some(TraceFormat::Raftworks) => Ok(()),
                 _ => Err(TraceFileError::TooManyObservations),
             };
@@ -195,7 +195,7 @@ mod tests {
 
     const TEXT: &str = "title \"Three\"\nservers 3\nclient pause 20ms\n";
 
-    fn own() -> Vec<String> {
+    fn exported_lines() -> Vec<String> {
         let scenario = Arc::new(Scenario::parse(TEXT).unwrap());
         let mut writer = TraceWriter::new(Run::new(scenario, 7), Time(700_000));
         let mut lines = vec![writer.header(TEXT).to_string()];
@@ -208,41 +208,44 @@ mod tests {
 
     fn replayed(lines: &[String]) -> Box<ReplayedTrace> {
         match read(&lines.join("\n")) {
-            Ok(LoadedTrace::Raftworks(own)) => own,
+            Ok(LoadedTrace::Raftworks(loaded)) => loaded,
             _ => panic!("a trace of ours"),
         }
     }
 
     #[test]
     fn raftworks_trace_replays_as_a_run() {
-        let lines = own();
-        let own = replayed(&lines);
-        assert!(own.replay.is_match() && own.trace.is_none());
-        assert_eq!(own.replay.events, lines.len() as u64 - 2);
-        assert_eq!(own.run.moment(), own.replay.events);
-        assert_eq!((own.scenario_text.as_str(), own.run.seed()), (TEXT, 7));
-        assert!(own.run.event_index().is_some(), "views draw it");
+        let lines = exported_lines();
+        let loaded = replayed(&lines);
+        assert!(loaded.replay.is_match() && loaded.trace.is_none());
+        assert_eq!(loaded.replay.events, lines.len() as u64 - 2);
+        assert_eq!(loaded.run.moment(), loaded.replay.events);
+        assert_eq!(
+            (loaded.scenario_text.as_str(), loaded.run.seed()),
+            (TEXT, 7)
+        );
+        assert!(loaded.run.event_index().is_some(), "views draw it");
     }
 
     #[test]
     fn divergence_is_reported_and_the_trace_is_kept() {
-        let mut lines = own();
+        let mut lines = exported_lines();
         let altered = lines.len() / 2;
         lines[altered] = lines[altered].replace("\"time_us\":", "\"time_us\":1");
-        let own = replayed(&lines);
-        let difference = own.replay.mismatch.unwrap();
-        assert_eq!(difference.line, altered as u64 + 1);
-        assert!(matches!(difference.kind, MismatchKind::Value { path, .. } if path == "time_us"));
-        assert!(own.trace.unwrap().total() > 3);
-        lines = self::own();
+        let loaded = replayed(&lines);
+        let mismatch = loaded.replay.mismatch.unwrap();
+        assert_eq!(mismatch.line, altered as u64 + 1);
+        assert!(matches!(mismatch.kind, MismatchKind::Value { path, .. } if path == "time_us"));
+        assert!(loaded.trace.unwrap().total() > 3);
+        lines = self::exported_lines();
         lines.pop();
-        let difference = replayed(&lines).replay.mismatch.unwrap();
-        assert_eq!(difference.kind, MismatchKind::Truncated);
+        let mismatch = replayed(&lines).replay.mismatch.unwrap();
+        assert_eq!(mismatch.kind, MismatchKind::Truncated);
     }
 
     #[test]
     fn blank_lines_are_not_events() {
-        let mut lines = own();
+        let mut lines = exported_lines();
         let altered = lines.len() / 2;
         lines[altered] = lines[altered].replace("\"time_us\":", "\"time_us\":1");
         let replay = replayed(&lines).replay;
@@ -263,7 +266,7 @@ mod tests {
 
     #[test]
     fn omitted_observations_are_counted() {
-        let mut lines = own();
+        let mut lines = exported_lines();
         lines.truncate(3);
         let observed = r#"{"server": "1"}"#;
         let many = vec![observed; 1_000].join(", ");
@@ -276,19 +279,19 @@ mod tests {
 
     #[test]
     fn malformed_trace_is_rejected_with_its_line_number() {
-        let refused = |text: &str| match read(text) {
+        let error_of = |text: &str| match read(text) {
             Err(TraceFileError::Malformed(error)) => (error.line, error.kind),
             _ => panic!("{text} is wrong"),
         };
-        assert_eq!(refused(""), (0, TraceErrorKind::Empty));
-        let (line, problem) = refused("{\"server\": 1}\n\nnonsense");
+        assert_eq!(error_of(""), (0, TraceErrorKind::Empty));
+        let (line, problem) = error_of("{\"server\": 1}\n\nnonsense");
         assert_eq!(line, 3);
         assert!(
             matches!(problem, TraceErrorKind::InvalidJson { column: 2, .. }),
             "{problem:?}"
         );
         let long = "x".repeat(3 << 20);
-        assert_eq!(refused(&long), (1, TraceErrorKind::LineTooLong));
+        assert_eq!(error_of(&long), (1, TraceErrorKind::LineTooLong));
         let line = "{\"server\": 1}\n";
         let many = line.repeat(MAX_OBSERVATIONS + 1);
         assert!(matches!(

@@ -123,15 +123,15 @@ pub fn trace_state(
     let index = index.min(trace.total().saturating_sub(1));
     let servers = trace.state_after(index);
     let longest = servers.iter().map(last_known_index).max().unwrap_or(0);
-    let last_first = (longest + 1).saturating_sub(columns).max(1);
-    let first = first.unwrap_or(last_first).clamp(1, last_first);
+    let max_first = (longest + 1).saturating_sub(columns).max(1);
+    let first = first.unwrap_or(max_first).clamp(1, max_first);
     let observation = trace.observations.get(index);
     let shown = trace.order.iter().take(MAX_SERVERS);
     let rows = shown.filter_map(|&at| {
-        let (name, known) = (trace.names.get(at)?, servers.get(at)?);
+        let (name, state) = (trace.names.get(at)?, servers.get(at)?);
         let is_observed =
             observation.is_some_and(|observation| observation.observation.server == *name);
-        Some(row(name, known, is_observed, first..first + columns))
+        Some(row(name, state, is_observed, first..first + columns))
     });
     let line = observation.map_or(0, |observation| observation.line);
     TraceStateView {
@@ -141,7 +141,9 @@ pub fn trace_state(
         time: observation
             .and_then(|observation| observation.observation.time_us)
             .map(i18n::time),
-        summary: observation.map(labels::told).unwrap_or_default(),
+        summary: observation
+            .map(labels::observation_summary)
+            .unwrap_or_default(),
         evidence: trace.evidence(line),
         first,
         columns,
@@ -166,7 +168,7 @@ pub fn observation_rows(
         index,
         line: observation.line,
         server: observation.observation.server.clone(),
-        summary: labels::told(observation),
+        summary: labels::observation_summary(observation),
         is_violation: trace.violations.binary_search(&index).is_ok(),
         is_future: index > playhead,
         is_current: index == playhead,
@@ -175,43 +177,43 @@ pub fn observation_rows(
 }
 
 /// Returns the highest log index that a server is known to have.
-fn last_known_index(known: &ObservedServer) -> u64 {
-    let commit = known.commit_index.unwrap_or(0);
-    known.last_index().unwrap_or(0).max(commit)
+fn last_known_index(state: &ObservedServer) -> u64 {
+    let commit = state.commit_index.unwrap_or(0);
+    state.last_index().unwrap_or(0).max(commit)
 }
 
 fn row(
     name: &ServerName,
-    known: &ObservedServer,
+    state: &ObservedServer,
     is_observed: bool,
     columns: Range<u64>,
 ) -> TraceServerRow {
     let class = |term: u64| term_class(Term(term));
-    let end = last_known_index(known);
+    let end = last_known_index(state);
     let cell = |index: u64| {
-        let content = match known.entry_term(index) {
+        let content = match state.entry_term(index) {
             Some(term) => TraceCellContent::Entry(term, class(term)),
-            None if known.in_snapshot(index) => TraceCellContent::InSnapshot,
+            None if state.in_snapshot(index) => TraceCellContent::InSnapshot,
             None if index <= end => TraceCellContent::Unknown,
             None => TraceCellContent::Empty,
         };
         TraceCell {
             index,
             content,
-            committed: known.commit_index.is_some_and(|commit| index <= commit),
-            is_commit: known.commit_index == Some(index),
-            is_applied: known.last_applied == Some(index),
+            committed: state.commit_index.is_some_and(|commit| index <= commit),
+            is_commit: state.commit_index == Some(index),
+            is_applied: state.last_applied == Some(index),
         }
     };
     TraceServerRow {
         name: name.clone(),
         is_observed,
-        role: known.role,
-        term: known.term,
-        term_class: known.term.map(class).unwrap_or_default(),
-        vote: known.voted_for.clone(),
-        commit: known.commit_index,
-        applied: known.last_applied,
+        role: state.role,
+        term: state.term,
+        term_class: state.term.map(class).unwrap_or_default(),
+        vote: state.voted_for.clone(),
+        commit: state.commit_index,
+        applied: state.last_applied,
         cells: columns.map(cell).collect(),
     }
 }
@@ -232,11 +234,11 @@ mod tests {
         }
     }
 
-    fn in_german<R>(say: impl FnOnce() -> R) -> R {
+    fn in_german<R>(f: impl FnOnce() -> R) -> R {
         i18n::set_language(Language::German);
-        let said = say();
+        let result = f();
         i18n::set_language(Language::English);
-        said
+        result
     }
 
     const TWO_LEADERS: &str = r#"{"server": "b", "started": true, "role": "follower", "term": 1, "log": {"from": 1, "terms": [1, 1]}, "commit_index": 1}
@@ -274,7 +276,11 @@ mod tests {
         let earlier = trace_state(&trace, 1, None, 4);
         assert_eq!(earlier.servers[3].role, Some(ObservedRole::Follower));
         assert_eq!(earlier.servers[1].role, None, "nobody heard of it yet");
-        let evidence: Vec<Invariant> = view.evidence.iter().map(|(claim, _)| *claim).collect();
+        let evidence: Vec<Invariant> = view
+            .evidence
+            .iter()
+            .map(|(invariant, _)| *invariant)
+            .collect();
         assert_eq!(evidence, [Invariant::ElectionSafety]);
         assert_eq!(trace.next_violation(0), Some(4));
         assert_eq!(

@@ -31,7 +31,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let player = &ui.player;
     let lazy = use_lazy(
         ui,
-        embedding.views.iter().any(|it| *it != EmbedView::Picture),
+        embedding.views.iter().any(|it| *it != EmbedView::Cluster),
     );
     let link = use_view_model(
         player,
@@ -43,7 +43,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let has_playground = !link.starts_with('#');
     let has_controls = embedding.controls != EmbedControls::None;
     let is_interactive = embedding.controls == EmbedControls::Full;
-    let has_picture = embedding.views.contains(&EmbedView::Picture);
+    let has_picture = embedding.views.contains(&EmbedView::Cluster);
     let outcome = is_interactive.then(|| html! { <BetOutcome player={player.clone()} /> });
     let class = classes!(
         "player",
@@ -54,8 +54,8 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     html! {
         <div class="room-for-it">
             <main {class}>
-                if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Worlds]) {
-                    { (lazy.worlds)(ui) }
+                if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Crdt]) {
+                    { (lazy.crdt_lab)(ui) }
                 } else {
                     <CaptionPane ui={ui.clone()} after={outcome}>
                         if is_interactive {
@@ -78,12 +78,12 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
 
 /// Renders one view. All views except the cluster view are in the lazily loaded module.
 fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactive: bool) -> Html {
-    let with = |change| UiContext {
+    let with_change = |change| UiContext {
         page: Rc::new(ui.page.with_change(&change)),
         ..ui.clone()
     };
     match (view, lazy) {
-        (EmbedView::Picture, _) => html! {
+        (EmbedView::Cluster, _) => html! {
             <ClusterPane ui={ui.clone()}>
                 if is_interactive {
                     <InvitationButtons player={ui.player.clone()} />
@@ -91,9 +91,11 @@ fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactiv
             </ClusterPane>
         },
         (EmbedView::Sequence, Some(lazy)) => {
-            (lazy.projection)(&with(UiChange::SetMainView(MainView::Sequence)))
+            (lazy.main_view)(&with_change(UiChange::SetMainView(MainView::Sequence)))
         }
-        (EmbedView::Panel(panel), Some(lazy)) => (lazy.panel)(&with(UiChange::ShowPanel(panel))),
-        (EmbedView::Worlds, _) | (_, None) => Html::default(),
+        (EmbedView::Panel(panel), Some(lazy)) => {
+            (lazy.panel)(&with_change(UiChange::ShowPanel(panel)))
+        }
+        (EmbedView::Crdt, _) | (_, None) => Html::default(),
     }
 }

@@ -109,14 +109,14 @@ fn u64_argument(value: &JsValue, name: &str) -> Result<u64, JsValue> {
     number.ok_or_else(|| Error::new(&format!("{name} must be a whole number from 0 on")).into())
 }
 
-fn text(value: &JsValue, name: &str) -> Result<String, JsValue> {
+fn string_argument(value: &JsValue, name: &str) -> Result<String, JsValue> {
     let text = value.as_string();
     text.ok_or_else(|| Error::new(&format!("{name} must be a string")).into())
 }
 
 fn state(player: &Player) -> ApiState {
     let scenario = player.scenario_key().unwrap_or_default().to_owned();
-    player.with(|run, head| {
+    player.with(|run, playhead| {
         let world = run.world();
         let n = world.hosts().len() as u64;
         let ids = || (1..=n).map(raftworks_sim::ServerId);
@@ -124,11 +124,11 @@ fn state(player: &Player) -> ApiState {
         let cut = pairs.filter(|&(from, to)| world.link(from, to).is_some_and(|l| l.cut));
         ApiState {
             version: 1,
-            playing: head.playing,
+            playing: playhead.playing,
             ended: player.has_ended(),
-            speed: head.speed,
+            speed: playhead.speed,
             event: run.moment(),
-            time_us: head.time_us,
+            time_us: playhead.time_us,
             end_us: player.clip().end_us,
             events: run.frontier(),
             seed: run.seed().to_string(),
@@ -136,12 +136,12 @@ fn state(player: &Player) -> ApiState {
             servers: world.hosts().iter().map(ServerReport::from).collect(),
             messages: world
                 .in_flight_messages()
-                .map(|flight| MessageState {
-                    id: flight.id.to_string(),
-                    kind: raftworks_view::describe::message_kind(flight.id.kind),
-                    term: flight.id.term.0,
-                    held: flight.held_at.is_some(),
-                    arrives: flight.outcome == raftworks_sim::DeliveryOutcome::Arrives,
+                .map(|message| MessageState {
+                    id: message.id.to_string(),
+                    kind: raftworks_view::describe::message_kind(message.id.kind),
+                    term: message.id.term.0,
+                    held: message.held_at.is_some(),
+                    arrives: message.outcome == raftworks_sim::DeliveryOutcome::Arrives,
                 })
                 .collect(),
             cut: cut.map(|(from, to)| (from.0, to.0)).collect(),
@@ -173,9 +173,9 @@ fn state(player: &Player) -> ApiState {
 /// Performs an action. It is tried on a copy first, so that an impossible action neither enters
 /// the run nor stops the scenario's script.
 fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
-    let skipped = player.with(|run, head| {
+    let skipped = player.with(|run, playhead| {
         let mut world = run.world().clone();
-        match &world.act(Time(head.time_us), action.clone()).kind {
+        match &world.act(Time(playhead.time_us), action.clone()).kind {
             EventKind::Acted { skipped, .. } => skipped.clone(),
             _ => None,
         }
@@ -184,7 +184,7 @@ fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
         return to_js(&ApiError {
             line: 1,
             column: 1,
-            message: raftworks_view::describe::why_skipped(&reason),
+            message: raftworks_view::describe::skip_reason(&reason),
         });
     }
     player.act(action);
@@ -210,7 +210,7 @@ fn methods() -> Vec<(&'static str, Method)> {
         (
             "act",
             method(
-                |player, words| match parse_action(&text(words, "the action")?) {
+                |player, source| match parse_action(&string_argument(source, "the action")?) {
                     Ok(action) => act(player, action),
                     Err(error) => parse_result_to_js(Err(error)),
                 },
@@ -274,15 +274,15 @@ fn methods() -> Vec<(&'static str, Method)> {
         ("link", method(|player, _| Ok(player.link().into()))),
         (
             "open",
-            method(|player, words| {
-                let words = text(words, "the scenario")?;
-                match words.split_once("#v=") {
-                    Some((address, moment)) if !address.contains('\n') => {
+            method(|player, source| {
+                let source = string_argument(source, "the scenario")?;
+                match source.split_once("#v=") {
+                    Some((base_url, moment)) if !base_url.contains('\n') => {
                         let opened = player.open_link(&["v=", moment].concat());
                         opened.map_err(|error| Error::new(&error.to_string()))?;
                         Ok(JsValue::NULL)
                     }
-                    _ => parse_result_to_js(player.open_text(&words)),
+                    _ => parse_result_to_js(player.open_text(&source)),
                 }
             }),
         ),
@@ -293,13 +293,13 @@ fn methods() -> Vec<(&'static str, Method)> {
                 Ok(frames.collect::<Array>().into())
             }),
         ),
-        ("panic", method(|_, _| panic_on_purpose())),
+        ("panic", method(|_, _| force_panic())),
     ]
 }
 
 /// Panics, so that tests can exercise the crash guard.
 #[allow(clippy::panic, reason = "the guard has to be tested with a real one")]
-fn panic_on_purpose() -> Result<JsValue, JsValue> {
+fn force_panic() -> Result<JsValue, JsValue> {
     panic!("a panic on purpose")
 }
 

@@ -14,9 +14,9 @@ use crate::platform;
 use crate::player::Player;
 
 /// Returns the language in the query, else the first supported one in `preferred`, else English.
-pub(crate) fn first(query: &str, preferred: &[String]) -> Language {
-    let of_browser = || preferred.iter().find_map(|code| Language::from_tag(code));
-    asked_for(query).or_else(of_browser).unwrap_or_default()
+pub(crate) fn initial_language(query: &str, preferred: &[String]) -> Language {
+    let from_browser = || preferred.iter().find_map(|code| Language::from_tag(code));
+    asked_for(query).or_else(from_browser).unwrap_or_default()
 }
 
 /// Returns `query` with its language parameter set to `language`.
@@ -30,14 +30,14 @@ pub(crate) fn query_with_language(query: &str, language: Language) -> String {
 /// Loads the initial language, then calls `show`. If the download fails, the page starts in
 /// English and switches when a retry succeeds.
 pub(crate) fn init(mode: AppMode, player: &Player, show: impl AsyncFnOnce() + 'static) {
-    let first = first(&platform::query(), &platform::preferred_languages());
+    let initial = initial_language(&platform::query(), &platform::preferred_languages());
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
-        let is_loaded = load(first).await.is_some();
+        let is_loaded = load(initial).await.is_some();
         localize_document(mode);
         show().await;
         if !is_loaded {
-            switch(mode, &player, first).await;
+            switch(mode, &player, initial).await;
         }
     });
 }
@@ -102,10 +102,16 @@ mod tests {
     #[test]
     fn url_language_overrides_browser_preference() {
         let german = ["fr".to_owned(), "de-AT".to_owned(), "en".to_owned()];
-        assert_eq!(first("", &german), Language::German);
-        assert_eq!(first("lang=en", &german), Language::English);
-        assert_eq!(first("scenario=x&lang=DE", &[]), Language::German);
-        assert_eq!(first("lang=tlh", &["fr".to_owned()]), Language::English);
+        assert_eq!(initial_language("", &german), Language::German);
+        assert_eq!(initial_language("lang=en", &german), Language::English);
+        assert_eq!(
+            initial_language("scenario=x&lang=DE", &[]),
+            Language::German
+        );
+        assert_eq!(
+            initial_language("lang=tlh", &["fr".to_owned()]),
+            Language::English
+        );
     }
 
     #[test]

@@ -84,22 +84,22 @@ impl Reducible for StateStore {
 /// Root component of both the playground and the embedded player.
 #[component]
 pub fn App(props: &AppProps) -> Html {
-    let shown = use_reducer_eq(|| StateStore(Rc::new(props.page.clone())));
-    let room = use_memo((), |()| Cell::new(props.page.tab));
-    room.set(shown.0.tab);
+    let store = use_reducer_eq(|| StateStore(Rc::new(props.page.clone())));
+    let active_tab = use_memo((), |()| Cell::new(props.page.tab));
+    active_tab.set(store.0.tab);
     let run = {
-        let (player, change, page) = (
+        let (player, dispatcher, page) = (
             props.player.clone(),
-            shown.dispatcher(),
-            Rc::clone(&shown.0),
+            store.dispatcher(),
+            Rc::clone(&store.0),
         );
         use_callback(page, move |command: UiCommand, page| {
-            execute_command(&player, page, &room, &change, command);
+            execute_command(&player, page, &active_tab, &dispatcher, command);
         })
     };
     let ui = UiContext {
         player: props.player.clone(),
-        page: Rc::clone(&shown.0),
+        page: Rc::clone(&store.0),
         run,
     };
     let status = html! { <StatusBar ..ui.clone() /> };
@@ -118,25 +118,25 @@ fn execute_command(
     player: &Player,
     page: &AppState,
     active_tab: &Rc<Cell<Tab>>,
-    change: &UseReducerDispatcher<StateStore>,
+    dispatcher: &UseReducerDispatcher<StateStore>,
     command: UiCommand,
 ) {
     if page.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
         // A pending preflight warning only applies to the state in which it was raised.
-        change.dispatch(UiChange::SetConfirmation(None));
+        dispatcher.dispatch(UiChange::SetConfirmation(None));
     }
     match command {
         UiCommand::Act(actions) => {
-            let is_free = matches!(page.tab, Tab::Explore | Tab::Labs);
-            let asks = is_free && !page.is_presenting && !page.is_embed();
-            let gate = asks
+            let is_sandbox = matches!(page.tab, Tab::Explore | Tab::Labs);
+            let needs_preflight = is_sandbox && !page.is_presenting && !page.is_embed();
+            let warning = needs_preflight
                 .then(|| player.with(|run, _| preflight(run, &actions)))
                 .flatten();
-            if let Some(gate) = gate {
+            if let Some(warning) = warning {
                 // Pause until the user confirms or cancels.
                 player.pause();
-                change.dispatch(UiChange::SetMainView(MainView::Ring));
-                return change.dispatch(UiChange::SetConfirmation(Some(Rc::new(gate))));
+                dispatcher.dispatch(UiChange::SetMainView(MainView::Ring));
+                return dispatcher.dispatch(UiChange::SetConfirmation(Some(Rc::new(warning))));
             }
             // Resume playback if a chapter was waiting for this action.
             let was_invited = player.with(|run, _| run.world().invitation().is_some());
@@ -145,79 +145,79 @@ fn execute_command(
             if was_invited || page.tab.belongs_to(Tab::Labs) {
                 player.play();
             }
-            change.dispatch(UiChange::ActionApplied);
+            dispatcher.dispatch(UiChange::ActionApplied);
         }
         UiCommand::ForceAct(actions) => {
             player.act_all(actions);
             player.play();
-            change.dispatch(UiChange::ActionApplied);
+            dispatcher.dispatch(UiChange::ActionApplied);
         }
-        UiCommand::Playback(to) => execute_playback_command(player, page, to),
-        UiCommand::Ui(next) => {
-            if let UiChange::SwitchTab(room) = next {
-                if page.tab == crdt::ROOM && room != page.tab {
+        UiCommand::Playback(command) => execute_playback_command(player, page, command),
+        UiCommand::Ui(change) => {
+            if let UiChange::SwitchTab(tab) = change {
+                if page.tab == crdt::TAB && tab != page.tab {
                     // Return to the user's own cluster.
                     player.leave_application();
                     player.set_playback_rate(PlaybackRate::Reading);
                 }
-                if page.tab == Tab::Learn && room.belongs_to(Tab::Labs) {
+                if page.tab == Tab::Learn && tab.belongs_to(Tab::Labs) {
                     // Keep the chapter's script from crashing servers while a lab analyzes the
                     // cluster.
                     player.pause();
                 }
-                learn::enter_tab(player, room);
+                learn::enter_tab(player, tab);
             }
-            change.dispatch(next);
+            dispatcher.dispatch(change);
         }
         UiCommand::OpenScenario(key) => {
             learn::open(player, key);
             let is_chapter = raftworks_view::scenarios::chapter(key).is_some();
-            let room = if is_chapter { Tab::Learn } else { Tab::Explore };
-            change.dispatch(UiChange::SwitchTab(room));
+            let tab = if is_chapter { Tab::Learn } else { Tab::Explore };
+            dispatcher.dispatch(UiChange::SwitchTab(tab));
         }
         UiCommand::DisableRule(rule) => {
-            let (taken, active_tab) = (player.clone(), Rc::clone(active_tab));
+            let (handle, active_tab) = (player.clone(), Rc::clone(active_tab));
             active_tab.set(Tab::BreakIt);
             let disable_rule = move |lazy: LazyModule| {
                 // The user may have switched tabs during the download.
                 if active_tab.get() == Tab::BreakIt {
-                    (lazy.disable_rule)(&taken, rule);
+                    (lazy.disable_rule)(&handle, rule);
                 }
             };
             lazy::when_loaded(player, disable_rule, Callback::noop());
-            change.dispatch(UiChange::SwitchTab(Tab::BreakIt));
+            dispatcher.dispatch(UiChange::SwitchTab(Tab::BreakIt));
         }
-        UiCommand::Restart { new_seed: fresh } => {
-            player.restart(fresh.then(platform::random_seed));
+        UiCommand::Restart { new_seed } => {
+            player.restart(new_seed.then(platform::random_seed));
             learn::start_playback(player);
         }
         UiCommand::SwitchBranch(id) => player.switch_branch(id),
         UiCommand::OpenDocs => platform::open_tab(platform::BOOK_URL),
         UiCommand::CycleTheme => platform::cycle_theme(),
         UiCommand::CycleLanguage => language::select(player, i18n::language().next()),
-        UiCommand::SaveImage(subject, file) => save(player, subject, file),
+        UiCommand::SaveImage(subject, format) => save_image(player, subject, format),
         UiCommand::OpenWriteForm => {
-            change.dispatch(UiChange::ShowControls(selection::Selection::Client(0)))
+            dispatcher.dispatch(UiChange::ShowControls(selection::Selection::Client(0)))
         }
     }
 }
 
-fn execute_playback_command(player: &Player, page: &AppState, to: PlaybackCommand) {
+fn execute_playback_command(player: &Player, page: &AppState, command: PlaybackCommand) {
     // In narrated views, stepping moves by caption instead of by event.
-    let is_narrated = matches!(page.tab, Tab::Learn | crdt::ROOM) || page.is_presenting;
+    let is_narrated = matches!(page.tab, Tab::Learn | crdt::TAB) || page.is_presenting;
     let faster = |faster| {
         let speed = next_speed(player.playhead().speed, faster);
         player.set_playback_rate(PlaybackRate::Fixed(speed));
     };
-    match to {
+    match command {
         PlaybackCommand::Toggle if player.is_waiting_for_reading() => player.skip_reading_time(),
         PlaybackCommand::Toggle => player.toggle(),
         PlaybackCommand::Forward if is_narrated => learn::advance(player),
         PlaybackCommand::Forward => player.step_forward(),
         PlaybackCommand::Back if is_narrated => player.previous_caption(),
         PlaybackCommand::Back => player.step_back(),
-        PlaybackCommand::Next => player.next_interesting(),
-        PlaybackCommand::Previous => player.previous_interesting(),
+        PlaybackCommand::Next => player.next_notable(),
+        PlaybackCommand::Previous => player.previous_notable(),
         PlaybackCommand::First => player.seek_first(),
         PlaybackCommand::Latest => player.seek_latest(),
         PlaybackCommand::Undo => player.undo(),
@@ -229,10 +229,10 @@ fn execute_playback_command(player: &Player, page: &AppState, to: PlaybackComman
 }
 
 /// Exports the current state as an image file.
-fn save(player: &Player, subject: ImageSubject, file: ImageFormat) {
-    let saved = player.clone();
-    let save = move |lazy: LazyModule| (lazy.export_image)(&saved, subject, file);
-    lazy::when_loaded(player, save, Callback::noop());
+fn save_image(player: &Player, subject: ImageSubject, format: ImageFormat) {
+    let handle = player.clone();
+    let export = move |lazy: LazyModule| (lazy.export_image)(&handle, subject, format);
+    lazy::when_loaded(player, export, Callback::noop());
 }
 
 /// Layout of the full playground.
@@ -245,12 +245,12 @@ fn Playground(ui: &UiContext) -> Html {
     use_application_tab(ui);
     let dropped = use_dropped_file(ui);
     let is_not_ring = page.main_view != MainView::Ring;
-    let fails = use_view_model(player, ViewPace::Throttled, (), |(), run, _| {
+    let has_violations = use_view_model(player, ViewPace::Throttled, (), |(), run, _| {
         !run.latest().violations().is_empty()
     });
-    let is_lazy_room = !matches!(page.tab, Tab::Learn | Tab::Explore);
-    let needs_lazy = is_not_ring || page.dialog.is_some() || is_lazy_room;
-    let lazy = use_lazy(ui, needs_lazy || *fails);
+    let is_lazy_tab = !matches!(page.tab, Tab::Learn | Tab::Explore);
+    let needs_lazy = is_not_ring || page.dialog.is_some() || is_lazy_tab;
+    let lazy = use_lazy(ui, needs_lazy || *has_violations);
     use_url_sync(ui);
     let failure = use_failure(ui, lazy);
     let lab = use_lab(ui, lazy);
@@ -262,8 +262,8 @@ fn Playground(ui: &UiContext) -> Html {
         })
     });
     let marked = marked.or_else(|| failure.highlights.clone());
-    let picture = match lazy.filter(|_| is_not_ring) {
-        Some(lazy) => (lazy.projection)(ui),
+    let main_view = match lazy.filter(|_| is_not_ring) {
+        Some(lazy) => (lazy.main_view)(ui),
         None => html! { <ClusterPane ui={ui.clone()} {marked} /> },
     };
     let class = classes!(
@@ -272,10 +272,10 @@ fn Playground(ui: &UiContext) -> Html {
         page.is_presenting.then_some("lecture"),
         page.is_sheet_open.then_some("sheet-up")
     );
-    let is_explored = page.tab == Tab::Explore || page.panel != Panel::default();
-    let is_lab = !is_explored && lazy.is_some() && (page.tab.is_standalone_lab() || lab.is_some());
+    let shows_panels = page.tab == Tab::Explore || page.panel != Panel::default();
+    let is_lab = !shows_panels && lazy.is_some() && (page.tab.is_standalone_lab() || lab.is_some());
     // State classes that the styles of several components depend on.
-    let state = classes!(
+    let page_class = classes!(
         "page",
         page.is_presenting.then_some("is-lecture"),
         is_lab.then_some("is-lab"),
@@ -283,17 +283,17 @@ fn Playground(ui: &UiContext) -> Html {
         failure.is_displayed(page.tab).then_some("is-broken"),
     );
     html! {
-        <div class={state}>
+        <div class={page_class}>
             if !page.is_presenting {
                 { header(ui) }
             }
             <div class="room-for-it">
                 <main {class}>
-                    if let Some(lazy) = lazy.filter(|_| page.tab.is_standalone_lab() && !is_explored) {
+                    if let Some(lazy) = lazy.filter(|_| page.tab.is_standalone_lab() && !shows_panels) {
                         { (lazy.standalone_lab)(ui) }
-                    } else if page.tab == Tab::Learn && !is_explored {
+                    } else if page.tab == Tab::Learn && !shows_panels {
                         <Learn ui={ui.clone()} />
-                    } else if let Some(lazy) = lazy.filter(|_| page.tab == Tab::BreakIt && !is_explored) {
+                    } else if let Some(lazy) = lazy.filter(|_| page.tab == Tab::BreakIt && !shows_panels) {
                         { (lazy.break_it)(ui, failure.counterexample.clone()) }
                     } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
                         { (lazy.quorum_lab)(ui, lab) }
@@ -301,8 +301,8 @@ fn Playground(ui: &UiContext) -> Html {
                         <CaptionPane ui={ui.clone()} instead={failure.caption_override(player, lazy)} />
                         <Explore ..ui.clone() />
                     }
-                    if !page.tab.is_standalone_lab() || is_explored || lazy.is_none() {
-                        { picture }
+                    if !page.tab.is_standalone_lab() || shows_panels || lazy.is_none() {
+                        { main_view }
                     }
                     <MobileActionBar ..ui.clone() />
                     <PlaybackControls ..ui.clone() />
@@ -320,13 +320,13 @@ fn Playground(ui: &UiContext) -> Html {
 /// source.
 #[hook]
 fn use_application_tab(ui: &UiContext) {
-    let has_one = use_view_model(&ui.player, ViewPace::Throttled, (), |(), run, _| {
+    let has_app = use_view_model(&ui.player, ViewPace::Throttled, (), |(), run, _| {
         run.scenario().cluster.application.is_some()
     });
     let ui = ui.clone();
-    use_effect_with(*has_one, move |has_one| {
-        if *has_one && ui.page.tab != crdt::ROOM {
-            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(crdt::ROOM)));
+    use_effect_with(*has_app, move |has_app| {
+        if *has_app && ui.page.tab != crdt::TAB {
+            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(crdt::TAB)));
         }
     });
 }
@@ -335,15 +335,15 @@ fn use_application_tab(ui: &UiContext) {
 #[hook]
 fn use_lab(ui: &UiContext, lazy: Option<LazyModule>) -> Option<Rc<QuorumLabView>> {
     let page = &ui.page;
-    let is_there = page.tab == Tab::Labs && page.panel == Panel::default();
-    let known = use_memo((), |()| QuorumCache::default());
-    let key = (lazy.filter(|_| is_there), QuorumQuestion::of(page), known);
+    let is_open = page.tab == Tab::Labs && page.panel == Panel::default();
+    let cache = use_memo((), |()| QuorumCache::default());
+    let key = (lazy.filter(|_| is_open), QuorumQuestion::of(page), cache);
     let view = use_view_model(
         &ui.player,
         ViewPace::Throttled,
         key,
-        |(lazy, asked, known), run, _| {
-            lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), asked, known)))
+        |(lazy, question, cache), run, _| {
+            lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), question, cache)))
         },
     );
     (*view).clone()

@@ -54,12 +54,12 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
         true
     };
     let change = |change: UiChange| run(UiCommand::Ui(change));
-    let find = || {
+    let open_palette = || {
         platform::start_type_ahead();
         change(UiChange::OpenDialog(Dialog::Palette))
     };
     if control && matches!(key.as_str(), "k" | "K") {
-        return find();
+        return open_palette();
     }
     if target_handles_key(event) {
         return false;
@@ -80,11 +80,11 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
         .player
         .with(|run, _| context_commands(run.world(), selection));
     commands.extend(global_commands());
-    if let Some(offer) = commands.into_iter().find(|offer| offer.shortcut == name) {
-        return run(offer.command);
+    if let Some(item) = commands.into_iter().find(|item| item.shortcut == name) {
+        return run(item.command);
     }
     match name.as_str() {
-        "/" => find(),
+        "/" => open_palette(),
         "Escape" => {
             platform::take_type_ahead();
             platform::close_menus(None);
@@ -124,7 +124,7 @@ fn perform_invited_action(ui: &UiContext) -> bool {
     let invitation = invitation.filter(|_| ui.page.tab == Tab::Learn);
     let action = invitation.and_then(|invitation| match invitation.servers[..] {
         [] => Some(invitation.action),
-        [one] => Some(invitation.action.with_target(one)),
+        [server] => Some(invitation.action.with_target(server)),
         _ => None,
     });
     action.is_some_and(|action| {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use raftworks_labs::quorum::view::QuorumQuestion;
 use raftworks_labs::security::view::AttackCase;
-use raftworks_labs::{LAB_ROOMS, LabParameters};
+use raftworks_labs::{LAB_TABS, LabParameters};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 use crate::components::UiContext;
 use crate::platform;
-use crate::platform::{BRANCHES_KEY, Listener, REDO_KEY, Turns};
+use crate::platform::{BRANCHES_KEY, Listener, REDO_KEY, TaskTimer};
 use crate::player::{Notice, Player, UpdateRate};
 use crate::tabs::learn;
 
@@ -40,9 +40,9 @@ struct LastUrl {
 /// Returns the tab that a fragment names, and a state change that queues its lab query, if any, for
 /// parsing.
 pub(crate) fn tab_and_lab_query(fragment: &str) -> (Tab, UiChange) {
-    let room = share_link::tab(fragment, &LAB_ROOMS).unwrap_or(Tab::Explore);
-    let lab_query = room.belongs_to(Tab::Labs).then(|| fragment.into());
-    (room, UiChange::SetPendingLabQuery(lab_query))
+    let tab = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Explore);
+    let lab_query = tab.belongs_to(Tab::Labs).then(|| fragment.into());
+    (tab, UiChange::SetPendingLabQuery(lab_query))
 }
 
 /// Opens the run that a fragment describes, or returns a notice that explains why it is invalid.
@@ -50,7 +50,7 @@ pub(crate) fn tab_and_lab_query(fragment: &str) -> (Tab, UiChange) {
 /// A fragment that names only a tab keeps the current run, or opens the tutorial if nothing has
 /// been simulated yet.
 pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
-    if !share_link::names_only_a_tab(fragment, &LAB_ROOMS) {
+    if !share_link::names_only_a_tab(fragment, &LAB_TABS) {
         player.open_fragment(fragment)?;
         if share_link::requests_autoplay(fragment) {
             player.after_replay(learn::start_playback);
@@ -67,8 +67,8 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
 /// forward.
 #[hook]
 pub(crate) fn use_url_sync(ui: &UiContext) {
-    let written = use_mut_ref(LastUrl::default);
-    let turns = use_mut_ref(Turns::default);
+    let last_url = use_mut_ref(LastUrl::default);
+    let timer = use_mut_ref(TaskTimer::default);
     let url_state = use_mut_ref(UrlState::default);
     let lab_query = ui.page.lab_query().to_owned();
     *url_state.borrow_mut() = UrlState {
@@ -76,37 +76,37 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
         lab_query: lab_query.clone(),
     };
     {
-        let (written, run) = (Rc::clone(&written), ui.run.clone());
-        let (turns, url_state) = (Rc::clone(&turns), Rc::clone(&url_state));
+        let (last_url, run) = (Rc::clone(&last_url), ui.run.clone());
+        let (timer, url_state) = (Rc::clone(&timer), Rc::clone(&url_state));
         use_effect_with(ui.player.clone(), move |player| {
-            let (player, kept) = (player.clone(), player.clone());
+            let (player, to_save) = (player.clone(), player.clone());
             let follow = move |event: &web_sys::Event| {
                 // Not the current URL: a pending write may have replaced it since the navigation.
                 let url = event.unchecked_ref::<HashChangeEvent>().new_url();
                 let fragment = url.split_once('#').map_or("", |(_, it)| it).to_owned();
-                if fragment.is_empty() || fragment == written.borrow().fragment {
+                if fragment.is_empty() || fragment == last_url.borrow().fragment {
                     return;
                 }
                 // Make the next update replace this history entry. Pushing one would break Forward.
-                *written.borrow_mut() = LastUrl::default();
-                turns.borrow().cancel();
+                *last_url.borrow_mut() = LastUrl::default();
+                timer.borrow().cancel();
                 match open(&player, &fragment) {
                     Ok(()) => {
-                        let (room, lab_query) = tab_and_lab_query(&fragment);
-                        let was_lecture = url_state.borrow().page.is_presenting;
-                        if share_link::is_presentation(&fragment) != was_lecture {
+                        let (tab, lab_query) = tab_and_lab_query(&fragment);
+                        let was_presenting = url_state.borrow().page.is_presenting;
+                        if share_link::is_presentation(&fragment) != was_presenting {
                             run.emit(UiCommand::Ui(UiChange::TogglePresentation));
                         }
-                        run.emit(UiCommand::Ui(UiChange::SwitchTab(room)));
+                        run.emit(UiCommand::Ui(UiChange::SwitchTab(tab)));
                         run.emit(UiCommand::Ui(lab_query));
                     }
-                    Err(refused) => player.notify(refused),
+                    Err(notice) => player.notify(notice),
                 }
             };
             // The URL cannot hold other branches or the redo stack, so save them for a reload.
             let on_page_hide = move |_: &web_sys::Event| {
-                platform::store_for_session(BRANCHES_KEY, kept.save_branches().as_deref());
-                platform::store_for_session(REDO_KEY, kept.save_redo_stack().as_deref());
+                platform::store_for_session(BRANCHES_KEY, to_save.save_branches().as_deref());
+                platform::store_for_session(REDO_KEY, to_save.save_redo_stack().as_deref());
             };
             let listeners = platform::window().map(|window| {
                 let follow = Listener::new(&window, "hashchange", follow);
@@ -115,19 +115,19 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
             move || drop(listeners)
         });
     }
-    let is_read = ui.page.pending_lab_query.is_none();
+    let is_parsed = ui.page.pending_lab_query.is_none();
     let shown = (ui.page.tab, ui.page.is_presenting);
-    let key = (ui.player.clone(), shown, lab_query, is_read);
+    let key = (ui.player.clone(), shown, lab_query, is_parsed);
     use_effect_with(key, move |(player, ..)| {
         let shown = player.clone();
         let follow = move || {
             let (player, url_state) = (shown.clone(), Rc::clone(&url_state));
-            let written = Rc::clone(&written);
-            let is_first = written.borrow().history_key.is_none();
-            let write = move || write(&player, &url_state.borrow(), &written);
-            turns
+            let last_url = Rc::clone(&last_url);
+            let is_first = last_url.borrow().history_key.is_none();
+            let write = move || write_url(&player, &url_state.borrow(), &last_url);
+            timer
                 .borrow()
-                .next(if is_first { 0 } else { UPDATE_DELAY_MS }, write);
+                .schedule(if is_first { 0 } else { UPDATE_DELAY_MS }, write);
         };
         follow();
         let subscription =
@@ -143,7 +143,11 @@ struct UrlState {
     lab_query: String,
 }
 
-fn write(player: &Player, UrlState { page, lab_query }: &UrlState, written: &Rc<RefCell<LastUrl>>) {
+fn write_url(
+    player: &Player,
+    UrlState { page, lab_query }: &UrlState,
+    last_url: &Rc<RefCell<LastUrl>>,
+) {
     // Do not overwrite the URL before the lab has parsed its query, or while a replay is still
     // heading for the position that it names.
     if page.pending_lab_query.is_some() || player.replay_progress().is_some() {
@@ -155,8 +159,8 @@ fn write(player: &Player, UrlState { page, lab_query }: &UrlState, written: &Rc<
     if page.is_presenting {
         fragment.push_str(share_link::PRESENTATION_SUFFIX);
     }
-    let mut written = written.borrow_mut();
-    if fragment == written.fragment || fragment.len() > share_link::MAX_BYTES {
+    let mut last_url = last_url.borrow_mut();
+    if fragment == last_url.fragment || fragment.len() > share_link::MAX_BYTES {
         return;
     }
     let actions = player.with(|run, _| run.actions().len());
@@ -167,9 +171,9 @@ fn write(player: &Player, UrlState { page, lab_query }: &UrlState, written: &Rc<
         discriminant(&QuorumQuestion::of(page)),
         AttackCase::of(page),
     );
-    let is_new = written.history_key.is_some_and(|before| before != step);
+    let is_new = last_url.history_key.is_some_and(|before| before != step);
     platform::set_fragment(&fragment, is_new);
-    *written = LastUrl {
+    *last_url = LastUrl {
         history_key: Some(step),
         fragment,
     };

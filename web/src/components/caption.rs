@@ -5,7 +5,9 @@ use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_comman
 use raftworks_view::app::header;
 use raftworks_view::app::header::HeaderView;
 use raftworks_view::app::state::Tab;
-use raftworks_view::explain::narration::{Audience, CaptionPiece, Narration, Shape, narration};
+use raftworks_view::explain::narration::{
+    Audience, CaptionIcon, CaptionPiece, Narration, narration,
+};
 use raftworks_view::{command_name, describe, scenarios, t};
 use yew::prelude::*;
 
@@ -48,10 +50,10 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
         player,
         UpdateRate::Throttled,
         key,
-        |(player, audience), run, head| {
+        |(player, audience), run, playhead| {
             let messages = (
                 player.notice(),
-                run.world().abort_reason().map(describe::finding),
+                run.world().abort_reason().map(describe::abort_reason),
             );
             let header = header::header(run);
             // A link to a caption shows that caption, not the last event of the same instant.
@@ -60,7 +62,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 _ => *audience,
             };
             (
-                narration(run, head, audience),
+                narration(run, playhead, audience),
                 header,
                 player.scenario_key(),
                 messages,
@@ -68,7 +70,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
         },
     );
     let question = use_question(player);
-    let (narration, header, key, (notice, finding)) = &*view;
+    let (narration, header, key, (notice, abort_reason)) = &*view;
     let is_sandbox = ui.page.tab == Tab::Explore && !ui.page.is_presenting && !ui.page.is_embed();
     html! {
         <section class="words" aria-label={t!("player-words")}>
@@ -85,14 +87,14 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 { props.after.clone() }
                 { question }
             }
-            { notices(player, notice.as_deref(), finding.as_deref()) }
+            { notices(player, notice.as_deref(), abort_reason.as_deref()) }
             { props.children.clone() }
         </section>
     }
 }
 
 /// Renders the dismissible notice and the reason why the run was aborted, if there are any.
-pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> Html {
+pub fn notices(player: &Player, notice: Option<&str>, abort_reason: Option<&str>) -> Html {
     let player = player.clone();
     let dismiss = move |_: MouseEvent| player.dismiss_notice();
     html! {
@@ -101,8 +103,8 @@ pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> 
                 <p class="notice" data-part="notice">{ notice }
                     <button type="button" aria-label={t!("page-close")} onclick={dismiss}>{ icon(Icon::Cross) }</button></p>
             }
-            if let Some(finding) = finding {
-                <p class="notice" data-part="finding">{ t!("page-stopped", finding) }</p>
+            if let Some(abort_reason) = abort_reason {
+                <p class="notice" data-part="finding">{ t!("page-stopped", finding = abort_reason) }</p>
             }
         </div>
     }
@@ -113,7 +115,7 @@ pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> 
 fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> Html {
     let is_tutorial = ui.page.tab == Tab::Learn;
     let chapter = key.and_then(scenarios::chapter).filter(|_| is_tutorial);
-    let aside = match (&header.modified, chapter) {
+    let subtitle = match (&header.modified, chapter) {
         (Some(mark), _) => mark.clone(),
         (None, Some(number)) => t!(
             "player-chapter",
@@ -137,7 +139,7 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
     html! {
         <div class="where" data-part="where">
             { menu(ui, "title", title, summary, &items) }
-            <span class={classes!(header.modified.is_some().then_some("modified"))}>{ aside }</span>
+            <span class={classes!(header.modified.is_some().then_some("modified"))}>{ subtitle }</span>
         </div>
     }
 }
@@ -167,20 +169,20 @@ pub fn headline(text: &str) -> Html {
 /// Renders a caption fragment: either text, or an inline icon for the term before it.
 fn render_piece(piece: &CaptionPiece, term_class: &str) -> Html {
     match piece {
-        CaptionPiece::Text(words) => html! { { words } },
-        CaptionPiece::Shape(shape) => {
+        CaptionPiece::Text(text) => html! { { text } },
+        CaptionPiece::Icon(shape) => {
             let class = classes!("shape", term_class.to_owned());
-            let inside = match shape {
-                Shape::Leader => {
+            let glyph = match shape {
+                CaptionIcon::Leader => {
                     html! { <path d="M8 .8 14.3 4.4v7.2L8 15.2 1.7 11.6V4.4Z" /> }
                 }
-                Shape::Write => html! { <circle cx="8" cy="8" r="7" /> },
-                Shape::Vote => html! { <circle cx="8" cy="8" r="5.5" /> },
-                Shape::Ring => html! {
+                CaptionIcon::Write => html! { <circle cx="8" cy="8" r="7" /> },
+                CaptionIcon::Vote => html! { <circle cx="8" cy="8" r="5.5" /> },
+                CaptionIcon::Ring => html! {
                     <><circle class="track" cx="8" cy="8" r="5.8" /><path class="patience" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
                 },
             };
-            html! { <>{ " " }<svg {class} viewBox="0 0 16 16" aria-hidden="true">{ inside }</svg></> }
+            html! { <>{ " " }<svg {class} viewBox="0 0 16 16" aria-hidden="true">{ glyph }</svg></> }
         }
     }
 }

@@ -48,13 +48,13 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
         ..props.marked.as_deref().cloned().unwrap_or_default()
     };
     let looks = use_memo(looks, DisplayOptions::clone);
-    let verbs = use_view_model(
+    let commands = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
         page.selection,
         |selection, run, _| context_commands(run.world(), *selection),
     );
-    let cluster = [
+    let cluster_commands = [
         command_name!("command-partition"),
         command_name!("command-reconnect"),
         command_name!("command-links"),
@@ -68,16 +68,16 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
             }
             if is_sandbox {
                 <WriteButton ..ui.clone() />
-                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &select_global_commands(&cluster)) }
+                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &select_global_commands(&cluster_commands)) }
                 { view_switcher(ui) }
             }
-            if let Some(gate) = &page.confirmation {
-                <PreflightPrompt key="gate" ui={ui.clone()} gate={Rc::clone(gate)} />
+            if let Some(warning) = &page.confirmation {
+                <PreflightPrompt key="gate" ui={ui.clone()} gate={Rc::clone(warning)} />
             } else if page.partition_side.is_some() {
                 { partition_overlay(ui) }
-            } else if !verbs.is_empty() && page.shows_context_menu() {
+            } else if !commands.is_empty() && page.shows_context_menu() {
                 <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-verbs")}>
-                    { for verbs.iter().map(|offer| item(ui, offer)) }
+                    { for commands.iter().map(|command| item(ui, command)) }
                     <hr />
                     { item(ui, &more_controls_item(page.selection)) }
                 </div>
@@ -100,11 +100,11 @@ struct PreflightPromptProps {
 /// Warns about a risky action, and offers a safe alternative or going ahead anyway.
 #[component]
 fn PreflightPrompt(props: &PreflightPromptProps) -> Html {
-    let (ui, gate) = (&props.ui, &props.gate);
+    let (ui, warning) = (&props.ui, &props.gate);
     let dialog_ref = use_node_ref();
     {
         let dialog_ref = dialog_ref.clone();
-        use_effect_with(Rc::clone(gate), move |_| {
+        use_effect_with(Rc::clone(warning), move |_| {
             let first = dialog_ref.cast::<web_sys::Element>();
             let first =
                 first.and_then(|dialog_ref| dialog_ref.query_selector("button").ok().flatten());
@@ -113,12 +113,12 @@ fn PreflightPrompt(props: &PreflightPromptProps) -> Html {
             }
         });
     }
-    let at = gate.server.map(|id| id.0.to_string());
-    let (anyway, actions) = gate.proceed_anyway.clone();
+    let at = warning.server.map(|id| id.0.to_string());
+    let (anyway, actions) = warning.proceed_anyway.clone();
     html! {
-        <div key={at.clone().unwrap_or_default()} ref={dialog_ref} class={classes!("on", "gate", gate.server.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={gate.headline}>
-            <p><b>{ gate.headline }</b><br />{ &gate.details }</p>
-            if let Some((first, action)) = &gate.precaution {
+        <div key={at.clone().unwrap_or_default()} ref={dialog_ref} class={classes!("on", "gate", warning.server.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={warning.headline}>
+            <p><b>{ warning.headline }</b><br />{ &warning.details }</p>
+            if let Some((first, action)) = &warning.precaution {
                 <button type="button" class="pill" data-does="safe-first" onclick={ui.run_on_click(UiCommand::ForceAct(vec![action.clone()]))}>{ first }</button>
             }
             <button type="button" class="plain" data-does="anyway" onclick={ui.run_on_click(UiCommand::ForceAct(actions))}>{ anyway }</button>
@@ -142,18 +142,18 @@ pub fn more_controls_item(selection: Selection) -> CommandItem {
 #[component]
 fn PropertyChip(ui: &UiContext) -> Html {
     let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        let all = raftworks_sim::PROPERTIES.len();
+        let total = raftworks_sim::PROPERTIES.len();
         let first = raftworks_view::explain::counterexample::worst_violation(run.world());
         (
-            all,
+            total,
             first.map(|violation| (violation.property.name(), violation.event)),
         )
     });
-    let (all, violated) = *view;
+    let (total, violated) = *view;
     match violated {
         None => html! {
             <button type="button" class="on tr chip" data-does="properties" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}>
-                { icon(Icon::Check) }{ t!("player-hold", count = all) }
+                { icon(Icon::Check) }{ t!("player-hold", count = total) }
             </button>
         },
         Some((name, event)) => {
@@ -176,9 +176,8 @@ fn PropertyChip(ui: &UiContext) -> Html {
 #[component]
 pub fn WriteButton(ui: &UiContext) -> Html {
     let next = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        let reader = run.world().clients().first();
-        let pending =
-            reader.and_then(|client| Some(describe_request(&client.current()?.invocation)));
+        let user = run.world().clients().first();
+        let pending = user.and_then(|client| Some(describe_request(&client.current()?.invocation)));
         (next_write(run.world()), pending)
     });
     let ((key, value), pending) = &*next;
@@ -203,17 +202,17 @@ pub fn WriteButton(ui: &UiContext) -> Html {
 
 /// Renders the switch between the ring layout and the sequence diagram.
 pub fn view_switcher(ui: &UiContext) -> Html {
-    let one = |projection: MainView, name: &'static str| {
-        let pressed = ui.page.main_view == projection;
+    let button = |view: MainView, name: &'static str| {
+        let pressed = ui.page.main_view == view;
         html! {
             <button type="button" key={name} data-projection={name} aria-pressed={pressed.to_string()}
-                onclick={ui.change_on_click(UiChange::SetMainView(projection))}>{ name }</button>
+                onclick={ui.change_on_click(UiChange::SetMainView(view))}>{ name }</button>
         }
     };
     html! {
         <div class="on br two" role="group" aria-label={t!("player-drawn-as")}>
-            { one(MainView::Ring, t!("player-ring")) }
-            { one(MainView::Sequence, t!("player-sequence")) }
+            { button(MainView::Ring, t!("player-ring")) }
+            { button(MainView::Sequence, t!("player-sequence")) }
         </div>
     }
 }
@@ -223,7 +222,7 @@ pub fn view_switcher(ui: &UiContext) -> Html {
 fn partition_overlay(ui: &UiContext) -> Html {
     let side = ui.page.partition_side.clone().unwrap_or_default();
     let group = side.iter().map(|&id| raftworks_sim::Selector::Server(id));
-    let cut = raftworks_sim::Action::Partition(vec![
+    let action = raftworks_sim::Action::Partition(vec![
         group.collect(),
         vec![raftworks_sim::Selector::Rest],
     ]);
@@ -232,7 +231,7 @@ fn partition_overlay(ui: &UiContext) -> Html {
         // End partition mode first. The action may raise a preflight warning, which a later command
         // would dismiss.
         run.emit(UiCommand::Ui(UiChange::EndPartition));
-        run.emit(UiCommand::Act(vec![cut.clone()]));
+        run.emit(UiCommand::Act(vec![action.clone()]));
     });
     let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
     let description = if side.is_empty() {

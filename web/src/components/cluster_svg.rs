@@ -76,9 +76,9 @@ pub struct ClusterSvgProps {
 #[derive(Default)]
 struct ClusterSurface {
     container: NodeRef,
-    drawing: NodeRef,
+    svg: NodeRef,
     size: Cell<(f64, f64)>,
-    looks: RefCell<Rc<DisplayOptions>>,
+    options: RefCell<Rc<DisplayOptions>>,
     layout: RefCell<Option<ClusterLayout>>,
     /// CSS class for the topic of the current caption.
     topic_class: Cell<&'static str>,
@@ -94,7 +94,7 @@ struct RedrawKey {
     generation: u64,
     event: u64,
     size: (f64, f64),
-    looks: Rc<DisplayOptions>,
+    options: Rc<DisplayOptions>,
     language: Language,
 }
 
@@ -105,7 +105,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
     {
         let surface = Rc::clone(&surface);
         use_effect_with(props.player.clone(), move |player| {
-            let frames = {
+            let on_frame = {
                 let (surface, player) = (Rc::clone(&surface), player.clone());
                 let reduced_motion = platform::prefers_reduced_motion();
                 let generation = move || player.generation();
@@ -113,23 +113,23 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
                     surface.render_frame(run, now_us, generation(), reduced_motion)
                 })
             };
-            let subscription = player.on_frame(frames);
-            let watch = surface.container.cast::<Element>().and_then(|place| {
+            let subscription = player.on_frame(on_frame);
+            let watcher = surface.container.cast::<Element>().and_then(|container| {
                 let (surface, player) = (Rc::clone(&surface), player.clone());
-                SizeWatcher::watch(&place, move |width, height| {
+                SizeWatcher::watch(&container, move |width, height| {
                     surface.size.set((width, height));
                     player.redraw_now();
                 })
             });
-            move || drop((subscription, watch))
+            move || drop((subscription, watcher))
         });
     }
     {
         // Runs after every render, because the overlays may have changed.
         let (surface, player) = (Rc::clone(&surface), props.player.clone());
-        let looks = Rc::clone(&props.looks);
+        let options = Rc::clone(&props.looks);
         use_effect(move || {
-            *surface.looks.borrow_mut() = looks;
+            *surface.options.borrow_mut() = options;
             player.redraw_now();
         });
     }
@@ -152,8 +152,8 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
             let focused = surface.focused(&event);
             // Enter on the current selection bubbles up to the global shortcut, which opens its
             // controls.
-            let chosen = surface.looks.borrow().selection;
-            if let Some(selection) = focused.filter(|focused| *focused != chosen) {
+            let selected = surface.options.borrow().selection;
+            if let Some(selection) = focused.filter(|focused| *focused != selected) {
                 event.prevent_default();
                 event.stop_propagation();
                 select.emit(selection);
@@ -178,7 +178,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
     };
     html! {
         <section class="picture" data-part="picture" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
-            <svg ref={surface.drawing.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
+            <svg ref={surface.svg.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
             { props.children.clone() }
         </section>
     }
@@ -192,22 +192,22 @@ impl ClusterSurface {
         if size.0 < 2.0 {
             return;
         }
-        let moment = RedrawKey {
+        let key = RedrawKey {
             generation,
             event: run.moment(),
             size,
-            looks: Rc::clone(&self.looks.borrow()),
+            options: Rc::clone(&self.options.borrow()),
             language: i18n::language(),
         };
         let world = run.world();
         let mut has_moved = false;
-        if self.last_key.borrow().as_ref() != Some(&moment) {
+        if self.last_key.borrow().as_ref() != Some(&key) {
             let before = self.layout.take();
-            self.draw(world, &moment);
-            let is_same = |drawn: &RedrawKey| drawn.looks == moment.looks;
+            self.draw(world, &key);
+            let is_same = |last: &RedrawKey| last.options == key.options;
             has_moved = before != *self.layout.borrow()
                 || !self.last_key.borrow().as_ref().is_some_and(is_same);
-            *self.last_key.borrow_mut() = Some(moment);
+            *self.last_key.borrow_mut() = Some(key);
         }
         self.animate(world, now_us, reduced_motion);
         // Overlays can appear without a redraw, so always position new ones.
@@ -219,37 +219,40 @@ impl ClusterSurface {
         self.position_overlays(world, now_us, selector);
     }
 
-    fn draw(&self, world: &World, moment: &RedrawKey) {
-        let looks = &moment.looks;
-        let room = Viewport {
-            width: moment.size.0,
-            height: moment.size.1,
-            is_presentation: looks.is_presentation,
-            has_corner_buttons: looks.has_corner_buttons,
+    fn draw(&self, world: &World, key: &RedrawKey) {
+        let options = &key.options;
+        let viewport = Viewport {
+            width: key.size.0,
+            height: key.size.1,
+            is_presentation: options.is_presentation,
+            has_corner_buttons: options.has_corner_buttons,
         };
         let layout = ClusterLayout::new(
-            room,
+            viewport,
             world.hosts().len(),
-            visible_clients(world, looks.has_user_client),
+            visible_clients(world, options.has_user_client),
         );
-        let (about, invited) = super::invitation::topic_and_invited_servers(world);
-        let look = DrawOptions {
-            selection: looks.selection,
-            topic: about,
+        let (topic, invited) = super::invitation::topic_and_invited_servers(world);
+        let draw_options = DrawOptions {
+            selection: options.selection,
+            topic,
             invited: &invited,
-            partition_side: &looks.partition_side,
-            violators: &looks.violation_labels,
-            violation_arrows: &looks.arrows,
-            has_user: looks.has_user_client,
-            what_if: looks.what_if.as_ref(),
+            partition_side: &options.partition_side,
+            violators: &options.violation_labels,
+            violation_arrows: &options.arrows,
+            has_user: options.has_user_client,
+            what_if: options.what_if.as_ref(),
         };
-        let parts = self.painter.borrow_mut().paint(world, &layout, &look);
-        if let Some(drawing) = self.drawing.cast::<Element>() {
-            let about = about.map_or("", raftworks_view::cluster::topic_class);
-            if self.topic_class.replace(about) != about {
-                set_attribute(&drawing, "class", &["cluster ", about].concat());
+        let parts = self
+            .painter
+            .borrow_mut()
+            .paint(world, &layout, &draw_options);
+        if let Some(svg) = self.svg.cast::<Element>() {
+            let topic = topic.map_or("", raftworks_view::cluster::topic_class);
+            if self.topic_class.replace(topic) != topic {
+                set_attribute(&svg, "class", &["cluster ", topic].concat());
             }
-            self.patcher.borrow_mut().patch(&drawing, parts);
+            self.patcher.borrow_mut().patch(&svg, parts);
         }
         *self.layout.borrow_mut() = Some(layout);
     }
@@ -259,29 +262,29 @@ impl ClusterSurface {
         let Some(layout) = layout.as_ref() else {
             return;
         };
-        let drawn = AnimationFrame {
+        let frame = AnimationFrame {
             now_us,
             reduced_motion,
         };
         self.patcher
             .borrow_mut()
-            .apply_poses(poses(world, layout, drawn));
+            .apply_poses(poses(world, layout, frame));
         // The context menu of a message moves with it.
-        if matches!(self.looks.borrow().selection, Selection::Message(_)) {
-            self.position_overlays_in(world, layout, drawn, "[data-at]");
+        if matches!(self.options.borrow().selection, Selection::Message(_)) {
+            self.position_overlays_in(world, layout, frame, "[data-at]");
         }
     }
 
     /// Positions the overlays that match `selector` next to their anchors.
     fn position_overlays(&self, world: &World, now_us: u64, selector: &str) {
         if let Some(layout) = self.layout.borrow().as_ref() {
-            let steps = false;
+            let reduced_motion = false;
             self.position_overlays_in(
                 world,
                 layout,
                 AnimationFrame {
                     now_us,
-                    reduced_motion: steps,
+                    reduced_motion,
                 },
                 selector,
             );
@@ -292,17 +295,17 @@ impl ClusterSurface {
         &self,
         world: &World,
         layout: &ClusterLayout,
-        drawn: AnimationFrame,
+        frame: AnimationFrame,
         selector: &str,
     ) {
         let Some(place) = self.container.cast::<Element>() else {
             return;
         };
-        let Ok(all) = place.query_selector_all(selector) else {
+        let Ok(overlays) = place.query_selector_all(selector) else {
             return;
         };
-        let selection = self.looks.borrow().selection;
-        for item in (0..all.length()).filter_map(|place| all.item(place)) {
+        let selection = self.options.borrow().selection;
+        for item in (0..overlays.length()).filter_map(|place| overlays.item(place)) {
             let Ok(element) = item.dyn_into::<HtmlElement>() else {
                 continue;
             };
@@ -321,7 +324,7 @@ impl ClusterSurface {
             }
             let server = at.and_then(|at| at.parse::<u64>().ok());
             let at = server.map_or(selection, |id| Selection::Server(ServerId(id)));
-            if let Some((at, side)) = anchor(world, layout, at, drawn) {
+            if let Some((at, side)) = anchor(world, layout, at, frame) {
                 position_overlay(&element, layout, at, side);
                 set_attribute(&element, "data-placed", "");
             }
@@ -335,20 +338,20 @@ impl ClusterSurface {
         } else {
             MOUSE_TOLERANCE_PX
         };
-        let area = self.drawing.cast::<Element>()?.get_bounding_client_rect();
+        let area = self.svg.cast::<Element>()?.get_bounding_client_rect();
         let at = Point {
             x: f64::from(event.client_x()) - area.left(),
             y: f64::from(event.client_y()) - area.top(),
         };
-        let steps = platform::prefers_reduced_motion();
+        let reduced_motion = platform::prefers_reduced_motion();
         let layout = self.layout.borrow();
         let layout = layout.as_ref()?;
-        player.with(|run, head| {
-            let drawn = AnimationFrame {
-                now_us: head.time_us,
-                reduced_motion: steps,
+        player.with(|run, playhead| {
+            let frame = AnimationFrame {
+                now_us: playhead.time_us,
+                reduced_motion,
             };
-            nearest(run.world(), layout, drawn, at, tolerance)
+            nearest(run.world(), layout, frame, at, tolerance)
         })
     }
 
@@ -364,7 +367,7 @@ fn anchor(
     world: &World,
     layout: &ClusterLayout,
     selection: Selection,
-    drawn: AnimationFrame,
+    frame: AnimationFrame,
 ) -> Option<(Point, LabelSide)> {
     match selection {
         Selection::Server(id) => {
@@ -386,7 +389,7 @@ fn anchor(
             let at = raftworks_view::cluster::message_position(
                 layout,
                 world.in_flight_message(id)?,
-                drawn,
+                frame,
             );
             Some((at.offset(18.0, 10.0), LabelSide::Right))
         }
@@ -412,12 +415,12 @@ fn position_overlay(element: &HtmlElement, layout: &ClusterLayout, at: Point, si
         LabelSide::Above => (50, 100),
         LabelSide::Below => (50, 0),
     };
-    let along = |at: f64, share: u32, room: f64| {
-        let (at, last) = (at.floor(), (room - OVERLAY_MARGIN_PX).floor());
-        format!("max({OVERLAY_MARGIN_PX}px, min({at}px - {share}%, {last}px - 100%))")
+    let clamp = |at: f64, percent: u32, extent: f64| {
+        let (at, max) = (at.floor(), (extent - OVERLAY_MARGIN_PX).floor());
+        format!("max({OVERLAY_MARGIN_PX}px, min({at}px - {percent}%, {max}px - 100%))")
     };
-    let x = along(at.x, left, layout.viewport.width);
-    let y = along(at.y, above, layout.viewport.height);
+    let x = clamp(at.x, left, layout.viewport.width);
+    let y = clamp(at.y, above, layout.viewport.height);
     let _ = element
         .style()
         .set_property("translate", &format!("{x} {y}"));

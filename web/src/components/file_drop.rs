@@ -15,15 +15,15 @@ use crate::platform::Listener;
 #[hook]
 pub(crate) fn use_dropped_file(ui: &UiContext) -> Option<File> {
     let dropped = use_state_eq(|| None::<File>);
-    let set = dropped.setter();
+    let set_file = dropped.setter();
     use_effect_with(ui.run.clone(), move |run| {
         let open = run.reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
         let listeners = ["dragover", "drop"].map(|kind| {
-            let (set, open) = (set.clone(), open.clone());
+            let (set_file, open) = (set_file.clone(), open.clone());
             let options = EventListenerOptions::enable_prevent_default();
-            let take = move |event: &Event| take(event, &set, &open);
+            let listener = move |event: &Event| on_drag(event, &set_file, &open);
             let document = platform::document();
-            document.map(|it| Listener::new_with_options(&it, kind, options, take))
+            document.map(|it| Listener::new_with_options(&it, kind, options, listener))
         });
         move || drop(listeners)
     });
@@ -32,7 +32,7 @@ pub(crate) fn use_dropped_file(ui: &UiContext) -> Option<File> {
 
 /// Handles a drag event that carries files. Anything else, such as dragged text, is left to the
 /// browser.
-fn take(event: &Event, set: &UseStateSetter<Option<File>>, open: &Callback<Dialog>) {
+fn on_drag(event: &Event, set_file: &UseStateSetter<Option<File>>, open: &Callback<Dialog>) {
     let data = event.dyn_ref().and_then(DragEvent::data_transfer);
     let Some(data) = data.filter(|data| data.types().includes(&"Files".into(), 0)) else {
         return;
@@ -40,7 +40,7 @@ fn take(event: &Event, set: &UseStateSetter<Option<File>>, open: &Callback<Dialo
     event.prevent_default();
     // The files are only accessible on `drop`, not on `dragover`.
     if let Some(file) = data.files().and_then(|files| files.get(0)) {
-        set.set(Some(file));
+        set_file.set(Some(file));
         open.emit(Dialog::Traces);
     }
 }

@@ -28,10 +28,10 @@ where
     D: Clone + 'static,
     V: PartialEq + 'static,
 {
-    let rendered = Rc::new(player.with(|run, head| make(&key, run, head)));
+    let rendered = Rc::new(player.with(|run, playhead| make(&key, run, playhead)));
     let is_stale = {
         let (player, rendered) = (player.clone(), Rc::clone(&rendered));
-        Rc::new(move || player.with(|run, head| make(&key, run, head) != *rendered))
+        Rc::new(move || player.with(|run, playhead| make(&key, run, playhead) != *rendered))
     };
     use_refresh(player, rate, is_stale);
     rendered
@@ -44,10 +44,10 @@ pub fn use_size(node: &NodeRef) -> (f64, f64) {
     let (node, set) = (node.clone(), size.setter());
     use_effect_with((), move |()| {
         let element = node.cast::<Element>();
-        let watch = element.and_then(|element| {
+        let watcher = element.and_then(|element| {
             SizeWatcher::watch(&element, move |width, height| set.set((width, height)))
         });
-        move || drop(watch)
+        move || drop(watcher)
     });
     *size
 }

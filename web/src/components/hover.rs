@@ -29,8 +29,8 @@ pub fn hovered() -> Option<HoverTarget> {
 }
 
 /// Sets or clears the hover target. Returns whether it changed.
-pub fn set_hovered(at: Option<HoverTarget>) -> bool {
-    let changed = HOVER_TARGET.replace(at) != at;
+pub fn set_hovered(target: Option<HoverTarget>) -> bool {
+    let changed = HOVER_TARGET.replace(target) != target;
     if changed {
         update_highlights();
     }
@@ -64,14 +64,14 @@ fn subject_of(element: &Element) -> Option<HoverTarget> {
     element.get_attribute(SUBJECT_ATTRIBUTE)?.parse().ok()
 }
 
-fn for_each_element(document: &Document, selector: &str, act: impl Fn(&Element)) {
-    let Ok(found) = document.query_selector_all(selector) else {
+fn for_each_element(document: &Document, selector: &str, visit: impl Fn(&Element)) {
+    let Ok(nodes) = document.query_selector_all(selector) else {
         return;
     };
-    let indexes = 0..found.length();
-    for node in indexes.filter_map(|index| found.item(index)) {
+    let indexes = 0..nodes.length();
+    for node in indexes.filter_map(|index| nodes.item(index)) {
         if let Some(element) = node.dyn_ref() {
-            act(element);
+            visit(element);
         }
     }
 }
@@ -80,28 +80,28 @@ fn for_each_element(document: &Document, selector: &str, act: impl Fn(&Element))
 #[hook]
 pub fn use_hover_highlighting(player: &Player) {
     use_effect_with(player.clone(), |player| {
-        let follow = |name: &'static str| {
+        let track = |name: &'static str| {
             let player = player.clone();
-            let follow = move |event: &Event| {
+            let track = move |event: &Event| {
                 let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-                let shows = target.and_then(|it| it.closest("[data-of]").ok().flatten());
-                if set_hovered(shows.as_ref().and_then(subject_of)) {
+                let element = target.and_then(|it| it.closest("[data-of]").ok().flatten());
+                if set_hovered(element.as_ref().and_then(subject_of)) {
                     player.request_redraw();
                 }
             };
             let document = platform::document()?;
-            Some(Listener::new(&document, name, follow))
+            Some(Listener::new(&document, name, track))
         };
-        let listeners = [follow("pointerover"), follow("focusin")];
+        let listeners = [track("pointerover"), track("focusin")];
         // Views re-render right after a change. Defer the update until their new elements exist.
-        let changed = player.on_change(
+        let subscription = player.on_change(
             UpdateRate::Throttled,
             Callback::from(|_: u64| {
                 if HOVER_TARGET.get().is_some() {
-                    platform::soon(update_highlights);
+                    platform::queue_microtask(update_highlights);
                 }
             }),
         );
-        move || drop((listeners, changed))
+        move || drop((listeners, subscription))
     });
 }

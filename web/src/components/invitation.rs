@@ -14,9 +14,9 @@ use crate::player::{Player, UpdateRate};
 
 /// Returns the topic of the current caption, and the servers that the user is invited to act on.
 pub fn topic_and_invited_servers(world: &World) -> (Option<CaptionTopic>, Vec<ServerId>) {
-    let about = world.caption().and_then(|caption| caption.about);
+    let topic = world.caption().and_then(|caption| caption.about);
     let invited = world.invitation().map(|invitation| invitation.servers);
-    (about, invited.unwrap_or_default())
+    (topic, invited.unwrap_or_default())
 }
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
@@ -84,13 +84,13 @@ pub fn Prompt(props: &PromptProps) -> Html {
             )
         },
     );
-    let (bets, invitation) = &*view;
-    if !bets && invitation.is_none() {
+    let (can_bet, invitation) = &*view;
+    if !can_bet && invitation.is_none() {
         return Html::default();
     }
     let action = invitation.as_ref().and_then(|it| match it.servers[..] {
         [] => Some(it.action.clone()),
-        [server] if !props.has_picture && !bets => Some(it.action.clone().with_target(server)),
+        [server] if !props.has_picture && !can_bet => Some(it.action.clone().with_target(server)),
         _ => None,
     });
     let skip = {
@@ -99,7 +99,7 @@ pub fn Prompt(props: &PromptProps) -> Html {
     };
     html! {
         <>
-            <p class="more dare">{ if *bets { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
+            <p class="more dare">{ if *can_bet { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
             if let Some(action) = action {
                 { action_button(player, action) }
             }
@@ -155,7 +155,7 @@ pub fn InvitationButtons(
     let Some((action, servers)) = &*view else {
         return Html::default();
     };
-    let is_one = action.is_some() && servers.len() == 1;
+    let is_single = action.is_some() && servers.len() == 1;
     let button = |&id: &ServerId| {
         let action = action.clone().map(|action| action.with_target(id));
         let label = action
@@ -173,12 +173,12 @@ pub fn InvitationButtons(
         if *in_a_row {
             return html! { <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>{ "S" }{ id.0 }</button> };
         }
-        let class = classes!("on", "pill", (!is_one).then_some("is-line"));
+        let class = classes!("on", "pill", (!is_single).then_some("is-line"));
         html! { <button type="button" key={id.0} {class} data-at={id.0.to_string()} data-part={part} {onclick}>{ label }</button> }
     };
     let buttons: Html = servers.iter().map(button).collect();
     match in_a_row {
-        true if is_one || servers.is_empty() => Html::default(),
+        true if is_single || servers.is_empty() => Html::default(),
         true => html! { <span class="in-a-row">{ buttons }</span> },
         false => buttons,
     }

@@ -60,10 +60,10 @@ pub fn use_menu_dismissal() {
                 let target = event.target().and_then(|target| target.dyn_into().ok());
                 platform::close_menus(target.as_ref());
             });
-            let let_go = platform::Listener::new(&document, "click", |event| {
+            let blur = platform::Listener::new(&document, "click", |event| {
                 event.dyn_ref().map(blur_after_click);
             });
-            (close, let_go)
+            (close, blur)
         });
         move || drop(listeners)
     });

@@ -16,7 +16,7 @@ use crate::player::UpdateRate;
 #[component]
 pub fn MobileActionBar(ui: &UiContext) -> Html {
     let page = &ui.page;
-    let verbs = use_view_model(
+    let commands = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
         page.selection,
@@ -25,7 +25,7 @@ pub fn MobileActionBar(ui: &UiContext) -> Html {
     if page.is_presenting || page.tab != Tab::Explore {
         return Html::default();
     }
-    if page.selection == Selection::Nothing || verbs.is_empty() {
+    if page.selection == Selection::Nothing || commands.is_empty() {
         return html! {
             <div class="thumb">
                 <WriteButton ..ui.clone() />
@@ -35,7 +35,7 @@ pub fn MobileActionBar(ui: &UiContext) -> Html {
     }
     html! {
         <div class="thumb" role="group" aria-label={t!("player-verbs")}>
-            { for verbs.iter().take(3).map(|offer| item(ui, offer)) }
+            { for commands.iter().take(3).map(|command| item(ui, command)) }
             { item(ui, &more_controls_item(page.selection)) }
         </div>
     }

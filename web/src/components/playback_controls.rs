@@ -13,39 +13,42 @@ use crate::player::UpdateRate;
 /// The playback buttons and the clock.
 #[component]
 pub fn PlaybackControls(ui: &UiContext) -> Html {
-    let head = use_view_model(
+    let playhead = use_view_model(
         &ui.player,
         UpdateRate::EveryFrame,
         ui.player.clone(),
-        |player, _, head| {
+        |player, _, playhead| {
             (
-                head.playing,
+                playhead.playing,
                 player.playback_rate(),
                 player.is_waiting_for_reading(),
             )
         },
     );
-    let time = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), _, head| {
-        i18n::time(head.time_us)
+    let time = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), _, playhead| {
+        i18n::time(playhead.time_us)
     });
-    let (playing, pace, waits) = *head;
-    let (label, sign) = if playing {
+    let (playing, rate, is_waiting) = *playhead;
+    let (label, glyph) = if playing {
         (t!("player-pause"), Icon::Pause)
     } else {
         (t!("player-play"), Icon::Play)
     };
-    let button = |name: &'static str, label: &'static str, sign: Icon, to: PlaybackCommand| {
+    let button = |name: &'static str,
+                  label: &'static str,
+                  glyph: Icon,
+                  command: PlaybackCommand| {
         html! {
-            <button type="button" data-does={name} aria-label={label} title={label} onclick={ui.run_on_click(UiCommand::Playback(to))}>{ icon(sign) }</button>
+            <button type="button" data-does={name} aria-label={label} title={label} onclick={ui.run_on_click(UiCommand::Playback(command))}>{ icon(glyph) }</button>
         }
     };
     html! {
         <div class="transport" role="group" aria-label={t!("player-transport")}>
             { button("back", t!("player-back"), Icon::Back, PlaybackCommand::Back) }
-            <button type="button" class={classes!("play", waits.then_some("waits"))} data-does="play" aria-label={label} title={label}
-                onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(sign) }</button>
+            <button type="button" class={classes!("play", is_waiting.then_some("waits"))} data-does="play" aria-label={label} title={label}
+                onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(glyph) }</button>
             { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
-            <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, pace, playing) }</p>
+            <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, rate, playing) }</p>
         </div>
     }
 }
@@ -53,7 +56,7 @@ pub fn PlaybackControls(ui: &UiContext) -> Html {
 /// Renders the speed menu. Its label shows the playback rate, or that playback is paused.
 fn speed_menu(
     ui: &UiContext,
-    pace: raftworks_view::timeline::playback_rate::PlaybackRate,
+    rate: raftworks_view::timeline::playback_rate::PlaybackRate,
     playing: bool,
 ) -> Html {
     use raftworks_view::timeline::playback_rate::{
@@ -66,10 +69,10 @@ fn speed_menu(
             crate::platform::close_menus(None);
         })
     };
-    let one = |to: PlaybackRate| {
+    let preset_button = |to: PlaybackRate| {
         let name = playback_rate::rate_label(to);
         html! {
-            <button type="button" key={name.clone()} data-pace={name.clone()} aria-pressed={(to == pace).to_string()} onclick={choose(to)}>{ name }</button>
+            <button type="button" key={name.clone()} data-pace={name.clone()} aria-pressed={(to == rate).to_string()} onclick={choose(to)}>{ name }</button>
         }
     };
     let oninput = {
@@ -83,17 +86,17 @@ fn speed_menu(
         })
     };
     let speed = ui.player.playhead().speed;
-    let now = if playing {
-        playback_rate::rate_label(pace)
+    let summary = if playing {
+        playback_rate::rate_label(rate)
     } else {
         t!("picture-paused").to_owned()
     };
     html! {
         <details class="menu pace up" data-menu="pace">
-            <summary title={t!("player-pace")}>{ now }</summary>
+            <summary title={t!("player-pace")}>{ summary }</summary>
             <div class="verbs">
-                { one(PlaybackRate::Reading) }
-                { for PRESET_SPEEDS.into_iter().map(|speed| one(PlaybackRate::Fixed(speed))) }
+                { preset_button(PlaybackRate::Reading) }
+                { for PRESET_SPEEDS.into_iter().map(|speed| preset_button(PlaybackRate::Fixed(speed))) }
                 <label><span class="hidden">{ t!("player-pace") }</span>
                     <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={speed_to_slider(speed).to_string()}
                         aria-valuetext={i18n::speed(speed)} {oninput} /></label>

@@ -21,17 +21,17 @@ pub(crate) fn use_question(player: &Player) -> Html {
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, head| {
+        |player, run, playhead| {
             let caption = run.world().caption()?;
             let question = caption.question.clone()?;
             let chosen = player.answer(&question);
             let localize = |text: &String| i18n::localize(run.world(), text);
             let choices: Vec<Arc<str>> = question.choices.iter().map(localize).collect();
-            let because = localize(&question.explanation);
+            let explanation = localize(&question.explanation);
             // No Continue button is needed during playback, or if an invited action will resume it.
-            let continues = head.playing || run.world().invitation().is_some();
+            let continues = playhead.playing || run.world().invitation().is_some();
             let state = (chosen, continues);
-            Some((question, state, choices, because))
+            Some((question, state, choices, explanation))
         },
     );
     let place = use_node_ref();
@@ -51,7 +51,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
             }
         });
     }
-    let Some((question, (chosen, continues), texts, because)) = &*view else {
+    let Some((question, (chosen, continues), texts, explanation)) = &*view else {
         return html! { <div ref={place} class="question-place" /> };
     };
     let choices = texts.iter().enumerate();
@@ -64,7 +64,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 <div role="status" class="verdict">
                     if let Some(chosen) = chosen {
                         <p data-part="verdict">
-                            <b>{ prompts::verdict(*chosen == question.correct_index) }</b>{ " " }{ &**because }
+                            <b>{ prompts::feedback(*chosen == question.correct_index) }</b>{ " " }{ &**explanation }
                         </p>
                     }
                 </div>
@@ -93,10 +93,10 @@ fn choice(
         let (player, question) = (player.clone(), Arc::clone(question));
         Callback::from(move |_: MouseEvent| player.set_answer(&question, index))
     };
-    let is_right = index == question.correct_index;
+    let is_correct = index == question.correct_index;
     let is_chosen = chosen == Some(index);
     let (class, mark) = match chosen {
-        Some(_) if is_right => ("choice right", "\u{2713}"),
+        Some(_) if is_correct => ("choice right", "\u{2713}"),
         Some(_) if is_chosen => ("choice wrong", "\u{2717}"),
         _ => ("choice", ""),
     };
@@ -106,8 +106,8 @@ fn choice(
             disabled={chosen.is_some()} aria-pressed={chosen.map(|_| is_chosen.to_string())} {onclick}>
             <span class="letter" aria-hidden="true">{ if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }</span>
             <span>{ text.to_owned() }</span>
-            if is_chosen || (chosen.is_some() && is_right) {
-                <span class="mine">{ prompts::choice_note(is_chosen, is_right) }</span>
+            if is_chosen || (chosen.is_some() && is_correct) {
+                <span class="mine">{ prompts::choice_note(is_chosen, is_correct) }</span>
             }
         </button>
     }

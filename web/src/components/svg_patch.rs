@@ -40,7 +40,7 @@ struct MountedPart {
 impl SvgPatcher {
     /// Updates the DOM to match `parts`. Parts that were already present must keep their relative
     /// order.
-    pub(super) fn patch(&mut self, drawing: &Element, parts: Vec<Rc<SvgPart>>) {
+    pub(super) fn patch(&mut self, svg: &Element, parts: Vec<Rc<SvgPart>>) {
         let mut rest = VecDeque::from(std::mem::take(&mut self.mounted));
         for part in parts {
             let is_same_part = |mounted: &MountedPart| {
@@ -53,7 +53,7 @@ impl SvgPatcher {
                     .extend(mounted.map(|mounted| mounted.update(part)));
             } else if let Some(new) = self.element_for(part) {
                 let next = rest.front().map(|next| &*next.element);
-                let _ = drawing.insert_before(&new.element, next);
+                let _ = svg.insert_before(&new.element, next);
                 self.mounted.push(new);
             }
         }
@@ -69,8 +69,8 @@ impl SvgPatcher {
     }
 
     fn element_for(&mut self, part: Rc<SvgPart>) -> Option<MountedPart> {
-        let looks_the_same = |spare: &MountedPart| spare.part.markup == part.markup;
-        let Some(index) = self.pool.iter().position(looks_the_same) else {
+        let has_same_markup = |spare: &MountedPart| spare.part.markup == part.markup;
+        let Some(index) = self.pool.iter().position(has_same_markup) else {
             return MountedPart::new(part);
         };
         let spare = self.pool.remove(index)?;
@@ -83,9 +83,9 @@ impl SvgPatcher {
     pub(super) fn apply_poses(&mut self, poses: Vec<(Motion, Pose)>) {
         let mut poses = poses.into_iter();
         for mounted in &mut self.mounted {
-            let moves = mounted.part.motion;
-            if moves != Motion::Static
-                && let Some((_, pose)) = poses.find(|(other, _)| *other == moves)
+            let motion = mounted.part.motion;
+            if motion != Motion::Static
+                && let Some((_, pose)) = poses.find(|(other, _)| *other == motion)
             {
                 mounted.pose(pose);
             }
@@ -170,8 +170,8 @@ impl MountedPart {
                     return None;
                 }
                 SvgEdit::Attribute(name, value) => set_attribute(&shape, name, value),
-                SvgEdit::Text(words) if words.contains('&') => shape.set_inner_html(words),
-                SvgEdit::Text(words) => shape.set_text_content(Some(words)),
+                SvgEdit::Text(text) if text.contains('&') => shape.set_inner_html(text),
+                SvgEdit::Text(text) => shape.set_text_content(Some(text)),
             }
         }
         Some(())
@@ -199,8 +199,12 @@ impl MountedPart {
                     set_attribute(&self.element, "opacity", &Fixed(opacity, 2).to_string());
                 }
             }
-            (Pose::Ring(left), Some(ring)) => {
-                set_attribute(ring, "stroke-dashoffset", &Fixed(1.0 - left, 3).to_string());
+            (Pose::Ring(remaining), Some(ring)) => {
+                set_attribute(
+                    ring,
+                    "stroke-dashoffset",
+                    &Fixed(1.0 - remaining, 3).to_string(),
+                );
             }
             (Pose::Ring(_), None) => {}
         }

@@ -34,21 +34,21 @@ pub struct TimelineProps {
 #[component]
 pub fn Timeline(props: &TimelineProps) -> Html {
     let player = &props.ui.player;
-    let chart = use_mut_ref(TimelineBuilder::default);
-    let key = (player.clone(), chart);
+    let builder = use_mut_ref(TimelineBuilder::default);
+    let key = (player.clone(), builder);
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
         key,
-        |(player, chart), run, _| {
-            chart.borrow_mut().set_clip(player.clip());
-            chart.borrow_mut().update(run, player.generation())
+        |(player, builder), run, _| {
+            builder.borrow_mut().set_clip(player.clip());
+            builder.borrow_mut().update(run, player.generation())
         },
     );
-    let now = use_view_model(player, UpdateRate::Throttled, (), |(), run, head| {
-        (head.time_us, describe::event_sentence_or_none(run.world()))
+    let now = use_view_model(player, UpdateRate::Throttled, (), |(), run, playhead| {
+        (playhead.time_us, describe::last_event_text(run.world()))
     });
-    let (bar, drawing, needle) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let (bar, drawing, marker) = (use_node_ref(), use_node_ref(), use_node_ref());
     // Scale the drawing with the bar's height, so that a taller bar has larger text.
     let (bar_width, bar_height) = use_size(&bar);
     let scale = (bar_height / HEIGHT_PX).max(1.0);
@@ -65,12 +65,12 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             ),
         );
         use_effect_with(key, move |(view, width, steps, _)| {
-            if let Some(place) = drawing.cast::<Element>() {
-                place.set_inner_html(&draw(view, *width, steps));
+            if let Some(element) = drawing.cast::<Element>() {
+                element.set_inner_html(&draw(view, *width, steps));
             }
         });
     }
-    use_playhead_marker(player, &needle, view.end_us, width);
+    use_playhead_marker(player, &marker, view.end_us, width);
     let label_at = {
         let view = Rc::clone(&view);
         Callback::from(move |(x, y, width): (f64, f64, f64)| {
@@ -78,8 +78,8 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         })
     };
     let scrub = use_scrubbing(player, &bar, view.end_us, &label_at);
-    let (time_us, sentence) = &*now;
-    let value_text = format!("{}. {sentence}", i18n::time(*time_us));
+    let (time_us, caption) = &*now;
+    let value_text = format!("{}. {caption}", i18n::time(*time_us));
     let onkeydown = key_handler(player, view.end_us);
     html! {
         <div class="time">
@@ -89,7 +89,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 <svg aria-hidden="true" viewBox={format!("0 0 {} {HEIGHT_PX}", width.max(1.0))}>
                     <defs><pattern id="nobody" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(25)"><line x1="0" x2="0" y1="0" y2="6" /></pattern></defs>
                     <g ref={drawing}></g>
-                    <g ref={needle} class="head"><line y1="20" y2="54" /><circle cy="54" r="6" /></g>
+                    <g ref={marker} class="head"><line y1="20" y2="54" /><circle cy="54" r="6" /></g>
                 </svg>
             </div>
         </div>
@@ -193,14 +193,14 @@ pub fn use_scrubbing(
 
 /// Returns a handler for Page Up and Page Down, which move by a tenth of the timeline. The arrow
 /// keys are global shortcuts.
-fn key_handler(player: &Player, whole_us: u64) -> Callback<KeyboardEvent> {
+fn key_handler(player: &Player, end_us: u64) -> Callback<KeyboardEvent> {
     let player = player.clone();
     Callback::from(move |event: KeyboardEvent| {
         let now = player.playhead().time_us;
-        let step = whole_us.saturating_sub(player.clip().start_us) / 10;
+        let step = end_us.saturating_sub(player.clip().start_us) / 10;
         let to = match event.key().as_str() {
             "PageUp" => now.saturating_sub(step),
-            "PageDown" => now.saturating_add(step).min(whole_us),
+            "PageDown" => now.saturating_add(step).min(end_us),
             _ => return,
         };
         event.prevent_default();

@@ -16,7 +16,7 @@ use crate::platform;
 /// Lists every built-in scenario as a button that opens it.
 #[component]
 pub(crate) fn Contents(ui: &UiContext) -> Html {
-    let now = ui.player.scenario_key();
+    let current_key = ui.player.scenario_key();
     let reached = platform::load(platform::CHAPTER_KEY).and_then(|key| chapter(&key));
     let entry = |file: &'static ScenarioFile| {
         let run = ui.run.clone();
@@ -24,7 +24,7 @@ pub(crate) fn Contents(ui: &UiContext) -> Html {
             run.emit(UiCommand::Ui(UiChange::CloseDialog));
             run.emit(UiCommand::OpenScenario(file.key));
         });
-        let current = (now == Some(file.key)).then_some("true");
+        let current = (current_key == Some(file.key)).then_some("true");
         let is_read = chapter(file.key) < reached && file.category == ScenarioCategory::Course;
         html! {
             <li key={file.key}><button type="button" data-scenario={file.key} aria-current={current} {onclick}>
@@ -38,11 +38,11 @@ pub(crate) fn Contents(ui: &UiContext) -> Html {
     };
     html! {
         <div class="toc" data-part="contents">
-            { for SCENARIO_CATEGORIES.into_iter().map(|shelf| html! {
-                <section key={scenarios::category_label(shelf)} class={classes!("shelf", (shelf == ScenarioCategory::Course).then_some("course"))}>
-                    <h3>{ scenarios::category_label(shelf) }</h3>
-                    <ol>{ for in_category(shelf).map(entry) }</ol>
-                    if shelf == ScenarioCategory::Course {
+            { for SCENARIO_CATEGORIES.into_iter().map(|category| html! {
+                <section key={scenarios::category_label(category)} class={classes!("shelf", (category == ScenarioCategory::Course).then_some("course"))}>
+                    <h3>{ scenarios::category_label(category) }</h3>
+                    <ol>{ for in_category(category).map(entry) }</ol>
+                    if category == ScenarioCategory::Course {
                         <p class="quiet">{ t!("page-easier-first") }</p>
                     }
                 </section>

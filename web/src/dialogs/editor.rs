@@ -150,54 +150,54 @@ impl EditorState {
 /// The scenario editor component.
 #[component]
 pub(crate) fn Editor(props: &EditorProps) -> Html {
-    let field = EditorState {
+    let state = EditorState {
         area: use_node_ref(),
         contents: use_state_eq(|| (Rc::from(""), 0)),
         trial_results: use_state_eq(Vec::new),
         error_message: use_state_eq(|| None),
     };
     {
-        let (field, props) = (field.clone(), (props.player.clone(), props.draft.clone()));
+        let (state, props) = (state.clone(), (props.player.clone(), props.draft.clone()));
         use_effect_with((), move |()| {
             let (player, draft) = props;
-            let shown = player.scenario_text();
-            let saved_edits = draft.edits_for(&shown);
-            if let Some(area) = field.area() {
-                area.set_value(&saved_edits.unwrap_or(shown));
+            let original = player.scenario_text();
+            let saved_edits = draft.edits_for(&original);
+            if let Some(area) = state.area() {
+                area.set_value(&saved_edits.unwrap_or(original));
                 let _ = area.set_selection_range(0, 0);
-                field.sync();
+                state.sync();
             }
         });
     }
-    let view = use_memo(Rc::clone(&field.contents.0), |text| editor(text));
+    let view = use_memo(Rc::clone(&state.contents.0), |text| editor(text));
     let announcement = use_announcement(&view);
     let run = {
-        let (field, player) = (field.clone(), props.player.clone());
+        let (state, player) = (state.clone(), props.player.clone());
         let (close, draft) = (props.close.clone(), props.draft.clone());
-        Callback::from(move |()| match player.open_text(&field.text()) {
+        Callback::from(move |()| match player.open_text(&state.text()) {
             Ok(()) => {
                 draft.clear();
                 player.set_playing(!platform::prefers_reduced_motion());
                 close.emit(());
             }
             Err(error) => {
-                field.select_error(&error);
-                field.error_message.set(Some(describe::mistake(&error)));
+                state.select_error(&error);
+                state.error_message.set(Some(describe::parse_error(&error)));
             }
         })
     };
     let oninput = {
-        let (field, player, draft) = (field.clone(), props.player.clone(), props.draft.clone());
+        let (state, player, draft) = (state.clone(), props.player.clone(), props.draft.clone());
         Callback::from(move |_: InputEvent| {
-            field.sync();
-            draft.save(player.scenario_text(), field.text());
+            state.sync();
+            draft.save(player.scenario_text(), state.text());
         })
     };
-    let look = {
-        let field = field.clone();
-        Callback::from(move |()| field.sync())
+    let sync = {
+        let state = state.clone();
+        Callback::from(move |()| state.sync())
     };
-    let onkeydown = use_editor_keys(&field, &run);
+    let onkeydown = use_editor_keys(&state, &run);
     html! {
         <div class="editor">
             <p class="quiet">{ t!("editor-hint") }{ " " }
@@ -208,35 +208,35 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 <div class="editor-sheet">
                     <pre class="editor-numbers" aria-hidden="true">{ for pieces(&view.line_numbers) }</pre>
                     <pre class="editor-marks" aria-hidden="true">{ for pieces(&view.segments) }</pre>
-                    <textarea ref={field.area.clone()} data-part="scenario-text" spellcheck="false" autocomplete="off"
+                    <textarea ref={state.area.clone()} data-part="scenario-text" spellcheck="false" autocomplete="off"
                         autofocus={!platform::has_coarse_pointer()} autocapitalize="off" wrap="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
-                        {oninput} {onkeydown} onkeyup={look.reform(|_: KeyboardEvent| ())} onclick={look.reform(|_: MouseEvent| ())} />
+                        {oninput} {onkeydown} onkeyup={sync.reform(|_: KeyboardEvent| ())} onclick={sync.reform(|_: MouseEvent| ())} />
                 </div>
             </div>
-            { render_completions(&field) }
+            { render_completions(&state) }
             <p id="editor-said" class="hidden" role="status" data-part="editor-said">{ announcement }</p>
-            { errors(&field, &view) }
+            { errors(&state, &view) }
             <div class="error-place" role="alert">
-                if let Some(refused) = &*field.error_message {
-                    <p class="notice" data-part="scenario-error">{ refused }</p>
+                if let Some(message) = &*state.error_message {
+                    <p class="notice" data-part="scenario-error">{ message }</p>
                 }
             </div>
-            { actions(&field, &view, run) }
+            { actions(&state, &view, run) }
             <ul class="editor-tried" aria-live="polite" data-part="tried">
-                { for field.trial_results.iter().enumerate().map(|(index, tried)| html! {
-                    <li key={index} class={if tried.passed { "holds" } else { "fails" }}>
-                        { if tried.passed { "\u{2713} " } else { "\u{2717} " } }{ &tried.text }
+                { for state.trial_results.iter().enumerate().map(|(index, result)| html! {
+                    <li key={index} class={if result.passed { "holds" } else { "fails" }}>
+                        { if result.passed { "\u{2713} " } else { "\u{2717} " } }{ &result.text }
                     </li>
                 }) }
             </ul>
-            { export_buttons(&field, props) }
+            { export_buttons(&state, props) }
         </div>
     }
 }
 
 fn pieces(pieces: &[(String, bool)]) -> impl Iterator<Item = Html> {
-    pieces.iter().enumerate().map(|(index, (text, wrong))| {
-        let class = wrong.then_some("wrong");
+    pieces.iter().enumerate().map(|(index, (text, is_error))| {
+        let class = is_error.then_some("wrong");
         html! { <span key={index} {class}>{ text }</span> }
     })
 }
@@ -248,8 +248,8 @@ fn use_announcement(view: &Rc<EditorView>) -> String {
     let setter = announcement.setter();
     use_effect_with(Rc::clone(view), move |view| {
         let text = labels::errors(&view.errors);
-        let wait = platform::Timeout::new(ANNOUNCE_AFTER_MS, move || setter.set(text));
-        move || drop(wait)
+        let timer = platform::Timeout::new(ANNOUNCE_AFTER_MS, move || setter.set(text));
+        move || drop(timer)
     });
     (*announcement).clone()
 }
@@ -280,8 +280,8 @@ fn use_editor_keys(field: &EditorState, run: &Callback<()>) -> Callback<Keyboard
 }
 
 /// Renders the completions for the cursor position.
-fn render_completions(field: &EditorState) -> Html {
-    let (text, cursor) = &*field.contents;
+fn render_completions(state: &EditorState) -> Html {
+    let (text, cursor) = &*state.contents;
     let offered = completions(text, *cursor);
     html! {
         <div class="offers" role="group" aria-label={t!("editor-may-follow")} data-part="offers">
@@ -289,9 +289,9 @@ fn render_completions(field: &EditorState) -> Html {
                 <span class="quiet">{ t!("editor-nothing-follows") }</span>
             }
             { for offered.words.into_iter().map(|word| {
-                let field = field.clone();
+                let state = state.clone();
                 let label = word.clone();
-                let onclick = Callback::from(move |_: MouseEvent| field.complete(&word));
+                let onclick = Callback::from(move |_: MouseEvent| state.complete(&word));
                 html! { <button type="button" key={label.clone()} class="offer" {onclick}>{ label }</button> }
             }) }
         </div>
@@ -299,7 +299,7 @@ fn render_completions(field: &EditorState) -> Html {
 }
 
 /// Renders the error list. Clicking an error selects its span in the text.
-fn errors(field: &EditorState, view: &EditorView) -> Html {
+fn errors(state: &EditorState, view: &EditorView) -> Html {
     let count = view.errors.len();
     html! {
         <ul class="editor-errors" data-part="editor-errors">
@@ -307,10 +307,10 @@ fn errors(field: &EditorState, view: &EditorView) -> Html {
                 <li class="holds">{ "\u{2713} " }{ t!("editor-no-errors") }</li>
             }
             { for view.errors.iter().take(MAX_LISTED_ERRORS).map(|error| {
-                let field = field.clone();
-                let wrong = error.clone();
-                let onclick = Callback::from(move |_: MouseEvent| field.select_error(&wrong));
-                html! { <li key={error.line}><button type="button" class="bare" {onclick}>{ describe::mistake(error) }</button></li> }
+                let state = state.clone();
+                let clicked = error.clone();
+                let onclick = Callback::from(move |_: MouseEvent| state.select_error(&clicked));
+                html! { <li key={error.line}><button type="button" class="bare" {onclick}>{ describe::parse_error(error) }</button></li> }
             }) }
             if count > MAX_LISTED_ERRORS {
                 <li class="quiet">{ labels::more_errors(count - MAX_LISTED_ERRORS) }</li>
@@ -319,47 +319,47 @@ fn errors(field: &EditorState, view: &EditorView) -> Html {
     }
 }
 
-fn actions(field: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
+fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
     let tidy = {
-        let field = field.clone();
-        Callback::from(move |()| match format(&field.text()) {
-            Ok(tidy) => field.replace_all(&tidy),
-            Err(error) => field.select_error(&error),
+        let state = state.clone();
+        Callback::from(move |()| match format(&state.text()) {
+            Ok(tidy) => state.replace_all(&tidy),
+            Err(error) => state.select_error(&error),
         })
     };
-    let attempt = {
-        let field = field.clone();
-        Callback::from(move |()| match Scenario::parse(&field.text()) {
-            Ok(scenario) => field.trial_results.set(check_with_seeds(scenario)),
-            Err(error) => field.select_error(&error),
+    let try_seeds = {
+        let state = state.clone();
+        Callback::from(move |()| match Scenario::parse(&state.text()) {
+            Ok(scenario) => state.trial_results.set(check_with_seeds(scenario)),
+            Err(error) => state.select_error(&error),
         })
     };
     let save = {
-        let field = field.clone();
+        let state = state.clone();
         Callback::from(move |()| {
-            platform::save_text(labels::SCENARIO_FILE, "text/plain", &field.text());
+            platform::save_text(labels::SCENARIO_FILE, "text/plain", &state.text());
         })
     };
     html! {
         <div class="actions">
             { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
             { button_if(view.errors.is_empty(), t!("editor-format"), "format-text", t!("editor-format-title"), tidy) }
-            { button_if(view.errors.is_empty(), t!("editor-attempt"), "try-text", t!("editor-attempt-title"), attempt) }
+            { button_if(view.errors.is_empty(), t!("editor-attempt"), "try-text", t!("editor-attempt-title"), try_seeds) }
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
-                <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(field)} /></label>
+                <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(state)} /></label>
         </div>
     }
 }
 
 /// Renders buttons that export the current run as a scenario, a Rust test or a trace.
-fn export_buttons(field: &EditorState, props: &EditorProps) -> Html {
+fn export_buttons(state: &EditorState, props: &EditorProps) -> Html {
     let player = &props.player;
     let as_text = {
-        let (field, player) = (field.clone(), player.clone());
+        let (state, player) = (state.clone(), player.clone());
         Callback::from(move |()| {
             let saved = player.with(|run, _| as_scenario(run));
-            field.replace_all(&saved.text);
+            state.replace_all(&saved.text);
         })
     };
     let as_rust = {
@@ -371,9 +371,9 @@ fn export_buttons(field: &EditorState, props: &EditorProps) -> Html {
     };
     let open_trace = props.open.reform(|()| Dialog::Traces);
     let as_trace = {
-        let (tracing, open) = (props.tracing.clone(), open_trace.clone());
+        let (trace_io, open) = (props.tracing.clone(), open_trace.clone());
         Callback::from(move |()| {
-            tracing.queue(TraceTask::Save);
+            trace_io.queue(TraceTask::Save);
             open.emit(());
         })
     };
@@ -389,19 +389,19 @@ fn export_buttons(field: &EditorState, props: &EditorProps) -> Html {
 }
 
 /// Returns a handler that loads the selected file into the editor.
-fn on_file_selected(field: &EditorState) -> Callback<Event> {
-    let field = field.clone();
+fn on_file_selected(state: &EditorState) -> Callback<Event> {
+    let state = state.clone();
     Callback::from(move |event: Event| {
         let input = event.target_dyn_into::<HtmlInputElement>();
         let files = input.and_then(|input| input.files());
         let Some(file) = files.and_then(|files| files.get(0)) else {
             return;
         };
-        let field = field.clone();
+        let state = state.clone();
         wasm_bindgen_futures::spawn_local(async move {
             match read_file(&file).await {
-                Ok(text) => field.replace_all(&text),
-                Err(message) => field.error_message.set(Some(message)),
+                Ok(text) => state.replace_all(&text),
+                Err(message) => state.error_message.set(Some(message)),
             }
         });
     })

@@ -9,13 +9,13 @@ use crate::panels::inspector;
 /// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
 pub(super) fn help() -> Html {
     let commands = global_commands();
-    let keys = commands.iter().filter(|offer| !offer.shortcut.is_empty());
+    let keys = commands.iter().filter(|item| !item.shortcut.is_empty());
     html! {
         <div class="help">
             <h3>{ t!("help-keys-title") }</h3>
             <dl class="keys">
-                { for keys.map(|offer| html! {
-                    <div key={offer.shortcut}><dt><kbd>{ offer.shortcut }</kbd></dt><dd>{ &offer.name }</dd></div>
+                { for keys.map(|item| html! {
+                    <div key={item.shortcut}><dt><kbd>{ item.shortcut }</kbd></dt><dd>{ &item.name }</dd></div>
                 }) }
             </dl>
             { inspector::legend() }

@@ -41,16 +41,16 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     use_language(player);
     let dialog_ref = use_node_ref();
     let draft = use_state(Draft::default);
-    let tracing = use_memo(player.clone(), |player| TraceIo::new(player.clone()));
+    let trace_io = use_memo(player.clone(), |player| TraceIo::new(player.clone()));
     let open = ui
         .run
         .reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
     let close = ui.run.reform(|()| UiCommand::Ui(UiChange::CloseDialog));
     {
-        let tracing = (*tracing).clone();
+        let trace_io = (*trace_io).clone();
         use_effect_with(dropped.clone(), move |dropped| {
             if let Some(file) = dropped {
-                tracing.queue(TraceTask::Read(TraceInput::File(file.clone())));
+                trace_io.queue(TraceTask::Read(TraceInput::File(file.clone())));
             }
         });
     }
@@ -81,8 +81,8 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let oncancel = {
         let (dialog_ref, close) = (dialog_ref.clone(), close.clone());
         Callback::from(move |event: Event| {
-            let from = event.target_dyn_into::<HtmlDialogElement>();
-            if from.is_some() && from == dialog_ref.cast::<HtmlDialogElement>() {
+            let target = event.target_dyn_into::<HtmlDialogElement>();
+            if target.is_some() && target == dialog_ref.cast::<HtmlDialogElement>() {
                 event.prevent_default();
                 close.emit(());
             }
@@ -109,16 +109,16 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         })
     };
     let title = shown.map_or("", title);
-    let inside = match shown {
+    let body = match shown {
         Some(Dialog::Palette) => html! { <CommandPalette ..ui.clone() /> },
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
         Some(Dialog::Edit) => {
-            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} tracing={(*tracing).clone()} {open} /> }
+            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} tracing={(*trace_io).clone()} {open} /> }
         }
         Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
         Some(Dialog::Help) => help(),
         Some(Dialog::Traces) => {
-            html! { <TraceDialog player={player.clone()} tracing={(*tracing).clone()} close={close.clone()} /> }
+            html! { <TraceDialog player={player.clone()} tracing={(*trace_io).clone()} close={close.clone()} /> }
         }
         None => Html::default(),
     };
@@ -134,7 +134,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
                     <button type="button" data-action="close-dialog" aria-label={t!("page-close")} onclick={close.reform(|_: MouseEvent| ())}>{ icon(Icon::Cross) }</button>
                 </div>
             }
-            <div class="dialog-body">{ inside }</div>
+            <div class="dialog-body">{ body }</div>
         </dialog>
     }
 }

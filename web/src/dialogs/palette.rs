@@ -18,12 +18,12 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     let (field, list) = (use_node_ref(), use_node_ref());
     let query = use_state_eq(platform::take_type_ahead);
     let chosen = use_state_eq(|| 0_usize);
-    let all = use_memo((), |()| {
+    let commands = use_memo((), |()| {
         ui.player
             .with(|run, _| all_commands(run, ui.page.selection, raftworks_labs::commands))
     });
-    let found = matching_commands(&all, &query);
-    let last = found.len().saturating_sub(1);
+    let matches = matching_commands(&commands, &query);
+    let last = matches.len().saturating_sub(1);
     {
         let (field, query) = (field.clone(), (*query).clone());
         use_effect_with((), move |()| {
@@ -53,15 +53,15 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         })
     };
     let onkeydown = {
-        let (run, chosen, found) = (ui.run.clone(), chosen.clone(), found.clone());
+        let (run, chosen, matches) = (ui.run.clone(), chosen.clone(), matches.clone());
         Callback::from(move |event: KeyboardEvent| {
             let next = match event.key().as_str() {
                 "ArrowDown" => (*chosen + 1).min(last),
                 "ArrowUp" => chosen.saturating_sub(1),
                 "Enter" => {
                     event.prevent_default();
-                    if let Some(offer) = found.get((*chosen).min(last)) {
-                        run_and_close(&run, &offer.command);
+                    if let Some(item) = matches.get((*chosen).min(last)) {
+                        run_and_close(&run, &item.command);
                     }
                     return;
                 }
@@ -71,21 +71,21 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
             chosen.set(next);
         })
     };
-    let row = |(index, offer): (usize, &CommandItem)| {
+    let row = |(index, item): (usize, &CommandItem)| {
         let onclick = {
-            let (run, command) = (ui.run.clone(), offer.command.clone());
+            let (run, command) = (ui.run.clone(), item.command.clone());
             Callback::from(move |_: MouseEvent| run_and_close(&run, &command))
         };
-        let before = index.checked_sub(1).and_then(|before| found.get(before));
-        let heading = before.is_none_or(|before| before.category != offer.category);
+        let before = index.checked_sub(1).and_then(|before| matches.get(before));
+        let has_heading = before.is_none_or(|before| before.category != item.category);
         let selected = index == (*chosen).min(last);
         html! {
             <>
-                if heading {
-                    <li class="heading" role="presentation">{ app::labels::heading(offer.category) }</li>
+                if has_heading {
+                    <li class="heading" role="presentation">{ app::labels::heading(item.category) }</li>
                 }
                 <li id={format!("found-{index}")} role="option" aria-selected={selected.to_string()} {onclick}>
-                    <span>{ &offer.name }</span><kbd aria-hidden="true">{ if selected && offer.shortcut.is_empty() { "↵" } else { offer.shortcut } }</kbd>
+                    <span>{ &item.name }</span><kbd aria-hidden="true">{ if selected && item.shortcut.is_empty() { "↵" } else { item.shortcut } }</kbd>
                 </li>
             </>
         }
@@ -94,10 +94,10 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         <div class="palette" data-part="find">
             <label class="type">{ icon(Icon::Search) }
                 <input ref={field} type="text" role="combobox" aria-expanded="true" aria-controls="found" aria-label={t!("palette-title")}
-                    aria-activedescendant={(!found.is_empty()).then(|| format!("found-{}", (*chosen).min(last)))}
+                    aria-activedescendant={(!matches.is_empty()).then(|| format!("found-{}", (*chosen).min(last)))}
                     placeholder={t!("palette-hint")} autocomplete="off" spellcheck="false" {oninput} {onkeydown} /></label>
-            <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>{ for found.iter().enumerate().map(row) }</ul>
-            <p class="quiet" role="status">{ if found.is_empty() { t!("palette-nothing-found") } else { "" } }</p>
+            <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>{ for matches.iter().enumerate().map(row) }</ul>
+            <p class="quiet" role="status">{ if matches.is_empty() { t!("palette-nothing-found") } else { "" } }</p>
         </div>
     }
 }

@@ -17,9 +17,9 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     // Embeds have no tabs, so their snippets use the link without one.
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
-        Some((address, moment)) if ui.page.tab.belongs_to(Tab::Labs) => {
-            let moment = with_tab(ui.page.tab, ui.page.lab_query(), moment);
-            [address, "#", &moment].concat()
+        Some((base, fragment)) if ui.page.tab.belongs_to(Tab::Labs) => {
+            let fragment = with_tab(ui.page.tab, ui.page.lab_query(), fragment);
+            [base, "#", &fragment].concat()
         }
         _ => (*bare).clone(),
     });
@@ -28,7 +28,7 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
         let (link, copied) = (link.clone(), copied.clone());
         Callback::from(move |()| {
             let copied = copied.clone();
-            platform::copy_to_clipboard(&link, move |worked| copied.set(Some(worked)));
+            platform::copy_to_clipboard(&link, move |ok| copied.set(Some(ok)));
         })
     };
     {
@@ -45,16 +45,16 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
             input.select();
         }
     });
-    let (page, moment) = bare.split_once('#').unwrap_or((&bare, ""));
-    let from_start = decode(moment).map(|link| from_start(ui.page.tab, link));
-    let from_start = [page, "#", &from_start.unwrap_or_default()].concat();
-    let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
-    let (folder, moment) = (escape::html(folder), escape::html(moment));
+    let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
+    let from_start = decode(fragment).map(|link| from_start(ui.page.tab, link));
+    let from_start = [url, "#", &from_start.unwrap_or_default()].concat();
+    let dir = url.rsplit_once('/').map_or("", |(dir, _)| dir);
+    let (dir, fragment) = (escape::html(dir), escape::html(fragment));
     let element = format!(
-        "<script type=\"module\" src=\"{folder}/raft-playground.js\"></script> <raft-playground link=\"#{moment}\"></raft-playground>"
+        "<script type=\"module\" src=\"{dir}/raft-playground.js\"></script> <raft-playground link=\"#{fragment}\"></raft-playground>"
     );
-    let frame = format!(
-        "<iframe src=\"{folder}/embed.html?autoplay=0#{moment}\" title=\"Raft\" width=\"100%\" height=\"480\" loading=\"lazy\" allow=\"fullscreen\"></iframe>"
+    let iframe = format!(
+        "<iframe src=\"{dir}/embed.html?autoplay=0#{fragment}\" title=\"Raft\" width=\"100%\" height=\"480\" loading=\"lazy\" allow=\"fullscreen\"></iframe>"
     );
     let snippet = |label: &'static str, part: &'static str, text: String| {
         let onfocus = select_all.clone();
@@ -67,7 +67,7 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
             <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
             { snippet(t!("page-link-from-start"), "link-from-start", from_start) }
             { snippet(t!("page-for-your-page"), "embed-code", element) }
-            { snippet(t!("page-without-script"), "frame-code", frame) }
+            { snippet(t!("page-without-script"), "frame-code", iframe) }
         </div>
     }
 }

@@ -19,7 +19,7 @@ use raftworks_view::{i18n, t};
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{Notice, questions};
+use super::{LabNotice, question_menu};
 use crate::components::caption::{CaptionPane, headline};
 use crate::components::{UiContext, use_size, use_view_model};
 use crate::platform::{prefers_reduced_motion, scroll_into_view};
@@ -35,7 +35,7 @@ struct CachedComparison {
     scenario: Arc<Scenario>,
     seed: u64,
     actions: Vec<RunAction>,
-    outcome: Option<Rc<CrdtComparison>>,
+    result: Option<Rc<CrdtComparison>>,
 }
 
 /// Cache for the comparison of the most recent run.
@@ -44,31 +44,31 @@ struct ComparisonCache(RefCell<Option<CachedComparison>>);
 
 impl ComparisonCache {
     /// Returns the results with and without Raft, or `None` if the run has no application.
-    fn outcome(&self, run: &Run) -> Option<Rc<CrdtComparison>> {
+    fn get(&self, run: &Run) -> Option<Rc<CrdtComparison>> {
         let mut cache = self.0.borrow_mut();
         let is_same = |it: &&CachedComparison| {
             let is_same_run = Arc::ptr_eq(&it.scenario, run.scenario()) && it.seed == run.seed();
             is_same_run && it.actions == run.actions()
         };
-        if let Some(played) = cache.as_ref().filter(is_same) {
-            return played.outcome.clone();
+        if let Some(cached) = cache.as_ref().filter(is_same) {
+            return cached.result.clone();
         }
         let (scenario, seed, actions) = (run.scenario(), run.seed(), run.actions().to_vec());
-        let outcome = comparison(run).map(Rc::new);
+        let result = comparison(run).map(Rc::new);
         *cache = Some(CachedComparison {
             scenario: Arc::clone(scenario),
             seed,
             actions,
-            outcome: outcome.clone(),
+            result: result.clone(),
         });
-        outcome
+        result
     }
 }
 
 /// Starts an application on a new branch.
 fn start_application(player: &Player, app: ExampleApp) {
-    let own = player.with(|run, _| app.adapt_to(run.world()));
-    if let Some(scenario) = own.map(Arc::new).or_else(|| app.scenario().ok()) {
+    let adapted = player.with(|run, _| app.adapt_to(run.world()));
+    if let Some(scenario) = adapted.map(Arc::new).or_else(|| app.scenario().ok()) {
         let title = scenario.localize(i18n::language().code(), &scenario.title);
         player.open_on_new_branch((*scenario).clone(), title);
         // Start shortly before the network partition.
@@ -81,9 +81,9 @@ fn start_application(player: &Player, app: ExampleApp) {
 fn CrdtLab(ui: &UiContext) -> Html {
     let player = &ui.player;
     let cache = use_memo((), |()| ComparisonCache::default());
-    let outcome = player.with(|run, _| cache.outcome(run));
-    use_effect_with((player.clone(), outcome), |(player, outcome)| {
-        player.set_cues(outcome.as_deref().map(cues).unwrap_or_default());
+    let result = player.with(|run, _| cache.get(run));
+    use_effect_with((player.clone(), result), |(player, result)| {
+        player.set_cues(result.as_deref().map(cues).unwrap_or_default());
         let player = player.clone();
         move || player.set_cues(Vec::new())
     });
@@ -91,47 +91,55 @@ fn CrdtLab(ui: &UiContext) -> Html {
     let has_caption = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         run.world().caption().is_some()
     });
-    let shown = use_view_model(player, UpdateRate::Throttled, cache, |cache, run, head| {
-        let outcome = cache.outcome(run)?;
-        Some(view(&outcome, Time(head.time_us)))
-    });
+    let shown = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        cache,
+        |cache, run, playhead| {
+            let result = cache.get(run)?;
+            Some(view(&result, Time(playhead.time_us)))
+        },
+    );
     let is_embed = ui.page.is_embed();
-    let pace = player.with(|run, _| {
+    let speed = player.with(|run, _| {
         ExampleApp::from_scenario(run.scenario()).map(|_| application_speed(run.scenario()))
     });
-    use_effect_with((player.clone(), pace), move |(player, pace)| match pace {
-        _ if is_embed => {}
-        Some(pace) => player.set_playback_rate(Speed::Fixed(*pace)),
-        None => start_application(player, APP_ORDER[0]),
-    });
+    use_effect_with(
+        (player.clone(), speed),
+        move |(player, speed)| match speed {
+            _ if is_embed => {}
+            Some(speed) => player.set_playback_rate(Speed::Fixed(*speed)),
+            None => start_application(player, APP_ORDER[0]),
+        },
+    );
     let is_over = shown.as_ref().as_ref().is_some_and(|view| view.is_over);
     use_effect_with((player.clone(), is_over), |(player, is_over)| {
         if *is_over {
             player.pause();
         }
     });
-    let (said, more) = match &*shown {
+    let (summary, details) = match &*shown {
         Some(view) => (view.headline, view.explanation.as_str()),
-        None if pace.is_some() => (raftworks_labs::t!("crdt-too-long"), ""),
+        None if speed.is_some() => (raftworks_labs::t!("crdt-too-long"), ""),
         None => return Html::default(),
     };
     let controls = shown.as_ref().as_ref().filter(|_| !is_embed);
-    let (choice, facts) = controls.map(|view| self::controls(ui, view)).unzip();
+    let (selector, results) = controls.map(|view| self::controls(ui, view)).unzip();
     html! {
         <>
             if *has_caption {
                 <CaptionPane ui={ui.clone()} />
             } else {
                 <section class="words" aria-label={t!("player-words")}>
-                    <div class="where">{ questions(ui, raftworks_labs::t!("crdt-question")) }{ choice }</div>
+                    <div class="where">{ question_menu(ui, raftworks_labs::t!("crdt-question")) }{ selector }</div>
                     <div class="sentence" data-part="sentence" aria-live="polite">
-                        { headline(said) }
-                        <p class="more">{ more }</p>
+                        { headline(summary) }
+                        <p class="more">{ details }</p>
                     </div>
-                    <Notice ..ui.clone() />
+                    <LabNotice ..ui.clone() />
                 </section>
             }
-            { facts }
+            { results }
             <section class="picture"><ComparisonChart view={Rc::clone(&shown)} /></section>
         </>
     }
@@ -140,14 +148,14 @@ fn CrdtLab(ui: &UiContext) -> Html {
 /// Renders the application selector, and the results below the caption.
 fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     let player = &ui.player;
-    let change_to = {
+    let switch_app = {
         let player = player.clone();
         Callback::from(move |app: ExampleApp| {
             player.leave_application();
             start_application(&player, app);
         })
     };
-    let onchange = change_to.reform(|event: Event| {
+    let onchange = switch_app.reform(|event: Event| {
         let list = event.target_dyn_into::<HtmlSelectElement>();
         let index = list.map_or(0, |list| list.selected_index());
         let app = usize::try_from(index)
@@ -157,15 +165,15 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     });
     let next = {
         let app = view.next.0;
-        change_to.reform(move |_: MouseEvent| app)
+        switch_app.reform(move |_: MouseEvent| app)
     };
     let option = |app: ExampleApp| {
-        let name = crdt::messages::app_words(app).is;
+        let name = crdt::messages::app_texts(app).description;
         html! { <option selected={name == view.app}>{ name }</option> }
     };
-    let choice = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };
+    let selector = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };
     let heal = ui.run_on_click(UiCommand::Act(vec![Action::Heal]));
-    let facts = html! {
+    let results = html! {
         <section class="facts lab" data-part="worlds">
             { table(&view.rows) }
             <div class="do">
@@ -182,7 +190,7 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
             </details>
         </section>
     };
-    (choice, facts)
+    (selector, results)
 }
 
 /// Returns the CSS class for a primary or a secondary button.
@@ -217,11 +225,11 @@ fn ComparisonChart(props: &ComparisonChartProps) -> Html {
     {
         let svg_ref = svg_ref.clone();
         use_effect_with((Rc::clone(&props.view), size), move |(view, size)| {
-            if let (Some(drawing), Some(view)) = (svg_ref.cast::<Element>(), &**view) {
-                drawing.set_inner_html(&draw(view, *size).drawing);
+            if let (Some(svg), Some(view)) = (svg_ref.cast::<Element>(), &**view) {
+                svg.set_inner_html(&draw(view, *size).drawing);
             }
         });
     }
-    let said = props.view.as_ref().as_ref().map(|view| view.headline);
-    html! { <svg class="chart worlds" ref={svg_ref} role="img" aria-label={said} /> }
+    let summary = props.view.as_ref().as_ref().map(|view| view.headline);
+    html! { <svg class="chart worlds" ref={svg_ref} role="img" aria-label={summary} /> }
 }

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use super::export::SaveMenu;
 use super::scheduler::use_experiment;
-use super::{Notice, questions};
+use super::{LabNotice, question_menu};
 use crate::components::caption::headline;
 use crate::components::{UiContext, use_size, use_view_model};
 use crate::player::{Player, UpdateRate};
@@ -73,7 +73,7 @@ where
         <>
             <section class="words" aria-label={t!("player-words")}>
                 <div class="where">
-                    { questions(ui, L::question()) }
+                    { question_menu(ui, L::title()) }
                     <span>{ status.text }</span>
                     if !status.is_finished {
                         <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-go-on") } else { raftworks_labs::t!("experiment-stop") } }</button>
@@ -83,7 +83,7 @@ where
                     { headline(&summary.headline) }
                     <p class="more">{ &summary.details }</p>
                 </div>
-                <Notice ..ui.clone() />
+                <LabNotice ..ui.clone() />
             </section>
             <section class="facts lab" data-part={L::DATA_PART}>
                 { lab.form(ui, report) }

@@ -10,7 +10,7 @@ use raftworks_labs::failover::elections::{
     CrashMarker, CrashReplay, ElectionLab, ElectionParameters, ElectionReport, TimingSlider,
 };
 use raftworks_labs::failover::reproduction::{
-    Figure16Parameters, Figure16Row, Reproduction, ReproductionReport,
+    Figure16Parameters, Figure16Row, ReproductionLab, ReproductionReport,
 };
 use raftworks_labs::failover::timeouts::{ConditionField, TimeoutLab, TimeoutParameters};
 use raftworks_labs::performance::{
@@ -31,10 +31,10 @@ use crate::platform::value_unless_focused;
 pub(super) fn page(ui: &UiContext) -> Html {
     let ui = ui.clone();
     match ui.page.tab {
-        PerformanceParameters::ROOM => html! { <ExperimentPage<PerformanceLab> ..ui /> },
-        ElectionParameters::ROOM => html! { <ExperimentPage<ElectionLab> ..ui /> },
-        TimeoutParameters::ROOM => html! { <ExperimentPage<TimeoutLab> ..ui /> },
-        Figure16Parameters::ROOM => html! { <ExperimentPage<Reproduction> ..ui /> },
+        PerformanceParameters::TAB => html! { <ExperimentPage<PerformanceLab> ..ui /> },
+        ElectionParameters::TAB => html! { <ExperimentPage<ElectionLab> ..ui /> },
+        TimeoutParameters::TAB => html! { <ExperimentPage<TimeoutLab> ..ui /> },
+        Figure16Parameters::TAB => html! { <ExperimentPage<ReproductionLab> ..ui /> },
         _ => Html::default(),
     }
 }
@@ -171,7 +171,7 @@ impl LabControls for ElectionLab {
             <>
                 { apply_timeouts_button(ui, self.actions()) }
                 <button type="button" class="plain" data-does="compare" onclick={toggle_baseline}>{ label }</button>
-                <button type="button" class="plain" data-does="figure-16" onclick={ui.change_on_click(UiChange::SwitchTab(Figure16Parameters::ROOM))}>{ Reproduction::question() }</button>
+                <button type="button" class="plain" data-does="figure-16" onclick={ui.change_on_click(UiChange::SwitchTab(Figure16Parameters::TAB))}>{ ReproductionLab::title() }</button>
             </>
         }
     }
@@ -311,7 +311,7 @@ impl LabControls for TimeoutLab {
     }
 }
 
-impl LabControls for Reproduction {
+impl LabControls for ReproductionLab {
     const DATA_PART: &str = "figure";
     const BOOK_PAGE: &str = "book/failover.html";
 

@@ -10,7 +10,7 @@ mod scheduler;
 mod security;
 
 use raftworks_labs::security::view::AttackCase;
-use raftworks_labs::{LabParameters, recall};
+use raftworks_labs::{LabParameters, restore_from_url};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::UiChange;
@@ -25,43 +25,43 @@ use crate::player::UpdateRate;
 /// Renders the open lab, which must be one that replaces the cluster view.
 pub(crate) fn page(ui: &UiContext) -> Html {
     match ui.page.tab {
-        raftworks_labs::crdt::ROOM => crdt::render(ui),
-        AttackCase::ROOM => security::render(ui),
+        raftworks_labs::crdt::TAB => crdt::render(ui),
+        AttackCase::TAB => security::render(ui),
         _ => measuring::page(ui),
     }
 }
 
 /// Renders the open lab's question as a menu that lists the other labs' questions.
-fn questions(ui: &UiContext, question: &'static str) -> Html {
-    let all = ui.player.with(|run, _| raftworks_labs::menu(run.world()));
+fn question_menu(ui: &UiContext, question: &'static str) -> Html {
+    let items = ui.player.with(|run, _| raftworks_labs::menu(run.world()));
     let summary = html! { <><b>{ question }</b>{ icon(Icon::ChevronDown) }</> };
-    menu(ui, "questions", question, summary, &all)
+    menu(ui, "questions", question, summary, &items)
 }
 
 /// Shows the player's notice, such as an invalid link or a skipped action. Also parses and applies
 /// the lab query of a link that the user followed.
 #[component]
-fn Notice(ui: &UiContext) -> Html {
+fn LabNotice(ui: &UiContext) -> Html {
     let player = &ui.player;
     let key = (
         ui.page.pending_lab_query.clone(),
         player.clone(),
         ui.run.clone(),
     );
-    use_effect_with(key, |(followed, player, run)| {
-        let Some(link) = followed else { return };
-        let asks = player.with(|run, _| recall(link, run.world()));
-        let asks = asks.unwrap_or_else(|refused| {
-            player.notify(move || share_link::errors::link_refused(&refused));
+    use_effect_with(key, |(pending, player, run)| {
+        let Some(query) = pending else { return };
+        let change = player.with(|run, _| restore_from_url(query, run.world()));
+        let change = change.unwrap_or_else(|error| {
+            player.notify(move || share_link::errors::invalid_link_notice(&error));
             UiChange::SetPendingLabQuery(None)
         });
-        run.emit(UiCommand::Ui(asks));
+        run.emit(UiCommand::Ui(change));
     });
-    let told = use_view_model(
+    let notice = use_view_model(
         player,
         UpdateRate::Throttled,
         player.clone(),
         |player, _, _| player.notice(),
     );
-    notices(player, told.as_deref(), None)
+    notices(player, notice.as_deref(), None)
 }

@@ -20,8 +20,8 @@ pub(crate) struct ProofView {
 /// Runs an attack with signed messages, and returns the first proof of equivocation, if any.
 fn find_proof(threat: Threat) -> Option<ProofView> {
     let scenario = threat.scenario(Protection::Signatures).ok()?;
-    let (world, wire) = run_with_crypto(&scenario, scenario.seed);
-    let evidence = wire.evidence(world.proofs().first()?)?;
+    let (world, crypto) = run_with_crypto(&scenario, scenario.seed);
+    let evidence = crypto.evidence(world.proofs().first()?)?;
     Some(ProofView {
         server: evidence.server,
         statements: evidence.verify().ok()?.map(|it| describe_claim(&it)),
@@ -41,7 +41,7 @@ fn fetch() -> Result<FindProof, wasm_split_helpers::SplitLoaderError> {
 pub(crate) fn prove_equivocation(
     player: &Player,
     threat: Threat,
-    then: impl FnOnce(ProofView) + 'static,
+    on_proof: impl FnOnce(ProofView) + 'static,
 ) {
     #[cfg(feature = "split")]
     let load = async || fetch().await.ok();
@@ -50,7 +50,7 @@ pub(crate) fn prove_equivocation(
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
         if let Some(proof) = player.download(load, || {}).await(threat) {
-            then(proof);
+            on_proof(proof);
         }
     });
 }

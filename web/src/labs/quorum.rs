@@ -16,7 +16,7 @@ use raftworks_view::{i18n, t};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{Notice, questions};
+use super::{LabNotice, question_menu};
 use crate::components::caption::headline;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
@@ -48,29 +48,29 @@ fn QuorumLab(props: &QuorumLabProps) -> Html {
     html! {
         <>
             <section class="words" aria-label={t!("player-words")}>
-                <div class="where">{ questions(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
+                <div class="where">{ question_menu(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
                 <div class="sentence" data-part="sentence" aria-live="polite">
                     { headline(&lab.headline) }
                     <p class="more">{ &lab.explanation }</p>
                 </div>
-                <Notice ..ui.clone() />
+                <LabNotice ..ui.clone() />
             </section>
             <section class="facts lab" data-part="lab">
                 { match &lab.details {
                     LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.voters} is_real={lab.primary.is_none()} /> },
-                    LabDetails::Steps { strategies: ways, steps } => way(ui, ways, steps),
+                    LabDetails::Steps { strategies, steps } => plan_steps(ui, strategies, steps),
                     LabDetails::Nothing => Html::default(),
                     LabDetails::Sizes(sizes) => quorum_sliders(ui, *sizes, lab.voters),
                 } }
                 <div class="do">
-                    if let Some(main) = &lab.primary {
-                        { button(ui, main, "pill", lab.disabled_reason.is_some()) }
+                    if let Some(primary) = &lab.primary {
+                        { button(ui, primary, "pill", lab.disabled_reason.is_some()) }
                     }
                     { for lab.secondary.iter().map(|other| button(ui, other, "plain", false)) }
                     <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
-                if let Some(waits) = &lab.disabled_reason {
-                    <p class="quiet" role="status">{ waits }</p>
+                if let Some(reason) = &lab.disabled_reason {
+                    <p class="quiet" role="status">{ reason }</p>
                 }
             </section>
         </>
@@ -84,10 +84,10 @@ fn button(ui: &UiContext, it: &LabButton, class: &'static str, disabled: bool) -
 }
 
 /// Renders the choice of membership change strategy, and the steps of the selected one.
-fn way(ui: &UiContext, ways: &[(LabButton, bool)], steps: &[PlanStepView]) -> Html {
-    let choice = |(way, chosen): &(LabButton, bool)| {
+fn plan_steps(ui: &UiContext, strategies: &[(LabButton, bool)], steps: &[PlanStepView]) -> Html {
+    let choice = |(strategy, chosen): &(LabButton, bool)| {
         html! {
-            <button key={way.name} type="button" data-does={way.name} aria-pressed={chosen.to_string()} onclick={ui.run_on_click(way.command.clone())}>{ &way.label }</button>
+            <button key={strategy.name} type="button" data-does={strategy.name} aria-pressed={chosen.to_string()} onclick={ui.run_on_click(strategy.command.clone())}>{ &strategy.label }</button>
         }
     };
     let step = |(index, step): (usize, &PlanStepView)| {
@@ -103,7 +103,7 @@ fn way(ui: &UiContext, ways: &[(LabButton, bool)], steps: &[PlanStepView]) -> Ht
     }
     html! {
         <>
-            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-who-decides")}>{ for ways.iter().map(choice) }</div>
+            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-who-decides")}>{ for strategies.iter().map(choice) }</div>
             <ol class="steps">{ for steps.iter().enumerate().map(step) }</ol>
         </>
     }
@@ -111,13 +111,13 @@ fn way(ui: &UiContext, ways: &[(LabButton, bool)], steps: &[PlanStepView]) -> Ht
 
 /// Renders sliders for the election and commit quorum sizes.
 fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
-    let dial = |name: &'static str, value: usize, with: fn(Quorums, usize) -> Quorums| {
+    let slider = |name: &'static str, value: usize, with: fn(Quorums, usize) -> Quorums| {
         let run = ui.run.clone();
         let oninput = Callback::from(move |event: InputEvent| {
-            let slider = event.target_dyn_into::<HtmlInputElement>();
-            if let Some(size) = slider.and_then(|slider| slider.value().parse().ok()) {
-                let asked = QuorumQuestion::Sizes(with(sizes, size));
-                run.emit(UiCommand::Ui(asked.into_change()));
+            let input = event.target_dyn_into::<HtmlInputElement>();
+            if let Some(size) = input.and_then(|input| input.value().parse().ok()) {
+                let question = QuorumQuestion::Sizes(with(sizes, size));
+                run.emit(UiCommand::Ui(question.into_change()));
             }
         });
         html! {
@@ -130,8 +130,8 @@ fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
     };
     html! {
         <div class="knobs">
-            { dial(raftworks_labs::t!("quorum-votes-elect"), sizes.election, |sizes, election| Quorums { election, ..sizes }) }
-            { dial(raftworks_labs::t!("quorum-copies-commit"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
+            { slider(raftworks_labs::t!("quorum-votes-elect"), sizes.election, |sizes, election| Quorums { election, ..sizes }) }
+            { slider(raftworks_labs::t!("quorum-copies-commit"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
         </div>
     }
 }
@@ -149,7 +149,7 @@ struct DowntimeChartProps {
 #[component]
 fn DowntimeChart(props: &DowntimeChartProps) -> Html {
     let chosen = use_state(|| DEFAULT_DOWN_INDEX);
-    let asks = use_state(|| platform::load(HAS_GUESSED_KEY).is_none());
+    let is_quiz = use_state(|| platform::load(HAS_GUESSED_KEY).is_none());
     let answered = use_state(|| false);
     let onchange = {
         let chosen = chosen.clone();
@@ -175,42 +175,42 @@ fn DowntimeChart(props: &DowntimeChartProps) -> Html {
         html! { <option key={percent.clone()} selected={index == *chosen}>{ raftworks_labs::t!("quorum-percent", percent) }</option> }
     };
     let guess = {
-        let (asks, answered) = (asks.setter(), answered.setter());
+        let (is_quiz, answered) = (is_quiz.setter(), answered.setter());
         Callback::from(move |_: MouseEvent| {
             platform::store(HAS_GUESSED_KEY, "1");
-            asks.set(false);
+            is_quiz.set(false);
             answered.set(true);
         })
     };
     let all = annual_downtimes(down).into_iter();
-    let rows = all.filter(|outage| !*asks || outage.servers <= MAX_QUIZ_SERVERS).map(|outage| {
-        let is_yours = outage.servers as usize == props.voters;
-        let part = format!("{:.0}%", 100.0 * outage.log_fraction);
-        let size = raftworks_labs::t!("quorum-of-servers", servers = outage.servers);
-        if *asks {
-            return html! { <li key={outage.servers.to_string()}><button type="button" class="pill is-line" data-guess={outage.servers.to_string()} onclick={guess.clone()}>{ size }</button></li> };
+    let rows = all.filter(|downtime| !*is_quiz || downtime.servers <= MAX_QUIZ_SERVERS).map(|downtime| {
+        let is_yours = downtime.servers as usize == props.voters;
+        let part = format!("{:.0}%", 100.0 * downtime.log_fraction);
+        let size = raftworks_labs::t!("quorum-of-servers", servers = downtime.servers);
+        if *is_quiz {
+            return html! { <li key={downtime.servers.to_string()}><button type="button" class="pill is-line" data-guess={downtime.servers.to_string()} onclick={guess.clone()}>{ size }</button></li> };
         }
         html! {
-            <li key={outage.servers.to_string()} class={is_yours.then_some("is-yours")}>
+            <li key={downtime.servers.to_string()} class={is_yours.then_some("is-yours")}>
                 <span>{ size }</span>
                 <svg aria-hidden="true"><line x2={part.clone()} y1="50%" y2="50%" /><circle cx={part} cy="50%" r={if is_yours { "7" } else { "5" }} /></svg>
-                <span>{ outage.duration }if let Some(better) = outage.worse_than { <small>{ raftworks_labs::t!("quorum-longer-than", duration = better) }</small> }</span>
+                <span>{ downtime.duration }if let Some(better) = downtime.worse_than { <small>{ raftworks_labs::t!("quorum-longer-than", duration = better) }</small> }</span>
             </li>
         }
     });
     html! {
-        <section class={classes!("outages", asks.then_some("asks"))}>
+        <section class={classes!("outages", is_quiz.then_some("asks"))}>
             <div class="panel-head">
-                <h2>{ if *asks { raftworks_labs::t!("quorum-guess") } else { raftworks_labs::t!("quorum-outage") } }</h2>
+                <h2>{ if *is_quiz { raftworks_labs::t!("quorum-guess") } else { raftworks_labs::t!("quorum-outage") } }</h2>
                 <select aria-label={raftworks_labs::t!("quorum-each-down")} {onchange}>{ for DOWN_FRACTIONS.into_iter().enumerate().map(option) }</select>
             </div>
             <ul>{ for rows }</ul>
             if *answered {
                 <p class="more" role="status">{ raftworks_labs::t!("quorum-guessed") }</p>
             }
-            if let Some((labels, offer)) = advice.as_ref().as_ref().filter(|_| props.is_real && !*asks) {
-                <p class="more" data-part="advice">{ labels }</p>
-                { button(&props.ui, offer, "pill", false) }
+            if let Some((text, action)) = advice.as_ref().as_ref().filter(|_| props.is_real && !*is_quiz) {
+                <p class="more" data-part="advice">{ text }</p>
+                { button(&props.ui, action, "pill", false) }
             }
         </section>
     }

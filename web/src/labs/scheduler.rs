@@ -11,7 +11,7 @@ use raftworks_labs::experiment::{Evaluation, MeasuringLab, Runner, TrialProgress
 use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
 use yew::prelude::*;
 
-use crate::platform::{Turns, WorkerPool, now_ms};
+use crate::platform::{TaskTimer, WorkerPool, now_ms};
 
 /// The time for which the main thread runs trials before it yields.
 const SLICE_MS: f64 = 10.0;
@@ -31,8 +31,8 @@ where
         pool: RefCell::default(),
         responsive: RefCell::default(),
         idle: RefCell::default(),
-        next_slice: Turns::default(),
-        next_render: Turns::default(),
+        next_slice: TaskTimer::default(),
+        next_render: TaskTimer::default(),
         render,
     });
     {
@@ -60,8 +60,8 @@ struct Scheduler<L: MeasuringLab> {
     responsive: RefCell<BTreeSet<usize>>,
     /// The workers that are waiting for a batch.
     idle: RefCell<BTreeSet<usize>>,
-    next_slice: Turns,
-    next_render: Turns,
+    next_slice: TaskTimer,
+    next_render: TaskTimer,
     render: UseForceUpdateHandle,
 }
 
@@ -115,7 +115,7 @@ impl<L: MeasuringLab> Scheduler<L> {
     /// Schedules a slice of work on the main thread, which runs if no worker is responsive by then.
     fn schedule_slice(self: &Rc<Self>) {
         let weak = Rc::downgrade(self);
-        self.next_slice.next(0, move || {
+        self.next_slice.schedule(0, move || {
             if let Some(scheduler) = weak
                 .upgrade()
                 .filter(|it| it.responsive.borrow().is_empty())
@@ -144,6 +144,6 @@ impl<L: MeasuringLab> Scheduler<L> {
     fn schedule_render(&self) {
         let render = self.render.clone();
         self.next_render
-            .next(RENDER_INTERVAL_MS, move || render.force_update());
+            .schedule(RENDER_INTERVAL_MS, move || render.force_update());
     }
 }

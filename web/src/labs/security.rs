@@ -16,11 +16,11 @@ use raftworks_view::{i18n, t};
 use yew::prelude::*;
 
 use super::proof::{ProofView, prove_equivocation};
-use super::{Notice, questions};
+use super::{LabNotice, question_menu};
 use crate::components::UiContext;
 use crate::components::caption::headline;
 use crate::platform;
-use crate::platform::{Turns, now_ms, prefers_reduced_motion};
+use crate::platform::{TaskTimer, now_ms, prefers_reduced_motion};
 use crate::player::Player;
 
 /// Time budget for running attacks before yielding to the browser, in milliseconds.
@@ -41,7 +41,7 @@ thread_local! {
 
 #[derive(Default)]
 struct TrialRunner {
-    scheduler: Turns,
+    next_slice: TaskTimer,
 }
 
 impl TrialRunner {
@@ -49,13 +49,13 @@ impl TrialRunner {
     /// each slice.
     fn run(self: &Rc<Self>, threats: Vec<Threat>, set_results: UseStateSetter<Rc<TrialResults>>) {
         let this = Rc::clone(self);
-        self.scheduler.next(0, move || {
+        self.next_slice.schedule(0, move || {
             let started = now_ms();
             let mut results = RESULT_CACHE.take();
-            let is_new = |threat: &&Threat| !results.iter().any(|(known, _)| known == *threat);
-            let fresh: Vec<Threat> = threats.iter().filter(is_new).copied().collect();
-            let mut fresh = fresh.into_iter();
-            for threat in fresh.by_ref() {
+            let is_new = |threat: &&Threat| !results.iter().any(|(other, _)| other == *threat);
+            let missing: Vec<Threat> = threats.iter().filter(is_new).copied().collect();
+            let mut missing = missing.into_iter();
+            for threat in missing.by_ref() {
                 let trials = PROTECTIONS.into_iter().filter_map(|protection| {
                     let scenario = threat.scenario(protection).ok()?;
                     Some(run_attack(&scenario, scenario.seed))
@@ -67,7 +67,7 @@ impl TrialRunner {
             }
             set_results.set(Rc::new(results.clone()));
             RESULT_CACHE.set(results);
-            if fresh.next().is_some() {
+            if missing.next().is_some() {
                 this.run(threats, set_results);
             }
         });
@@ -76,11 +76,11 @@ impl TrialRunner {
 
 #[component]
 fn ThreatLab(ui: &UiContext) -> Html {
-    let tested = AttackCase::of(&ui.page);
+    let case = AttackCase::of(&ui.page);
     let shows_all = use_state_eq(|| false);
     let results = use_state(|| Rc::new(RESULT_CACHE.with_borrow(Clone::clone)));
     let runner = use_memo((), |()| TrialRunner::default());
-    let AttackCase { threat, protection } = tested;
+    let AttackCase { threat, protection } = case;
     // The cluster view is hidden in this lab.
     use_effect_with(ui.player.clone(), Player::pause);
     // Always list the selected attack, which a link may have chosen.
@@ -93,64 +93,64 @@ fn ThreatLab(ui: &UiContext) -> Html {
             let mut order = shown.clone();
             order.sort_by_key(|it| *it != threat);
             runner.run(order, set_results);
-            move || runner.scheduler.cancel()
+            move || runner.next_slice.cancel()
         });
     }
-    let known = results.iter().find(|(it, _)| *it == threat);
-    let about = known.and_then(|(_, trials)| view(threat, protection, trials));
+    let cached = results.iter().find(|(it, _)| *it == threat);
+    let details = cached.and_then(|(_, trials)| view(threat, protection, trials));
     let choose = ui
         .run
-        .reform(|tested: AttackCase| UiCommand::Ui(tested.into_change()));
-    let outcome = known.and_then(|(_, trials)| trials.get(protection as usize));
+        .reform(|case: AttackCase| UiCommand::Ui(case.into_change()));
+    let outcome = cached.and_then(|(_, trials)| trials.get(protection as usize));
     // The button that suggests a stronger protection can select a cell that is out of view.
-    let seen = use_mut_ref(|| tested);
-    use_effect_with((tested, outcome.is_some()), move |(tested, is_there)| {
-        if *is_there && seen.replace(*tested) != *tested {
+    let last_case = use_mut_ref(|| case);
+    use_effect_with((case, outcome.is_some()), move |(case, has_result)| {
+        if *has_result && last_case.replace(*case) != *case {
             platform::scroll_into_view(".attacks [aria-pressed=true]");
         }
     });
-    let on_its_own = {
+    let play = {
         let (ui, trial) = (ui.clone(), outcome.cloned());
         Callback::from(move |_: MouseEvent| {
             let Some(trial) = &trial else { return };
-            if let Some(scenario) = captioned_scenario(tested, trial) {
+            if let Some(scenario) = captioned_scenario(case, trial) {
                 play_from(&ui, &scenario, None);
             }
         })
     };
-    let here = {
+    let play_here = {
         let ui = ui.clone();
-        Callback::from(move |_: MouseEvent| play_on_own_cluster(&ui, tested))
+        Callback::from(move |_: MouseEvent| play_on_own_cluster(&ui, case))
     };
     let toggle = {
         let shows_all = shows_all.clone();
         Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
-    let better = about.as_ref().and_then(|about| about.mitigation);
-    let better = better.map(|(better, label)| {
-        let onclick = choose.reform(move |_: MouseEvent| better);
+    let mitigation = details.as_ref().and_then(|details| details.mitigation);
+    let mitigation = mitigation.map(|(mitigation, label)| {
+        let onclick = choose.reform(move |_: MouseEvent| mitigation);
         html! { <button type="button" class="plain" data-does="protect" {onclick}>{ label }</button> }
     });
     let is_caught = outcome.is_some_and(|trial| trial.outcome == AttackOutcome::Caught);
     html! {
         <>
             <section class="words" aria-label={t!("player-words")}>
-                <div class="where">{ questions(ui, raftworks_labs::t!("security-question")) }<span>{ security::messages::protection_name(protection) }</span></div>
-                if let Some(about) = &about {
+                <div class="where">{ question_menu(ui, raftworks_labs::t!("security-question")) }<span>{ security::messages::protection_name(protection) }</span></div>
+                if let Some(details) = &details {
                     <div class="sentence" data-part="sentence" aria-live="polite">
-                        { headline(&about.headline) }
-                        <p class="more">{ &about.description }</p>
-                        <p class="more">{ about.reason }</p>
+                        { headline(&details.headline) }
+                        <p class="more">{ &details.description }</p>
+                        <p class="more">{ details.reason }</p>
                     </div>
                 }
-                <Notice ..ui.clone() />
+                <LabNotice ..ui.clone() />
                 // Render the buttons only with the text above them, which would otherwise shift
                 // them.
-                if about.is_some() {
+                if details.is_some() {
                     <div class="do">
-                        <button type="button" class="pill" data-does="play-attack" onclick={on_its_own}>{ raftworks_labs::t!("security-play") }</button>
-                        <button type="button" class="plain" data-does="play-attack-here" onclick={here}>{ raftworks_labs::t!("security-play-here") }</button>
-                        { for better }
+                        <button type="button" class="pill" data-does="play-attack" onclick={play}>{ raftworks_labs::t!("security-play") }</button>
+                        <button type="button" class="plain" data-does="play-attack-here" onclick={play_here}>{ raftworks_labs::t!("security-play-here") }</button>
+                        { for mitigation }
                     </div>
                 }
             </section>
@@ -164,7 +164,7 @@ fn ThreatLab(ui: &UiContext) -> Html {
                     <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
-            <section class="picture">{ matrix(&shown, &results, tested, &choose) }</section>
+            <section class="picture">{ matrix(&shown, &results, case, &choose) }</section>
         </>
     }
 }
@@ -196,22 +196,22 @@ fn play_from(ui: &UiContext, scenario: &Scenario, time_us: Option<u64>) {
 fn matrix(
     shown: &[Threat],
     results: &TrialResults,
-    tested: AttackCase,
+    case: AttackCase,
     choose: &Callback<AttackCase>,
 ) -> Html {
     // Each protection includes the ones before it.
-    let head = |it: Protection| {
+    let heading = |it: Protection| {
         let plus = if it > Protection::Mac { "+ " } else { "" };
         html! { <th scope="col" title={security::messages::protection_description(it)}>{ plus }{ security::messages::protection_name(it) }</th> }
     };
-    let heads = PROTECTIONS.map(head);
+    let headings = PROTECTIONS.map(heading);
     let group = |attacker: Attacker, name: &'static str| {
         let rows = shown.iter().filter(|threat| threat.attacker() == attacker);
         let rows = rows.map(|&threat| {
-            let trials = results.iter().find(|(known, _)| *known == threat);
+            let trials = results.iter().find(|(other, _)| *other == threat);
             let cells = PROTECTIONS.into_iter().map(|protection| {
                 let trial = trials.and_then(|(_, trials)| trials.get(protection as usize));
-                let is_chosen = tested == AttackCase { threat, protection };
+                let is_chosen = case == AttackCase { threat, protection };
                 let onclick = choose.reform(move |_: MouseEvent| AttackCase { threat, protection });
                 let outcome = trial.map(|trial| trial.outcome);
                 html! {
@@ -227,7 +227,7 @@ fn matrix(
     html! {
         <div class="attacks"><table>
             <caption>{ raftworks_labs::t!("security-lesson") }</caption>
-            <thead><tr><td></td>{ for heads }</tr></thead>
+            <thead><tr><td></td>{ for headings }</tr></thead>
             { group(Attacker::Network, raftworks_labs::t!("security-stranger")) }
             { group(Attacker::Insider, raftworks_labs::t!("security-insider")) }
         </table></div>
@@ -244,7 +244,7 @@ struct ProofPanelProps {
 #[component]
 fn ProofPanel(props: &ProofPanelProps) -> Html {
     let found = use_state(|| None::<ProofView>);
-    let Some(conviction) = &*found else {
+    let Some(proof) = &*found else {
         let (threat, found) = (props.threat, found.setter());
         let player = props.ui.player.clone();
         let onclick = Callback::from(move |_: MouseEvent| {
@@ -256,15 +256,15 @@ fn ProofPanel(props: &ProofPanelProps) -> Html {
         };
     };
     let onclick = {
-        let json = conviction.json.clone();
+        let json = proof.json.clone();
         Callback::from(move |_: MouseEvent| {
             platform::save_text("evidence.json", "application/json", &json);
         })
     };
     html! {
         <div class="proof" role="status">
-            <p>{ raftworks_labs::t!("security-convicted", server = conviction.server) }</p>
-            { for conviction.statements.iter().map(|said| html! { <blockquote>{ said }</blockquote> }) }
+            <p>{ raftworks_labs::t!("security-convicted", server = proof.server) }</p>
+            { for proof.statements.iter().map(|statement| html! { <blockquote>{ statement }</blockquote> }) }
             <button type="button" class="plain" data-does="save-evidence" {onclick}>{ raftworks_labs::t!("security-save-evidence") }</button>
         </div>
     }

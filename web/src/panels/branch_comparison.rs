@@ -36,16 +36,16 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
         player.clone(),
         |player, run, _| player.with_tree(|tree| branches(tree, run)),
     );
-    let wanted = use_state_eq(|| None::<u32>);
+    let chosen = use_state_eq(|| None::<u32>);
     let others: Vec<&BranchView> = list.iter().filter(|branch| !branch.current).collect();
     let exists = |id: u32| others.iter().any(|branch| branch.id == id);
     // Unless the user chose a branch, compare with the last other one in the list.
-    let other = wanted.filter(|id| exists(*id));
+    let other = chosen.filter(|id| exists(*id));
     let other = other.or(others.last().map(|branch| branch.id));
     let current = list.iter().find(|branch| branch.current);
     // Keyed by language, so that the mirror player's text is translated too.
-    let about = (other, current.map(|b| b.id), list.len(), i18n::language());
-    let mirror = use_memo(about, |(other, ..)| {
+    let key = (other, current.map(|b| b.id), list.len(), i18n::language());
+    let mirror = use_memo(key, |(other, ..)| {
         other.and_then(|other| player.mirror(other))
     });
     use_mirror_sync(player, &mirror);
@@ -58,13 +58,13 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
         };
     };
     let onchange = {
-        let wanted = wanted.setter();
+        let chosen = chosen.setter();
         Callback::from(move |event: Event| {
             let select = event.target_dyn_into::<HtmlSelectElement>();
-            wanted.set(select.and_then(|select| select.value().parse().ok()));
+            chosen.set(select.and_then(|select| select.value().parse().ok()));
         })
     };
-    let looks = Rc::new(DisplayOptions {
+    let options = Rc::new(DisplayOptions {
         selection: props.selection,
         ..DisplayOptions::default()
     });
@@ -75,7 +75,7 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
                 <div class="compare-stages">
                     <div class="compare-side" data-part="compare-here">
                         <h2>{ comparison::current_label(&name) }</h2>
-                        <ClusterSvg player={player.clone()} looks={looks.clone()} select={props.select.clone()} />
+                        <ClusterSvg player={player.clone()} looks={options.clone()} select={props.select.clone()} />
                     </div>
                     <div class="compare-side" data-part="compare-there">
                         <h2><label>{ t!("branch-with") }<select data-part="compare-with" {onchange}>
@@ -83,7 +83,7 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
                                 <option key={branch.id} value={branch.id.to_string()} selected={other == Some(branch.id)}>{ &branch.name }</option>
                             }) }
                         </select></label></h2>
-                        <ClusterSvg player={there.clone()} looks={looks} select={props.select.clone()} />
+                        <ClusterSvg player={there.clone()} looks={options} select={props.select.clone()} />
                     </div>
                 </div>
                 <Differences player={player.clone()} other={there.clone()} />
@@ -122,7 +122,7 @@ fn variant_buttons(player: &Player) -> Html {
                 let branch = label.clone();
                 let vary = Callback::from(move |()| {
                     if let Err(error) = player.rerun_with(change, branch.clone()) {
-                        player.notify(move || describe::problem(&error));
+                        player.notify(move || describe::parse_problem(&error));
                     }
                 });
                 html! { <span key={index}>{ button(&label, &name, t!("branch-vary-title"), vary) }</span> }
@@ -149,16 +149,16 @@ fn Differences(props: &DifferencesProps) -> Html {
     );
     let CompareView {
         first_divergence: first,
-        differences: now,
+        differences,
     } = &*view;
-    let about = (*first, props.other.clone(), i18n::language());
-    let descriptions = use_memo(about, |(first, other, _)| {
-        let of = |player: &Player| {
-            player.with(|run, _| Some(sequence::labels::at_event(&run.event_at((*first)?)?)))
+    let key = (*first, props.other.clone(), i18n::language());
+    let descriptions = use_memo(key, |(first, other, _)| {
+        let describe_event = |player: &Player| {
+            player.with(|run, _| Some(sequence::labels::event_label(&run.event_at((*first)?)?)))
         };
-        of(&props.player).zip(of(other))
+        describe_event(&props.player).zip(describe_event(other))
     });
-    let go = {
+    let seek = {
         let (player, first) = (props.player.clone(), *first);
         Callback::from(move |()| {
             if let Some(first) = first {
@@ -167,7 +167,7 @@ fn Differences(props: &DifferencesProps) -> Html {
             }
         })
     };
-    let heads = [
+    let headings = [
         t!("branch-head-now"),
         t!("branch-head-field"),
         t!("branch-head-here"),
@@ -177,20 +177,20 @@ fn Differences(props: &DifferencesProps) -> Html {
         <div class="differences" data-part="differences">
             <div>
                 if let Some((here, there)) = &*descriptions {
-                    <p><b>{ t!("branch-first-difference") }</b>{ " " }{ button(t!("branch-go-there"), "first-difference", "", go) }</p>
+                    <p><b>{ t!("branch-first-difference") }</b>{ " " }{ button(t!("branch-go-there"), "first-difference", "", seek) }</p>
                     <p>{ t!("branch-here") }{ here }</p>
                     <p>{ t!("branch-there") }{ there }</p>
                 } else {
                     <p class="quiet">{ t!("branch-no-difference") }</p>
                 }
             </div>
-            if now.is_empty() {
+            if differences.is_empty() {
                 <p class="quiet">{ t!("branch-same-now") }</p>
             } else {
                 <table>
-                    <thead><tr>{ for heads.into_iter().map(|head| html! { <th key={head} scope="col">{ head }</th> }) }</tr></thead>
+                    <thead><tr>{ for headings.into_iter().map(|heading| html! { <th key={heading} scope="col">{ heading }</th> }) }</tr></thead>
                     <tbody>
-                        { for now.iter().map(|row| html! {
+                        { for differences.iter().map(|row| html! {
                             <tr key={format!("{}{}", row.server, row.field)}>
                                 <th scope="row">{ format!("S{}", row.server) }</th>
                                 <td>{ row.field }</td><td>{ &row.here }</td><td>{ &row.there }</td>

@@ -30,7 +30,7 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
     html! {
         <details class="menu branches" data-part="branches">
             <summary data-action="branches" title={t!("branch-title")}>
-                <span class="clipped">{ app::branches::branch_count(&name, list.len()) }</span>
+                <span class="clipped">{ app::branches::menu_label(&name, list.len()) }</span>
             </summary>
             <div class="menu-body branch-list">
                 <h2>{ t!("branch-title") }</h2>
@@ -62,10 +62,10 @@ fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
     } else {
         t!("branch-play")
     };
-    let left = branch
+    let origin = branch
         .forked_from
         .as_ref()
-        .map(|(name, at)| app::branches::branch_left(name, *at));
+        .map(|(name, at)| app::branches::fork_label(name, *at));
     html! {
         <li key={id} class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}>
             <label><span class="hidden">{ t!("branch-name") }</span>
@@ -76,7 +76,7 @@ fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
                 { button("✕", &format!("remove-branch-{id}"), t!("branch-forget-title"), act(Player::remove_branch)) }
             }
             if count > 1 {
-                <span class="quiet branch-left">{ left.unwrap_or_default() }</span>
+                <span class="quiet branch-left">{ origin.unwrap_or_default() }</span>
             }
         </li>
     }

@@ -30,7 +30,7 @@ pub(super) struct RedrawSubscriptions {
     player: Player,
     _subscriptions: [Subscription; 2],
     _theme: Option<platform::Listener>,
-    resized: Option<platform::SizeWatcher>,
+    size_watcher: Option<platform::SizeWatcher>,
 }
 
 impl RedrawSubscriptions {
@@ -52,7 +52,7 @@ impl RedrawSubscriptions {
                 player.on_change(UpdateRate::Throttled, changed),
             ],
             _theme: theme,
-            resized: None,
+            size_watcher: None,
         }
     }
 
@@ -64,7 +64,7 @@ impl RedrawSubscriptions {
         on_resize: impl Fn((f64, f64)) + 'static,
     ) {
         let player = self.player.clone();
-        self.resized = platform::SizeWatcher::watch(element, move |width, height| {
+        self.size_watcher = platform::SizeWatcher::watch(element, move |width, height| {
             on_resize((width, height));
             player.request_redraw();
         });
@@ -75,10 +75,10 @@ impl RedrawSubscriptions {
 pub(super) type PaletteCache = ((Option<String>, bool), Vec<String>);
 
 /// Re-reads the palette from CSS if the cache is empty or the theme has changed.
-pub(super) fn refresh_palette(element: &Element, colours: &mut PaletteCache) {
+pub(super) fn refresh_palette(element: &Element, cache: &mut PaletteCache) {
     let theme = platform::theme();
-    if colours.1.is_empty() || colours.0 != theme {
-        *colours = (theme, platform::custom_properties(element, &PAINTS));
+    if cache.1.is_empty() || cache.0 != theme {
+        *cache = (theme, platform::custom_properties(element, &PAINTS));
     }
 }
 
@@ -88,40 +88,40 @@ pub(super) fn refresh_palette(element: &Element, colours: &mut PaletteCache) {
 /// Returns `None` if the canvas has no 2D context.
 pub(super) fn paint(
     canvas: &HtmlCanvasElement,
-    picture: &DisplayList,
-    colours: &[String],
+    list: &DisplayList,
+    colors: &[String],
     ratio: f64,
 ) -> Option<()> {
     let context = canvas.get_context("2d").ok().flatten()?;
     let context: CanvasRenderingContext2d = context.dyn_into().ok()?;
-    let total_width = picture.width + picture.margin;
+    let total_width = list.width + list.margin;
     let (width, height) = (
         (total_width * ratio).round() as u32,
-        (picture.height * ratio).round() as u32,
+        (list.height * ratio).round() as u32,
     );
     // Resizing clears and reallocates the canvas, so only do it when necessary.
     if (canvas.width(), canvas.height()) != (width, height) {
         canvas.set_width(width);
         canvas.set_height(height);
     }
-    let colour = |paint: Paint| colours.get(paint.index()).map_or("", String::as_str);
+    let color = |paint: Paint| colors.get(paint.index()).map_or("", String::as_str);
     let _ = context.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0);
     context.set_global_alpha(1.0);
-    context.set_fill_style_str(colour(Paint::Surface));
-    context.fill_rect(0.0, 0.0, total_width, picture.height);
-    let _ = context.translate(picture.margin, 0.0);
+    context.set_fill_style_str(color(Paint::Surface));
+    context.fill_rect(0.0, 0.0, total_width, list.height);
+    let _ = context.translate(list.margin, 0.0);
     let (solid, dashed) = (dashes(&[]), dashes(&[4.0, 3.0]));
-    for (style, shapes) in picture.batches() {
+    for (style, shapes) in list.batches() {
         context.set_global_alpha(f64::from(style.opacity_percent) / 100.0);
         context.begin_path();
         for shape in shapes {
             add_to_path(&context, shape);
         }
         if style.width_tenths == 0 {
-            context.set_fill_style_str(colour(style.paint));
+            context.set_fill_style_str(color(style.paint));
             context.fill();
         } else {
-            context.set_stroke_style_str(colour(style.paint));
+            context.set_stroke_style_str(color(style.paint));
             context.set_line_width(f64::from(style.width_tenths) / 10.0);
             let _ = context.set_line_dash(if style.dashed { &dashed } else { &solid });
             context.stroke();
@@ -132,19 +132,19 @@ pub(super) fn paint(
     context.set_font(FONT);
     context.set_line_width(3.5);
     context.set_line_join("round");
-    context.set_stroke_style_str(colour(Paint::Surface));
-    for label in &picture.labels {
+    context.set_stroke_style_str(color(Paint::Surface));
+    for label in &list.labels {
         context.set_text_align(if label.centred { "center" } else { "start" });
         if let Some([x, y, width, height]) = label.plate_rect() {
             context.set_global_alpha(f64::from(TextLabel::PLATE_OPACITY_PERCENT) / 100.0);
-            context.set_fill_style_str(colour(Paint::Surface));
+            context.set_fill_style_str(color(Paint::Surface));
             context.fill_rect(x, y, width, height);
             context.set_global_alpha(1.0);
         }
         if label.background != LabelBackground::Transparent {
             let _ = context.stroke_text(&label.text, label.x, label.y);
         }
-        context.set_fill_style_str(colour(label.paint));
+        context.set_fill_style_str(color(label.paint));
         let _ = context.fill_text(&label.text, label.x, label.y);
     }
     Some(())

@@ -76,8 +76,11 @@ const INVERSE_ACTIONS: [(&str, &str); 5] = [
 fn stable_key(key: &str) -> String {
     let undone = INVERSE_ACTIONS
         .iter()
-        .find_map(|(undoes, what)| Some((what, key.strip_prefix(undoes)?)));
-    undone.map_or_else(|| key.to_owned(), |(what, of)| format!("{what}{of}"))
+        .find_map(|(inverse, action)| Some((action, key.strip_prefix(inverse)?)));
+    undone.map_or_else(
+        || key.to_owned(),
+        |(action, rest)| format!("{action}{rest}"),
+    )
 }
 
 fn rows(ui: &UiContext, controls: &[&Control]) -> Html {
@@ -92,58 +95,52 @@ fn rows(ui: &UiContext, controls: &[&Control]) -> Html {
 #[component]
 pub(crate) fn ControlRow(props: &ControlProps) -> Html {
     let control = &props.control;
-    let refused = use_state_eq(|| None::<String>);
+    let error = use_state_eq(|| None::<String>);
     // Slider position while dragging, kept until the view model changes.
-    let moved = use_state_eq(|| None::<usize>);
+    let dragged = use_state_eq(|| None::<usize>);
     let pending = use_mut_ref(|| None::<Timeout>);
     {
-        let (moved, refused) = (moved.setter(), refused.setter());
+        let (dragged, error) = (dragged.setter(), error.setter());
         use_effect_with((control.key.clone(), control.input.clone()), move |_| {
-            moved.set(None);
-            refused.set(None);
+            dragged.set(None);
+            error.set(None);
         });
     }
     let act = {
-        let (ui, control, beside) = (props.ui.clone(), control.clone(), props.beside);
-        let (refused, moved) = (refused.setter(), moved.setter());
+        let (ui, control, reruns) = (props.ui.clone(), control.clone(), props.beside);
+        let (error, dragged) = (error.setter(), dragged.setter());
         Callback::from(move |value: String| {
-            let outcome = apply_value(&ui, &control, &value, beside);
-            if outcome.is_err() || beside {
-                moved.set(None);
+            let result = apply_value(&ui, &control, &value, reruns);
+            if result.is_err() || reruns {
+                dragged.set(None);
             }
-            refused.set(outcome.err());
+            error.set(result.err());
         })
     };
     let input = match &control.input {
         ControlInput::Button(_) => button(control, &act),
-        ControlInput::Field(given) => field(control, &given.value, &act),
+        ControlInput::Field(initial) => field(control, &initial.value, &act),
         ControlInput::Checkbox { on, .. } => checkbox(control, *on, &act),
-        ControlInput::Select {
-            current: now,
-            choices,
-        } => select(control, now, choices, &act),
-        ControlInput::Slider {
-            current: now,
-            choices,
-        } => {
+        ControlInput::Select { current, choices } => select(control, current, choices, &act),
+        ControlInput::Slider { current, choices } => {
             let debounced = {
-                let (act, moved) = (act.clone(), moved.setter());
+                let (act, dragged) = (act.clone(), dragged.setter());
                 Callback::from(move |(index, value): (usize, String)| {
-                    moved.set(Some(index));
+                    dragged.set(Some(index));
                     let act = act.clone();
                     *pending.borrow_mut() =
                         Some(Timeout::new(DEBOUNCE_MS, move || act.emit(value)));
                 })
             };
-            let moved = (*moved, moved.setter());
-            slider(control, (now, choices), moved, &act, &debounced)
+            let dragged = (*dragged, dragged.setter());
+            slider(control, (current, choices), dragged, &act, &debounced)
         }
     };
     html! {
         <>
             { input }
-            if let Some(why) = &*refused {
-                <p class="notice" role="alert" data-part="setting-error">{ why.clone() }</p>
+            if let Some(message) = &*error {
+                <p class="notice" role="alert" data-part="setting-error">{ message.clone() }</p>
             }
         </>
     }
@@ -151,11 +148,11 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
 
 /// Applies a control's new value. Returns an error message if the value is invalid or none of its
 /// actions succeeded.
-fn apply_value(ui: &UiContext, control: &Control, value: &str, beside: bool) -> Result<(), String> {
+fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> Result<(), String> {
     let effect = control.effect_of(value);
-    let effect = effect.map_err(|error| describe::problem(&error))?;
+    let effect = effect.map_err(|error| describe::parse_problem(&error))?;
     let change = match &effect {
-        ControlEffect::Act(_) if !beside => None,
+        ControlEffect::Act(_) if !reruns => None,
         effect => effect.as_setup_change(),
     };
     match (change, effect) {
@@ -167,14 +164,14 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, beside: bool) -> 
             rerun_and_compare(ui, change, name)
         }
         (None, ControlEffect::Act(actions)) => {
-            let outcomes = actions
+            let results = actions
                 .into_iter()
                 .map(|action| ui.player.try_action(action))
                 .collect::<Vec<_>>();
-            let done = outcomes.iter().any(Result::is_ok);
-            let refused = outcomes.into_iter().find_map(Result::err);
-            match refused {
-                Some(refused) if !done => Err(refused.localize()),
+            let done = results.iter().any(Result::is_ok);
+            let error = results.into_iter().find_map(Result::err);
+            match error {
+                Some(error) if !done => Err(error.localize()),
                 _ => Ok(()),
             }
         }
@@ -184,8 +181,8 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, beside: bool) -> 
 
 /// Reruns the same seed from the start with `change` applied, and opens the comparison view.
 fn rerun_and_compare(ui: &UiContext, change: SetupChange, name: String) -> Result<(), String> {
-    let played = ui.player.rerun_with(change, name);
-    played.map_err(|error| describe::problem(&error))?;
+    let result = ui.player.rerun_with(change, name);
+    result.map_err(|error| describe::parse_problem(&error))?;
     ui.run
         .emit(UiCommand::Ui(UiChange::SetMainView(MainView::Compare)));
     Ok(())
@@ -210,10 +207,10 @@ fn consequence(control: &Control) -> Html {
     let Some(consequence) = &control.consequence else {
         return Html::default();
     };
-    let warns = consequence.is_warning();
+    let is_warning = consequence.is_warning();
     html! {
-        <p class={classes!("says", warns.then_some("warns"))} data-says={control.key.clone()}>
-            if warns {
+        <p class={classes!("says", is_warning.then_some("warns"))} data-says={control.key.clone()}>
+            if is_warning {
                 <span aria-hidden="true">{ "⚠ " }</span>
             }
             { hints::consequence(consequence) }
@@ -226,7 +223,7 @@ fn element_id(control: &Control) -> String {
 }
 
 /// Renders a button with a text field for its argument.
-fn field(control: &Control, given: &str, act: &Callback<String>) -> Html {
+fn field(control: &Control, initial: &str, act: &Callback<String>) -> Html {
     let id = element_id(control);
     let onclick = {
         let (act, id) = (act.clone(), id.clone());
@@ -235,7 +232,7 @@ fn field(control: &Control, given: &str, act: &Callback<String>) -> Html {
     html! {
         <div class="dial give">
             { crate::components::button(&control.label, &control.key, control.title, onclick) }
-            <input type="text" id={id.clone()} size="12" value={platform::value_unless_focused(&id, given)} aria-label={control.label.clone()}
+            <input type="text" id={id.clone()} size="12" value={platform::value_unless_focused(&id, initial)} aria-label={control.label.clone()}
                 data-setting={control.key.clone()} autocomplete="off" spellcheck="false" />
             { consequence(control) }
         </div>
@@ -268,8 +265,13 @@ fn checkbox(control: &Control, on: bool, act: &Callback<String>) -> Html {
     }
 }
 
-fn select(control: &Control, now: &str, choices: &[ControlChoice], act: &Callback<String>) -> Html {
-    let (act, before) = (act.clone(), now.to_owned());
+fn select(
+    control: &Control,
+    current: &str,
+    choices: &[ControlChoice],
+    act: &Callback<String>,
+) -> Html {
+    let (act, before) = (act.clone(), current.to_owned());
     let onchange = Callback::from(move |event: Event| {
         if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
             let value = select.value();
@@ -277,17 +279,17 @@ fn select(control: &Control, now: &str, choices: &[ControlChoice], act: &Callbac
             act.emit(value);
         }
     });
-    let known = choices.iter().any(|choice| choice.value == now);
+    let is_listed = choices.iter().any(|choice| choice.value == current);
     let id = element_id(control);
     html! {
         <div class="dial">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <select {id} data-setting={control.key.clone()} {onchange}>
-                if !known {
-                    <option value={now.to_owned()} selected=true>{ if now.is_empty() { t!("controls-differs") } else { now } }</option>
+                if !is_listed {
+                    <option value={current.to_owned()} selected=true>{ if current.is_empty() { t!("controls-differs") } else { current } }</option>
                 }
                 { for choices.iter().map(|ControlChoice { value, name, .. }| html! {
-                    <option key={value.clone()} value={value.clone()} selected={value == now}>{ name }</option>
+                    <option key={value.clone()} value={value.clone()} selected={value == current}>{ name }</option>
                 }) }
             </select>
             { consequence(control) }
@@ -297,16 +299,16 @@ fn select(control: &Control, now: &str, choices: &[ControlChoice], act: &Callbac
 
 fn slider(
     control: &Control,
-    (now, choices): (&str, &[ControlChoice]),
-    (moved, set_moved): (Option<usize>, UseStateSetter<Option<usize>>),
+    (current, choices): (&str, &[ControlChoice]),
+    (dragged, set_dragged): (Option<usize>, UseStateSetter<Option<usize>>),
     act: &Callback<String>,
     debounced: &Callback<(usize, String)>,
 ) -> Html {
-    let (values, index) = slider_values(now, choices);
-    let shown = moved.unwrap_or(index).min(values.len() - 1);
+    let (values, index) = slider_values(current, choices);
+    let shown = dragged.unwrap_or(index).min(values.len() - 1);
     let value = values[shown].clone();
     let onchange = {
-        let (act, before) = (act.clone(), now.to_owned());
+        let (act, before) = (act.clone(), current.to_owned());
         Callback::from(move |event: Event| {
             let input = event.target_dyn_into::<HtmlInputElement>();
             let typed_value = input.map_or(String::new(), |input| input.value().trim().to_owned());
@@ -320,9 +322,9 @@ fn slider(
         index.unwrap_or_default()
     };
     let oninput = Callback::from(move |event: InputEvent| {
-        set_moved.set(Some(slider_index(event.target_dyn_into())));
+        set_dragged.set(Some(slider_index(event.target_dyn_into())));
     });
-    let onmoved = {
+    let on_release = {
         let (debounced, values) = (debounced.clone(), values.clone());
         Callback::from(move |event: Event| {
             let index = slider_index(event.target_dyn_into());
@@ -338,7 +340,7 @@ fn slider(
             <input type="text" id={id.clone()} data-setting={control.key.clone()} value={platform::value_unless_focused(&id, &value)} size="12"
                 placeholder={t!("controls-differs")} autocomplete="off" spellcheck="false" {onchange} />
             <input type="range" data-dial={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
-                step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={onmoved} />
+                step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={on_release} />
             { consequence(control) }
         </div>
     }

@@ -41,25 +41,25 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
         move || player.set_search_visible(false)
     });
     let list = use_list(EVENT_ROW_PX);
-    let sentences = use_memo((), |()| RefCell::new(CaptionCache::default()));
+    let captions = use_memo((), |()| RefCell::new(CaptionCache::default()));
     let row_px = list.rows(0).row_px;
-    let key = (player.clone(), sentences, (*list.first, list.count, row_px));
+    let key = (player.clone(), captions, (*list.first, list.count, row_px));
     let view = use_view_model(player, UpdateRate::Throttled, key, |key, run, _| {
-        let (player, sentences, window) = key;
+        let (player, captions, window) = key;
         let generation = player.generation();
         player.with_matches(|matches| {
             events(
                 run,
                 matches,
                 *window,
-                &mut sentences.borrow_mut(),
+                &mut captions.borrow_mut(),
                 generation,
             )
         })
     });
     use_scroll_sync(&list, view.total, view.first);
     let cursor = use_state_eq(|| None::<u64>);
-    let go = {
+    let seek = {
         let (player, select) = (player.clone(), props.select.clone());
         use_callback((), move |to: (u64, Selection), ()| {
             player.pause();
@@ -70,7 +70,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
             }
         })
     };
-    let onkeydown = list_key_handler(&go, &list, &view, &cursor);
+    let onkeydown = list_key_handler(&seek, &list, &view, &cursor);
     let chosen = cursor.or(view.current);
     let id = chosen.map(|row| format!("event-row-{row}"));
     html! {
@@ -78,7 +78,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
             <SearchBar player={player.clone()} />
             <div class="rows" ref={list.container.clone()} role="listbox" tabindex="0" aria-label={t!("panel-events")}
                 aria-activedescendant={id} onscroll={list.onscroll(view.total)} {onkeydown}>
-                { list.wrap_rows(view.rows.iter().map(|row| event_row(&go, row, *cursor)).collect()) }
+                { list.wrap_rows(view.rows.iter().map(|row| event_row(&seek, row, *cursor)).collect()) }
             </div>
             <div class="panel-foot">
                 <span class="quiet">{ t!("panel-events-hint") }</span>
@@ -94,9 +94,9 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
 /// Callback that takes an event number to seek to, and the selection to show there.
 type SeekCallback = Callback<(u64, Selection)>;
 
-fn event_row(go: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
+fn event_row(seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
     let to = (row.number, row.selection);
-    let onclick = go.reform(move |_: MouseEvent| to);
+    let onclick = seek.reform(move |_: MouseEvent| to);
     let class = classes!(
         "event-row",
         row.is_current.then_some("now"),
@@ -118,12 +118,12 @@ fn event_row(go: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
 /// Returns the list's key handler: Up, Down, Page Up, Page Down, Home and End move the cursor, and
 /// Enter seeks.
 fn list_key_handler(
-    go: &SeekCallback,
+    seek: &SeekCallback,
     list: &ListHandle,
     view: &Rc<EventsView>,
     cursor: &UseStateHandle<Option<u64>>,
 ) -> Callback<KeyboardEvent> {
-    let (go, view, cursor) = (go.clone(), Rc::clone(view), cursor.clone());
+    let (seek, view, cursor) = (seek.clone(), Rc::clone(view), cursor.clone());
     let (rows, first) = (list.rows(view.total), list.first.clone());
     Callback::from(move |event: KeyboardEvent| {
         let at = cursor.or(view.current).unwrap_or(view.first);
@@ -141,7 +141,7 @@ fn list_key_handler(
                 if let Some(row) = row {
                     event.prevent_default();
                     event.stop_propagation();
-                    go.emit((row.number, row.selection));
+                    seek.emit((row.number, row.selection));
                 }
                 return;
             }
@@ -168,7 +168,7 @@ fn SearchBar(props: &PanelProps) -> Html {
     let field = use_node_ref();
     // Index of the completion highlighted with the arrow keys.
     let chosen = use_state_eq(|| None::<usize>);
-    let write = {
+    let set_query = {
         let (player, chosen) = (player.clone(), chosen.setter());
         Callback::from(move |line: String| {
             chosen.set(None);
@@ -176,16 +176,16 @@ fn SearchBar(props: &PanelProps) -> Html {
         })
     };
     let oninput = {
-        let write = write.clone();
+        let set_query = set_query.clone();
         Callback::from(move |event: InputEvent| {
             if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-                write.emit(field.value());
+                set_query.emit(field.value());
             }
         })
     };
     let lines = completed_queries(&view);
-    let onkeydown = query_key_handler(player, &write, &chosen, lines.clone());
-    let watch = |on: bool| {
+    let onkeydown = query_key_handler(player, &set_query, &chosen, lines.clone());
+    let set_focused = |on: bool| {
         let focused = focused.setter();
         Callback::from(move |_: FocusEvent| focused.set(on))
     };
@@ -200,9 +200,9 @@ fn SearchBar(props: &PanelProps) -> Html {
                     aria-invalid={view.error.is_some().to_string()} aria-describedby="search-status" role="combobox" aria-expanded={(*focused && !lines.is_empty()).to_string()} aria-controls="search-offers"
                     aria-activedescendant={chosen.map(|index| format!("offer-{index}"))}
                     autocomplete="off" autocapitalize="off" spellcheck="false" value={view.query.to_string()}
-                    {oninput} {onkeydown} onfocus={watch(true)} onblur={watch(false)} />
-                { filter_form(&view, &write, player) }
-                { example_menu(&write) }
+                    {oninput} {onkeydown} onfocus={set_focused(true)} onblur={set_focused(false)} />
+                { filter_form(&view, &set_query, player) }
+                { example_menu(&set_query) }
                 <div class="joined">
                     { button_if(view.active, "‹", "match-previous", t!("panel-previous-match"), act(Player::previous_match)) }
                     { button_if(view.active, "›", "match-next", t!("panel-next-match"), act(Player::next_match)) }
@@ -210,7 +210,7 @@ fn SearchBar(props: &PanelProps) -> Html {
             </div>
             <div class="search-status" id="search-status">
                 if *focused && !lines.is_empty() {
-                    { completion_list(lines, &write, *chosen) }
+                    { completion_list(lines, &set_query, *chosen) }
                 } else {
                     <span role="status">{ status(&view) }</span>
                 }
@@ -227,11 +227,11 @@ fn SearchBar(props: &PanelProps) -> Html {
 /// match. Shift+Enter seeks to the previous match.
 fn query_key_handler(
     player: &Player,
-    write: &Callback<String>,
+    set_query: &Callback<String>,
     chosen: &UseStateHandle<Option<usize>>,
     lines: Vec<(String, String)>,
 ) -> Callback<KeyboardEvent> {
-    let (player, write, chosen) = (player.clone(), write.clone(), chosen.clone());
+    let (player, set_query, chosen) = (player.clone(), set_query.clone(), chosen.clone());
     Callback::from(move |event: KeyboardEvent| {
         let last = lines.len().saturating_sub(1);
         let line = chosen.and_then(|index| lines.get(index));
@@ -241,7 +241,7 @@ fn query_key_handler(
             }
             ("ArrowUp", _) => chosen.set(chosen.and_then(|index| index.checked_sub(1))),
             ("Enter", false) => match line {
-                Some((_, line)) => write.emit(line.clone()),
+                Some((_, line)) => set_query.emit(line.clone()),
                 None => player.next_match(),
             },
             ("Enter", true) => player.previous_match(),
@@ -285,7 +285,7 @@ fn found_nothing(view: &SearchStatus) -> bool {
 fn status(view: &SearchStatus) -> String {
     match &view.error {
         Some(error) => query::query_error(error),
-        None if view.active => search::found_events(view.match_count, view.percent),
+        None if view.active => search::match_count_text(view.match_count, view.percent),
         None => t!("panel-all-events").to_owned(),
     }
 }
@@ -294,53 +294,53 @@ fn status(view: &SearchStatus) -> String {
 ///
 /// Returns none while a search is running, or if the query has an error before that word.
 fn completed_queries(view: &SearchStatus) -> Vec<(String, String)> {
-    let (before, completion_list) = complete(&view.query);
+    let (before, completions) = complete(&view.query);
     let earlier = |error: &QueryError| error.from < before.chars().count();
     if view.is_running || view.error.as_ref().is_some_and(earlier) {
         return Vec::new();
     }
-    let offer = |offer: String| {
-        let space = if offer.ends_with(':') { "" } else { " " };
-        let line = format!("{before}{offer}{space}");
-        (offer, line)
+    let completion = |completion: String| {
+        let space = if completion.ends_with(':') { "" } else { " " };
+        let line = format!("{before}{completion}{space}");
+        (completion, line)
     };
-    completion_list.into_iter().map(offer).collect()
+    completions.into_iter().map(completion).collect()
 }
 
 /// Renders the completions. They react to `mousedown`, which fires before the field loses the
 /// focus.
 fn completion_list(
     lines: Vec<(String, String)>,
-    write: &Callback<String>,
+    set_query: &Callback<String>,
     chosen: Option<usize>,
 ) -> Html {
-    let offer = |(index, (offer, line)): (usize, (String, String))| {
-        let write = write.clone();
+    let completion = |(index, (completion, line)): (usize, (String, String))| {
+        let set_query = set_query.clone();
         let onmousedown = Callback::from(move |event: MouseEvent| {
             event.prevent_default();
-            write.emit(line.clone());
+            set_query.emit(line.clone());
         });
         html! {
-            <span key={offer.clone()} id={format!("offer-{index}")} class="offer" role="option" aria-selected={(chosen == Some(index)).to_string()}
-                data-offer={offer.clone()} {onmousedown}>{ offer }</span>
+            <span key={completion.clone()} id={format!("offer-{index}")} class="offer" role="option" aria-selected={(chosen == Some(index)).to_string()}
+                data-offer={completion.clone()} {onmousedown}>{ completion }</span>
         }
     };
     html! {
         <div class="offers" id="search-offers" data-part="search-offers" role="listbox" aria-label={t!("panel-search-offers")}>
-            { for lines.into_iter().enumerate().map(offer) }
+            { for lines.into_iter().enumerate().map(completion) }
         </div>
     }
 }
 
 /// Renders the menu of example queries.
-fn example_menu(write: &Callback<String>) -> Html {
+fn example_menu(set_query: &Callback<String>) -> Html {
     html! {
         <details class="menu">
             <summary class="button" data-action="searches" title={t!("panel-examples-title")}>{ t!("panel-examples") }</summary>
             <div class="menu-body wide">
-                { for search::searches().into_iter().map(|(line, title)| html! {
+                { for search::suggested_searches().into_iter().map(|(line, title)| html! {
                     <button type="button" key={line} class="bare search-example" data-search={line}
-                        onclick={write.reform(|_: MouseEvent| line.to_owned())}>
+                        onclick={set_query.reform(|_: MouseEvent| line.to_owned())}>
                         <b>{ title }</b><br /><code>{ line }</code>
                     </button>
                 }) }
@@ -351,7 +351,7 @@ fn example_menu(write: &Callback<String>) -> Html {
 }
 
 /// Renders a form that builds the query, with one field per filter key.
-fn filter_form(view: &SearchStatus, write: &Callback<String>, player: &Player) -> Html {
+fn filter_form(view: &SearchStatus, set_query: &Callback<String>, player: &Player) -> Html {
     let (servers, clients) = player.with(|run, _| {
         (
             run.world().hosts().len() as u64,
@@ -371,11 +371,11 @@ fn filter_form(view: &SearchStatus, write: &Callback<String>, player: &Player) -
             FilterKey::Term | FilterKey::Index => Vec::new(),
         };
         let set = {
-            let (write, line) = (write.clone(), Rc::clone(&view.query));
-            move |value: &str| write.emit(with_value(&line, name, value))
+            let (set_query, line) = (set_query.clone(), Rc::clone(&view.query));
+            move |value: &str| set_query.emit(with_value(&line, name, value))
         };
         html! {
-            <label key={name}><span>{ query::query_key(key) }</span>{ filter_input(name, &value, values, set) }</label>
+            <label key={name}><span>{ query::key_label(key) }</span>{ filter_input(name, &value, values, set) }</label>
         }
     };
     html! {

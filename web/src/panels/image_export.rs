@@ -16,16 +16,16 @@ use crate::player::Player;
 const IMAGE_SIZE_PX: (f64, f64) = (1_200.0, 800.0);
 
 /// Renders `subject` at the playhead and downloads it in the given format.
-pub(crate) fn export_image(player: &Player, subject: ImageSubject, file: ImageFormat) {
-    let svg = player.with(|run, head| {
-        let now = Time(head.time_us);
+pub(crate) fn export_image(player: &Player, subject: ImageSubject, format: ImageFormat) {
+    let svg = player.with(|run, playhead| {
+        let now = Time(playhead.time_us);
         if subject == ImageSubject::Cluster
-            && let Some(both) = crdt::comparison(run)
+            && let Some(comparison) = crdt::comparison(run)
         {
-            return crdt::draw(&crdt::view(&both, now), IMAGE_SIZE_PX)
+            return crdt::draw(&crdt::view(&comparison, now), IMAGE_SIZE_PX)
                 .to_svg(&run.scenario().title);
         }
-        let cut = RecordOptions {
+        let options = RecordOptions {
             subject,
             viewport: Viewport {
                 width: IMAGE_SIZE_PX.0,
@@ -37,9 +37,9 @@ pub(crate) fn export_image(player: &Player, subject: ImageSubject, file: ImageFo
             has_captions: false,
             css_prefix: "f",
         };
-        record(run.fork(), &cut).to_svg(None)
+        record(run.fork(), &options).to_svg(None)
     });
-    match file {
+    match format {
         ImageFormat::Svg => platform::save_text("raftworks.svg", "image/svg+xml", &svg),
         ImageFormat::Png => save_as_png(&svg),
     }

@@ -17,7 +17,7 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
         &ui.player,
         UpdateRate::Throttled,
         ui.page.selection,
-        |selection, run, heading| inspector::inspector(run.world(), heading.time_us, *selection),
+        |selection, run, playhead| inspector::inspector(run.world(), playhead.time_us, *selection),
     );
     let scope = use_state_eq(LinkScope::default);
     let key = (ui.page.selection, *scope);
@@ -76,11 +76,11 @@ fn body(
 }
 
 /// Renders the heading, with an optional swatch in the term's color.
-fn heading(title: &str, colour: Option<&String>) -> Html {
+fn heading(title: &str, term_class: Option<&String>) -> Html {
     html! {
         <h2>
-            if let Some(colour) = colour {
-                <span class={classes!("swatch", colour.clone())}></span>
+            if let Some(term_class) = term_class {
+                <span class={classes!("swatch", term_class.clone())}></span>
             }
             { title }
         </h2>

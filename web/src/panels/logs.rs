@@ -154,7 +154,7 @@ fn paging_buttons(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html 
         <>
             { button("‹‹", "log-first", t!("cluster-first-entries"), go(Some(1))) }
             { button("‹", "log-earlier", t!("cluster-earlier-entries"), go(Some(before))) }
-            { range(view, go(None), first.setter()) }
+            { range_input(view, go(None), first.setter()) }
             { button("›", "log-later", t!("cluster-later-entries"), go(Some(view.first + page))) }
             { button_if(!first.is_none(), "››", "log-end", t!("cluster-latest-entries"), go(None)) }
         </>
@@ -163,7 +163,7 @@ fn paging_buttons(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html 
 
 /// Returns a handler that scrolls through the indexes on horizontal or Shift+wheel input.
 fn wheel_handler(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Callback<WheelEvent> {
-    let (first, at, latest) = (first.clone(), view.first, latest(view));
+    let (first, at, max_first) = (first.clone(), view.first, max_first_index(view));
     Callback::from(move |event: WheelEvent| {
         let (dx, dy) = (event.delta_x(), event.delta_y());
         let sideways = if event.shift_key() && dx == 0.0 {
@@ -174,18 +174,18 @@ fn wheel_handler(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Callba
         if event.shift_key() || dx.abs() > dy.abs() {
             event.prevent_default();
             let by = (sideways / WHEEL_DELTA_PER_COLUMN).round() as i64;
-            first.set(Some(at.saturating_add_signed(by).clamp(1, latest)));
+            first.set(Some(at.saturating_add_signed(by).clamp(1, max_first)));
         }
     })
 }
 
 /// Returns the highest index that can be in the first column.
-fn latest(view: &LogsView) -> u64 {
+fn max_first_index(view: &LogsView) -> u64 {
     (view.longest + 2).saturating_sub(view.columns).max(1)
 }
 
 /// Renders the visible index range, with an editable first index.
-fn range(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<u64>>) -> Html {
+fn range_input(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<u64>>) -> Html {
     let last_shown = (view.first + view.columns - 1).min(view.longest);
     let onchange = Callback::from(move |event: Event| {
         let field = event.target_dyn_into::<HtmlInputElement>();
@@ -219,16 +219,16 @@ fn draw_row(
     cursor: Option<CellPosition>,
 ) -> Html {
     let selection = Selection::Server(row.id);
-    let of = HoverTarget::lane(lane_of(row.id));
+    let target = HoverTarget::lane(lane_of(row.id));
     let onclick = props.select.reform(move |_: MouseEvent| selection);
     let class = classes!(
         (!row.up).then_some("down"),
         (props.selection == selection).then_some("selected")
     );
-    let draw = |it: &LogCell| cell(it, of, cursor == Some((row_number, it.index)));
+    let draw = |it: &LogCell| cell(it, target, cursor == Some((row_number, it.index)));
     html! {
         <tr key={row.id.0.to_string()} {class} data-row={row_number.to_string()}>
-            <th key="who" class="who" scope="row" data-of={of.to_string()}>
+            <th key="who" class="who" scope="row" data-of={target.to_string()}>
                 <button type="button" class="bare" title={row.title.clone()} {onclick}>
                     <b>{ format!("S{}", row.id) }</b>{ " " }<span>{ row.role }</span><span class="hidden">{ &row.title }</span>
                 </button>
@@ -267,9 +267,9 @@ fn cell(cell: &LogCell, row: HoverTarget, chosen: bool) -> Html {
         entry.kind,
         marks
     );
-    let of = row.with_entries(cell.index, cell.index).to_string();
+    let target = row.with_entries(cell.index, cell.index).to_string();
     html! {
-        <td key={cell.index} {class} title={entry.title.clone()} data-index={cell.index.to_string()} data-of={of}><span>{ entry.term }</span></td>
+        <td key={cell.index} {class} title={entry.title.clone()} data-index={cell.index.to_string()} data-of={target}><span>{ entry.term }</span></td>
     }
 }
 
@@ -282,7 +282,12 @@ fn key_handler(
     clear_hover: Callback<()>,
 ) -> Callback<KeyboardEvent> {
     let (first, cursor) = (first.clone(), cursor.clone());
-    let (at, columns, longest, latest) = (view.first, view.columns, view.longest, latest(view));
+    let (at, columns, longest, max_first) = (
+        view.first,
+        view.columns,
+        view.longest,
+        max_first_index(view),
+    );
     let rows = view.rows.len();
     Callback::from(move |event: KeyboardEvent| {
         let (row, index) = cursor.unwrap_or((0, (at + columns).min(longest + 1)));
@@ -300,14 +305,16 @@ fn key_handler(
         if next.1 < at {
             first.set(Some(next.1));
         } else if next.1 >= at + columns {
-            first.set(Some((next.1 + 1).saturating_sub(columns).clamp(1, latest)));
+            first.set(Some(
+                (next.1 + 1).saturating_sub(columns).clamp(1, max_first),
+            ));
         }
     })
 }
 
 /// Renders the replication history of an entry. Each time is a button that seeks to that event.
 fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> Html {
-    let moment = |since: &(u64, String)| {
+    let seek_button = |since: &(u64, String)| {
         let (player, number) = (player.clone(), since.0);
         let onclick = Callback::from(move |_: MouseEvent| {
             player.pause();
@@ -315,10 +322,10 @@ fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> 
         });
         html! { <button type="button" class="moment" {onclick}>{ &since.1 }</button> }
     };
-    let stop = |stop: &EntryReplica| {
+    let replica = |replica: &EntryReplica| {
         html! {
-            <span key={stop.id.0.to_string()} class="journey-stop"><b>{ format!("S{} ", stop.id) }</b>
-                { stop.since.as_ref().map_or_else(|| html! { { panels::entry_replication::status_label(stop.status) } }, moment) }
+            <span key={replica.id.0.to_string()} class="journey-stop"><b>{ format!("S{} ", replica.id) }</b>
+                { replica.since.as_ref().map_or_else(|| html! { { panels::entry_replication::status_label(replica.status) } }, seek_button) }
             </span>
         }
     };
@@ -326,9 +333,9 @@ fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> 
         <p class="journey" data-part="journey">
             if let Some(view) = view {
                 <span>{ &view.title }</span>
-                { for view.replicas.iter().map(stop) }
+                { for view.replicas.iter().map(replica) }
                 if let Some(committed) = &view.committed {
-                    <span class="journey-stop">{ t!("log-committed") }{ " " }{ moment(committed) }</span>
+                    <span class="journey-stop">{ t!("log-committed") }{ " " }{ seek_button(committed) }</span>
                 }
             } else {
                 <span class="quiet">{ t!("log-journey-hint") }</span>

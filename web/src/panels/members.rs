@@ -21,50 +21,50 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
         members(run.world())
     });
-    let wanted = use_state(|| None::<Vec<(ServerId, MemberRole)>>);
+    let draft = use_state(|| None::<Vec<(ServerId, MemberRole)>>);
     let result = use_state(|| None::<Result<(), String>>);
     let (election, commit, stay) = (use_node_ref(), use_node_ref(), use_node_ref());
-    let parts = wanted.as_ref().unwrap_or(&view.roles);
-    let ask = {
+    let roles = draft.as_ref().unwrap_or(&view.roles);
+    let propose = {
         let (player, result) = (props.player.clone(), result.setter());
         Callback::from(move |change: Result<MemberChange, String>| {
             let done = change.and_then(|change| {
-                let asked = player.try_action(Action::Change { change, by: None });
-                asked.map_err(|refused| refused.localize())
+                let outcome = player.try_action(Action::Change { change, by: None });
+                outcome.map_err(|error| error.localize())
             });
             result.set(Some(done));
         })
     };
     let replace = {
-        let (parts, ask, wanted) = (parts.clone(), ask.clone(), wanted.setter());
+        let (roles, propose, draft) = (roles.clone(), propose.clone(), draft.setter());
         let (election, commit, stay) = (election.clone(), commit.clone(), stay.clone());
         Callback::from(move |()| {
-            let members = parse_members(&parts, (&input_value(&election), &input_value(&commit)));
+            let members = parse_members(&roles, (&input_value(&election), &input_value(&commit)));
             let stay = stay.cast::<HtmlInputElement>().is_some_and(|b| b.checked());
-            ask.emit(members.map(|members| MemberChange::Replace { members, stay }));
-            wanted.set(None);
+            propose.emit(members.map(|members| MemberChange::Replace { members, stay }));
+            draft.set(None);
         })
     };
-    let leave = ask.reform(|()| Ok(MemberChange::Leave));
+    let leave = propose.reform(|()| Ok(MemberChange::Leave));
     let sizes = |size: usize| {
         let size = size.to_string();
         if view.majority { String::new() } else { size }
     };
     html! {
         <div class="members" data-part="members">
-            <p>{ panels::members::governs(&view) }</p>
+            <p>{ panels::members::summary(&view) }</p>
             <table>
                 <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-is-to-be") }</th></tr></thead>
                 <tbody>
-                    { for parts.iter().map(|&(id, part)| {
-                        row(id, part, &{
-                            let (parts, wanted) = (parts.clone(), wanted.setter());
-                            Callback::from(move |part: MemberRole| {
-                                let mut parts = parts.clone();
-                                for (_, old) in parts.iter_mut().filter(|(other, _)| *other == id) {
-                                    *old = part;
+                    { for roles.iter().map(|&(id, role)| {
+                        row(id, role, &{
+                            let (roles, draft) = (roles.clone(), draft.setter());
+                            Callback::from(move |role: MemberRole| {
+                                let mut roles = roles.clone();
+                                for (_, old) in roles.iter_mut().filter(|(other, _)| *other == id) {
+                                    *old = role;
                                 }
-                                wanted.set(Some(parts));
+                                draft.set(Some(roles));
                             })
                         })
                     }) }
@@ -76,17 +76,17 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                 <label><input type="checkbox" ref={stay} name="stay" />{ t!("members-stay-joint") }</label>
             </div>
             <div class="actions">
-                { button_if(wanted.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace) }
+                { button_if(draft.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace) }
                 { button_if(!view.outgoing.is_empty(), t!("members-leave-joint"), "leave-joint", "", leave) }
-                if wanted.is_some() {
-                    { button(t!("members-undo-choice"), "undo-members", "", { let wanted = wanted.setter(); Callback::from(move |()| wanted.set(None)) }) }
+                if draft.is_some() {
+                    { button(t!("members-undo-choice"), "undo-members", "", { let draft = draft.setter(); Callback::from(move |()| draft.set(None)) }) }
                 }
             </div>
             <div role="status" data-part="members-said">
                 { match &*result {
                     None => Html::default(),
                     Some(Ok(())) => html! { <p>{ t!("members-change-taken") }</p> },
-                    Some(Err(why)) => html! { <p class="notice">{ why }</p> },
+                    Some(Err(message)) => html! { <p class="notice">{ message }</p> },
                 } }
             </div>
             <p class="quiet">{ t!("members-one-at-a-time") }</p>
@@ -99,14 +99,14 @@ fn input_value(field: &NodeRef) -> String {
     field.map_or(String::new(), |field| field.value().trim().to_owned())
 }
 
-fn row(id: ServerId, part: MemberRole, set: &Callback<MemberRole>) -> Html {
+fn row(id: ServerId, role: MemberRole, set: &Callback<MemberRole>) -> Html {
     let set = set.clone();
     let onchange = Callback::from(move |event: Event| {
         let select = event.target_dyn_into::<HtmlSelectElement>();
         let chosen =
             select.and_then(|select| MEMBER_ROLES.get(select.selected_index() as usize).copied());
-        if let Some(part) = chosen {
-            set.emit(part);
+        if let Some(role) = chosen {
+            set.emit(role);
         }
     });
     html! {
@@ -114,7 +114,7 @@ fn row(id: ServerId, part: MemberRole, set: &Callback<MemberRole>) -> Html {
             <th scope="row">{ format!("S{id}") }</th>
             <td><select aria-label={t!("members-server-is-to-be", server = id)} data-member={id.0.to_string()} {onchange}>
                 { for MEMBER_ROLES.iter().map(|&other| html! {
-                    <option key={panels::members::part_name(other)} selected={other == part}>{ panels::members::part_name(other) }</option>
+                    <option key={panels::members::member_role_name(other)} selected={other == role}>{ panels::members::member_role_name(other) }</option>
                 }) }
             </select></td>
         </tr>

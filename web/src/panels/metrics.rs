@@ -21,33 +21,33 @@ use crate::player::UpdateRate;
 #[component]
 pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
     let player = &props.player;
-    let counts = use_memo((), |()| RefCell::new(Counts::default()));
-    let key = (player.clone(), counts);
+    let collector = use_memo((), |()| RefCell::new(Counts::default()));
+    let key = (player.clone(), collector);
     let view: Rc<MetricsView> = use_view_model(
         player,
         UpdateRate::Throttled,
         key,
-        |(player, counts), run, head| {
-            let mut counts = counts.borrow_mut();
-            counts.update(run, player.generation());
-            counts.view(run, end_us(run), head.time_us)
+        |(player, collector), run, playhead| {
+            let mut collector = collector.borrow_mut();
+            collector.update(run, player.generation());
+            collector.view(run, end_us(run), playhead.time_us)
         },
     );
     let charts_ref = use_node_ref();
-    let needle = use_node_ref();
-    use_playhead_marker(player, &needle, view.duration_us, WIDTH);
-    let named = Callback::from(|_| None);
+    let marker = use_node_ref();
+    use_playhead_marker(player, &marker, view.duration_us, WIDTH);
+    let no_labels = Callback::from(|_| None);
     let (onpointerdown, onpointermove, onpointerup) =
-        use_scrubbing(player, &charts_ref, view.duration_us, &named);
+        use_scrubbing(player, &charts_ref, view.duration_us, &no_labels);
     html! {
         <section class="panel metrics" data-part="metrics" aria-label={t!("panel-metrics")}>
             <div class="metrics-body">
-                <div class="metrics-names">{ for view.charts.iter().map(name) }</div>
+                <div class="metrics-names">{ for view.charts.iter().map(chart_summary) }</div>
                 <div class="metrics-charts" ref={charts_ref} {onpointerdown} {onpointermove}
                     onpointerup={onpointerup.clone()} onpointercancel={onpointerup}>
                     { for view.charts.iter().map(chart_svg) }
                     <svg class="metrics-needle" viewBox={format!("0 0 {} 1", tenths(WIDTH))} preserveAspectRatio="none" aria-hidden="true">
-                        <line ref={needle} class="needle" x1="0" x2="0" y1="0" y2="1" />
+                        <line ref={marker} class="needle" x1="0" x2="0" y1="0" y2="1" />
                     </svg>
                 </div>
             </div>
@@ -56,10 +56,10 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
     }
 }
 
-fn name(view: &MetricChart) -> Html {
-    let (name, meaning) = metrics::chart_labels(view.metric);
+fn chart_summary(view: &MetricChart) -> Html {
+    let (name, description) = metrics::chart_labels(view.metric);
     html! {
-        <dl key={name} title={meaning} data-chart={name}>
+        <dl key={name} title={description} data-chart={name}>
             <dt>{ name }</dt>
             <dd><b>{ &view.current }</b>{ " " }<span class="quiet">{ t!("panel-last-second") }</span></dd>
             <dd>{ &view.overall }{ " " }<span class="quiet">{ t!("panel-so-far") }</span></dd>
@@ -68,10 +68,10 @@ fn name(view: &MetricChart) -> Html {
 }
 
 fn chart_svg(view: &MetricChart) -> Html {
-    let (name, meaning) = metrics::chart_labels(view.metric);
+    let (name, description) = metrics::chart_labels(view.metric);
     html! {
         <div key={name} class="metrics-chart">
-            <svg viewBox={format!("0 0 {} {}", tenths(WIDTH), tenths(HEIGHT))} preserveAspectRatio="none" role="img" aria-label={meaning}>
+            <svg viewBox={format!("0 0 {} {}", tenths(WIDTH), tenths(HEIGHT))} preserveAspectRatio="none" role="img" aria-label={description}>
                 <path d={view.path.clone()} />
             </svg>
             <span class="metrics-most" aria-hidden="true">{ &view.max }</span>

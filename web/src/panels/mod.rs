@@ -71,9 +71,9 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
 }
 
 /// Renders a replacement for the cluster view: the sequence diagram or the branch comparison.
-pub(crate) fn projection(ui: &UiContext) -> Html {
+pub(crate) fn main_view(ui: &UiContext) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select_callback());
-    let inside = match ui.page.main_view {
+    let content = match ui.page.main_view {
         MainView::Compare => html! { <BranchComparison {player} {selection} {select} /> },
         MainView::Ring | MainView::Sequence => {
             html! { <SequenceDiagram {player} {selection} {select} /> }
@@ -81,7 +81,7 @@ pub(crate) fn projection(ui: &UiContext) -> Html {
     };
     html! {
         <section class="picture drawn" data-part="picture">
-            { inside }
+            { content }
             { crate::components::cluster_pane::view_switcher(ui) }
         </section>
     }

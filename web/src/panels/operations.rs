@@ -37,7 +37,7 @@ struct OperationsSurface {
     window: Cell<ViewWindow>,
     highlight: Cell<HistoryHighlight>,
     view: RefCell<View>,
-    colours: RefCell<PaletteCache>,
+    palette: RefCell<PaletteCache>,
 }
 
 /// Component messages of [`OperationsPanel`].
@@ -87,14 +87,14 @@ impl OperationsSurface {
         let view = View::new(run, from as u64, to as u64, width);
         let height = view.height().max(min_height);
         if let Some(body) = self.body.cast::<web_sys::HtmlElement>() {
-            let tall = format!("{}px", view.height() as u64);
-            let _ = body.style().set_property("height", &tall);
+            let css_height = format!("{}px", view.height() as u64);
+            let _ = body.style().set_property("height", &css_height);
         }
-        let picture = view.draw(&window, (width, height), self.highlight.get(), now_us);
+        let list = view.draw(&window, (width, height), self.highlight.get(), now_us);
         *self.view.borrow_mut() = view;
-        let mut colours = self.colours.borrow_mut();
-        canvas::refresh_palette(&canvas, &mut colours);
-        canvas::paint(&canvas, &picture, &colours.1, platform::pixel_ratio());
+        let mut palette = self.palette.borrow_mut();
+        canvas::refresh_palette(&canvas, &mut palette);
+        canvas::paint(&canvas, &list, &palette.1, platform::pixel_ratio());
     }
 
     fn time_at(&self, x: f64) -> u64 {
@@ -105,8 +105,8 @@ impl OperationsSurface {
 
     fn hit_test(&self, point: (f64, f64), radius: f64) -> Option<(u64, u32)> {
         let view = self.view.borrow();
-        let found = view.hit_test(&self.window.get(), self.size.get().0, point, radius);
-        found.map(|bar| (bar.number, bar.client))
+        let hit = view.hit_test(&self.window.get(), self.size.get().0, point, radius);
+        hit.map(|bar| (bar.number, bar.client))
     }
 
     /// Highlights the selected client, if any, and returns the updated highlight.
@@ -121,12 +121,12 @@ impl OperationsSurface {
     }
 
     fn highlight_operation(&self, operation: Option<u64>) -> bool {
-        let chosen = self.highlight.get();
+        let highlight = self.highlight.get();
         self.highlight.set(HistoryHighlight {
             operation,
-            ..chosen
+            ..highlight
         });
-        chosen.operation != operation
+        highlight.operation != operation
     }
 
     /// Updates the visible range. `change` also receives the end of the run, in microseconds.
@@ -188,9 +188,9 @@ impl Component for OperationsPanel {
         let surface = &self.surface;
         let render = match message {
             OperationsMsg::Zoom(factor) => {
-                player.with(|run, head| {
+                player.with(|run, playhead| {
                     surface.update_window(run, |window, end| {
-                        window.zoom(factor, head.time_us as f64, end);
+                        window.zoom(factor, playhead.time_us as f64, end);
                     });
                 });
                 true
@@ -239,9 +239,9 @@ impl Component for OperationsPanel {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
-        let chosen = self.surface.sync_selection(ctx.props().selection);
+        let highlight = self.surface.sync_selection(ctx.props().selection);
         let player = &ctx.props().player;
-        let description = chosen
+        let description = highlight
             .operation
             .and_then(|number| player.with(|run, _| describe_operation(run, number)));
         let hint = if self.render_key.1 {
@@ -274,12 +274,12 @@ impl Component for OperationsPanel {
                 <div class="operations-scroll" tabindex="0" role="group" aria-label={t!("panel-operations-name", count)}
                     onkeydown={link.batch_callback(|event: KeyboardEvent| {
                         let key = event.key();
-                        let own = matches!(key.as_str(), "ArrowUp" | "ArrowDown" | "Enter");
-                        if own {
+                        let is_handled = matches!(key.as_str(), "ArrowUp" | "ArrowDown" | "Enter");
+                        if is_handled {
                             event.prevent_default();
                             event.stop_propagation();
                         }
-                        own.then_some(OperationsMsg::Key(key))
+                        is_handled.then_some(OperationsMsg::Key(key))
                     })}>
                     <div class="operations-body" ref={self.surface.body.clone()}
                         onpointerdown={link.callback(OperationsMsg::PointerDown)} onpointermove={link.callback(OperationsMsg::PointerMove)}
@@ -321,8 +321,8 @@ impl OperationsPanel {
             }
             return false;
         }
-        let found = surface.hit_test(pointer_position(event), HIT_RADIUS_PX);
-        found.is_some() && surface.highlight_operation(found.map(|(number, _)| number))
+        let hit = surface.hit_test(pointer_position(event), HIT_RADIUS_PX);
+        hit.is_some() && surface.highlight_operation(hit.map(|(number, _)| number))
     }
 
     /// Handles a click by seeking to the operation under the pointer and selecting its client.
@@ -358,27 +358,27 @@ impl OperationsPanel {
     /// one.
     fn on_key(&mut self, ctx: &Context<Self>, key: &str) -> bool {
         let player = &ctx.props().player;
-        let chosen = self.surface.highlight.get();
+        let highlight = self.surface.highlight.get();
         let next = player.with(|run, _| {
             let history = run.latest().history();
             let last = history.len().checked_sub(1)?;
-            let own = |number: &u64| {
+            let is_candidate = |number: &u64| {
                 let record = history.get(*number);
-                record.is_some_and(|record| chosen.client.is_none_or(|it| record.client.0 == it))
+                record.is_some_and(|record| highlight.client.is_none_or(|it| record.client.0 == it))
             };
-            match (key, chosen.operation) {
-                ("ArrowDown", Some(number)) => (number + 1..=last).find(own),
-                ("ArrowUp", Some(number)) => (history.evicted()..number).rev().find(own),
+            match (key, highlight.operation) {
+                ("ArrowDown", Some(number)) => (number + 1..=last).find(is_candidate),
+                ("ArrowUp", Some(number)) => (history.evicted()..number).rev().find(is_candidate),
                 ("Enter", _) => None,
                 // Nothing is highlighted yet. Start at the last operation invoked before the
                 // playhead.
                 _ => (history.evicted()..=last).rev().find(|number| {
                     let record = history.get(*number);
-                    own(number) && record.is_some_and(|it| it.invoked.event < run.moment())
+                    is_candidate(number) && record.is_some_and(|it| it.invoked.event < run.moment())
                 }),
             }
         });
-        if let (Some(number), "Enter") = (chosen.operation, key) {
+        if let (Some(number), "Enter") = (highlight.operation, key) {
             player.pause();
             if let Some(moment) = player.with(|run, _| seek_target(run, number, 0)) {
                 player.seek(moment);

@@ -15,11 +15,11 @@ pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
     let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
         (options(run.world()), timer_warning(run.world()))
     });
-    let beside = use_state_eq(|| false);
+    let reruns = use_state_eq(|| false);
     let (groups, warning) = &*view;
     html! {
         <div class="settings">
-            { apply_mode_toggle(&beside) }
+            { apply_mode_toggle(&reruns) }
             <div role="status">
                 if let Some(warning) = warning {
                     <p class="notice" data-part="timer-warning">{ controls::labels::timer_warning(*warning) }</p>
@@ -30,7 +30,7 @@ pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
                     <h3>{ controls::labels::option_group(*group) }</h3>
                     { for options.iter().enumerate().map(|(index, option)| html! {
                         <div class="setting" key={option.control.key.clone()}>
-                            <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*beside} />
+                            <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*reruns} />
                             // Show the description only for the first of several options with the
                             // same purpose.
                             if index == 0 || options[index - 1].purpose != option.purpose {
@@ -45,20 +45,20 @@ pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
 }
 
 /// Renders the toggle between applying changes now and rerunning from the start on a new branch.
-pub(crate) fn apply_mode_toggle(beside: &UseStateHandle<bool>) -> Html {
+pub(crate) fn apply_mode_toggle(reruns: &UseStateHandle<bool>) -> Html {
     html! {
         <div class="when">
             <div class="joined" role="group" aria-label={t!("controls-when")}>
                 { for [(t!("controls-now"), "switch-now", false), (t!("controls-from-start"), "switch-beside", true)].into_iter().map(|(name, key, value)| {
-                    let setter = beside.setter();
+                    let setter = reruns.setter();
                     let onclick = Callback::from(move |_: MouseEvent| setter.set(value));
                     html! {
                         <button type="button" {key} class="button" data-action={key}
-                            aria-pressed={(**beside == value).to_string()} {onclick}>{ name }</button>
+                            aria-pressed={(**reruns == value).to_string()} {onclick}>{ name }</button>
                     }
                 }) }
             </div>
-            <p class="quiet">{ if **beside { t!("controls-beside-hint") } else { t!("options-hint") } }</p>
+            <p class="quiet">{ if **reruns { t!("controls-beside-hint") } else { t!("options-hint") } }</p>
         </div>
     }
 }

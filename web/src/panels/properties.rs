@@ -5,7 +5,7 @@ use raftworks_view::panels::properties::PropertyView;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::run_checks::Verdicts;
+use super::run_checks::RunChecks;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
 use crate::player::{Player, UpdateRate};
@@ -21,18 +21,18 @@ pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
         <>
             <p class="quiet">{ t!("label-properties-note") }</p>
             <ul class="properties">{ for views.iter().map(|view| property_row(player, view)) }</ul>
-            <Verdicts player={player.clone()} />
+            <RunChecks player={player.clone()} />
         </>
     }
 }
 
 fn property_row(player: &Player, view: &PropertyView) -> Html {
-    let (class, sign, status) = match &view.first_violation {
+    let (class, glyph, status) = match &view.first_violation {
         None => ("holds", Icon::Check, t!("label-holds")),
         Some(_) if view.is_warning => ("warns", Icon::Cross, t!("label-warns")),
         Some(_) => ("is-bad", Icon::Cross, t!("label-violated")),
     };
-    let moment = view.first_violation.as_ref().map(|(event, detail)| {
+    let seek_button = view.first_violation.as_ref().map(|(event, detail)| {
         let (player, event) = (player.clone(), *event);
         let onclick = Callback::from(move |_: MouseEvent| {
             player.pause();
@@ -42,8 +42,8 @@ fn property_row(player: &Player, view: &PropertyView) -> Html {
     });
     html! {
         <li key={view.number} {class}>
-            { icon(sign) }<b lang="en">{ view.name }</b><span class="hidden">{ status }</span>
-            <p>{ view.meaning }</p>{ moment.unwrap_or_default() }
+            { icon(glyph) }<b lang="en">{ view.name }</b><span class="hidden">{ status }</span>
+            <p>{ view.meaning }</p>{ seek_button.unwrap_or_default() }
         </li>
     }
 }

@@ -13,13 +13,13 @@ use crate::player::{Player, UpdateRate};
 
 /// Properties of [`RunChecks`].
 #[derive(Properties, PartialEq)]
-pub(crate) struct VerdictsProps {
+pub(crate) struct RunChecksProps {
     pub player: Player,
 }
 
 /// Shows the results of all whole-run checks.
 #[component]
-pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
+pub(crate) fn RunChecks(props: &RunChecksProps) -> Html {
     let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
         (
             check_linearizability(run.world()),
@@ -56,13 +56,13 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
 
 /// Renders the linearizability result for the client history.
 fn linearizability_result(player: &Player, view: &LinearizabilityView) -> Html {
-    let broken = view.result == raftworks_sim::LinearizabilityResult::NotLinearizable;
+    let has_failed = view.result == raftworks_sim::LinearizabilityResult::NotLinearizable;
     html! {
         <div data-part="linearizability">
-            <p class={broken.then_some("broken")}>{ run_checks::linearizability_text(view) }</p>
+            <p class={has_failed.then_some("broken")}>{ run_checks::linearizability_text(view) }</p>
             { for view.keys.iter().map(|key| html! {
                 <p key={key.key.to_string()}>
-                    { run_checks::key_order(key) }
+                    { run_checks::linearization_text(key) }
                     if let Some(stuck) = &key.stuck {
                         { " " }{ seek_button(player, stuck.event) }
                     }
@@ -79,18 +79,18 @@ fn seek_button(player: &Player, event: u64) -> Html {
         player.pause();
         player.seek(event + 1);
     });
-    html! { <button type="button" class="moment" {onclick}>{ run_checks::to_event(event) }</button> }
+    html! { <button type="button" class="moment" {onclick}>{ run_checks::event_link_label(event) }</button> }
 }
 
 fn recovery_result(view: &RecoveryView) -> Html {
-    let broken = matches!(view.end, RecoveryOutcome::Failed(_));
+    let has_failed = matches!(view.outcome, RecoveryOutcome::Failed(_));
     html! {
         <>
-            <p class={broken.then_some("broken")}>{ run_checks::recovery_text(view) }</p>
+            <p class={has_failed.then_some("broken")}>{ run_checks::recovery_text(view) }</p>
             <ul class="demands">
-                { for view.requirements.iter().map(|&(demand, bound, took)| html! {
-                    <li key={run_checks::requirement_label(demand)}>
-                        { if took.is_some() { "✓ " } else { "✗ " } }{ run_checks::requirement_label(demand) }{ ": " }{ run_checks::demanded(bound, took) }
+                { for view.requirements.iter().map(|&(requirement, bound, took)| html! {
+                    <li key={run_checks::requirement_label(requirement)}>
+                        { if took.is_some() { "✓ " } else { "✗ " } }{ run_checks::requirement_label(requirement) }{ ": " }{ run_checks::deadline_text(bound, took) }
                     </li>
                 }) }
             </ul>
@@ -103,7 +103,7 @@ fn coverage(group: &CoverageGroupView) -> Html {
     let (seen, missing) = (group.seen.len(), group.missing.len());
     html! {
         <details key={group.group} class="folded coverage" data-coverage={group.group}>
-            <summary>{ run_checks::exercised(group.group, seen, seen + missing) }</summary>
+            <summary>{ run_checks::coverage_heading(group.group, seen, seen + missing) }</summary>
             <meter min="0" max={(seen + missing).to_string()} value={seen.to_string()}></meter>
             <ul class="chips" lang="en">{ for group.seen.iter().map(|(name, count)| html! {
                 <li key={name.clone()} class="seen">{ name }{ " " }<b>{ *count }</b></li>

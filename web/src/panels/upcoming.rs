@@ -21,9 +21,12 @@ pub(crate) struct SelectablePanelProps {
 /// Lists the upcoming events.
 #[component]
 pub(crate) fn UpcomingEvents(props: &SelectablePanelProps) -> Html {
-    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, head| {
-        upcoming_events(run, head.time_us)
-    });
+    let view = use_view_model(
+        &props.player,
+        UpdateRate::Throttled,
+        (),
+        |(), run, playhead| upcoming_events(run, playhead.time_us),
+    );
     html! {
         <section class="panel next" data-part="coming" aria-label={t!("panel-next")}>
             <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>
@@ -42,7 +45,7 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
     let is_selected = selection != Selection::Nothing && selection == props.selection;
     let when = row
         .in_us
-        .map_or(t!("panel-waits").to_owned(), upcoming::in_time);
+        .map_or(t!("panel-waits").to_owned(), upcoming::format_delay);
     let class = classes!("next-row", row.class, is_selected.then_some("selected"));
     let text = html! {
         <>
@@ -58,21 +61,21 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
         html! { <button type="button" class="bare next-line" aria-pressed={is_selected.to_string()} {onclick}>{ text }</button> }
     };
     html! {
-        <li key={row.key.clone()} {class} data-next={row.class} data-of={row.hover_target.map(|of| of.to_string())}>
+        <li key={row.key.clone()} {class} data-next={row.class} data-of={row.hover_target.map(|target| target.to_string())}>
             { line }
             <span class="next-acts">
-                { for row.buttons.iter().map(|(act, action)| {
-                    let (label, title) = upcoming::next_act(*act);
+                { for row.buttons.iter().map(|(kind, action)| {
+                    let (label, title) = upcoming::button_labels(*kind);
                     let (player, action) = (props.player.clone(), action.clone());
-                    button(label, action_name(*act), title, Callback::from(move |()| player.act(action.clone())))
+                    button(label, action_name(*kind), title, Callback::from(move |()| player.act(action.clone())))
                 }) }
             </span>
         </li>
     }
 }
 
-fn action_name(act: UpcomingButton) -> &'static str {
-    match act {
+fn action_name(kind: UpcomingButton) -> &'static str {
+    match kind {
         UpcomingButton::Now => "next-now",
         UpcomingButton::Hold => "next-hold",
         UpcomingButton::Release => "next-release",

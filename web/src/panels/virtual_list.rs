@@ -45,13 +45,13 @@ pub(crate) fn use_list(row_px: f64) -> ListHandle {
         let (container, count) = (container.clone(), count.setter());
         use_effect_with((), move |()| {
             let element = container.cast::<Element>();
-            let watch = element.and_then(|element| {
+            let watcher = element.and_then(|element| {
                 SizeWatcher::watch(&element, move |_, height| {
                     // One extra row may be partly visible.
                     count.set((height / row_px).floor().max(1.0) as u64 + 1);
                 })
             });
-            move || drop(watch)
+            move || drop(watcher)
         });
     }
     ListHandle {
@@ -114,8 +114,8 @@ impl ListHandle {
         if user_scrolled {
             return;
         }
-        let here = f64::from(container.scroll_top());
-        if rows.first_row_at(here) != shown_first {
+        let scroll_top = f64::from(container.scroll_top());
+        if rows.first_row_at(scroll_top) != shown_first {
             container.set_scroll_top(rows.scroll_offset_px(shown_first) as i32);
         }
         self.last_scroll_top.set(f64::from(container.scroll_top()));

@@ -7,7 +7,7 @@ use gloo_timers::callback::Timeout;
 
 /// Runs `task` as a microtask, after those that are already queued. In native tests, runs it
 /// immediately.
-pub fn soon(task: impl FnOnce() + 'static) {
+pub fn queue_microtask(task: impl FnOnce() + 'static) {
     if cfg!(not(target_arch = "wasm32")) {
         return task();
     }
@@ -22,25 +22,25 @@ pub fn soon(task: impl FnOnce() + 'static) {
 /// A timer with at most one pending task, used to throttle updates and to yield to the browser
 /// between slices of work. Dropping it cancels the task.
 #[derive(Default)]
-pub struct Turns(Rc<RefCell<Option<Timeout>>>);
+pub struct TaskTimer(Rc<RefCell<Option<Timeout>>>);
 
-impl Turns {
+impl TaskTimer {
     /// Returns whether a task is pending.
-    pub fn are_due(&self) -> bool {
+    pub fn is_pending(&self) -> bool {
         self.0.borrow().is_some()
     }
 
     /// Runs `task` after `delay_ms` milliseconds. Does nothing if a task is already pending.
-    pub fn next(&self, after_ms: u32, turn: impl FnOnce() + 'static) {
-        if self.are_due() {
+    pub fn schedule(&self, delay_ms: u32, task: impl FnOnce() + 'static) {
+        if self.is_pending() {
             return;
         }
-        let place = Rc::downgrade(&self.0);
-        let timer = Timeout::new(after_ms, move || {
+        let slot = Rc::downgrade(&self.0);
+        let timer = Timeout::new(delay_ms, move || {
             // We are inside the timer's own callback, so defer dropping it.
-            let over = place.upgrade().and_then(|place| place.take());
-            soon(move || drop(over));
-            turn();
+            let fired = slot.upgrade().and_then(|slot| slot.take());
+            queue_microtask(move || drop(fired));
+            task();
         });
         *self.0.borrow_mut() = Some(timer);
     }

@@ -29,11 +29,11 @@ pub fn is_typing_ahead() -> bool {
 
 /// Buffers `key` if it is a single character. Returns whether it was buffered.
 pub fn push_type_ahead(key: &str) -> bool {
-    let is_letter = key.chars().count() == 1;
-    if is_letter {
+    let is_char = key.chars().count() == 1;
+    if is_char {
         TYPE_AHEAD.with_borrow_mut(|typed| typed.get_or_insert_default().push_str(key));
     }
-    is_letter
+    is_char
 }
 
 /// Returns the buffered characters and stops buffering.
@@ -63,16 +63,16 @@ pub fn blur_focused_button() {
 /// Wraps around. If no matching element has the focus, starts at the first or the last one.
 pub fn cycle_focus(selector: &str, back: bool) {
     let Some(document) = document() else { return };
-    let Ok(found) = document.query_selector_all(selector) else {
+    let Ok(elements) = document.query_selector_all(selector) else {
         return;
     };
-    let item = |index: u32| found.item(index)?.dyn_into::<Element>().ok();
+    let item = |index: u32| elements.item(index)?.dyn_into::<Element>().ok();
     let active = document.active_element();
-    let count = found.length();
-    let now = (0..count).find(|&index| active.is_some() && item(index) == active);
-    let next = match now {
-        Some(now) if back => now + count - 1,
-        Some(now) => now + 1,
+    let count = elements.length();
+    let current = (0..count).find(|&index| active.is_some() && item(index) == active);
+    let next = match current {
+        Some(current) if back => current + count - 1,
+        Some(current) => current + 1,
         None if back => count.saturating_sub(1),
         None => 0,
     };

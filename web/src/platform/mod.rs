@@ -12,7 +12,7 @@ use std::cell::Cell;
 use std::panic::PanicHookInfo;
 use std::rc::Rc;
 
-pub use deferred::{Turns, soon};
+pub use deferred::{TaskTimer, queue_microtask};
 pub use focus::{
     blur_focused_button, close_menus, cycle_focus, focus, has_focus_elsewhere, has_visible_focus,
     is_typing_ahead, push_type_ahead, start_type_ahead, take_type_ahead, value_unless_focused,
@@ -114,15 +114,15 @@ pub fn set_fragment(fragment: &str, push: bool) {
     set_url(&["#", fragment].concat(), push);
 }
 
-fn set_url(address: &str, push: bool) {
+fn set_url(url: &str, push: bool) {
     let Some(Ok(history)) = window().map(|window| window.history()) else {
         return;
     };
     // If the browser rejects the update, the URL simply stays as it is.
     let _ = if push {
-        history.push_state_with_url(&JsValue::NULL, "", Some(address))
+        history.push_state_with_url(&JsValue::NULL, "", Some(url))
     } else {
-        history.replace_state_with_url(&JsValue::NULL, "", Some(address))
+        history.replace_state_with_url(&JsValue::NULL, "", Some(url))
     };
 }
 
@@ -251,8 +251,8 @@ const THEMES: [Option<&str>; 3] = [None, Some("light"), Some("dark")];
 
 /// Switches to the next theme: system, light, dark.
 pub fn cycle_theme() {
-    let (now, _) = theme();
-    let index = THEMES.iter().position(|theme| *theme == now.as_deref());
+    let (current, _) = theme();
+    let index = THEMES.iter().position(|theme| *theme == current.as_deref());
     let next = index.map_or(0, |index| index + 1) % THEMES.len();
     set_theme(THEMES[next]);
 }
@@ -268,8 +268,8 @@ pub fn set_recovery_link(link: &str) {
 }
 
 /// Gives the crash guard the localized strings to display after a panic.
-pub fn set_guard_strings(words: &[&str]) {
-    call_guard("teach", &words.join("\n"));
+pub fn set_guard_strings(strings: &[&str]) {
+    call_guard("teach", &strings.join("\n"));
 }
 
 fn call_guard(method: &str, text: &str) {
@@ -297,10 +297,10 @@ impl FrameScheduler {
     /// milliseconds.
     pub fn new(draw: impl Fn(f64) + 'static) -> FrameScheduler {
         let pending = Rc::new(Cell::new(None));
-        let taken = Rc::clone(&pending);
+        let request_id = Rc::clone(&pending);
         FrameScheduler {
             closure: Closure::new(move |time| {
-                taken.set(None);
+                request_id.set(None);
                 draw(time);
             }),
             pending,

@@ -49,15 +49,15 @@ impl Player {
     /// Serializes all branches, so that they survive a page reload. Returns `None` if there is only
     /// one.
     pub fn save_branches(&self) -> Option<String> {
-        let played = self.to_saved_run(&self.0.run.borrow());
-        self.with_tree(|tree| (tree.branches().len() > 1).then(|| tree.save(&played)))
+        let current = self.to_saved_run(&self.0.run.borrow());
+        self.with_tree(|tree| (tree.branches().len() > 1).then(|| tree.save(&current)))
     }
 
     /// Restores branches from [`Player::save_branches`], provided that the current run is one of
     /// them.
     pub fn restore_branches(&self, saved: &str) {
-        let played = self.to_saved_run(&self.0.run.borrow());
-        if let Some(tree) = BranchTree::restore(saved, &played) {
+        let current = self.to_saved_run(&self.0.run.borrow());
+        if let Some(tree) = BranchTree::restore(saved, &current) {
             *self.0.tree.borrow_mut() = tree;
             self.mark_changed();
         }
@@ -71,7 +71,7 @@ impl Player {
         let same_run = |source: &ScenarioSource, run: &Run| {
             same_setup(source, run) && run.actions() == link.actions
         };
-        let is_played = || self.with(|run, _| same_run(&self.0.source.borrow(), run));
+        let is_active = || self.with(|run, _| same_run(&self.0.source.borrow(), run));
         let other = self.with_tree(|tree| {
             let stored = |branch: &&Branch<SavedRun>| {
                 let stored = branch.stored.as_ref();
@@ -79,7 +79,7 @@ impl Player {
             };
             tree.branches().iter().find(stored).map(|branch| branch.id)
         });
-        if let Some(id) = other.filter(|_| !is_played()) {
+        if let Some(id) = other.filter(|_| !is_active()) {
             self.switch_branch(id);
         }
         self.with(|run, _| same_setup(&self.0.source.borrow(), run))
@@ -88,10 +88,10 @@ impl Player {
     /// Switches to another branch, keeping the simulated time.
     pub fn switch_branch(&self, id: u32) {
         let now = self.playhead().time_us;
-        let playing = self.to_saved_run(&self.0.run.borrow());
-        let taken = self.0.tree.borrow_mut().switch(id, playing);
-        if let Ok(taken) = taken {
-            self.replace_run(taken);
+        let current = self.to_saved_run(&self.0.run.borrow());
+        let target = self.0.tree.borrow_mut().switch(id, current);
+        if let Ok(target) = target {
+            self.replace_run(target);
             self.seek_time(now);
         }
     }
@@ -130,16 +130,16 @@ impl Player {
         let now = self.playhead().time_us;
         let run = self.0.run.borrow();
         let source = ScenarioSource::Text(scenario.to_string());
-        let mut varied = Run::new(Arc::new(scenario), run.seed()).with_event_index();
+        let mut rerun = Run::new(Arc::new(scenario), run.seed()).with_event_index();
         for action in run.actions() {
-            varied.seek_time(action.time);
-            varied.act(action.time, action.action.clone());
+            rerun.seek_time(action.time);
+            rerun.act(action.time, action.action.clone());
         }
-        varied.seek_time(Time(now));
+        rerun.seek_time(Time(now));
         let stored = self.to_saved_run(&run);
         drop(run);
         self.0.tree.borrow_mut().fork(name, 0, stored);
-        self.replace_run(SavedRun::new(varied, source));
+        self.replace_run(SavedRun::new(rerun, source));
         self.seek_time(now);
     }
 
@@ -163,13 +163,15 @@ impl Player {
     /// Deletes the active branch and returns to its parent. Does nothing on the root branch.
     pub fn discard_branch(&self) {
         let before = self.with_tree(|tree| Some((tree.current(), tree.get(tree.current())?.fork?)));
-        let Some((left, fork)) = before else { return };
-        let playing = self.to_saved_run(&self.0.run.borrow());
-        let taken = self.0.tree.borrow_mut().switch(fork.parent, playing);
-        if let Ok(taken) = taken {
-            self.0.tree.borrow_mut().remove(left);
-            self.replace_run(taken);
-            self.0.reading.reset();
+        let Some((discarded, fork)) = before else {
+            return;
+        };
+        let current = self.to_saved_run(&self.0.run.borrow());
+        let target = self.0.tree.borrow_mut().switch(fork.parent, current);
+        if let Ok(target) = target {
+            self.0.tree.borrow_mut().remove(discarded);
+            self.replace_run(target);
+            self.0.pacer.reset();
             self.sync_playhead();
         }
     }
@@ -197,8 +199,8 @@ impl Player {
             .fork(shorten(name.to_owned()), 0, stored);
         let run = Run::new(Arc::new(scenario), seed).with_event_index();
         self.replace_run(SavedRun::new(run, source));
-        self.0.questions.reset();
-        self.0.reading.reset();
+        self.0.prompts.reset();
+        self.0.pacer.reset();
         self.sync_playhead();
     }
 
@@ -209,18 +211,18 @@ impl Player {
     pub fn start_recovery(&self) -> RecoveryView {
         let at = Time(self.playhead().time_us);
         let run = self.0.run.borrow();
-        let (found, moment, stored) = (
+        let (recovery, moment, stored) = (
             check_recovery(run.world(), at),
             run.moment(),
             self.to_saved_run(&run),
         );
         drop(run);
-        if found.end != RecoveryOutcome::NoQuorum {
+        if recovery.outcome != RecoveryOutcome::NoQuorum {
             let name = t!("branch-healed").to_owned();
             self.0.tree.borrow_mut().fork(name, moment, stored);
             self.apply_action(Action::Settle);
         }
-        found
+        recovery
     }
 
     /// Replaces the current run, its source and its redo stack.
@@ -348,8 +350,8 @@ pub(super) mod tests {
         assert!(player.scenario_text().contains("pre-vote"));
         let crashed = player.with(|run, _| run.actions().len());
         assert_eq!(crashed, 1, "what the reader did is done again");
-        let again = raftworks_sim::Scenario::parse(&player.scenario_text());
-        let same = player.with(|run, _| **run.scenario() == again.expect("it can be shared"));
+        let reparsed = raftworks_sim::Scenario::parse(&player.scenario_text());
+        let same = player.with(|run, _| **run.scenario() == reparsed.expect("it can be shared"));
         assert!(same, "what is printed means the same");
     }
 

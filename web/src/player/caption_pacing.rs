@@ -106,15 +106,15 @@ impl Player {
     }
 
     /// Sets the playback rate.
-    pub fn set_playback_rate(&self, pace: PlaybackRate) {
-        self.0.playback_rate.set(pace);
+    pub fn set_playback_rate(&self, rate: PlaybackRate) {
+        self.0.playback_rate.set(rate);
         self.mark_changed();
     }
 
     /// Returns the effective speed, in simulated seconds per real second.
     pub(super) fn speed(&self) -> f64 {
         match self.0.playback_rate.get() {
-            PlaybackRate::Reading => self.0.reading.speed.get(),
+            PlaybackRate::Reading => self.0.pacer.speed.get(),
             PlaybackRate::Fixed(speed) => speed,
         }
     }
@@ -122,12 +122,12 @@ impl Player {
     /// Returns whether playback is stalled until the current caption has been read.
     pub fn is_waiting_for_reading(&self) -> bool {
         let playing = self.0.playing.get();
-        playing && self.with(|run, _| self.0.reading.blocks_next_event(run))
+        playing && self.with(|run, _| self.0.pacer.blocks_next_event(run))
     }
 
     /// Restarts the reading time of the current caption, after a seek.
     pub(super) fn restart_reading_time(&self) {
-        self.0.reading.start_caption(&self.0.run.borrow());
+        self.0.pacer.start_caption(&self.0.run.borrow());
     }
 
     /// Pauses and seeks to the next caption or cue. Steps by one event if there is none.
@@ -169,16 +169,16 @@ impl Player {
 
     /// Advances playback as if it had already been running for `elapsed_ms` milliseconds, stopping
     /// at the next caption.
-    pub fn catch_up(&self, seen_ms: f64) {
-        self.0.reading.look_ahead(&self.0.run.borrow());
-        self.0.reading.tick(seen_ms);
-        let by_us = seen_ms * 1_000.0 * self.speed();
+    pub fn catch_up(&self, elapsed_ms: f64) {
+        self.0.pacer.look_ahead(&self.0.run.borrow());
+        self.0.pacer.tick(elapsed_ms);
+        let by_us = elapsed_ms * 1_000.0 * self.speed();
         self.advance(by_us, platform::now_ms());
     }
 
     /// Skips the remaining reading time of the current caption.
     pub fn skip_reading_time(&self) {
-        self.0.reading.remaining_ms.set(0.0);
+        self.0.pacer.remaining_ms.set(0.0);
         self.mark_changed();
     }
 }
@@ -189,10 +189,10 @@ mod tests {
 
     /// Plays a scenario in 16 ms frames, and returns each caption with its display time in
     /// milliseconds.
-    fn display_times(text: &str, pace: PlaybackRate) -> Vec<(String, f64)> {
+    fn display_times(text: &str, rate: PlaybackRate) -> Vec<(String, f64)> {
         let player = Player::new();
         player.open_text(text).unwrap();
-        player.set_playback_rate(pace);
+        player.set_playback_rate(rate);
         let until = player.with(|run, _| run.scenario().until.0);
         let mut display_times: Vec<(String, f64)> = Vec::new();
         let mut now_ms = 0.0;
@@ -218,14 +218,14 @@ mod tests {
     #[test]
     fn built_in_scenarios_show_every_caption_long_enough() {
         for file in raftworks_view::scenarios::LIST {
-            for pace in [PlaybackRate::Reading, PlaybackRate::Fixed(50.0)] {
-                let mut said = display_times(file.text(), pace);
-                said.retain(|(text, _)| !text.is_empty());
-                assert!(said.pop().is_some(), "{} says nothing", file.key);
-                for (text, ms) in said {
+            for rate in [PlaybackRate::Reading, PlaybackRate::Fixed(50.0)] {
+                let mut captions = display_times(file.text(), rate);
+                captions.retain(|(text, _)| !text.is_empty());
+                assert!(captions.pop().is_some(), "{} says nothing", file.key);
+                for (text, ms) in captions {
                     assert!(
                         ms + 20.0 >= reading_ms(&text),
-                        "{pace:?}: {text} stood {ms} ms"
+                        "{rate:?}: {text} stood {ms} ms"
                     );
                 }
             }
@@ -255,9 +255,10 @@ mod tests {
         player.next_caption();
         player.act(raftworks_sim::scenario::parse_action("crash 3").unwrap());
         player.play();
-        let said = || player.with(|run, _| run.world().caption().map(|it| it.text.to_string()));
-        let (before, mut now_ms) = (said(), 0.0);
-        while said() == before && now_ms < 60_000.0 {
+        let current_caption =
+            || player.with(|run, _| run.world().caption().map(|it| it.text.to_string()));
+        let (before, mut now_ms) = (current_caption(), 0.0);
+        while current_caption() == before && now_ms < 60_000.0 {
             now_ms += 16.0;
             player.frame(now_ms);
         }
@@ -272,9 +273,9 @@ mod tests {
         player.set_playback_rate(PlaybackRate::Reading);
         player.next_caption();
         player.play();
-        let is_broken = || player.with(|run, _| !run.world().violations().is_empty());
+        let is_violated = || player.with(|run, _| !run.world().violations().is_empty());
         let mut now_ms = 0.0;
-        while !is_broken() && now_ms < 60_000.0 {
+        while !is_violated() && now_ms < 60_000.0 {
             now_ms += 16.0;
             player.frame(now_ms);
         }
@@ -285,25 +286,25 @@ mod tests {
     fn captions_get_their_reading_time_at_every_speed() {
         let text = "servers 3\nuntil 3s\nwhen election say \"One asks the others for votes.\"\n\
                     then when leader say \"It leads.\"\nthen after 2ms say \"Now it writes, and the others follow.\"\n";
-        for pace in [
+        for rate in [
             PlaybackRate::Reading,
             PlaybackRate::Fixed(1.0),
             PlaybackRate::Fixed(50.0),
             PlaybackRate::Fixed(0.05),
         ] {
-            let display_times = display_times(text, pace);
-            let said: Vec<_> = display_times
+            let display_times = display_times(text, rate);
+            let captions: Vec<_> = display_times
                 .iter()
                 .filter(|(text, _)| !text.is_empty())
                 .collect();
-            assert_eq!(said.len(), 3, "{pace:?}: {display_times:?}");
-            for (text, ms) in &said[..2] {
+            assert_eq!(captions.len(), 3, "{rate:?}: {display_times:?}");
+            for (text, ms) in &captions[..2] {
                 assert!(
                     *ms + 20.0 >= reading_ms(text),
-                    "{pace:?}: {text} stood {ms} ms"
+                    "{rate:?}: {text} stood {ms} ms"
                 );
                 assert!(
-                    *ms < 3.0 * reading_ms(text) || pace == PlaybackRate::Fixed(0.05),
+                    *ms < 3.0 * reading_ms(text) || rate == PlaybackRate::Fixed(0.05),
                     "{text} stood {ms} ms"
                 );
             }

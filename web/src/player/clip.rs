@@ -78,7 +78,7 @@ impl Player {
             self.next_generation();
         }
         drop(run);
-        self.0.questions.reset();
+        self.0.prompts.reset();
         match clipping.link_position {
             Some((moment, time_us)) => {
                 self.0.run.borrow_mut().seek(moment);

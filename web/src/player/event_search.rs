@@ -10,7 +10,7 @@ use raftworks_view::panels::events::query::{QueryError, parse_query};
 use raftworks_view::panels::events::search::EventSearch;
 
 use super::Player;
-use crate::platform::Turns;
+use crate::platform::TaskTimer;
 
 /// Work units per scan slice, which amount to a few milliseconds.
 const SLICE_WORK: u64 = 150_000;
@@ -39,7 +39,7 @@ pub(super) struct SearchState {
     visible: Cell<bool>,
     stopped: Cell<bool>,
     pending_seek: Cell<Option<PendingSeek>>,
-    scheduler: Turns,
+    scheduler: TaskTimer,
     /// Runs one slice; set by the first search. The function pointer keeps the query evaluator out
     /// of the initial download.
     slice_fn: Cell<Option<fn(&Player)>>,
@@ -87,13 +87,13 @@ impl Player {
     }
 
     /// Starts a new search. An invalid query matches nothing, and its error appears in the status.
-    pub fn set_search(&self, line: &str) {
+    pub fn set_search(&self, text: &str) {
         let search = &self.0.search;
-        *search.query.borrow_mut() = line.into();
+        *search.query.borrow_mut() = text.into();
         search.pending_seek.set(None);
         search.stopped.set(false);
         search.slice_fn.set(Some(Player::search_slice));
-        let (scan, error) = match parse_query(line) {
+        let (scan, error) = match parse_query(text) {
             Ok(query) if query.is_empty() => (None, None),
             Ok(query) => (Some(EventSearch::new(query)), None),
             Err(error) => (None, Some(error)),
@@ -104,8 +104,8 @@ impl Player {
     }
 
     /// Sets whether the results are on screen. Hidden results are only updated for a pending seek.
-    pub fn set_search_visible(&self, shown: bool) {
-        self.0.search.visible.set(shown);
+    pub fn set_search_visible(&self, visible: bool) {
+        self.0.search.visible.set(visible);
         self.schedule_search();
     }
 
@@ -162,7 +162,7 @@ impl Player {
         let due = behind || search.pending_seek.get().is_some();
         if wanted && due && self.0.started.get() && !search.stopped.get() {
             let weak = Rc::downgrade(&self.0);
-            search.scheduler.next(0, move || {
+            search.scheduler.schedule(0, move || {
                 if let Some(inner) = weak.upgrade() {
                     Player(inner).continue_search();
                 }
@@ -174,28 +174,28 @@ impl Player {
     fn search_slice(&self) {
         let search = &self.0.search;
         let mut scan = search.scan.borrow_mut();
-        let Some(scan_now) = scan.as_mut() else {
+        let Some(active) = scan.as_mut() else {
             search.pending_seek.set(None);
             drop(scan);
             return self.mark_changed();
         };
         if search.generation.replace(self.0.generation.get()) != self.0.generation.get() {
-            scan_now.restart();
+            active.restart();
         }
-        let complete = scan_now.advance(&self.0.run.borrow(), SLICE_WORK);
-        let goal = search.pending_seek.get().and_then(|pending| match pending {
-            PendingSeek::Previous(moment) if scan_now.checked_count() >= moment => {
-                Some(scan_now.previous_match(moment.saturating_sub(1)))
+        let complete = active.advance(&self.0.run.borrow(), SLICE_WORK);
+        let target = search.pending_seek.get().and_then(|pending| match pending {
+            PendingSeek::Previous(moment) if active.checked_count() >= moment => {
+                Some(active.previous_match(moment.saturating_sub(1)))
             }
             PendingSeek::Next(moment, _) => {
-                let found = scan_now.next_match(moment);
+                let found = active.next_match(moment);
                 // The scan runs in order, so no nearer match can turn up later.
                 found.map(Some)
             }
             PendingSeek::Previous(_) => None,
         });
         drop(scan);
-        match (goal, search.pending_seek.get()) {
+        match (target, search.pending_seek.get()) {
             (Some(found), _) => {
                 search.pending_seek.set(None);
                 if let Some(number) = found {
@@ -261,12 +261,12 @@ mod tests {
 
     fn kind(player: &Player) -> &'static str {
         player.with(|run, _| {
-            let brief = run
+            let summary = run
                 .event_index()
                 .unwrap()
                 .summaries()
                 .get(run.moment() as usize - 1);
-            raftworks_view::panels::events::query::class_of(brief.unwrap())
+            raftworks_view::panels::events::query::class_of(summary.unwrap())
         })
     }
 
@@ -338,15 +338,15 @@ mod tests {
         let player = player();
         player.seek_time(60_000_000);
         player.set_search("reason:majority");
-        let some = player.search_status();
-        assert!(some.is_running && some.percent < 100, "{some:?}");
+        let partial = player.search_status();
+        assert!(partial.is_running && partial.percent < 100, "{partial:?}");
         player.stop_search();
         assert!(!player.search_status().is_running);
         player.resume_search();
         finish(&player);
         assert!(
             player.search_status().percent == 100
-                && player.search_status().match_count > some.match_count
+                && player.search_status().match_count > partial.match_count
         );
     }
 }

@@ -75,9 +75,9 @@ impl Player {
         let last = self.0.last_frame_ms.replace(Some(time_ms));
         if self.0.playing.get() {
             let wall_ms = last.map_or(0.0, |last| time_ms - last);
-            self.0.reading.look_ahead(&self.0.run.borrow());
+            self.0.pacer.look_ahead(&self.0.run.borrow());
             let speed = self.speed();
-            self.0.reading.tick(wall_ms);
+            self.0.pacer.tick(wall_ms);
             let now_us = self.0.time_us.get();
             let limit = self.0.cues.borrow_mut().tick(now_us as u64, wall_ms);
             let limit = limit.into_iter().chain(self.clip().end_us).min();
@@ -109,12 +109,12 @@ impl Player {
         let mut steps = 0_u32;
         while run.next_time().is_some_and(|time| time.0 as f64 <= target) {
             // Do not replace a caption before its reading time has elapsed.
-            if self.0.reading.blocks_next_event(&run) {
+            if self.0.pacer.blocks_next_event(&run) {
                 let next = run.next_time().map_or(target, |time| time.0 as f64);
                 self.0.time_us.set(next.min(target));
                 return;
             }
-            if self.0.questions.pauses_for_invitation(run.world()) {
+            if self.0.prompts.pauses_for_invitation(run.world()) {
                 let next = run.next_time().map_or(target, |time| time.0 as f64);
                 self.0.time_us.set(next.min(target));
                 self.0.playing.set(false);
@@ -127,10 +127,10 @@ impl Player {
             }
             self.0.changed.set(true);
             if run.world().caption().map(|caption| caption.number) != previous_caption {
-                self.0.reading.start_caption(&run);
+                self.0.pacer.start_caption(&run);
                 if self
                     .0
-                    .questions
+                    .prompts
                     .pauses_for_question(run.world(), previous_caption)
                 {
                     self.0.playing.set(false);
@@ -232,7 +232,7 @@ impl Player {
     /// Yew does right after the frame callback.
     fn record_frame_time(&self, started: f64) {
         let weak = Rc::downgrade(&self.0);
-        platform::soon(move || {
+        platform::queue_microtask(move || {
             if let Some(inner) = weak.upgrade() {
                 let mut script_ms = inner.script_ms.borrow_mut();
                 if script_ms.len() >= MAX_FRAME_SAMPLES {

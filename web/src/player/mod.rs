@@ -34,7 +34,7 @@ pub(crate) use replay::SLICE_MS;
 use yew::Callback;
 
 use crate::platform;
-use crate::platform::{FrameScheduler, Listener, Turns, VisibilityWatcher};
+use crate::platform::{FrameScheduler, Listener, TaskTimer, VisibilityWatcher};
 
 /// Time budget for simulating during one scrub movement, in milliseconds.
 const SCRUB_BUDGET_MS: f64 = 10.0;
@@ -72,7 +72,7 @@ struct Inner {
     time_us: Cell<f64>,
     playing: Cell<bool>,
     playback_rate: Cell<raftworks_view::timeline::playback_rate::PlaybackRate>,
-    reading: caption_pacing::CaptionPacer,
+    pacer: caption_pacing::CaptionPacer,
     /// Whether the page is visible and the player is in the viewport.
     visible: Cell<bool>,
     in_view: Cell<bool>,
@@ -91,12 +91,12 @@ struct Inner {
     notice: RefCell<Option<Notice>>,
     downloads: Cell<Downloads>,
     replay: RefCell<Option<replay::PendingReplay>>,
-    replay_scheduler: Turns,
+    replay_scheduler: TaskTimer,
     /// Generation and moment at which the last link opened.
     link_position: Cell<Option<(u64, u64)>>,
     clipping: RefCell<clip::ClipState>,
     cues: RefCell<cues::Cues>,
-    questions: prompts::PromptState,
+    prompts: prompts::PromptState,
     search: event_search::SearchState,
     /// Incremented whenever the event history is replaced or rewritten.
     generation: Cell<u64>,
@@ -159,7 +159,7 @@ impl Player {
             playback_rate: Cell::new(
                 raftworks_view::timeline::playback_rate::PlaybackRate::Reading,
             ),
-            reading: caption_pacing::CaptionPacer::default(),
+            pacer: caption_pacing::CaptionPacer::default(),
             visible: Cell::new(true),
             in_view: Cell::new(true),
             started: Cell::new(false),
@@ -176,11 +176,11 @@ impl Player {
             notice: RefCell::default(),
             downloads: Cell::default(),
             replay: RefCell::default(),
-            replay_scheduler: Turns::default(),
+            replay_scheduler: TaskTimer::default(),
             link_position: Cell::default(),
             clipping: RefCell::default(),
             cues: RefCell::default(),
-            questions: prompts::PromptState::default(),
+            prompts: prompts::PromptState::default(),
             search: event_search::SearchState::default(),
             generation: Cell::new(0),
             frames: RefCell::default(),
@@ -210,13 +210,13 @@ impl Player {
         }
         if let Some(root) = platform::document().and_then(|d| d.get_element_by_id("app")) {
             let weak = Rc::downgrade(&self.0);
-            let watch = VisibilityWatcher::watch(&root, move |seen| {
+            let watcher = VisibilityWatcher::watch(&root, move |in_view| {
                 if let Some(inner) = weak.upgrade() {
-                    inner.in_view.set(seen);
+                    inner.in_view.set(in_view);
                     Player(inner).update_visibility();
                 }
             });
-            guards.extend(watch.map(BrowserGuard::InView));
+            guards.extend(watcher.map(BrowserGuard::InView));
         }
         drop(guards);
         self.update_visibility();
@@ -336,7 +336,7 @@ impl Player {
     pub fn toggle(&self) {
         if !self.0.playing.get()
             && !self.is_at_end()
-            && self.with(|run, _| self.0.questions.pauses_for_invitation(run.world()))
+            && self.with(|run, _| self.0.prompts.pauses_for_invitation(run.world()))
         {
             return self.skip_prompt();
         }

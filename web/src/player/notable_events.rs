@@ -10,9 +10,9 @@ use super::Player;
 const MAX_LOOKAHEAD_US: u64 = 5_000_000;
 
 /// Returns whether an event is worth stopping at. Client responses are too frequent to count.
-fn is_interesting(brief: &EventSummary) -> bool {
+fn is_notable(summary: &EventSummary) -> bool {
     let elections = EventFlags::ELECTION | EventFlags::LEADER | EventFlags::STEP_DOWN;
-    brief.flags.intersects(
+    summary.flags.intersects(
         elections
             | EventFlags::COMMIT
             | EventFlags::ACTION
@@ -25,26 +25,26 @@ fn is_interesting(brief: &EventSummary) -> bool {
 impl Player {
     /// Pauses and seeks to just after the next notable event. Shows a notice if there is none
     /// within the lookahead limit.
-    pub fn next_interesting(&self) {
+    pub fn next_notable(&self) {
         self.0.playing.set(false);
-        let found = self.with(|run, head| {
+        let found = self.with(|run, playhead| {
             let mut ahead = run
                 .event_index()?
                 .summaries()
                 .iter_from(run.moment() as usize);
             let known = ahead
-                .position(is_interesting)
+                .position(is_notable)
                 .map(|offset| run.moment() + offset as u64);
             known.or_else(|| {
-                let from = run.scenario().until.0.max(head.time_us);
+                let from = run.scenario().until.0.max(playhead.time_us);
                 let last = Time(from + MAX_LOOKAHEAD_US);
                 // Search on a fork, so that an unsuccessful search does not lengthen the run.
                 let mut ahead = run.fork();
                 ahead.seek(run.frontier());
                 while ahead.next_time().is_some_and(|time| time <= last) {
                     let number = ahead.step_forward()?.number;
-                    let brief = ahead.event_index()?.summaries().last();
-                    if brief.is_some_and(is_interesting) {
+                    let summary = ahead.event_index()?.summaries().last();
+                    if summary.is_some_and(is_notable) {
                         return Some(number);
                     }
                 }
@@ -58,12 +58,12 @@ impl Player {
     }
 
     /// Pauses and seeks to just after the previous notable event, or to the start if there is none.
-    pub fn previous_interesting(&self) {
+    pub fn previous_notable(&self) {
         self.0.playing.set(false);
         let found = self.with(|run, _| {
             let last = run.moment().checked_sub(1)?;
-            let briefs = run.event_index()?.summaries();
-            (0..last).rfind(|&number| briefs.get(number as usize).is_some_and(is_interesting))
+            let summaries = run.event_index()?.summaries();
+            (0..last).rfind(|&number| summaries.get(number as usize).is_some_and(is_notable))
         });
         self.seek(found.map_or(0, |number| number + 1));
     }
@@ -74,28 +74,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn seeks_to_interesting_events_in_both_directions() {
+    fn seeks_to_notable_events_in_both_directions() {
         let text = "servers 3\nclient pause 20ms\nat 600ms crash leader\nat 700ms say \"Now.\"\n";
         let player = Player::new();
         player.open_text(text).unwrap();
-        player.next_interesting();
+        player.next_notable();
         let first = player.with(|run, _| run.moment());
         assert!(first > 0);
-        player.next_interesting();
+        player.next_notable();
         assert!(player.with(|run, _| run.moment()) > first);
-        player.previous_interesting();
+        player.previous_notable();
         assert_eq!(player.with(|run, _| run.moment()), first);
-        player.previous_interesting();
+        player.previous_notable();
         assert_eq!(player.with(|run, _| run.moment()), 0);
     }
 
     #[test]
-    fn run_is_unchanged_if_no_interesting_event_follows() {
+    fn run_is_unchanged_if_no_notable_event_follows() {
         let player = Player::new();
         player.open_text("servers 3\nuntil 1s\n").unwrap();
         player.seek_time(1_000_000);
         let before = player.with(|run, _| (run.moment(), run.frontier()));
-        player.next_interesting();
+        player.next_notable();
         assert_eq!(player.with(|run, _| (run.moment(), run.frontier())), before);
         assert!(player.notice().is_some());
     }

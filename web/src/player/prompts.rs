@@ -35,10 +35,10 @@ impl PromptState {
 
     fn answer(&self, question: &Arc<QuizQuestion>) -> Option<usize> {
         let answers = self.answers.borrow();
-        let known = answers
+        let entry = answers
             .iter()
-            .find(|(asked, _)| Arc::ptr_eq(asked, question));
-        known.map(|&(_, choice)| choice)
+            .find(|(other, _)| Arc::ptr_eq(other, question));
+        entry.map(|&(_, choice)| choice)
     }
 
     /// Returns whether playback should pause because a new caption has an unanswered question or
@@ -58,10 +58,10 @@ impl PromptState {
         let Some(caption) = world.caption() else {
             return false;
         };
-        let asks = caption.question.as_ref();
-        let asks = asks.is_some_and(|question| self.answer(question).is_none());
-        let bets = caption.bet.is_some() && self.bet(caption.number).is_none();
-        asks || (bets && self.interactive.get())
+        let open_question = caption.question.as_ref();
+        let open_question = open_question.is_some_and(|question| self.answer(question).is_none());
+        let open_bet = caption.bet.is_some() && self.bet(caption.number).is_none();
+        open_question || (open_bet && self.interactive.get())
     }
 
     /// Returns whether playback should pause because the next event is an action that the user is
@@ -72,8 +72,8 @@ impl PromptState {
 
     fn bet(&self, number: u32) -> Option<ServerId> {
         let bets = self.bets.borrow();
-        let known = bets.iter().find(|(of, _)| *of == number);
-        known.map(|(_, server)| *server)
+        let entry = bets.iter().find(|(caption, _)| *caption == number);
+        entry.map(|(_, server)| *server)
     }
 }
 
@@ -81,48 +81,48 @@ impl PromptState {
 impl Player {
     /// Sets whether playback waits for the user to place bets and perform invited actions.
     pub fn set_interactive(&self, interactive: bool) {
-        self.0.questions.interactive.set(interactive);
+        self.0.prompts.interactive.set(interactive);
     }
 
     /// Returns whether the current caption has a question or bet that playback should wait for.
     pub fn awaits_answer(&self) -> bool {
-        self.with(|run, _| self.0.questions.is_unanswered(run.world()))
+        self.with(|run, _| self.0.prompts.is_unanswered(run.world()))
     }
 
     /// Returns the index of the user's answer to a question, if any.
     pub fn answer(&self, question: &Arc<QuizQuestion>) -> Option<usize> {
-        self.0.questions.answer(question)
+        self.0.prompts.answer(question)
     }
 
     /// Records an answer. Only the first answer to each question counts.
     pub fn set_answer(&self, question: &Arc<QuizQuestion>, choice: usize) {
         if self.answer(question).is_none() {
-            let mut answers = self.0.questions.answers.borrow_mut();
+            let mut answers = self.0.prompts.answers.borrow_mut();
             answers.push((Arc::clone(question), choice));
-            self.0.reading.reset();
+            self.0.pacer.reset();
         }
         self.mark_changed();
     }
 
     /// Returns the server that the user bet on at the caption with this number.
     pub fn bet(&self, number: u32) -> Option<ServerId> {
-        self.0.questions.bet(number)
+        self.0.prompts.bet(number)
     }
 
     /// Records a bet for the current caption and resumes playback. Only the first bet counts.
     pub fn set_bet(&self, server: ServerId) {
         let number = self.with(|run, _| run.world().caption().map(|caption| caption.number));
         if let Some(number) = number.filter(|number| self.bet(*number).is_none()) {
-            self.0.questions.bets.borrow_mut().push((number, server));
-            self.0.reading.start_watching();
+            self.0.prompts.bets.borrow_mut().push((number, server));
+            self.0.pacer.start_watching();
         }
         self.play();
     }
 
     /// Skips the current bet or invitation and resumes playback.
     pub fn skip_prompt(&self) {
-        self.0.questions.skipped.set(true);
-        self.0.reading.start_watching();
+        self.0.prompts.skipped.set(true);
+        self.0.pacer.start_watching();
         self.play();
     }
 }

@@ -109,7 +109,7 @@ impl Player {
 
     fn schedule_slice(&self) {
         let weak = Rc::downgrade(&self.0);
-        self.0.replay_scheduler.next(0, move || {
+        self.0.replay_scheduler.schedule(0, move || {
             if let Some(inner) = weak.upgrade() {
                 Player(inner).replay_slice();
             }

@@ -26,8 +26,8 @@ impl ActionError {
     /// Returns a localized error message.
     pub fn localize(&self) -> String {
         match self {
-            ActionError::Parse(error) => describe::problem(error),
-            ActionError::Skipped(skipped) => describe::why_skipped(skipped),
+            ActionError::Parse(error) => describe::parse_problem(error),
+            ActionError::Skipped(skipped) => describe::skip_reason(skipped),
         }
     }
 }
@@ -189,8 +189,8 @@ impl Player {
         *self.0.source.borrow_mut() = source;
         *self.0.notice.borrow_mut() = None;
         self.0.clipping.take();
-        self.0.questions.reset();
-        self.0.reading.reset();
+        self.0.prompts.reset();
+        self.0.pacer.reset();
         self.0.time_us.set(now.0 as f64);
         self.mark_changed();
     }
@@ -223,10 +223,10 @@ impl Player {
             }
         }
         if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {
-            self.notify(move || describe::why_skipped(&reason));
+            self.notify(move || describe::skip_reason(&reason));
         }
         // A user who acts has finished reading the caption.
-        self.0.reading.start_watching();
+        self.0.pacer.start_watching();
     }
 
     /// Returns the reason why the last event was skipped, if it was an action.
@@ -281,6 +281,8 @@ impl Player {
     /// Opens the share link in a URL fragment. Returns a notice for the user if it is invalid.
     pub fn open_fragment(&self, fragment: &str) -> Result<(), Notice> {
         let opened = self.open_link(fragment);
-        opened.map_err(|error| Box::new(move || share_link::errors::link_refused(&error)) as Notice)
+        opened.map_err(|error| {
+            Box::new(move || share_link::errors::invalid_link_notice(&error)) as Notice
+        })
     }
 }

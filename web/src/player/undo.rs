@@ -23,7 +23,7 @@ impl Player {
             self.fork_if_in_past(t!("branch-without", action = last));
         }
         let mut run = self.0.run.borrow_mut();
-        let taken = run.undo_action();
+        let undone = run.undo_action();
         // If the action stopped the scenario's script, undo that as well.
         let took_over = run
             .actions()
@@ -31,7 +31,7 @@ impl Player {
             .is_some_and(|last| last.action == Action::TakeOver && last.number + 1 == run.moment());
         let takeover = took_over.then(|| run.undo_action()).flatten();
         drop(run);
-        if let Some(action) = taken {
+        if let Some(action) = undone {
             self.0.redo_stack.borrow_mut().push(action);
             self.0.redo_stack.borrow_mut().extend(takeover);
             self.next_generation();
@@ -94,7 +94,7 @@ mod tests {
     use crate::player::branches::tests::{digest, link, player};
 
     #[test]
-    fn undo_takes_an_action_out_and_redo_puts_it_back() {
+    fn undo_removes_an_action_and_redo_reapplies_it() {
         let player = player();
         player.seek_time(2_000_000);
         let untouched = digest(&player);

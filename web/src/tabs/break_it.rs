@@ -64,15 +64,15 @@ fn BreakIt(props: &BreakItProps) -> Html {
             )
         },
     );
-    let (missing, playing) = *view;
+    let (disabled, generation) = *view;
     // The re-enabled rule, and the player generation for which that is valid.
     let put_back = use_state(|| None::<(Rule, u64)>);
-    let holds = put_back.filter(|(_, run)| *run == playing);
+    let restored_rule = put_back.filter(|(_, run)| *run == generation);
     let take = ui.run.reform(UiCommand::DisableRule);
-    match (missing, holds) {
+    match (disabled, restored_rule) {
         (None, None) => html! { <RuleList ui={ui.clone()} {take} /> },
         (None, Some((rule, _))) => {
-            let again = {
+            let disable_again = {
                 let player = player.clone();
                 Callback::from(move |_: MouseEvent| {
                     return_to_original(&player);
@@ -80,8 +80,8 @@ fn BreakIt(props: &BreakItProps) -> Html {
                 })
             };
             let player = player.clone();
-            let all = Callback::from(move |_: MouseEvent| return_to_original(&player));
-            html! { <CaptionPane ui={ui.clone()} instead={rule_restored_caption(ui, rule, again, all)} /> }
+            let show_all = Callback::from(move |_: MouseEvent| return_to_original(&player));
+            html! { <CaptionPane ui={ui.clone()} instead={rule_restored_caption(ui, rule, disable_again, show_all)} /> }
         }
         (Some(rule), _) => {
             let (account, player) = (props.account.clone(), player.clone());
@@ -96,8 +96,8 @@ fn BreakIt(props: &BreakItProps) -> Html {
 fn rule_restored_caption(
     ui: &UiContext,
     rule: Rule,
-    again: Callback<MouseEvent>,
-    all: Callback<MouseEvent>,
+    disable_again: Callback<MouseEvent>,
+    show_all: Callback<MouseEvent>,
 ) -> Html {
     html! {
         <>
@@ -106,8 +106,8 @@ fn rule_restored_caption(
                 <p class="more">{ describe::rule_text(rule).sentence }{ " " }{ t!("break-it-holds-more") }</p>
             </div>
             <div class="do">
-                <button type="button" class="pill" data-does="all-rules" onclick={all}>{ t!("break-it-all-rules") }</button>
-                <button type="button" class="plain" data-does="take-again" onclick={again}>{ t!("break-it-take-again") }</button>
+                <button type="button" class="pill" data-does="all-rules" onclick={show_all}>{ t!("break-it-all-rules") }</button>
+                <button type="button" class="plain" data-does="take-again" onclick={disable_again}>{ t!("break-it-take-again") }</button>
                 { back_to_tutorial_button(ui) }
             </div>
         </>
@@ -117,7 +117,7 @@ fn rule_restored_caption(
 /// Renders a button back to the tutorial, if the user disabled the rule from a chapter.
 fn back_to_tutorial_button(ui: &UiContext) -> Html {
     let is_chapter = |run: &SavedRun| matches!(run.source, ScenarioSource::BuiltIn(key) if chapter(key).is_some());
-    let came_from_one = original_branch(&ui.player).is_some_and(|branch| {
+    let is_from_chapter = original_branch(&ui.player).is_some_and(|branch| {
         ui.player.with_tree(|tree| {
             tree.get(branch)
                 .and_then(|it| it.stored.as_ref())
@@ -125,7 +125,7 @@ fn back_to_tutorial_button(ui: &UiContext) -> Html {
         })
     });
     html! {
-        if came_from_one {
+        if is_from_chapter {
             <button type="button" class="plain to-course" data-does="back-to-the-course" onclick={ui.run_on_click(UiCommand::OpenScenario(learn::saved_chapter().key))}>{ t!("break-it-back-to-the-course") }</button>
         }
     }
@@ -184,8 +184,10 @@ fn play_counterexample(player: &Player, text: &str, rule: Rule) {
     };
     let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_event_index();
     run.seek_time(scenario.until);
-    let account = find_counterexample(&run);
-    let last = account.as_ref().and_then(|account| account.steps.last());
+    let counterexample = find_counterexample(&run);
+    let last = counterexample
+        .as_ref()
+        .and_then(|counterexample| counterexample.steps.last());
     let (event, time_us) = last.map_or((0, scenario.until.0), |step| (step.event, step.time_us));
     if property_violated_without(rule).is_some() {
         // End soon after the violation. The rest would only take up space on the timeline.
@@ -224,15 +226,15 @@ fn RuleList(props: &RuleListProps) -> Html {
             }
         })
     };
-    let wanted = i18n::fold_case(query.trim());
+    let needle = i18n::fold_case(query.trim());
     let row = |rule: Rule| {
-        let (name, take) = (rule.name(), props.take.clone());
+        let (name, disable) = (rule.name(), props.take.clone());
         let text = describe::rule_text(rule);
-        let all = i18n::fold_case(&[text.sentence, text.also, name].join(" "));
-        if !all.contains(&wanted) {
+        let haystack = i18n::fold_case(&[text.sentence, text.keywords, name].join(" "));
+        if !haystack.contains(&needle) {
             return None;
         }
-        let onclick = Callback::from(move |_: MouseEvent| take.emit(rule));
+        let onclick = Callback::from(move |_: MouseEvent| disable.emit(rule));
         Some(html! {
             <li key={name}>
                 <span id={["rule-", name].concat()}>{ text.sentence }</span>
@@ -300,16 +302,12 @@ enum CounterexampleSearch {
 impl CounterexampleSearch {
     /// Handles a progress message from a worker. Returns the scenario text if it found a
     /// counterexample.
-    fn on_progress(
-        &mut self,
-        worker: usize,
-        progress_message: CounterexampleProgress,
-    ) -> Option<String> {
+    fn on_progress(&mut self, worker: usize, progress: CounterexampleProgress) -> Option<String> {
         let CounterexampleSearch::Running { tried, .. } = self else {
             return None;
         };
         let attempts = tried.get_mut(worker)?;
-        match progress_message {
+        match progress {
             CounterexampleProgress::Running(count) => *attempts = Some(count),
             CounterexampleProgress::NotFound => *attempts = None,
             CounterexampleProgress::Found(text) => return Some(text),
@@ -326,23 +324,23 @@ impl CounterexampleSearch {
 fn DisabledRule(props: &DisabledRuleProps) -> Html {
     let (ui, player, rule) = (&props.ui, &props.ui.player, props.rule);
     let search = use_mut_ref(|| None::<CounterexampleSearch>);
-    let turn = use_mut_ref(|| 0_u32);
+    let attempt = use_mut_ref(|| 0_u32);
     let update = use_force_update();
-    let about = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
+    let texts = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         let scenario = run.scenario();
         [&scenario.title, &scenario.description].map(|text| localize(run.world(), text))
     });
-    let title = if about[0].is_empty() {
+    let title = if texts[0].is_empty() {
         t!("break-it-your-own")
     } else {
-        &about[0]
+        &texts[0]
     };
-    let put_back = {
-        let (player, put_back) = (player.clone(), props.put_back.clone());
+    let restore = {
+        let (player, restore) = (player.clone(), props.put_back.clone());
         Callback::from(move |_: MouseEvent| {
             if original_branch(&player).is_some() {
                 rerun_with_rule(&player, rule);
-                put_back.emit(rule);
+                restore.emit(rule);
             } else {
                 player.set_playback_rate(
                     raftworks_view::timeline::playback_rate::PlaybackRate::Reading,
@@ -358,9 +356,9 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
             update.force_update();
         })
     };
-    let told = {
+    let on_response = {
         let (player, search, update) = (player.clone(), search.clone(), update.clone());
-        let turn = turn.clone();
+        let attempt = attempt.clone();
         Callback::from(move |(worker, response): (usize, WorkerResponse)| {
             let progress_message = match response {
                 WorkerResponse::Counterexample(progress) => progress,
@@ -374,10 +372,10 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
                 .and_then(|search| search.on_progress(worker, progress_message));
             if let Some(text) = found {
                 // The first search starts automatically, so its result must not interrupt the user.
-                let is_asked_for = *turn.borrow() > 1;
-                *state = (!is_asked_for).then(|| CounterexampleSearch::Found(text.clone()));
+                let is_requested = *attempt.borrow() > 1;
+                *state = (!is_requested).then(|| CounterexampleSearch::Found(text.clone()));
                 drop(state);
-                if is_asked_for {
+                if is_requested {
                     play_counterexample(&player, &text, rule);
                 }
             }
@@ -394,14 +392,14 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
             let from = original_branch(&player).and_then(|branch| player.mirror(branch));
             let link = from.as_ref().unwrap_or(&player).link();
             let link = link.split_once('#').map_or("", |(_, link)| link);
-            *turn.borrow_mut() += 1;
-            let turn = *turn.borrow();
-            let workers = WorkerPool::start(&told);
+            *attempt.borrow_mut() += 1;
+            let attempt = *attempt.borrow();
+            let workers = WorkerPool::start(&on_response);
             for worker in 0..workers.size() {
                 let query = CounterexampleQuery {
                     rule: rule.name().to_owned(),
                     worker: worker as u32,
-                    attempt: turn,
+                    attempt,
                     link: link.to_owned(),
                 };
                 workers.send(worker, &WorkerRequest::FindCounterexample(query));
@@ -422,10 +420,10 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
             }
         });
     }
-    let sentence = match &props.account {
-        Some(account) => render_counterexample(player, account),
+    let caption = match &props.account {
+        Some(counterexample) => render_counterexample(player, counterexample),
         None => html! {
-            <div class="sentence"><h1 class="say">{ title }</h1><p class="more">{ &about[1] }</p></div>
+            <div class="sentence"><h1 class="say">{ title }</h1><p class="more">{ &texts[1] }</p></div>
         },
     };
     let state = search.borrow();
@@ -447,9 +445,9 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         && property_violated_without(rule).is_some();
     let instead = html! {
         <>
-            { sentence }
+            { caption }
             <div class="do">
-                <button type="button" class="pill" data-does="put-back" onclick={put_back}>{ t!("break-it-put-back") }</button>
+                <button type="button" class="pill" data-does="put-back" onclick={restore}>{ t!("break-it-put-back") }</button>
                 if can_search {
                     <button type="button" class="plain" data-does="another-way" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
                 }

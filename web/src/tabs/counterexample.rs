@@ -34,8 +34,8 @@ pub(crate) struct FailureDisplay {
 impl FailureDisplay {
     /// Returns whether the counterexample is displayed: always in the "Break it" tab, and elsewhere
     /// only at its steps.
-    pub(crate) fn is_displayed(&self, room: Tab) -> bool {
-        self.counterexample.is_some() && (self.is_step || room == Tab::BreakIt)
+    pub(crate) fn is_displayed(&self, tab: Tab) -> bool {
+        self.counterexample.is_some() && (self.is_step || tab == Tab::BreakIt)
     }
 
     /// Returns the content that replaces the caption, if the playhead is at one of the steps.
@@ -89,14 +89,14 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
         player,
         UpdateRate::Throttled,
         key,
-        |(player, lazy, cache), run, head| {
+        |(player, lazy, cache), run, playhead| {
             let analyze = lazy.as_ref()?.counterexample;
             cache.borrow_mut().update(player, run, analyze);
             let counterexample = cache.borrow().counterexample.clone()?;
             (run.frontier() > counterexample.failed_at()).then_some((
                 counterexample,
                 run.moment(),
-                head.playing,
+                playhead.playing,
             ))
         },
     );
@@ -124,13 +124,13 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
         time_us: step.time_us,
         breaks_rule: step.objection.is_some(),
     });
-    let looks = || DisplayOptions {
+    let options = || DisplayOptions {
         violation_labels: counterexample.highlighted_servers.clone(),
         arrows: counterexample.arrows.clone(),
         ..DisplayOptions::default()
     };
     FailureDisplay {
-        highlights: (*moment > counterexample.failed_at()).then(|| Rc::new(looks())),
+        highlights: (*moment > counterexample.failed_at()).then(|| Rc::new(options())),
         steps: Rc::new(steps.collect()),
         is_step: counterexample
             .steps
@@ -155,7 +155,7 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
             <li key={index} class={step.objection.is_some().then_some("guilty")}>
                 <button type="button" data-step={event.to_string()} {onclick}>
                     <span class="number">{ index + 1 }</span>
-                    <span>{ &step.sentence }if let Some(no) = &step.objection { <small>{ no }</small> }</span>
+                    <span>{ &step.sentence }if let Some(objection) = &step.objection { <small>{ objection }</small> }</span>
                 </button>
             </li>
         }

@@ -91,18 +91,19 @@ fn SelectionSummary(ui: &UiContext) -> Html {
         &ui.player,
         UpdateRate::Throttled,
         (selection, ui.page.question, lazy, reporter),
-        |(selection, asked, lazy, reporter), run, head| {
+        |(selection, open_question, lazy, reporter), run, playhead| {
             let lazy = (*lazy)?;
             let mut questions = (lazy.questions)(run, *selection);
             // Hide the questions during playback, or they would change under the pointer.
-            questions.truncate(if head.playing { 0 } else { MAX_QUESTIONS });
+            questions.truncate(if playhead.playing { 0 } else { MAX_QUESTIONS });
             // A question that the user has opened stays until it is closed.
-            questions.extend(asked.filter(|asked| !questions.contains(asked)));
-            let about = (lazy.summarize_selection)(run, head, *selection);
-            Some((about, questions, (lazy.report)(reporter, run)))
+            questions
+                .extend(open_question.filter(|open_question| !questions.contains(open_question)));
+            let card = (lazy.summarize_selection)(run, playhead, *selection);
+            Some((card, questions, (lazy.report)(reporter, run)))
         },
     );
-    let Some((about, questions, report)) = &*view else {
+    let Some((card, questions, report)) = &*view else {
         return Html::default();
     };
     html! {
@@ -117,19 +118,19 @@ fn SelectionSummary(ui: &UiContext) -> Html {
             </section>
         }
         <section class="about" data-part="about">
-            if let Some(about) = about {
-                <h2 class={about.term_class.clone()}><i class="dot"></i>{ &about.title }</h2>
+            if let Some(card) = card {
+                <h2 class={card.term_class.clone()}><i class="dot"></i>{ &card.title }</h2>
             }
             { for questions.iter().map(|question| question_item(ui, *question)) }
-            { about.as_ref().map(fields) }
+            { card.as_ref().map(fields) }
         </section>
         </>
     }
 }
 
-fn fields(about: &InfoCard) -> Html {
+fn fields(card: &InfoCard) -> Html {
     html! {
-        <dl class="fields">{ for about.fields.iter().map(|field| html! {
+        <dl class="fields">{ for card.fields.iter().map(|field| html! {
             <div key={&*field.name}><dt>{ &*field.name }</dt><dd>{ &field.value }</dd></div>
         }) }</dl>
     }
@@ -175,7 +176,7 @@ pub fn Explanation(props: &ExplanationProps) -> Html {
         <ol class="answer" data-part="answer" aria-live="polite">
             { for answer.steps.iter().enumerate().map(|(index, step)| {
                 let sentence = step.sentence();
-                let moment = step.event.map(|(number, time)| {
+                let seek_button = step.event.map(|(number, time)| {
                     let player = player.clone();
                     let onclick = Callback::from(move |_: MouseEvent| {
                         player.pause();
@@ -188,7 +189,7 @@ pub fn Explanation(props: &ExplanationProps) -> Html {
                         if !sentence.section.is_empty() {
                             <span class="quiet">{ sentence.section }</span>{ " " }
                         }
-                        { moment.unwrap_or_default() }</li>
+                        { seek_button.unwrap_or_default() }</li>
                 }
             }) }
         </ol>

@@ -35,7 +35,7 @@ pub(crate) struct LazyModule {
     /// Renders the open dialog, if any, given the file that was last dropped on the page.
     pub(crate) dialog: fn(&UiContext, Option<web_sys::File>) -> Html,
     /// Renders the sequence diagram or the branch comparison.
-    pub(crate) projection: fn(&UiContext) -> Html,
+    pub(crate) main_view: fn(&UiContext) -> Html,
     /// Summarizes the selection.
     pub(crate) summarize_selection: fn(&Run, Playhead, Selection) -> Option<InfoCard>,
     /// Renders the branch menu, if there are at least two branches.
@@ -61,7 +61,7 @@ pub(crate) struct LazyModule {
     /// Renders the current lab, for labs that replace the cluster view with their own graphic.
     pub(crate) standalone_lab: fn(&UiContext) -> Html,
     /// Renders the Raft vs. CRDTs comparison, for embeds.
-    pub(crate) worlds: fn(&UiContext) -> Html,
+    pub(crate) crdt_lab: fn(&UiContext) -> Html,
     /// Performs a request inside a Web Worker.
     pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
     /// Exports an image.
@@ -79,9 +79,9 @@ fn entry_points() -> LazyModule {
     LazyModule {
         panel: panels::panel,
         dialog: dialogs::dialog,
-        projection: panels::projection,
-        summarize_selection: |run, head, selection| {
-            selection_summary(run.world(), head.time_us, selection)
+        main_view: panels::main_view,
+        summarize_selection: |run, playhead, selection| {
+            selection_summary(run.world(), playhead.time_us, selection)
         },
         branch_menu: panels::branch_menu,
         report: action_report,
@@ -93,7 +93,7 @@ fn entry_points() -> LazyModule {
         disable_rule: break_it::disable_rule,
         what_if: raftworks_labs::quorum::view::quorum_lab_view,
         quorum_lab: labs::quorum::render,
-        worlds: labs::crdt::render,
+        crdt_lab: labs::crdt::render,
         standalone_lab: labs::page,
         serve_request: crate::platform::serve_request,
         export_image: panels::export_image,

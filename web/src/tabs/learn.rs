@@ -22,17 +22,17 @@ use crate::player::{Player, UpdateRate};
 /// The Learn tab always shows a chapter: the current one, or else the last one reached. The user's
 /// own run is kept as a branch, and is restored on a switch to Explore if the chapter has barely
 /// started.
-pub fn enter_tab(player: &Player, room: Tab) {
-    player.set_interactive(room == Tab::Learn);
+pub fn enter_tab(player: &Player, tab: Tab) {
+    player.set_interactive(tab == Tab::Learn);
     let is_chapter = player.scenario_key().and_then(chapter).is_some();
-    if room == Tab::Learn && !is_chapter {
+    if tab == Tab::Learn && !is_chapter {
         let file = saved_chapter();
         if player.with(|run, _| run.frontier() == 0) {
             return open(player, file.key);
         }
         player.open_file_on_new_branch(file);
         start_playback(player);
-    } else if room == Tab::Explore && is_chapter && player.with(|run, _| has_just_begun(run)) {
+    } else if tab == Tab::Explore && is_chapter && player.with(|run, _| has_just_begun(run)) {
         player.discard_branch();
     }
 }

@@ -30,21 +30,21 @@ pub(crate) struct TraceDialogProps {
 pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
     use_language(&props.player);
     let update = use_force_update();
-    use_effect_with(props.tracing.clone(), move |tracing| {
+    use_effect_with(props.tracing.clone(), move |trace_io| {
         let again = update.clone();
-        tracing.set_listener(Some(Callback::from(move |()| again.force_update())));
+        trace_io.set_listener(Some(Callback::from(move |()| again.force_update())));
         // Catch up on changes between the first render and this subscription.
         update.force_update();
-        let tracing = tracing.clone();
-        move || tracing.set_listener(None)
+        let trace_io = trace_io.clone();
+        move || trace_io.set_listener(None)
     });
     {
-        let tracing = props.tracing.clone();
-        use_effect(move || tracing.start_queued());
+        let trace_io = props.tracing.clone();
+        use_effect(move || trace_io.start_queued());
     }
     let is_shown = matches!(
         props.tracing.state(),
-        TraceIoState::Replayed(_) | TraceIoState::Foreign(_)
+        TraceIoState::Replayed(_) | TraceIoState::External(_)
     );
     use_effect_with(is_shown, |is_shown| {
         let document = platform::document().filter(|_| *is_shown);
@@ -60,8 +60,8 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
     let field = use_node_ref();
     let state = props.tracing.state();
     let shown = match &state {
-        TraceIoState::Replayed(own) => Some(replay_result(props, own)),
-        TraceIoState::Foreign(trace) => Some(html! { <TraceViewer trace={trace.clone()} /> }),
+        TraceIoState::Replayed(summary) => Some(replay_result(props, summary)),
+        TraceIoState::External(trace) => Some(html! { <TraceViewer trace={trace.clone()} /> }),
         _ => None,
     };
     html! {
@@ -69,16 +69,16 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
             if let Some(shown) = shown {
                 { shown }
                 <div class="actions">{ button(t!("trace-another"), "another-trace", t!("trace-another-title"), {
-                    let tracing = props.tracing.clone();
-                    Callback::from(move |()| tracing.close())
+                    let trace_io = props.tracing.clone();
+                    Callback::from(move |()| trace_io.close())
                 }) }</div>
             } else {
                 { form(props, &state, &field) }
             }
             <div role="status" data-part="trace-status">{ status(&state, &props.tracing) }</div>
             <div class="error-place" role="alert">
-                if let TraceIoState::Failed(refusal) = &state {
-                    <p class="notice" data-part="trace-error">{ trace::labels::trace_refused(refusal) }</p>
+                if let TraceIoState::Failed(error) = &state {
+                    <p class="notice" data-part="trace-error">{ trace::labels::file_error(error) }</p>
                 }
             </div>
         </div>
@@ -89,21 +89,21 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
 fn form(props: &TraceDialogProps, state: &TraceIoState, field: &NodeRef) -> Html {
     let idle = !matches!(state, TraceIoState::Reading(..) | TraceIoState::Writing(..));
     let save = {
-        let tracing = props.tracing.clone();
-        Callback::from(move |()| tracing.queue(TraceTask::Save))
+        let trace_io = props.tracing.clone();
+        Callback::from(move |()| trace_io.queue(TraceTask::Save))
     };
     let read = {
-        let (tracing, field) = (props.tracing.clone(), field.clone());
+        let (trace_io, field) = (props.tracing.clone(), field.clone());
         Callback::from(move |()| {
             if let Some(field) = field.cast::<HtmlTextAreaElement>() {
-                tracing.queue(TraceTask::Read(TraceInput::Text(field.value())));
+                trace_io.queue(TraceTask::Read(TraceInput::Text(field.value())));
             }
         })
     };
-    let (page, what) = ("book/trace.html", t!("trace-help"));
+    let (page, label) = ("book/trace.html", t!("trace-help"));
     html! {
         <>
-            <p class="quiet">{ t!("trace-hint") }{ " " }<a href={page} target="_blank" rel="noopener">{ what }</a></p>
+            <p class="quiet">{ t!("trace-hint") }{ " " }<a href={page} target="_blank" rel="noopener">{ label }</a></p>
             <div class="actions">
                 <label class="button file"><span>{ t!("trace-choose") }</span>
                     <input type="file" class="hidden" data-part="trace-file" accept=".jsonl,.json,.ndjson,.log,.txt,text/plain" disabled={!idle} onchange={on_file_selected(props)} /></label>
@@ -120,7 +120,7 @@ fn form(props: &TraceDialogProps, state: &TraceIoState, field: &NodeRef) -> Html
 }
 
 /// Renders the progress bar, or the message after saving or cancelling.
-fn status(state: &TraceIoState, tracing: &TraceIo) -> Html {
+fn status(state: &TraceIoState, trace_io: &TraceIo) -> Html {
     let (percent, message) = match state {
         TraceIoState::Reading(percent, lines) => (percent, t!("trace-reading", lines)),
         TraceIoState::Writing(percent, events) => (percent, t!("trace-saving", events)),
@@ -130,8 +130,8 @@ fn status(state: &TraceIoState, tracing: &TraceIo) -> Html {
         TraceIoState::Cancelled => return html! { <p>{ t!("trace-stopped") }</p> },
         _ => return Html::default(),
     };
-    let tracing = tracing.clone();
-    let cancel = Callback::from(move |()| tracing.cancel());
+    let trace_io = trace_io.clone();
+    let cancel = Callback::from(move |()| trace_io.cancel());
     html! {
         <div class="actions">
             <progress max="100" value={percent.to_string()} aria-label={t!("trace-title")}></progress>
@@ -142,33 +142,33 @@ fn status(state: &TraceIoState, tracing: &TraceIo) -> Html {
 }
 
 /// Renders the result of replaying a Raftworks trace.
-fn replay_result(props: &TraceDialogProps, own: &ReplaySummary) -> Html {
-    let replay = &own.replay;
-    let go = {
-        let (player, close, tracing) = (
+fn replay_result(props: &TraceDialogProps, summary: &ReplaySummary) -> Html {
+    let replay = &summary.replay;
+    let seek = {
+        let (player, close, trace_io) = (
             props.player.clone(),
             props.close.clone(),
             props.tracing.clone(),
         );
         Callback::from(move |line: u64| {
-            if let TraceIoState::Replayed(own) = tracing.state() {
+            if let TraceIoState::Replayed(summary) = trace_io.state() {
                 player.pause();
-                player.seek(own.replay.moment_of(line));
+                player.seek(summary.replay.moment_of(line));
             }
             close.emit(());
         })
     };
-    let differs = replay.mismatch.as_ref().map(|it| it.line);
+    let mismatch_line = replay.mismatch.as_ref().map(|it| it.line);
     html! {
         <div class="trace-outcome" data-part="trace-outcome" tabindex="-1">
             <p><b>{ trace::labels::traced_run(replay) }</b>{ " " }<span class="quiet">{ t!("trace-opened") }</span></p>
-            <p role="status" class={differs.is_some().then_some("broken")}>{ trace::labels::replayed(replay) }</p>
-            if differs.is_some() && !replay.same_engine { <p>{ t!("trace-other-engine") }</p> }
-            if let Some(line) = differs {
-                <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", go.reform(move |()| line)) }</div>
+            <p role="status" class={mismatch_line.is_some().then_some("broken")}>{ trace::labels::replay_summary(replay) }</p>
+            if mismatch_line.is_some() && !replay.same_engine { <p>{ t!("trace-other-engine") }</p> }
+            if let Some(line) = mismatch_line {
+                <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", seek.reform(move |()| line)) }</div>
             }
-            { invariant_list(&own.judgements, &go) }
-            if let Some(trace) = &own.trace {
+            { invariant_list(&summary.results, &seek) }
+            if let Some(trace) = &summary.trace {
                 <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><TraceViewer trace={trace.clone()} claimed=false /></details>
             }
         </div>
@@ -176,48 +176,46 @@ fn replay_result(props: &TraceDialogProps, own: &ReplaySummary) -> Html {
 }
 
 /// Renders the verdict for each invariant. Clicking a violation calls `seek` with its line number.
-pub(super) fn invariant_list(judgements: &[InvariantResult], go: &Callback<u64>) -> Html {
+pub(super) fn invariant_list(results: &[InvariantResult], seek: &Callback<u64>) -> Html {
     html! {
         <section class="claims" data-part="claims">
             <h3>{ t!("trace-claims") }</h3>
-            <ul>{ for judgements.iter().map(|judgement| claim(judgement, go)) }</ul>
+            <ul>{ for results.iter().map(|result| invariant_row(result, seek)) }</ul>
         </section>
     }
 }
 
-fn claim(judgement: &InvariantResult, go: &Callback<u64>) -> Html {
-    let claim = judgement.invariant;
+fn invariant_row(result: &InvariantResult, seek: &Callback<u64>) -> Html {
+    let invariant = result.invariant;
     let item = |class: &'static str, sign: &str, text: String, more: Html| {
         html! {
-            <li key={claim.name()} {class} data-claim={claim.name()}>
+            <li key={invariant.name()} {class} data-claim={invariant.name()}>
                 <span class="sign" aria-hidden="true">{ sign }</span>
-                <div><b lang="en">{ claim.name() }</b>{ ": " }{ text }{ more }</div>
+                <div><b lang="en">{ invariant.name() }</b>{ ": " }{ text }{ more }</div>
             </li>
         }
     };
-    match &judgement.verdict {
-        InvariantStatus::Held { checks: looks } => item(
+    match &result.verdict {
+        InvariantStatus::Held { checks } => item(
             "holds",
             "✓",
-            t!("trace-held", count = looks),
+            t!("trace-held", count = checks),
             Html::default(),
         ),
         InvariantStatus::NotChecked => item(
             "quiet",
             "–",
-            trace::labels::not_judged(claim),
+            trace::labels::not_checked(invariant),
             Html::default(),
         ),
-        InvariantStatus::Violated {
-            violations: breaches,
-        } => {
-            let all = breaches.iter().enumerate().map(|(index, breach)| {
-                let line = breach.line;
-                let onclick = go.reform(move |_: MouseEvent| line);
+        InvariantStatus::Violated { violations } => {
+            let all = violations.iter().enumerate().map(|(index, violation)| {
+                let line = violation.line;
+                let onclick = seek.reform(move |_: MouseEvent| line);
                 html! {
                     <li key={index}>
                         <button type="button" class="moment" data-line={line.to_string()} {onclick}>{ t!("trace-line", line) }</button>
-                        { " " }{ trace::labels::evidence(&breach.detail) }
+                        { " " }{ trace::labels::evidence(&violation.detail) }
                     </li>
                 }
             });
@@ -229,12 +227,12 @@ fn claim(judgement: &InvariantResult, go: &Callback<u64>) -> Html {
 
 /// Returns a handler that imports the selected file.
 fn on_file_selected(props: &TraceDialogProps) -> Callback<Event> {
-    let tracing = props.tracing.clone();
+    let trace_io = props.tracing.clone();
     Callback::from(move |event: Event| {
         let input = event.target_dyn_into::<HtmlInputElement>();
         let file = input.as_ref().and_then(|input| input.files()?.get(0));
         if let Some(file) = file {
-            tracing.queue(TraceTask::Read(TraceInput::File(file)));
+            trace_io.queue(TraceTask::Read(TraceInput::File(file)));
         }
         // Reset the input, so that selecting the same file again fires another `change` event.
         if let Some(input) = input {

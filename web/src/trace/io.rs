@@ -56,7 +56,7 @@ pub(crate) enum TraceIoState {
     /// A Raftworks trace was replayed and loaded into the player.
     Replayed(Rc<ReplaySummary>),
     /// A trace of another implementation was imported.
-    Foreign(Rc<Trace>),
+    External(Rc<Trace>),
 }
 
 /// Result of importing a Raftworks trace.
@@ -65,7 +65,7 @@ pub(crate) struct ReplaySummary {
     /// Comparison of the replayed run with the trace.
     pub replay: ReplayResult,
     /// Verdict for each invariant.
-    pub judgements: Vec<InvariantResult>,
+    pub results: Vec<InvariantResult>,
     /// The recorded trace, if the replay diverged from it.
     pub trace: Option<Rc<Trace>>,
     /// Player generation of the replayed run.
@@ -128,7 +128,7 @@ impl TraceIo {
     /// Returns the current state. A replay result expires once the player has a different run.
     pub(crate) fn state(&self) -> TraceIoState {
         match &*self.0.state.borrow() {
-            TraceIoState::Replayed(own) if own.generation != self.0.player.generation() => {
+            TraceIoState::Replayed(summary) if summary.generation != self.0.player.generation() => {
                 TraceIoState::Idle
             }
             state => state.clone(),
@@ -168,11 +168,11 @@ impl TraceIo {
 
     fn read(&self, source: TraceInput) {
         let task_id = self.begin(TraceIoState::Reading(0, 0));
-        let tracing = self.clone();
+        let trace_io = self.clone();
         wasm_bindgen_futures::spawn_local(async move {
-            match read(&tracing, task_id, source).await {
-                Some(Ok(found)) => tracing.finish_import(found),
-                Some(Err(refusal)) => tracing.set(TraceIoState::Failed(refusal)),
+            match read(&trace_io, task_id, source).await {
+                Some(Ok(loaded)) => trace_io.finish_import(loaded),
+                Some(Err(error)) => trace_io.set(TraceIoState::Failed(error)),
                 None => {}
             }
         });
@@ -180,29 +180,29 @@ impl TraceIo {
 
     fn save(&self) {
         let task_id = self.begin(TraceIoState::Writing(0, 0));
-        let tracing = self.clone();
+        let trace_io = self.clone();
         wasm_bindgen_futures::spawn_local(async move {
-            match write(&tracing, task_id).await {
+            match write(&trace_io, task_id).await {
                 Some(Ok((text, events))) => {
                     platform::save_text(trace::labels::TRACE_FILE, "text/plain", &text);
-                    tracing.set(TraceIoState::Saved(events));
+                    trace_io.set(TraceIoState::Saved(events));
                 }
-                Some(Err(refusal)) => tracing.set(TraceIoState::Failed(refusal)),
+                Some(Err(error)) => trace_io.set(TraceIoState::Failed(error)),
                 None => {}
             }
         });
     }
 
-    fn finish_import(&self, found: LoadedTrace) {
-        let state = match found {
-            LoadedTrace::External(trace) => TraceIoState::Foreign(trace),
-            LoadedTrace::Raftworks(own) => {
-                self.0.player.open_run(own.scenario_text, own.run);
-                self.0.player.seek(own.replay.events);
+    fn finish_import(&self, loaded: LoadedTrace) {
+        let state = match loaded {
+            LoadedTrace::External(trace) => TraceIoState::External(trace),
+            LoadedTrace::Raftworks(native) => {
+                self.0.player.open_run(native.scenario_text, native.run);
+                self.0.player.seek(native.replay.events);
                 TraceIoState::Replayed(Rc::new(ReplaySummary {
-                    replay: own.replay,
-                    judgements: own.judgements,
-                    trace: own.trace,
+                    replay: native.replay,
+                    results: native.results,
+                    trace: native.trace,
                     generation: self.0.player.generation(),
                 }))
             }
@@ -247,7 +247,7 @@ fn percent(done: u64, total: u64) -> u64 {
 
 /// Reads a whole trace. Returns `None` if the task is cancelled.
 async fn read(
-    tracing: &TraceIo,
+    trace_io: &TraceIo,
     task_id: u64,
     source: TraceInput,
 ) -> Option<Result<LoadedTrace, TraceFileError>> {
@@ -268,28 +268,28 @@ async fn read(
             match reader.step() {
                 Ok(true) => {}
                 Ok(false) => break,
-                Err(refusal) => return Some(Err(refusal)),
+                Err(error) => return Some(Err(error)),
             }
             if now_ms() >= deadline_ms {
                 let state = TraceIoState::Reading(percent(from, size), reader.lines());
-                if !tracing.yield_with_progress(task_id, state).await {
+                if !trace_io.yield_with_progress(task_id, state).await {
                     return None;
                 }
                 deadline_ms = now_ms() + SLICE_MS;
             }
         }
     }
-    (tracing.0.task_id.get() == task_id).then(|| reader.finish())
+    (trace_io.0.task_id.get() == task_id).then(|| reader.finish())
 }
 
 /// Serializes the current run, and returns the text and its number of events. Returns `None` if the
 /// task is cancelled.
-async fn write(tracing: &TraceIo, task_id: u64) -> Option<Result<(String, u64), TraceFileError>> {
-    let player = &tracing.0.player;
+async fn write(trace_io: &TraceIo, task_id: u64) -> Option<Result<(String, u64), TraceFileError>> {
+    let player = &trace_io.0.player;
     let (run, until, events) = player.with(|run, _| {
         let actions = run.actions().to_vec();
-        let again = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
-        (again, run.frontier_time(), run.frontier())
+        let replay = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
+        (replay, run.frontier_time(), run.frontier())
     });
     let mut writer = TraceWriter::new(run, until);
     let mut text = writer.header(&player.scenario_text()).to_string();
@@ -303,7 +303,7 @@ async fn write(tracing: &TraceIo, task_id: u64) -> Option<Result<(String, u64), 
         }
         if now_ms() >= deadline_ms {
             let state = TraceIoState::Writing(percent(done, events), done);
-            if !tracing.yield_with_progress(task_id, state).await {
+            if !trace_io.yield_with_progress(task_id, state).await {
                 return None;
             }
             deadline_ms = now_ms() + SLICE_MS;
@@ -315,5 +315,5 @@ async fn write(tracing: &TraceIo, task_id: u64) -> Option<Result<(String, u64), 
     }
     text.push('\n');
     let done = writer.run().moment();
-    (tracing.0.task_id.get() == task_id).then_some(Ok((text, done)))
+    (trace_io.0.task_id.get() == task_id).then_some(Ok((text, done)))
 }

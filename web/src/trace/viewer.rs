@@ -61,7 +61,7 @@ pub(crate) fn TraceViewer(props: &TraceViewerProps) -> Html {
         _ => LOG_COLUMNS[0],
     };
     let view = trace_state(trace, *position, *first, columns);
-    let go = {
+    let seek = {
         let (position, follow) = (position.setter(), list.first.setter());
         let last = trace.total().saturating_sub(1);
         Callback::from(move |to: usize| {
@@ -71,7 +71,7 @@ pub(crate) fn TraceViewer(props: &TraceViewerProps) -> Html {
     };
     let to_line = {
         let trace = Rc::clone(trace);
-        go.reform(move |line: u64| trace.index_of_line(line))
+        seek.reform(move |line: u64| trace.index_of_line(line))
     };
     let table = use_node_ref();
     {
@@ -88,16 +88,16 @@ pub(crate) fn TraceViewer(props: &TraceViewerProps) -> Html {
         first_row as usize..end.min(trace.total()),
         view.index,
     );
-    let kind = match trace.kind {
+    let kind = match trace.format {
         TraceFormat::Raftworks => t!("trace-of-raftworks"),
         TraceFormat::Etcd => t!("trace-of-etcd"),
         TraceFormat::Observations => t!("trace-of-another-program"),
     };
     html! {
-        <section class="observed" data-part="observed" tabindex="-1" aria-label={t!("trace-view")} onkeydown={key_handler(trace, &view, &go)}>
+        <section class="observed" data-part="observed" tabindex="-1" aria-label={t!("trace-view")} onkeydown={key_handler(trace, &view, &seek)}>
             <p class="quiet">{ t!("trace-other", kind, count = trace.total()) }{ ". " }{ t!("trace-keys") }</p>
             if trace.omitted > 0 { <p data-part="left-out">{ t!("trace-left-out", count = trace.total(), left_out = trace.omitted) }</p> }
-            { step_controls(trace, &view, &go) }
+            { step_controls(trace, &view, &seek) }
             { current_line(&view) }
             { server_table(&view, &first, &table) }
             <div class="observed-below">
@@ -105,19 +105,19 @@ pub(crate) fn TraceViewer(props: &TraceViewerProps) -> Html {
                     <h3>{ t!("trace-lines") }</h3>
                     <div class="rows" ref={list.container.clone()} role="listbox" tabindex="0" aria-label={t!("trace-lines")}
                         aria-activedescendant={format!("told-{}", view.index)} onscroll={list.onscroll(total)}>
-                        { line_list(&list, &shown, &go) }
+                        { line_list(&list, &shown, &seek) }
                     </div>
                 </div>
-                if props.claimed { { invariant_list(&trace.judgements, &to_line) } }
+                if props.claimed { { invariant_list(&trace.results, &to_line) } }
             </div>
         </section>
     }
 }
 
 /// Renders the playhead slider and the step buttons.
-fn step_controls(trace: &Rc<Trace>, view: &TraceStateView, go: &Callback<usize>) -> Html {
+fn step_controls(trace: &Rc<Trace>, view: &TraceStateView, seek: &Callback<usize>) -> Html {
     let (position, last) = (view.index, view.total.saturating_sub(1));
-    let oninput = go.reform(move |event: InputEvent| {
+    let oninput = seek.reform(move |event: InputEvent| {
         let input = event.target_dyn_into::<HtmlInputElement>();
         let value = input.and_then(|input| input.value().parse::<usize>().ok());
         value.unwrap_or(position)
@@ -129,7 +129,7 @@ fn step_controls(trace: &Rc<Trace>, view: &TraceStateView, go: &Callback<usize>)
             sign,
             name,
             title,
-            go.reform(move |()| target),
+            seek.reform(move |()| target),
         )
     };
     let (before, after) = (
@@ -162,8 +162,8 @@ fn current_line(view: &TraceStateView) -> Html {
                 if let Some(time) = &view.time { { ", " }{ time } }
             </p>
             <p>{ for subject.map(|row| html! { <b>{ &row.name }{ " " }</b> }) }{ &view.summary }</p>
-            { for view.evidence.iter().map(|(claim, evidence)| html! {
-                <p key={claim.name()} class="broken">{ "✗ " }<span lang="en">{ claim.name() }</span>{ ": " }{ trace::labels::evidence(evidence) }</p>
+            { for view.evidence.iter().map(|(invariant, evidence)| html! {
+                <p key={invariant.name()} class="broken">{ "✗ " }<span lang="en">{ invariant.name() }</span>{ ": " }{ trace::labels::evidence(evidence) }</p>
             }) }
         </div>
     }
@@ -198,13 +198,13 @@ fn keep_in_view(table: &Element) {
     let Some(row) = table.query_selector("tr.selected").ok().flatten() else {
         return;
     };
-    let (row, all) = (
+    let (row, bounds) = (
         row.get_bounding_client_rect(),
         table.get_bounding_client_rect(),
     );
     let (above, below) = (
-        all.top() + HEADER_PX - row.top(),
-        row.bottom() - all.bottom(),
+        bounds.top() + HEADER_PX - row.top(),
+        row.bottom() - bounds.bottom(),
     );
     let by = if above > 0.0 { -above } else { below.max(0.0) };
     table.set_scroll_top(table.scroll_top() + by as i32);
@@ -233,13 +233,13 @@ fn paging_buttons(view: &TraceStateView, first: &UseStateHandle<Option<u64>>) ->
 fn server_row(row: &TraceServerRow) -> Html {
     let role = row.role.map(|role| trace::labels::observed_role(role).0);
     let name = role.map_or(t!("trace-unknown-role"), describe::role_name);
-    let mut known = vec![name.to_owned()];
-    known.extend(row.vote.as_ref().map(|vote| {
+    let mut details = vec![name.to_owned()];
+    details.extend(row.vote.as_ref().map(|vote| {
         let vote = vote.as_deref().unwrap_or(t!("trace-none"));
         t!("trace-vote", vote)
     }));
-    known.extend(row.commit.map(|commit| t!("trace-commit", commit)));
-    known.extend(row.applied.map(|applied| t!("trace-applied", applied)));
+    details.extend(row.commit.map(|commit| t!("trace-commit", commit)));
+    details.extend(row.applied.map(|applied| t!("trace-applied", applied)));
     let term = row
         .term
         .map_or_else(|| "?".to_owned(), |term| term.to_string());
@@ -248,7 +248,7 @@ fn server_row(row: &TraceServerRow) -> Html {
         ": ",
         &t!("trace-term", term),
         ", ",
-        &known.join(", "),
+        &details.join(", "),
     ]
     .concat();
     html! {
@@ -256,7 +256,7 @@ fn server_row(row: &TraceServerRow) -> Html {
             <th key="who" class="who" scope="row" {title}>
                 <div class="observed-who">
                     { server_icon(row, role, &term) }
-                    <div><b>{ &row.name }</b><span class="hidden">{ t!("trace-term", term) }</span><span>{ known.join(" · ") }</span></div>
+                    <div><b>{ &row.name }</b><span class="hidden">{ t!("trace-term", term) }</span><span>{ details.join(" · ") }</span></div>
                 </div>
             </th>
             { for row.cells.iter().map(cell) }
@@ -267,11 +267,11 @@ fn server_row(row: &TraceServerRow) -> Html {
 /// Renders a server icon as in the cluster view: color and number show the term, shape and letter
 /// the role.
 fn server_icon(row: &TraceServerRow, role: Option<Role>, term: &str) -> Html {
-    let known = role.is_some() && row.term.is_some();
+    let is_known = role.is_some() && row.term.is_some();
     let class = classes!(
         "server",
         row.term_class.clone(),
-        (!known).then_some("outside")
+        (!is_known).then_some("outside")
     );
     html! {
         <svg viewBox="-18 -18 36 36" width="36" height="36" aria-hidden="true">
@@ -285,7 +285,7 @@ fn server_icon(row: &TraceServerRow, role: Option<Role>, term: &str) -> Html {
 }
 
 fn cell(cell: &TraceCell) -> Html {
-    let (what, text, title) = match &cell.content {
+    let (content_class, text, title) = match &cell.content {
         TraceCellContent::Entry(term, class) => {
             let state = if cell.committed {
                 "committed"
@@ -309,17 +309,17 @@ fn cell(cell: &TraceCell) -> Html {
         TraceCellContent::Empty => (classes!("gap"), String::new(), String::new()),
     };
     let class = classes!(
-        what,
+        content_class,
         cell.is_commit.then_some("commit-index"),
         cell.is_applied.then_some("last-applied")
     );
     html! { <td key={cell.index} {class} {title}><span>{ text }</span></td> }
 }
 
-fn line_list(list: &ListHandle, shown: &[ObservationRow], go: &Callback<usize>) -> Html {
+fn line_list(list: &ListHandle, shown: &[ObservationRow], seek: &Callback<usize>) -> Html {
     let draw = |row: &ObservationRow| {
         let position = row.index;
-        let onclick = go.reform(move |_: MouseEvent| position);
+        let onclick = seek.reform(move |_: MouseEvent| position);
         let class = classes!(
             "event-row",
             "told-row",
@@ -345,9 +345,9 @@ fn line_list(list: &ListHandle, shown: &[ObservationRow], go: &Callback<usize>) 
 fn key_handler(
     trace: &Rc<Trace>,
     view: &TraceStateView,
-    go: &Callback<usize>,
+    seek: &Callback<usize>,
 ) -> Callback<KeyboardEvent> {
-    let (trace, go) = (Rc::clone(trace), go.clone());
+    let (trace, seek) = (Rc::clone(trace), seek.clone());
     let (position, last) = (view.index, view.total.saturating_sub(1));
     Callback::from(move |event: KeyboardEvent| {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
@@ -367,7 +367,7 @@ fn key_handler(
         event.prevent_default();
         event.stop_propagation();
         if let Some(to) = to {
-            go.emit(to);
+            seek.emit(to);
         }
     })
 }

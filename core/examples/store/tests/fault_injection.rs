@@ -61,7 +61,7 @@ fn history_is_linearizable_under_crashes_pauses_and_replacements() {
             RegisterCall {
                 invoked,
                 returned,
-                step,
+                op: step,
             },
         ));
     }
@@ -144,7 +144,7 @@ fn run_client(addresses: &[String], clock: &Clock) -> History {
                 RegisterCall {
                     invoked,
                     returned,
-                    step,
+                    op: step,
                 },
             ));
         };

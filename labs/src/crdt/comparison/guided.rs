@@ -115,20 +115,20 @@ fn links(world: &World, servers: &[ServerId]) -> Vec<InitialLink> {
         (change != LinkChange::default()).then_some(InitialLink { from, to, change })
     };
     let mut links: Vec<InitialLink> = pairs.filter_map(initial).collect();
-    let are_identical = links.iter().all(|link| link.change == links[0].change);
-    if are_identical && links.len() == servers.len() * (servers.len() - 1) {
+    let all_equal = links.iter().all(|link| link.change == links[0].change);
+    if all_equal && links.len() == servers.len() * (servers.len() - 1) {
         links.truncate(1);
         (links[0].from, links[0].to) = (Selector::All, Selector::All);
     }
     links
 }
 
-fn link_overrides(default: LinkSettings, own: LinkSettings) -> LinkChange {
+fn link_overrides(default: LinkSettings, actual: LinkSettings) -> LinkChange {
     fn of<T: PartialEq>(both: [LinkSettings; 2], field: fn(LinkSettings) -> T) -> Option<T> {
-        let [default, own] = both.map(field);
-        (default != own).then_some(own)
+        let [default, actual] = both.map(field);
+        (default != actual).then_some(actual)
     }
-    let both = [default, own];
+    let both = [default, actual];
     LinkChange {
         latency: of(both, |it| it.latency),
         loss_ppm: of(both, |it| it.loss_ppm),

@@ -224,11 +224,11 @@ pub(super) fn to_calls(requests: &[RequestRecord]) -> Vec<AppCall<'_>> {
 /// those that it rejects, and its final state.
 fn replay_serially(app: ExampleApp, requests: &[RequestRecord]) -> (Vec<usize>, AppData) {
     let accepted = requests.iter().enumerate().filter_map(|(index, request)| {
-        let effect = request.execution.as_ref()?;
-        effect
+        let execution = request.execution.as_ref()?;
+        execution
             .response
             .accepted
-            .then_some((effect.order, effect.at, index))
+            .then_some((execution.order, execution.at, index))
     });
     let mut accepted: Vec<(u64, Time, usize)> = accepted.collect();
     accepted.sort_unstable();
@@ -261,8 +261,8 @@ pub(super) fn connected_components(world: &World) -> Vec<Vec<ServerId>> {
     let mut unvisited: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
     let mut components = Vec::new();
     let connected = |a: ServerId, b: ServerId| {
-        let works = |from, to| world.link(from, to).is_some_and(|link| !link.cut);
-        works(a, b) && works(b, a)
+        let is_open = |from, to| world.link(from, to).is_some_and(|link| !link.cut);
+        is_open(a, b) && is_open(b, a)
     };
     while let Some(first) = unvisited.first().copied() {
         let mut side = vec![first];

@@ -57,7 +57,7 @@ struct Replica<P> {
 
 impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     pub(super) fn new(app: ExampleApp, servers: usize) -> Self {
-        let mut all = CrdtSystem {
+        let mut system = CrdtSystem {
             app,
             servers: (0..servers).map(|_| Replica::default()).collect(),
             incarnations: vec![0; servers],
@@ -71,9 +71,9 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         for id in 1..=servers as u64 {
             // Stagger the servers' gossip rounds.
             let first = Time(GOSSIP_INTERVAL_US * id / servers as u64);
-            all.schedule(first, ServerId(id), ReplicaEvent::Gossip);
+            system.schedule(first, ServerId(id), ReplicaEvent::Gossip);
         }
-        all
+        system
     }
 
     pub(super) fn data(&self, server: ServerId) -> Option<&AppData> {
@@ -89,9 +89,9 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     /// Sends a request to the server that its client is colocated with.
     pub(super) fn submit(&mut self, world: &World, request: RequestRecord) {
         let (client, server) = (Address::Client(request.input.client), request.server);
-        let arrives =
+        let arrival =
             world.colocated_arrival_time(client, Address::Server(server), request.sent_at, 0);
-        let written = arrives.and_then(|at| world.colocated_write_time(server, at));
+        let written = arrival.and_then(|at| world.colocated_write_time(server, at));
         let at = written.unwrap_or(request.sent_at.after_us(RETRY_DELAY_US));
         let index = self.history.requests.len();
         self.history.requests.push(request);
@@ -140,10 +140,10 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
 
     /// Returns the join of all replicas' states.
     pub(super) fn joined_state(&self) -> AppData {
-        let mut all = AppData::default();
+        let mut joined = AppData::default();
         let replicas = self.servers.iter();
-        replicas.for_each(|replica| all.merge(&replica.state));
-        all
+        replicas.for_each(|replica| joined.merge(&replica.state));
+        joined
     }
 
     fn handle_event(

@@ -186,10 +186,10 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
             execution: None,
             responded_at: None,
         };
-        let slot = self.raft.history.requests.len();
+        let index = self.raft.history.requests.len();
         let raft = request(self.raft.data(server));
         let crdt = request(self.replicas.data(server));
-        self.raft.request_indexes.insert((client, sequence), slot);
+        self.raft.request_indexes.insert((client, sequence), index);
         self.raft.history.requests.push(raft);
         self.replicas.submit(self.run.world(), crdt);
     }

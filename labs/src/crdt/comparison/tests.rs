@@ -14,7 +14,7 @@ fn run(app: ExampleApp, scenario: Arc<Scenario>, seed: u64) -> CrdtComparison {
 
 const SEEDS: u64 = 20;
 
-fn outcomes(app: ExampleApp) -> impl Iterator<Item = CrdtComparison> {
+fn comparisons(app: ExampleApp) -> impl Iterator<Item = CrdtComparison> {
     let scenario = app.scenario().unwrap();
     (1..=SEEDS).map(move |seed| run(app, Arc::clone(&scenario), seed))
 }
@@ -62,7 +62,7 @@ fn raft_minority_blocks_while_crdts_stay_available() {
 
 #[test]
 fn account_is_overdrawn_only_with_crdts() {
-    for outcome in outcomes(ExampleApp::Bank) {
+    for outcome in comparisons(ExampleApp::Bank) {
         let [raft, crdt] = &outcome.reports;
         assert_eq!(
             (&raft.final_value, raft.invariant_holds),
@@ -96,7 +96,7 @@ fn only_some_invariants_need_consensus() {
         (ExampleApp::Name, true),
         (ExampleApp::Configuration, true),
     ] {
-        for outcome in outcomes(app) {
+        for outcome in comparisons(app) {
             let [raft, crdt] = &outcome.reports;
             assert!(raft.invariant_holds, "{app:?}: {raft:?}");
             let calls = outcome::to_calls(&outcome.histories[0].requests);
@@ -120,13 +120,15 @@ fn no_seat_is_sold_twice() {
                 .requests
                 .iter()
                 .filter_map(|it| it.execution.as_ref());
-            executions.filter(|effect| effect.response.accepted).count() as u64
+            executions
+                .filter(|execution| execution.response.accepted)
+                .count() as u64
         });
         // The three servers without clients may each be left with one seat.
         assert!(sold[0] == 100 && (97..=100).contains(&sold[1]), "{sold:?}");
-        for (sold, verdicts) in sold.into_iter().zip(&outcome.reports) {
-            assert_eq!(verdicts.final_value, DisplayValue::Number(100 - sold));
-            assert!(verdicts.invariant_holds && verdicts.conflicts.is_empty());
+        for (sold, report) in sold.into_iter().zip(&outcome.reports) {
+            assert_eq!(report.final_value, DisplayValue::Number(100 - sold));
+            assert!(report.invariant_holds && report.conflicts.is_empty());
         }
     }
 }
@@ -181,8 +183,8 @@ fn user_actions_apply_to_both_systems() {
         Run::replay(run.scenario().clone(), 1, run.actions().to_vec()),
     );
     assert!(outcome.reports.iter().all(|it| it.invariant_holds));
-    let shows = outcome.reports.map(|it| it.final_value);
-    assert_eq!(shows, [DisplayValue::Money(20), DisplayValue::Money(20)]);
+    let values = outcome.reports.map(|it| it.final_value);
+    assert_eq!(values, [DisplayValue::Money(20), DisplayValue::Money(20)]);
 }
 
 #[test]
@@ -196,25 +198,23 @@ fn permanent_partition_prevents_convergence() {
     assert_eq!(outcome.reports.map(|it| it.converged), [false, false]);
 }
 
-fn parsed(text: &str) -> Arc<Scenario> {
+fn parse(text: &str) -> Arc<Scenario> {
     Arc::new(Scenario::parse(text).unwrap())
 }
 
 #[test]
 fn both_systems_see_the_same_delays_and_losses() {
-    let mut world = World::new(
-        parsed("application likes\nlatency 1ms..40ms\nloss 30%\n"),
-        1,
-    );
+    let mut world = World::new(parse("application likes\nlatency 1ms..40ms\nloss 30%\n"), 1);
     let mut lost = 0;
     for _ in 0..2_000 {
         world.step();
-        for flight in world.in_flight_messages() {
-            let with_raft = (flight.outcome == DeliveryOutcome::Arrives).then_some(flight.ends_at);
-            let without =
-                world.colocated_arrival_time(flight.id.from, flight.id.to, flight.sent_at, 0);
-            assert_eq!(with_raft, without);
-            lost += usize::from(without.is_none());
+        for message in world.in_flight_messages() {
+            let with_raft =
+                (message.outcome == DeliveryOutcome::Arrives).then_some(message.ends_at);
+            let with_crdts =
+                world.colocated_arrival_time(message.id.from, message.id.to, message.sent_at, 0);
+            assert_eq!(with_raft, with_crdts);
+            lost += usize::from(with_crdts.is_none());
         }
     }
     assert!(lost > 100);
@@ -227,7 +227,7 @@ fn every_sync_protocol_converges() {
             "{}loss 20%\nat 3s crash 1\nat 4s restart 1\n",
             app.scenario_text()
         );
-        let run = Run::new(parsed(&text), 1);
+        let run = Run::new(parse(&text), 1);
         assert_eq!(ExampleApp::from_scenario(run.scenario()), Some(app));
         let all = compare_sync_protocols(app, &run);
         for (protocol, outcome) in &all {
@@ -241,21 +241,24 @@ fn every_sync_protocol_converges() {
 #[test]
 fn adapted_scenario_uses_the_current_cluster_settings() {
     let text = "servers 9\nmembers 2 3 4 5 6 7 8\nelection-timeout 1s..2s\nrule one-vote off\nat 1s set 2 -> 8 latency 90ms\n";
-    let mut own = Run::new(parsed(text), 1);
-    own.seek_time(Time(3_000_000));
-    let text = ExampleApp::Bank.adapt_to(own.world()).unwrap().to_string();
+    let mut source = Run::new(parse(text), 1);
+    source.seek_time(Time(3_000_000));
+    let text = ExampleApp::Bank
+        .adapt_to(source.world())
+        .unwrap()
+        .to_string();
     for line in [
         "link 1 -> 7 latency 90ms",
         "at 14s partition 1 2 3 | 4 5 6 7",
     ] {
         assert!(text.contains(line) && !text.contains("rule"), "{text}");
     }
-    let shows = run(ExampleApp::Bank, parsed(&text), 1)
+    let values = run(ExampleApp::Bank, parse(&text), 1)
         .reports
         .map(|it| it.final_value);
-    assert_eq!(shows, [DisplayValue::Money(20), DisplayValue::Money(-60)]);
+    assert_eq!(values, [DisplayValue::Money(20), DisplayValue::Money(-60)]);
     assert_eq!(
-        ExampleApp::Bank.adapt_to(&World::new(parsed("servers 2"), 1)),
+        ExampleApp::Bank.adapt_to(&World::new(parse("servers 2"), 1)),
         None
     );
 }
@@ -263,12 +266,12 @@ fn adapted_scenario_uses_the_current_cluster_settings() {
 #[test]
 fn concurrent_add_undoes_a_cart_removal() {
     let text = "until 4s\nclient near 1 every 1100ms keys 1\nclient near 4 every 2500ms keys 1\nat 2s partition 1 2 | 3 4 5\nat 3500ms heal\n";
-    let [raft, crdt] = run(ExampleApp::Cart, parsed(text), 1).reports;
+    let [raft, crdt] = run(ExampleApp::Cart, parse(text), 1).reports;
     assert_eq!((raft.undone, crdt.undone), (vec![], vec![3]));
 }
 
 #[test]
 fn convergence_ignores_witnesses() {
     let text = "members 1 2 3 witnesses 3\nuntil 2s\nclient near 1 every 300ms\n";
-    assert!(run(ExampleApp::Likes, parsed(text), 1).reports[0].converged);
+    assert!(run(ExampleApp::Likes, parse(text), 1).reports[0].converged);
 }

@@ -50,9 +50,9 @@ impl BoundedCounter {
 
     /// Returns the counter's value according to the updates merged so far.
     pub fn value(&self) -> u64 {
-        let own = self.given.iter().filter(|((from, to), _)| from == to);
-        let all: u64 = own.map(|(_, count)| count).sum();
-        all.saturating_sub(self.taken.values().sum())
+        let increments = self.given.iter().filter(|((from, to), _)| from == to);
+        let total: u64 = increments.map(|(_, count)| count).sum();
+        total.saturating_sub(self.taken.values().sum())
     }
 
     /// Returns the amount that `replica` can take without coordination.

@@ -41,9 +41,9 @@ pub trait Merge: Clone + PartialEq {
 
     /// Returns whether merging `other` would change nothing.
     fn knows(&self, other: &Self) -> bool {
-        let mut both = self.clone();
-        both.merge(other);
-        both == *self
+        let mut joined = self.clone();
+        joined.merge(other);
+        joined == *self
     }
 
     /// Returns the join decomposition: the smallest values that merge to this one.

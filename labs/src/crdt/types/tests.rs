@@ -26,29 +26,27 @@ fn moves() -> impl Strategy<Value = Vec<TestStep>> {
 /// Runs the steps once with full-state merges and once with deltas, and asserts that the results
 /// are equal and obey the merge laws.
 fn check_crdt<S: Merge + Default + Debug>(
-    moves: &[TestStep],
-    change: impl Fn(&mut S, ServerId, u8) -> S,
+    steps: &[TestStep],
+    update: impl Fn(&mut S, ServerId, u8) -> S,
 ) {
     let mut states: [S; 3] = Default::default();
     let mut replicas: [(S, DeltaSync<S>); 3] = Default::default();
-    for &next in moves {
-        match next {
-            TestStep::Update(replica_index, input) => {
-                let before = states[replica_index].clone();
-                let delta = change(&mut states[replica_index], id(replica_index), input);
-                assert!(states[replica_index].knows(&before), "a change only adds");
-                let mut same = before;
-                same.merge(&delta);
-                assert_eq!(same, states[replica_index], "the delta is the change");
-                let delta = change(&mut replicas[replica_index].0, id(replica_index), input);
-                replicas[replica_index]
-                    .1
-                    .on_update(id(replica_index), delta);
+    for &step in steps {
+        match step {
+            TestStep::Update(index, input) => {
+                let before = states[index].clone();
+                let delta = update(&mut states[index], id(index), input);
+                assert!(states[index].knows(&before), "a change only adds");
+                let mut merged = before;
+                merged.merge(&delta);
+                assert_eq!(merged, states[index], "the delta is the change");
+                let delta = update(&mut replicas[index].0, id(index), input);
+                replicas[index].1.on_update(id(index), delta);
             }
-            TestStep::MergeFrom(replica_index, from) => {
+            TestStep::MergeFrom(index, from) => {
                 let other = states[from].clone();
-                states[replica_index].merge(&other);
-                exchange(&mut replicas, from, replica_index);
+                states[index].merge(&other);
+                exchange(&mut replicas, from, index);
             }
         }
         for (state, replica) in states.iter().zip(&replicas) {
@@ -57,9 +55,9 @@ fn check_crdt<S: Merge + Default + Debug>(
     }
     assert_merge_laws(&states);
     for state in &states {
-        let mut again = S::default();
-        state.parts().iter().for_each(|part| again.merge(part));
-        assert_eq!(again, *state, "its parts make it up");
+        let mut rebuilt = S::default();
+        state.parts().iter().for_each(|part| rebuilt.merge(part));
+        assert_eq!(rebuilt, *state, "its parts make it up");
     }
 }
 

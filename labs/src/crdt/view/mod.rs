@@ -13,7 +13,7 @@ use std::sync::Arc;
 pub use picture::draw;
 use raftworks_sim::{ClientId, Run, ServerId, Time};
 use raftworks_view::describe;
-use raftworks_view::describe::{capital, number};
+use raftworks_view::describe::{capitalize, number_word};
 use raftworks_view::timeline::caption_pacing::reading_ms;
 use raftworks_view::timeline::playback_rate::APPLICATION_PLAYBACK_S;
 pub use verdicts::conflicts;
@@ -21,7 +21,7 @@ pub use verdicts::conflicts;
 pub use crate::crdt::comparison::{CrdtComparison, ExampleApp};
 use crate::crdt::comparison::{DisplayValue, PartitionPeriod, RequestCounts, compare};
 use crate::crdt::messages;
-use crate::crdt::messages::AppWords;
+use crate::crdt::messages::AppTexts;
 use crate::t;
 
 /// The applications in display order, starting with one that needs Raft and one that does not.
@@ -132,7 +132,7 @@ pub fn comparison(run: &Run) -> Option<CrdtComparison> {
 pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
     let index = app_index(comparison.app);
     let (app, next) = (
-        &messages::app_words(comparison.app),
+        &messages::app_texts(comparison.app),
         (index + 1) % APP_ORDER.len(),
     );
     let stage = stage(comparison, now);
@@ -159,15 +159,15 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         .flat_map(|partition| &partition.sides)
         .enumerate();
     let row = |(side, servers): (usize, &Vec<ServerId>)| ComparisonRow {
-        name: capital(&match servers.len() {
+        name: capitalize(&match servers.len() {
             1 => t!("crdt-side-of-one").to_owned(),
-            count => t!("crdt-side", count = number(count)),
+            count => t!("crdt-side", count = number_word(count)),
         }),
         cells: [response_cell(side, 0), response_cell(side, 1)],
     };
     let mut rows: Vec<ComparisonRow> = sides.map(row).collect();
     let agreed = [0, 1].map(|system| agreed_value(comparison, system, now));
-    let do_all_agree = agreed.iter().all(Option::is_some);
+    let all_agree = agreed.iter().all(Option::is_some);
     let not_yet = ComparisonCell {
         text: t!("crdt-not-yet").to_owned(),
         is_violation: false,
@@ -177,7 +177,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         cells: agreed.map(|cell| cell.unwrap_or_else(|| not_yet.clone())),
     });
     ComparisonView {
-        app: app.is,
+        app: app.description,
         headline,
         explanation,
         rows,
@@ -201,11 +201,11 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         // unless they never converge.
         is_over: stage == DemoStage::After
             && now >= playback_end(comparison)
-            && (do_all_agree || !have_converged(comparison)),
+            && (all_agree || !have_converged(comparison)),
         next: if headline == t!("crdt-in-time") {
             (comparison.app, t!("crdt-again"))
         } else {
-            (APP_ORDER[next], messages::app_words(APP_ORDER[next]).go)
+            (APP_ORDER[next], messages::app_texts(APP_ORDER[next]).button)
         },
     }
 }
@@ -213,16 +213,16 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
 /// Returns the headline and explanation for `stage`. Application-specific captions are used only if
 /// the run matches what they describe.
 fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, String) {
-    let (app, crdt) = (messages::app_words(comparison.app), &comparison.reports[1]);
+    let (app, crdt) = (messages::app_texts(comparison.app), &comparison.reports[1]);
     let clients: Vec<u32> = comparison.histories[1]
         .requests
         .iter()
         .map(|it| it.input.client.0)
         .collect();
     let sides = sides_of(comparison);
-    let clients_compete = app.gets.is_some() && clients.starts_with(&[1, 2]);
+    let clients_compete = app.success.is_some() && clients.starts_with(&[1, 2]);
     let is_standard_setup =
-        sides.len() == 2 && (clients_compete || app.gets.is_none() && !clients.is_empty());
+        sides.len() == 2 && (clients_compete || app.success.is_none() && !clients.is_empty());
     let matches_lesson = is_standard_setup
         && if clients_compete {
             clients.len() == 2 && !crdt.invariant_holds
@@ -264,10 +264,10 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
 /// milliseconds.
 pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
     let partition = comparison.partition.iter().flat_map(|partition| {
-        let read = partition
+        let read_at = partition
             .from
             .after_us(simulated_us(comparison.until, PARTITION_CAPTION_S));
-        [Some(partition.from), Some(read), partition.until]
+        [Some(partition.from), Some(read_at), partition.until]
     });
     let response_times = comparison.histories[1]
         .requests
@@ -279,12 +279,12 @@ pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
     for time in times {
         let current = caption(comparison, stage(comparison, time));
         if current != before {
-            let more = if current.1 == before.1 {
+            let new_text = if current.1 == before.1 {
                 ""
             } else {
                 &current.1
             };
-            cues.push((time.0, reading_ms(&[current.0, more].join(" "))));
+            cues.push((time.0, reading_ms(&[current.0, new_text].join(" "))));
             before = current;
         }
     }
@@ -328,12 +328,12 @@ fn decided_at(comparison: &CrdtComparison) -> Time {
     let [raft, crdt] = &comparison.histories;
     let caught_up = raft.caught_up_at.zip(crdt.caught_up_at);
     // If requests can conflict, the result is not known until the last response.
-    let may_conflict = messages::app_words(comparison.app).gets.is_some();
-    let done = crdt
+    let may_conflict = messages::app_texts(comparison.app).success.is_some();
+    let response_times = crdt
         .requests
         .iter()
         .filter_map(|it| it.responded_at.filter(|_| may_conflict));
-    done.fold(
+    response_times.fold(
         caught_up.map_or(comparison.until, |(a, b)| a.max(b)),
         Time::max,
     )
@@ -401,22 +401,22 @@ fn has_conflict(
 }
 
 /// Summarizes the responses on one side of the partition as localized text.
-fn summarize_responses(app: &AppWords, counts: RequestCounts, is_partitioned: bool) -> String {
+fn summarize_responses(app: &AppTexts, counts: RequestCounts, is_partitioned: bool) -> String {
     match (counts.pending, counts.accepted, counts.rejected) {
         (0, 0, 0) => t!("crdt-nobody").to_owned(),
         (0, 0, _) => t!("crdt-refused").to_owned(),
-        (0, 1, _) if app.gets.is_some() => app.gets.unwrap_or_default().to_owned(),
-        (0, done, _) => t!("crdt-answered", count = done),
+        (0, 1, _) if app.success.is_some() => app.success.unwrap_or_default().to_owned(),
+        (0, accepted, _) => t!("crdt-answered", count = accepted),
         (1, ..) if is_partitioned => t!("crdt-waits").to_owned(),
-        (waiting, ..) if is_partitioned => t!("crdt-wait", count = waiting),
+        (pending, ..) if is_partitioned => t!("crdt-wait", count = pending),
         (1, ..) if counts.rejected_later > 0 => t!("crdt-waited-in-vain").to_owned(),
         (1, ..) => t!("crdt-waited").to_owned(),
-        (waiting, ..) if counts.rejected_later > 0 => t!(
+        (pending, ..) if counts.rejected_later > 0 => t!(
             "crdt-have-waited-in-vain",
-            count = waiting,
+            count = pending,
             refused = counts.rejected_later
         ),
-        (waiting, ..) => t!("crdt-have-waited", count = waiting),
+        (pending, ..) => t!("crdt-have-waited", count = pending),
     }
 }
 
@@ -429,13 +429,13 @@ fn servers(
     let history = &comparison.histories[system];
     let (has_ended, sides) = (now >= decided_at(comparison), sides_of(comparison));
     let cell = |id: ServerId| {
-        let mut own = sides.iter().filter(|side| side.contains(&id) || has_ended);
+        let mut relevant = sides.iter().filter(|side| side.contains(&id) || has_ended);
         ComparisonCell {
             text: history
                 .value_at(id, now)
                 .map(format_value)
                 .unwrap_or_default(),
-            is_violation: own.any(|side| has_conflict(comparison, system, now, side)),
+            is_violation: relevant.any(|side| has_conflict(comparison, system, now, side)),
         }
     };
     ids.iter().copied().map(cell).collect()

@@ -80,19 +80,19 @@ impl Area {
         let center = self
             .corner
             .offset(self.width / 2.0, self.height / 2.0 + 10.0);
-        let head = self
+        let title_at = self
             .corner
             .offset(24.0 * scale.min(1.0), 8.0 + 28.0 * scale.min(1.0));
         drawing.text(
             "world",
-            head,
+            title_at,
             19.0 * scale.max(0.8),
             Anchor::Start,
             system.name,
         );
-        let all: usize = system.sides.iter().map(Vec::len).sum();
+        let total: usize = system.sides.iter().map(Vec::len).sum();
         let shown = |side: &Vec<ComparisonCell>| {
-            (side.len() * MAX_SERVERS / all.max(1))
+            (side.len() * MAX_SERVERS / total.max(1))
                 .max(1)
                 .min(side.len())
         };
@@ -118,13 +118,13 @@ impl Area {
         if borders.len() != 2 {
             return;
         }
-        let notes = [
+        let offsets = [
             -radius - size - 10.0 * scale,
             radius + size + 10.0 + 14.0 * scale,
         ];
-        let nothing = t!("crdt-nobody");
-        let response = system.responses.iter().zip(notes);
-        for (response, down) in response.filter(|(response, _)| response.text != nothing) {
+        let placeholder = t!("crdt-nobody");
+        let response = system.responses.iter().zip(offsets);
+        for (response, down) in response.filter(|(response, _)| response.text != placeholder) {
             let at = center.offset(0.0, down);
             drawing.text(
                 class("told", response),

@@ -30,9 +30,9 @@ fn bank_demo_narrates_each_stage() {
         ["100\u{a0}€"; 2],
         "nobody has asked yet"
     );
-    let cut = at(&comparison, 2_300);
+    let partitioned = at(&comparison, 2_300);
     assert_eq!(
-        (cut.headline, cut.is_partitioned),
+        (partitioned.headline, partitioned.is_partitioned),
         ("The network is cut.", true)
     );
     let diverged = at(&comparison, 4_500);
@@ -95,10 +95,10 @@ fn drawing_shows_all_servers_of_both_systems() {
     let comparison = run_builtin(ExampleApp::Bank);
     let view = at(&comparison, 4_500);
     for size in [(816.0, 656.0), (360.0, 420.0)] {
-        let drawn = draw(&view, size).drawing;
-        assert_eq!(drawn.matches("class=\"purse").count(), 10);
-        assert_eq!(drawn.matches("class=\"divides\"").count(), 2);
-        assert!(!drawn.contains("NaN") && !drawn.contains("inf"));
+        let svg = draw(&view, size).drawing;
+        assert_eq!(svg.matches("class=\"purse").count(), 10);
+        assert_eq!(svg.matches("class=\"divides\"").count(), 2);
+        assert!(!svg.contains("NaN") && !svg.contains("inf"));
     }
     assert_eq!(draw(&view, (0.0, 0.0)).drawing, "");
 }
@@ -108,13 +108,13 @@ fn drawing_shows_all_servers_of_both_systems() {
 #[test]
 fn lessons_hold_on_every_built_in_cluster() {
     for file in raftworks_view::scenarios::LIST {
-        let own = crate::run_of(file.text(), 1_000_000);
+        let source = crate::run_of(file.text(), 1_000_000);
         for app in [ExampleApp::Bank, ExampleApp::Likes] {
-            let run = Run::new(Arc::new(app.adapt_to(own.world()).expect(file.key)), 1);
+            let run = Run::new(Arc::new(app.adapt_to(source.world()).expect(file.key)), 1);
             let view = at(&super::comparison(&run).expect(file.key), 3_600_000);
             assert_eq!(
                 view.explanation,
-                messages::app_words(app).lesson,
+                messages::app_texts(app).lesson,
                 "{}",
                 file.key
             );

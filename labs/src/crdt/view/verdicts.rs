@@ -19,7 +19,7 @@ pub(super) fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
             is_violation: false,
         }),
     };
-    let mut invariant = row(messages::app_words(comparison.app).rule, |it| {
+    let mut invariant = row(messages::app_texts(comparison.app).invariant, |it| {
         yes_or_no(Some(it.invariant_holds))
     });
     for (cell, report) in invariant.cells.iter_mut().zip(&comparison.reports) {
@@ -47,7 +47,7 @@ fn yes_or_no(value: Option<bool>) -> String {
 }
 
 fn format_optional_duration(us: Option<u64>) -> String {
-    us.map_or_else(|| t!("crdt-nobody").to_owned(), i18n::span)
+    us.map_or_else(|| t!("crdt-nobody").to_owned(), i18n::duration)
 }
 
 /// Describes the conflicting and undone requests of the CRDT run, each with its time, server and
@@ -59,7 +59,7 @@ pub fn conflicts(comparison: &CrdtComparison) -> Vec<String> {
     let describe = |request: &usize| {
         let request = &comparison.histories[1].requests[*request];
         let description =
-            messages::app_words(comparison.app).conflict?(&client_label(request.input.client));
+            messages::app_texts(comparison.app).conflict?(&client_label(request.input.client));
         Some(t!(
             "crdt-conflict-at",
             time = i18n::time(request.sent_at.0),

@@ -35,7 +35,7 @@ impl AxisUnit {
             _ if value == 0.0 => "0".to_owned(),
             _ if value.is_infinite() => "\u{221e}".to_owned(),
             AxisUnit::Milliseconds if value < 1_000.0 => {
-                i18n::span((value * 1_000.0).round() as u64)
+                i18n::duration((value * 1_000.0).round() as u64)
             }
             AxisUnit::Milliseconds => i18n::decimal(value / 1_000.0, 2) + " s",
             AxisUnit::Count if value < 100.0 => i18n::decimal(value, 1),

@@ -97,7 +97,7 @@ impl MeasuringLab for ElectionLab {
         ElectionLab(*parameters)
     }
 
-    fn question() -> &'static str {
+    fn title() -> &'static str {
         t!("elections-question")
     }
 
@@ -180,7 +180,7 @@ impl ElectionReport {
                 t!(
                     "elections-from-to",
                     duration = min_ms,
-                    other_duration = i18n::span(max_ms * 1_000)
+                    other_duration = i18n::duration(max_ms * 1_000)
                 )
             });
             std::iter::once(t!("elections-yours-now").to_owned())
@@ -235,7 +235,8 @@ fn time_scale() -> AxisScale {
 
 /// Formats a failover time, or returns `None` if no leader was elected.
 fn format_failover(ms: f64) -> Option<String> {
-    ms.is_finite().then(|| i18n::span((ms * 1_000.0) as u64))
+    ms.is_finite()
+        .then(|| i18n::duration((ms * 1_000.0) as u64))
 }
 
 #[cfg(test)]

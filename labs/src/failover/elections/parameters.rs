@@ -7,11 +7,11 @@ use raftworks_view::app::state::Tab;
 use raftworks_view::i18n;
 
 use crate::failover::case::ElectionTiming;
-use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
+use crate::parameters::{InvalidValue, LabParameters, MAIN_PARAM, parse_parameter};
 use crate::t;
 
 /// The URL parameter for the baseline.
-const BEFORE: &str = "before";
+const BASELINE_PARAM: &str = "before";
 
 /// The inputs of the election lab.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,18 +32,22 @@ impl Default for ElectionParameters {
 }
 
 impl LabParameters for ElectionParameters {
-    const ROOM: Tab = Tab::Lab("elections");
+    const TAB: Tab = Tab::Lab("elections");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        let mut query = vec![(ASK, format_timing(self.timing))];
-        query.extend(self.baseline.map(|timing| (BEFORE, format_timing(timing))));
+        let mut query = vec![(MAIN_PARAM, format_timing(self.timing))];
+        query.extend(
+            self.baseline
+                .map(|timing| (BASELINE_PARAM, format_timing(timing))),
+        );
         query
     }
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
         Ok(Some(ElectionParameters {
-            timing: parse_parameter(query, ASK, parse_timing)?.unwrap_or(ElectionTiming::PAPER),
-            baseline: parse_parameter(query, BEFORE, parse_timing)?,
+            timing: parse_parameter(query, MAIN_PARAM, parse_timing)?
+                .unwrap_or(ElectionTiming::PAPER),
+            baseline: parse_parameter(query, BASELINE_PARAM, parse_timing)?,
         }))
     }
 }
@@ -124,7 +128,7 @@ impl TimingSlider {
 
     /// Formats the value next to the slider. For the spread, that is the longest timeout.
     pub fn value_text(self, timing: ElectionTiming) -> String {
-        i18n::span(match self {
+        i18n::duration(match self {
             TimingSlider::TimeoutSpread => timing.election_timeout.1,
             _ => self.value_us(timing),
         })

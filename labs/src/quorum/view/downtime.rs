@@ -2,7 +2,7 @@
 
 use raftworks_sim::{Action, Host, Members, ServerId, World};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::describe::{number, servers};
+use raftworks_view::describe::{number_word, servers};
 use raftworks_view::i18n::decimal;
 use raftworks_view::panels::members::effective_configuration;
 
@@ -41,16 +41,16 @@ pub fn annual_downtimes(failure_probability: f64) -> Vec<AnnualDowntime> {
     let all: Vec<(u64, f64)> = CLUSTER_SIZES
         .filter_map(|n| Some((n, seconds(n)?)))
         .collect();
-    let outage = |(index, &(servers, seconds)): (usize, &(u64, f64))| {
+    let downtime = |(index, &(servers, seconds)): (usize, &(u64, f64))| {
         let before = index.checked_sub(1).and_then(|index| all.get(index));
         AnnualDowntime {
             servers,
-            duration: experiment::messages::length(seconds),
+            duration: experiment::messages::format_duration(seconds),
             log_fraction: (seconds.max(1.0).log10() / SECONDS_PER_YEAR.log10()).clamp(0.0, 1.0),
             worse_than: before.filter(|it| it.1 < seconds).map(|it| it.0),
         }
     };
-    all.iter().enumerate().map(outage).collect()
+    all.iter().enumerate().map(downtime).collect()
 }
 
 /// Returns a recommendation to add or remove voters and a button that acts on it, if that would
@@ -112,7 +112,10 @@ pub fn voter_advice(world: &World, failure_probability: f64) -> Option<(String, 
         }
         .into_change(),
     );
-    let (joining, failures) = (servers(&joining), number(recommendation.fault_tolerance.1));
+    let (joining, failures) = (
+        servers(&joining),
+        number_word(recommendation.fault_tolerance.1),
+    );
     Some((
         t!(
             "quorum-better-with",

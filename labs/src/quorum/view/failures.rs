@@ -56,14 +56,14 @@ pub(super) fn view(
     });
     let hypothetical = hypothetical.as_ref().unwrap_or(world);
     let is_running = |host: &&Host| host.is_up() && !host.is_paused();
-    let off = hypothetical.hosts().iter().filter(|host| !is_running(host));
-    let off: Vec<ServerId> = off.map(Host::id).collect();
+    let down = hypothetical.hosts().iter().filter(|host| !is_running(host));
+    let down: Vec<ServerId> = down.map(Host::id).collect();
     let mut view = QuorumLabView {
         question: t!("quorum-title"),
         explanation: t!("quorum-tap").to_owned(),
         details: LabDetails::Downtime,
         overlay: WhatIfOverlay {
-            labels: off
+            labels: down
                 .iter()
                 .map(|&id| (id, t!("quorum-off").to_owned()))
                 .collect(),
@@ -83,8 +83,8 @@ pub(super) fn view(
     let all = configuration.all().into_iter();
     let voters = all.filter(|&id| configuration.is_voter(id));
     let (down_voters, running_voters): (Vec<ServerId>, Vec<ServerId>) =
-        voters.partition(|id| off.contains(id));
-    view.overlay.down = off;
+        voters.partition(|id| down.contains(id));
+    view.overlay.down = down;
     let tolerance = match cache.fault_tolerance(configuration, hypothetical) {
         Ok(tolerance) => tolerance,
         Err(TooManyVoters(voters)) => {
@@ -94,7 +94,7 @@ pub(super) fn view(
     };
     if tolerance.is_available {
         let all = down_voters.len() + running_voters.len();
-        view.headline = messages::may_fail(
+        view.headline = messages::fault_tolerance(
             all,
             down_voters.len(),
             tolerance.remaining,

@@ -9,7 +9,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, UiChange};
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;
-use raftworks_view::describe::{capital, number, servers};
+use raftworks_view::describe::{capitalize, number_word, servers};
 
 use super::{LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion};
 use crate::parameters::LabParameters;
@@ -65,7 +65,7 @@ pub(super) fn view(
         Ok(steps) if steps.is_empty() => {
             view.headline = match target.len() {
                 1 => t!("quorum-one-decides").to_owned(),
-                voters => capital(&t!("quorum-decide", voters = number(voters))),
+                voters => capitalize(&t!("quorum-decide", voters = number_word(voters))),
             };
             t!("quorum-tap-members").clone_into(&mut view.explanation);
         }
@@ -73,7 +73,7 @@ pub(super) fn view(
             let asked = steps.iter().filter(|step| step.change.is_some()).count();
             view.headline = match asked {
                 0 | 1 => t!("quorum-one-step").to_owned(),
-                _ => capital(&t!("quorum-steps", count = number(asked))),
+                _ => capitalize(&t!("quorum-steps", count = number_word(asked))),
             };
             let min_tolerance = steps.iter().map(|step| step.fault_tolerance).min();
             view.explanation = t!(
@@ -96,7 +96,7 @@ pub(super) fn view(
             view.explanation = match reason {
                 PlanError::InvalidConfiguration(error) => {
                     let refusal = AdminRefusal::Members(error.clone());
-                    describe::why_skipped(&SkipReason::Refused(refusal))
+                    describe::skip_reason(&SkipReason::Refused(refusal))
                 }
                 PlanError::TooManyVoters(too_many) => t!("quorum-too-many", count = too_many.0),
             };
@@ -133,7 +133,7 @@ fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) 
 fn refusal_reason(world: &World, action: &Action) -> Option<String> {
     let mut dry_run = world.clone();
     match &dry_run.act(dry_run.now(), action.clone()).kind {
-        EventKind::Acted { skipped, .. } => skipped.as_ref().map(describe::why_skipped),
+        EventKind::Acted { skipped, .. } => skipped.as_ref().map(describe::skip_reason),
         _ => None,
     }
 }
@@ -155,7 +155,7 @@ fn tolerance_phrase(failures: usize) -> String {
     match failures {
         0 => t!("quorum-none-fails").to_owned(),
         1 => t!("quorum-one-fails").to_owned(),
-        _ => t!("quorum-many-fail", failures = number(failures)),
+        _ => t!("quorum-many-fail", failures = number_word(failures)),
     }
 }
 

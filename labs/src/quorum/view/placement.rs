@@ -3,8 +3,8 @@
 use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
-use raftworks_view::describe::{action_label, capital, servers};
-use raftworks_view::i18n::span;
+use raftworks_view::describe::{action_label, capitalize, servers};
+use raftworks_view::i18n::duration;
 
 use super::{LabButton, LabDetails, QuorumLabView};
 use crate::quorum::placement::rank_leaders;
@@ -22,7 +22,7 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabVie
         overlay: WhatIfOverlay {
             labels: estimates
                 .iter()
-                .map(|(id, latency_us)| (*id, span(*latency_us)))
+                .map(|(id, latency_us)| (*id, duration(*latency_us)))
                 .collect(),
             ..WhatIfOverlay::default()
         },
@@ -43,31 +43,31 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabVie
     let (headline, explanation) = match current {
         _ if !is_worth_transfer(slowest_us) => (
             t!("quorum-any-may-lead").to_owned(),
-            t!("quorum-commits-after", duration = span(fastest_us)),
+            t!("quorum-commits-after", duration = duration(fastest_us)),
         ),
         Some(&(id, latency_us)) if !is_worth_transfer(latency_us) => (
-            capital(&t!("quorum-leads-well", server = name(id))),
+            capitalize(&t!("quorum-leads-well", server = name(id))),
             t!(
                 "quorum-others-take",
-                duration = span(latency_us),
-                slowest = span(slowest_us)
+                duration = duration(latency_us),
+                slowest = duration(slowest_us)
             ),
         ),
         Some(&(id, latency_us)) => (
-            capital(&t!("quorum-should-lead", server = name(best))),
+            capitalize(&t!("quorum-should-lead", server = name(best))),
             t!(
                 "quorum-instead-of",
-                duration = span(fastest_us),
-                current = span(latency_us),
+                duration = duration(fastest_us),
+                current = duration(latency_us),
                 leader = name(id)
             ),
         ),
         None => (
-            capital(&t!("quorum-should-lead", server = name(best))),
+            capitalize(&t!("quorum-should-lead", server = name(best))),
             t!(
                 "quorum-others-take",
-                duration = span(fastest_us),
-                slowest = span(slowest_us)
+                duration = duration(fastest_us),
+                slowest = duration(slowest_us)
             ),
         ),
     };

@@ -3,7 +3,7 @@
 use raftworks_sim::{Members, Quorums, ServerId, World};
 use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::state::{Tab, UiChange, toggle_server};
-use raftworks_view::describe::Named;
+use raftworks_view::describe::CommandName;
 use raftworks_view::panels::members::effective_configuration;
 use raftworks_view::selection::Selection;
 
@@ -89,18 +89,18 @@ pub fn lab_commands(world: &World) -> Vec<CommandItem> {
         category: CommandCategory::View,
         command: UiCommand::Ui(change),
     };
-    let named = |named: &Named, question: QuorumQuestion| {
-        item(named.name, named.also, question.into_change())
+    let named = |named: &CommandName, question: QuorumQuestion| {
+        item(named.name, named.keywords, question.into_change())
     };
-    let mut all = vec![item(
+    let mut items = vec![item(
         t!("quorum-title"),
         raftworks_view::t!("command-labs.also"),
         UiChange::SwitchTab(Tab::Labs),
     )];
-    all.push(named(
-        &Named {
+    items.push(named(
+        &CommandName {
             name: t!("quorum-who-leads"),
-            also: t!("quorum-who-leads.also"),
+            keywords: t!("quorum-who-leads.also"),
         },
         QuorumQuestion::Leader,
     ));
@@ -108,22 +108,22 @@ pub fn lab_commands(world: &World) -> Vec<CommandItem> {
         let target = members.voters().to_vec();
         let sizes = below_majority(members);
         let strategy = ChangeStrategy::default();
-        all.push(named(
-            &Named {
+        items.push(named(
+            &CommandName {
                 name: t!("quorum-who-decides"),
-                also: t!("quorum-who-decides.also"),
+                keywords: t!("quorum-who-decides.also"),
             },
             QuorumQuestion::Members { target, strategy },
         ));
-        all.push(named(
-            &Named {
+        items.push(named(
+            &CommandName {
                 name: t!("quorum-is-less-enough"),
-                also: t!("quorum-is-less-enough.also"),
+                keywords: t!("quorum-is-less-enough.also"),
             },
             QuorumQuestion::Sizes(sizes),
         ));
     }
-    all
+    items
 }
 
 /// Returns quorum sizes that are one less than a majority, but at least 1.

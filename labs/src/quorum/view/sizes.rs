@@ -36,7 +36,7 @@ pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> QuorumLabView
         .members()
         .is_some_and(|members| members.quorums() != sizes);
     QuorumLabView {
-        headline: messages::may_fail(voters.len(), 0, fault_tolerance, voters),
+        headline: messages::fault_tolerance(voters.len(), 0, fault_tolerance, voters),
         explanation: t!("quorum-all-meet").to_owned(),
         primary: is_new.then(|| LabButton::new("use-these", t!("experiment-use-these"), apply)),
         ..view

@@ -57,10 +57,10 @@ fn toggling_a_crashed_server_offers_a_restart() {
     let now = view_with_toggled(text, &[]);
     assert_eq!(now.overlay.down, ids([3]));
     assert_eq!(now.overlay.quorums, [ids([1, 2])]);
-    let back = view_with_toggled(text, &[3]);
-    assert_eq!(back.headline, "Any one of three may fail.");
+    let restarted = view_with_toggled(text, &[3]);
+    assert_eq!(restarted.headline, "Any one of three may fail.");
     let restart = Action::Restart(Selector::Server(ServerId(3)));
-    assert_eq!(actions(&back.secondary[0]), [restart]);
+    assert_eq!(actions(&restarted.secondary[0]), [restart]);
 }
 
 #[test]
@@ -108,9 +108,9 @@ fn clicking_a_link_cycles_through_hypothetical_cuts() {
 
 #[test]
 fn excluding_down_servers_allows_two_leaders() {
-    let nobody = view_with_toggled("servers 5\n", &[3, 4, 5]);
-    let recount = nobody.secondary.last().unwrap();
-    let UiCommand::Ui(UiChange::OpenQuorumLab(state)) = &recount.command else {
+    let no_quorum = view_with_toggled("servers 5\n", &[3, 4, 5]);
+    let recount = no_quorum.secondary.last().unwrap();
+    let UiCommand::Ui(UiChange::SetLabState(state)) = &recount.command else {
         panic!("{recount:?}");
     };
     let question = state.parameters.downcast_ref().unwrap();
@@ -201,32 +201,32 @@ fn plan_steps_report_fault_tolerance() {
 
 #[test]
 fn even_cluster_sizes_have_more_downtime() {
-    let outages = annual_downtimes(0.01);
-    let lengths: Vec<&str> = outages.iter().map(|it| it.duration.as_str()).collect();
-    assert_eq!(lengths, ["2.6 h", "5.2 h", "5 min", "10 min", "11 s"]);
-    let longer: Vec<Option<u64>> = outages.iter().map(|it| it.worse_than).collect();
-    assert_eq!(longer, [None, Some(3), None, Some(5), None]);
+    let downtimes = annual_downtimes(0.01);
+    let durations: Vec<&str> = downtimes.iter().map(|it| it.duration.as_str()).collect();
+    assert_eq!(durations, ["2.6 h", "5.2 h", "5 min", "10 min", "11 s"]);
+    let worse_than: Vec<Option<u64>> = downtimes.iter().map(|it| it.worse_than).collect();
+    assert_eq!(worse_than, [None, Some(3), None, Some(5), None]);
 }
 
 #[test]
 fn advice_offers_a_membership_change() {
-    let advised = |text: &str| voter_advice(run_of(text, 2_000_000).world(), 0.01);
-    let (labels, button) = advised("servers 4\n").unwrap();
+    let advice_for = |text: &str| voter_advice(run_of(text, 2_000_000).world(), 0.01);
+    let (message, button) = advice_for("servers 4\n").unwrap();
     assert!(
-        labels.ends_with("works 99.9702 % of the time instead of 99.9408 %."),
-        "{labels}"
+        message.ends_with("works 99.9702 % of the time instead of 99.9408 %."),
+        "{message}"
     );
     assert!(actions(&button)[0].to_string().starts_with("remove "));
-    let (labels, button) = advised("servers 5\nmembers 1 2 3\n").unwrap();
+    let (message, button) = advice_for("servers 5\nmembers 1 2 3\n").unwrap();
     assert!(
-        labels.starts_with("With servers 4 and 5, any two may fail"),
-        "{labels}"
+        message.starts_with("With servers 4 and 5, any two may fail"),
+        "{message}"
     );
     assert!(matches!(
         button.command,
-        UiCommand::Ui(UiChange::OpenQuorumLab(state)) if matches!(state.parameters.downcast_ref(), Some(QuorumQuestion::Members { .. }))
+        UiCommand::Ui(UiChange::SetLabState(state)) if matches!(state.parameters.downcast_ref(), Some(QuorumQuestion::Members { .. }))
     ));
-    assert_eq!(advised("servers 5\n"), None);
+    assert_eq!(advice_for("servers 5\n"), None);
 }
 
 #[test]

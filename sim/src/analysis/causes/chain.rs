@@ -4,7 +4,7 @@
 use raftworks_core::{ElectionReason, Note, ServerId, Term, VoteRefusal};
 
 use super::{
-    CausalFact, ExplanationStep, happened, lane_of, last_action, last_before, last_downtime, step,
+    CausalFact, ExplanationStep, event_step, lane_of, last_action, last_before, last_downtime, step,
 };
 use crate::check::safety::{Property, Violation};
 use crate::replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag};
@@ -18,7 +18,7 @@ const MAX_CHAIN_LEN: usize = 10;
 pub(super) fn explain_event(run: &Run, number: u64) -> Vec<ExplanationStep> {
     let votes = explain_double_vote(run, number);
     if !votes.is_empty() {
-        return happened(run, number).into_iter().chain(votes).collect();
+        return event_step(run, number).into_iter().chain(votes).collect();
     }
     let mut steps = Vec::new();
     let mut next = Some(number);
@@ -31,15 +31,20 @@ pub(super) fn explain_event(run: &Run, number: u64) -> Vec<ExplanationStep> {
             Some(number),
             CausalFact::Happened(Box::new(event.clone())),
         ));
-        let side_causes = side_causes(run, &event);
-        let ended = side_causes.1;
-        for other in side_causes.0 {
-            let known = other.event.is_some() && steps.iter().any(|s| s.event == other.event);
-            if !known {
+        let extra = side_causes(run, &event);
+        let is_root = extra.1;
+        for other in extra.0 {
+            let is_duplicate =
+                other.event.is_some() && steps.iter().any(|s| s.event == other.event);
+            if !is_duplicate {
                 steps.push(other);
             }
         }
-        next = if ended { None } else { before(run, &event) };
+        next = if is_root {
+            None
+        } else {
+            direct_cause(run, &event)
+        };
         debug_assert!(next.is_none_or(|next| next < number), "causes come first");
     }
     steps
@@ -66,7 +71,7 @@ fn explain_double_vote(run: &Run, number: u64) -> Vec<ExplanationStep> {
         return Vec::new();
     }
     let term = last.term();
-    let votes = |summary: &EventSummary| {
+    let is_vote = |summary: &EventSummary| {
         summary
             .flags
             .intersects(EventFlags::VOTE | EventFlags::ELECTION)
@@ -76,7 +81,7 @@ fn explain_double_vote(run: &Run, number: u64) -> Vec<ExplanationStep> {
     for (_, event_number) in summaries
         .iter()
         .zip(0..=number)
-        .filter(|(summary, _)| votes(summary))
+        .filter(|(summary, _)| is_vote(summary))
     {
         let Some(event) = run.event_at(event_number) else {
             continue;
@@ -95,7 +100,7 @@ fn explain_double_vote(run: &Run, number: u64) -> Vec<ExplanationStep> {
                     Some(event_number),
                 ];
                 let steps = all.into_iter().flatten();
-                return steps.filter_map(|number| happened(run, number)).collect();
+                return steps.filter_map(|number| event_step(run, number)).collect();
             }
         }
     }
@@ -110,20 +115,22 @@ fn votes_in(event: &Event, term: Term) -> impl Iterator<Item = (ServerId, Server
         .filter_map(move |(server, note)| match note {
             Note::VoteGranted {
                 candidate,
-                term: of,
-            } if *of == term => Some((*server, *candidate)),
-            Note::ElectionStarted { term: of, .. } if *of == term => Some((*server, *server)),
+                term: note_term,
+            } if *note_term == term => Some((*server, *candidate)),
+            Note::ElectionStarted {
+                term: note_term, ..
+            } if *note_term == term => Some((*server, *server)),
             _ => None,
         })
 }
 
 /// Returns the index of the event that directly caused `event`.
-fn before(run: &Run, event: &Event) -> Option<u64> {
+fn direct_cause(run: &Run, event: &Event) -> Option<u64> {
     event.cause.or_else(|| match &event.kind {
         // A retry is caused by the client's previous attempt.
         EventKind::ClientActed { client } => {
             let lane = run.world().hosts().len() + client.0 as usize;
-            let asks = |summary: &EventSummary| {
+            let is_request = |summary: &EventSummary| {
                 summary.tag == EventTag::Client && summary.lane() == Some(lane)
             };
             let retried = event.effects.iter();
@@ -131,7 +138,7 @@ fn before(run: &Run, event: &Event) -> Option<u64> {
                 retried.filter(|e| matches!(e, crate::world::event::Effect::Retried { .. }));
             retried
                 .next()
-                .and_then(|_| last_before(run, event.number, asks))
+                .and_then(|_| last_before(run, event.number, is_request))
         }
         _ => None,
     })
@@ -153,7 +160,7 @@ fn side_causes(run: &Run, event: &Event) -> (Vec<ExplanationStep>, bool) {
                 }
             }
             Note::VoteRefused { reason, .. } | Note::PreVoteRefused { reason, .. } => {
-                return (refusal(run, event, *server, reason), false);
+                return (explain_refusal(run, event, *server, reason), false);
             }
             _ => {}
         }
@@ -164,8 +171,8 @@ fn side_causes(run: &Run, event: &Event) -> (Vec<ExplanationStep>, bool) {
 /// Explains why `server` did not hear from a leader before its election timeout (§5.2).
 fn explain_timeout(run: &Run, event: &Event, server: ServerId) -> Vec<ExplanationStep> {
     let lane = lane_of(server);
-    let set = last_timer_reset(run, event.number, server);
-    let since = set.and_then(|number| {
+    let reset = last_timer_reset(run, event.number, server);
+    let since = reset.and_then(|number| {
         let summary = run.event_index()?.summaries().get(number as usize)?;
         Some((number, summary.time))
     });
@@ -179,24 +186,24 @@ fn explain_timeout(run: &Run, event: &Event, server: ServerId) -> Vec<Explanatio
         steps.push(step(Some(number), fact));
     }
     // Find the first `AppendEntries` lost since the timer was reset, and the latest fault.
-    let find_since_reset = |wanted: &dyn Fn(&EventSummary) -> bool| {
+    let find_since_reset = |predicate: &dyn Fn(&EventSummary) -> bool| {
         let summaries = run.event_index()?.summaries();
         let later = summaries
             .iter_from(from as usize)
             .take((event.number - from) as usize);
-        let event_number = later.into_iter().position(wanted)?;
-        Some(from + event_number as u64)
+        let offset = later.into_iter().position(predicate)?;
+        Some(from + offset as u64)
     };
     let lost = find_since_reset(&|summary| {
         let is_lost = matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown)
             && summary.lane() == Some(lane);
-        let append = summary.message() == Some(crate::net::message::MessageKind::AppendEntries);
-        is_lost && append
+        let is_append = summary.message() == Some(crate::net::message::MessageKind::AppendEntries);
+        is_lost && is_append
     });
-    steps.extend(lost.and_then(|number| happened(run, number)));
+    steps.extend(lost.and_then(|number| event_step(run, number)));
     let fault = [EventTag::Crash, EventTag::Pause, EventTag::Cut]
         .into_iter()
-        .filter_map(|what| last_action(run, event.number, what, None))
+        .filter_map(|tag| last_action(run, event.number, tag, None))
         .max();
     // A fault also counts if it happened while the last heartbeat was in flight.
     let summaries = run
@@ -204,7 +211,7 @@ fn explain_timeout(run: &Run, event: &Event, server: ServerId) -> Vec<Explanatio
         .map(crate::replay::event_index::EventIndex::summaries);
     let heartbeat = summaries.and_then(|summaries| summaries.get(from as usize)?.cause());
     let recent = fault.filter(|&fault| fault >= heartbeat.unwrap_or(from) || lost.is_some());
-    steps.extend(recent.and_then(|number| happened(run, number)));
+    steps.extend(recent.and_then(|number| event_step(run, number)));
     steps
 }
 
@@ -212,53 +219,53 @@ fn explain_timeout(run: &Run, event: &Event, server: ServerId) -> Vec<Explanatio
 /// setting the `TIMER` flag.
 fn last_timer_reset(run: &Run, before: u64, server: ServerId) -> Option<u64> {
     let lane = lane_of(server);
-    let timer = |summary: &EventSummary| {
+    let is_reset = |summary: &EventSummary| {
         summary.flags.intersects(EventFlags::TIMER) && summary.lane() == Some(lane)
     };
-    let set = last_before(run, before, timer);
-    set.max(last_downtime(run, before, server).map(|start| start.up))
+    let reset = last_before(run, before, is_reset);
+    reset.max(last_downtime(run, before, server).map(|downtime| downtime.up))
 }
 
 /// Explains why the previous election had no winner: its start, the last refusal and the last lost
 /// message.
 fn explain_split_vote(run: &Run, event: &Event, server: ServerId) -> Vec<ExplanationStep> {
     let lane = lane_of(server);
-    let began = |summary: &EventSummary| {
+    let is_election = |summary: &EventSummary| {
         summary.flags.intersects(EventFlags::ELECTION) && summary.lane() == Some(lane)
     };
-    let Some(number) = last_before(run, event.number, began) else {
+    let Some(number) = last_before(run, event.number, is_election) else {
         return Vec::new();
     };
-    let mut steps: Vec<ExplanationStep> = happened(run, number).into_iter().collect();
-    let refused = |summary: &EventSummary| {
+    let mut steps: Vec<ExplanationStep> = event_step(run, number).into_iter().collect();
+    let is_refusal = |summary: &EventSummary| {
         summary.flags.intersects(EventFlags::REFUSED)
             && summary.sender_lane() == Some(lane)
             && summary.lane().is_some()
     };
-    let refusal = last_before(run, event.number, refused).filter(|&refusal| refusal > number);
-    steps.extend(refusal.and_then(|number| happened(run, number)));
+    let refusal = last_before(run, event.number, is_refusal).filter(|&refusal| refusal > number);
+    steps.extend(refusal.and_then(|number| event_step(run, number)));
     let lost = |summary: &EventSummary| {
         matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown)
             && (summary.sender_lane() == Some(lane) || summary.lane() == Some(lane))
     };
     let lost = last_before(run, event.number, lost).filter(|&lost| lost > number);
-    steps.extend(lost.and_then(|number| happened(run, number)));
+    steps.extend(lost.and_then(|number| event_step(run, number)));
     steps
 }
 
 /// Returns the earlier event that led `voter` to refuse its vote.
-fn refusal(
+fn explain_refusal(
     run: &Run,
     event: &Event,
     voter: ServerId,
     reason: &VoteRefusal,
 ) -> Vec<ExplanationStep> {
     let lane = lane_of(voter);
-    let at_voter = |marks: EventFlags| {
-        let found = move |summary: &EventSummary| {
-            summary.flags.intersects(marks) && summary.lane() == Some(lane)
+    let at_voter = |flags: EventFlags| {
+        let is_match = move |summary: &EventSummary| {
+            summary.flags.intersects(flags) && summary.lane() == Some(lane)
         };
-        last_before(run, event.number, found)
+        last_before(run, event.number, is_match)
     };
     let cause = match reason {
         VoteRefusal::AlreadyVoted { for_candidate } if *for_candidate == voter => {
@@ -272,7 +279,7 @@ fn refusal(
         _ => None,
     };
     cause
-        .and_then(|number| happened(run, number))
+        .and_then(|number| event_step(run, number))
         .into_iter()
         .collect()
 }

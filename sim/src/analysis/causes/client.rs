@@ -3,7 +3,7 @@
 use raftworks_core::{Index, ReadStatus, ServerId};
 
 use super::quorum::{explain_entry, explain_no_progress, obstacle};
-use super::{CausalFact, ExplanationStep, happened, last_before, step};
+use super::{CausalFact, ExplanationStep, event_step, last_before, step};
 use crate::client::{Client, ClientId, Invocation, ReadMode, ResponseBody};
 use crate::net::message::{Address, MessageKind};
 use crate::node::host::Host;
@@ -48,35 +48,40 @@ pub fn locate_request(world: &World, client: &Client) -> Option<RequestLocation>
     // it.
     let mut hosts: Vec<&Host> = world.hosts().iter().filter(|host| host.is_up()).collect();
     hosts.sort_by_key(|host| std::cmp::Reverse(host.node().term()));
-    let held = hosts.iter().find_map(|host| {
-        let mut waits = host.pending_commands.iter();
-        let mine = waits.find(|(_, waiting)| waiting.client == id && waiting.sequence == sequence);
-        let (server, index) = (host.id(), *mine?.0);
+    let in_log = hosts.iter().find_map(|host| {
+        let mut commands = host.pending_commands.iter();
+        let found =
+            commands.find(|(_, pending)| pending.client == id && pending.sequence == sequence);
+        let (server, index) = (host.id(), *found?.0);
         Some(RequestLocation::InLog { server, index })
     });
     let read = || {
         hosts.iter().find_map(|host| {
-            let mut reading = host.pending_reads.iter();
-            let mine =
-                reading.find(|reading| reading.client == id && reading.sequence == sequence)?;
-            let (server, status) = (host.id(), host.node().read_status(mine.read));
+            let mut pending = host.pending_reads.iter();
+            let found =
+                pending.find(|pending| pending.client == id && pending.sequence == sequence)?;
+            let (server, status) = (host.id(), host.node().read_status(found.read));
             Some(RequestLocation::Read { server, status })
         })
     };
-    let end = Address::Client(id);
+    let address = Address::Client(id);
     let is_in_flight = || {
-        world.in_flight_messages().any(|flight| {
-            let kinds = matches!(flight.id.kind, MessageKind::Request | MessageKind::Response);
-            kinds && (flight.id.from == end || flight.id.to == end)
+        world.in_flight_messages().any(|message| {
+            let is_client_message = matches!(
+                message.id.kind,
+                MessageKind::Request | MessageKind::Response
+            );
+            is_client_message && (message.id.from == address || message.id.to == address)
         })
     };
-    held.or_else(read)
+    in_log
+        .or_else(read)
         .or_else(|| is_in_flight().then_some(RequestLocation::InFlight))
         .or(Some(RequestLocation::Lost))
 }
 
 /// Explains why client `id` has no response yet.
-pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
+pub(super) fn explain_waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
     let world = run.world();
     let client = world.clients().get(id.0 as usize);
     let Some((client, operation)) = client.and_then(|client| Some((client, client.current()?)))
@@ -84,7 +89,7 @@ pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
         return Vec::new();
     };
     let lane = world.hosts().len() + id.0 as usize;
-    let asked = last_before(run, run.moment(), |summary| {
+    let sent = last_before(run, run.moment(), |summary| {
         let by_action = summary.tag == EventTag::Acted
             && summary.flags.intersects(EventFlags::USER)
             && id == ClientId::USER;
@@ -97,10 +102,10 @@ pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
         since: operation.first_sent_at.unwrap_or(world.now()),
         attempts: operation.attempts,
     };
-    let mut steps = vec![step(asked, fact)];
+    let mut steps = vec![step(sent, fact)];
     let location = locate_request(world, client);
-    let refused = refused(run, id, lane);
-    let known = matches!(
+    let refusal = last_refusal(run, id, lane);
+    let is_progressing = matches!(
         location,
         Some(RequestLocation::InLog { .. } | RequestLocation::InFlight)
     );
@@ -122,7 +127,7 @@ pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
             }
         }
         Some(RequestLocation::Read { server, status }) => steps.extend(read(run, server, &status)),
-        _ if refused.is_some() => steps.extend(refused),
+        _ if refusal.is_some() => steps.extend(refusal),
         Some(RequestLocation::InFlight) => steps.push(step(None, CausalFact::InFlight)),
         _ if !is_running => steps.push(obstacle(run, server, server)),
         _ if world.leader().is_none() => steps.extend(explain_no_progress(run)),
@@ -131,29 +136,29 @@ pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
                 matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown)
                     && (summary.lane() == Some(lane) || summary.sender_lane() == Some(lane))
             });
-            let since = lost.filter(|&lost| asked.is_some_and(|asked| lost > asked));
-            steps.extend(since.and_then(|number| happened(run, number)));
+            let since = lost.filter(|&lost| sent.is_some_and(|sent| lost > sent));
+            steps.extend(since.and_then(|number| event_step(run, number)));
         }
     }
-    if !known && let Some(at) = client.wakes_at() {
+    if !is_progressing && let Some(at) = client.wakes_at() {
         steps.push(step(None, CausalFact::WillRetry { at }));
     }
     steps
 }
 
 /// Returns the refusal of the client's last delivered request, if the server refused it.
-fn refused(run: &Run, id: ClientId, lane: usize) -> Option<ExplanationStep> {
-    let asked = last_before(run, run.moment(), |summary| {
+fn last_refusal(run: &Run, id: ClientId, lane: usize) -> Option<ExplanationStep> {
+    let delivery = last_before(run, run.moment(), |summary| {
         summary.tag == EventTag::Delivered && summary.sender_lane() == Some(lane)
     });
-    let event = run.event_at(asked?)?;
+    let event = run.event_at(delivery?)?;
     let is_refusal =
         |effect: &Effect| matches!(effect, Effect::Refused { client, .. } if *client == id);
     event
         .effects
         .iter()
         .any(is_refusal)
-        .then(|| happened(run, event.number))?
+        .then(|| event_step(run, event.number))?
 }
 
 fn read(run: &Run, server: ServerId, status: &ReadStatus) -> Vec<ExplanationStep> {
@@ -192,20 +197,20 @@ pub(super) fn explain_stale_read(run: &Run, id: ClientId) -> Vec<ExplanationStep
         return Vec::new();
     };
     let lane = world.hosts().len() + id.0 as usize;
-    let answered = last_before(run, run.moment(), |summary| {
+    let response = last_before(run, run.moment(), |summary| {
         summary.flags.intersects(EventFlags::REPLY) && summary.lane() == Some(lane)
     });
-    let Some(answered) = answered else {
+    let Some(response) = response else {
         return Vec::new();
     };
-    let then = run.world_at(answered + 1);
-    let commits = then.hosts().iter().map(|host| host.node().commit_index());
+    let past = run.world_at(response + 1);
+    let commits = past.hosts().iter().map(|host| host.node().commit_index());
     let fact = CausalFact::ReadObserved {
         applied: *applied,
         committed: commits.max().unwrap_or(Index(0)),
         unconfirmed: *mode == ReadMode::Stale,
     };
-    let mut steps = vec![step(Some(answered), fact)];
-    steps.extend(super::chain::explain_event(run, answered));
+    let mut steps = vec![step(Some(response), fact)];
+    steps.extend(super::chain::explain_event(run, response));
     steps
 }

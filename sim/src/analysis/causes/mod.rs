@@ -221,7 +221,7 @@ pub fn explain(run: &Run, query: CausalQuery) -> Vec<ExplanationStep> {
         CausalQuery::NotElected(server) => quorum::explain_not_elected(run, server),
         CausalQuery::Entry(index) => quorum::explain_entry(run, index),
         CausalQuery::NoProgress => quorum::explain_no_progress(run),
-        CausalQuery::Waiting(client) => client::waiting(run, client),
+        CausalQuery::Waiting(client) => client::explain_waiting(run, client),
         CausalQuery::Stale(client) => client::explain_stale_read(run, client),
     };
     steps.truncate(MAX_STEPS);
@@ -234,22 +234,24 @@ pub fn cluster_queries(run: &Run) -> Vec<CausalQuery> {
     let world = run.world();
     let last = run.moment().checked_sub(1).map(CausalQuery::Event);
     let leader = world.leader().and_then(|id| world.host(id));
-    let open = leader.and_then(|host| first_uncommitted(run, host));
+    let uncommitted = leader.and_then(|host| first_uncommitted(run, host));
     let waiting = world.clients().iter();
     let waiting = waiting.filter(|client| client.current().is_some());
     let waiting = waiting.map(|client| CausalQuery::Waiting(client.id()));
     // Workload clients almost always have a pending request, so their queries come late.
     let (user, others): (Vec<CausalQuery>, Vec<CausalQuery>) =
         waiting.partition(|query| *query == CausalQuery::Waiting(ClientId::USER));
-    let silence = Some(CausalQuery::NoProgress);
-    let (stands, works) = if is_available(run) {
-        (None, silence)
+    let no_progress = Some(CausalQuery::NoProgress);
+    let (urgent, fallback) = if is_available(run) {
+        (None, no_progress)
     } else {
-        (silence, None)
+        (no_progress, None)
     };
-    let state = stands.into_iter().chain(user);
-    let state = state.chain(open.map(CausalQuery::Entry)).chain(last);
-    state.chain(others).chain(works).collect()
+    let queries = urgent.into_iter().chain(user);
+    let queries = queries
+        .chain(uncommitted.map(CausalQuery::Entry))
+        .chain(last);
+    queries.chain(others).chain(fallback).collect()
 }
 
 /// Returns whether the cluster can commit writes.
@@ -266,13 +268,15 @@ fn is_available(run: &Run) -> bool {
 /// history.
 fn committed(run: &Run) -> Index {
     let hosts = run.world().hosts().iter();
-    let known = hosts.map(|host| host.node().commit_index()).max();
-    let commits = run.event_index().map(|outline| outline.metrics().commits());
+    let current = hosts.map(|host| host.node().commit_index()).max();
+    let commits = run
+        .event_index()
+        .map(|event_index| event_index.metrics().commits());
     let latest = commits.and_then(|commits| {
         let before = commits.partition_point(|commit| commit.number < run.moment());
         commits.get(before.checked_sub(1)?)
     });
-    known
+    current
         .max(latest.map(|commit| commit.index))
         .unwrap_or_default()
 }
@@ -289,33 +293,34 @@ pub fn server_queries(run: &Run, id: ServerId) -> Vec<CausalQuery> {
     let Some(host) = run.world().host(id) else {
         return Vec::new();
     };
-    let open = first_uncommitted(run, host).map(CausalQuery::Entry);
+    let uncommitted = first_uncommitted(run, host).map(CausalQuery::Entry);
     if !host.is_up() {
         let down = CausalQuery::Down(id);
-        return [Some(down), open].into_iter().flatten().collect();
+        return [Some(down), uncommitted].into_iter().flatten().collect();
     }
     let candidate = matches!(host.node().role(), Role::Candidate | Role::PreCandidate);
     let candidate = candidate.then_some(CausalQuery::NotElected(id));
-    let silence = (!is_available(run)).then_some(CausalQuery::NoProgress);
-    let now = candidate.into_iter().chain(silence);
-    let (leaders, others) = if host.is_leader() {
-        (open, None)
+    let no_progress = (!is_available(run)).then_some(CausalQuery::NoProgress);
+    let current = candidate.into_iter().chain(no_progress);
+    let (early, late) = if host.is_leader() {
+        (uncommitted, None)
     } else {
-        (None, open)
+        (None, uncommitted)
     };
-    let marked = [
+    let flagged = [
         (EventFlags::ELECTION, CausalQuery::Election(id)),
         (EventFlags::STEP_DOWN, CausalQuery::SteppedDown(id)),
         (EventFlags::REFUSED, CausalQuery::Refusal(id)),
         (EventFlags::REMOVED, CausalQuery::Overwritten(id)),
     ];
-    let happened = |(flags, query)| Some((last_flagged(run, id, flags)?, query));
-    let mut past: Vec<(u64, CausalQuery)> = marked.into_iter().filter_map(happened).collect();
+    let with_event = |(flags, query)| Some((last_flagged(run, id, flags)?, query));
+    let mut past: Vec<(u64, CausalQuery)> = flagged.into_iter().filter_map(with_event).collect();
     // For a leader, the election that it won comes first.
-    let leads = |query: &CausalQuery| host.is_leader() && matches!(query, CausalQuery::Election(_));
-    past.sort_by_key(|(number, query)| (!leads(query), std::cmp::Reverse(*number)));
+    let is_won_election =
+        |query: &CausalQuery| host.is_leader() && matches!(query, CausalQuery::Election(_));
+    past.sort_by_key(|(number, query)| (!is_won_election(query), std::cmp::Reverse(*number)));
     let past = past.into_iter().map(|(_, query)| query);
-    now.chain(leaders).chain(past).chain(others).collect()
+    current.chain(early).chain(past).chain(late).collect()
 }
 
 /// Returns the queries that apply to client `id`.
@@ -344,8 +349,8 @@ fn last_flagged(run: &Run, server: ServerId, flags: EventFlags) -> Option<u64> {
     let last = last_before(run, run.moment(), |summary| {
         summary.flags.intersects(flags) && summary.lane() == Some(lane_of(server))
     });
-    let start = last_downtime(run, run.moment(), server);
-    last.filter(|&last| start.is_none_or(|start| last > start.down))
+    let downtime = last_downtime(run, run.moment(), server);
+    last.filter(|&last| downtime.is_none_or(|downtime| last > downtime.down))
 }
 
 /// A server's crash and subsequent restart.
@@ -361,13 +366,13 @@ struct Downtime {
 fn last_downtime(run: &Run, before: u64, server: ServerId) -> Option<Downtime> {
     let role_changes = run.event_index()?.role_changes();
     let mut up = None;
-    let own = role_changes
+    let changes = role_changes
         .iter()
         .rev()
         .filter(|change| change.server == server);
-    for change in own.skip_while(|change| change.number >= before) {
-        let (number, runs) = (change.number, change.role.is_some());
-        if !runs {
+    for change in changes.skip_while(|change| change.number >= before) {
+        let (number, is_up) = (change.number, change.role.is_some());
+        if !is_up {
             let up = up.unwrap_or(number);
             return Some(Downtime { down: number, up });
         }
@@ -403,12 +408,12 @@ fn step(event: Option<u64>, fact: CausalFact) -> ExplanationStep {
     ExplanationStep { event, fact }
 }
 
-fn happened(run: &Run, number: u64) -> Option<ExplanationStep> {
+fn event_step(run: &Run, number: u64) -> Option<ExplanationStep> {
     let event = run.event_at(number)?;
     Some(step(Some(number), CausalFact::Happened(Box::new(event))))
 }
 
 /// Returns the commit status of the entry at `index` on `leader`.
-fn status(run: &Run, leader: ServerId, index: Index) -> Option<CommitStatus> {
+fn commit_status(run: &Run, leader: ServerId, index: Index) -> Option<CommitStatus> {
     Some(run.world().host(leader)?.node().commit_status(index))
 }

@@ -4,8 +4,8 @@
 use raftworks_core::{CommitStatus, Index, Mode, ServerId};
 
 use super::{
-    CausalFact, CausalQuery, ExplanationStep, Obstacle, QuorumPurpose, explain, happened, lane_of,
-    last_action, last_before, status, step,
+    CausalFact, CausalQuery, ExplanationStep, Obstacle, QuorumPurpose, commit_status, event_step,
+    explain, lane_of, last_action, last_before, step,
 };
 use crate::check::availability::{Availability, Contribution, QuorumAnalysis};
 use crate::net::message::Address;
@@ -17,12 +17,12 @@ use crate::world::World;
 /// Explains why the entry at `index` is or is not committed.
 pub(super) fn explain_entry(run: &Run, index: Index) -> Vec<ExplanationStep> {
     if index <= super::committed(run) {
-        return committed(run, index);
+        return explain_committed(run, index);
     }
     let Some(leader) = run.world().leader() else {
         return explain_no_progress(run);
     };
-    match status(run, leader, index) {
+    match commit_status(run, leader, index) {
         Some(CommitStatus::NoQuorum { have, missing }) => {
             let needed = commit_quorum_size(run, leader);
             explain_missing_quorum(
@@ -63,8 +63,10 @@ fn commit_quorum_size(run: &Run, leader: ServerId) -> usize {
 
 /// Returns the event that committed the entry at `index`, followed by its causes. Commit indexes
 /// only increase over a run, so a binary search finds it.
-fn committed(run: &Run, index: Index) -> Vec<ExplanationStep> {
-    let commits = run.event_index().map(|outline| outline.metrics().commits());
+fn explain_committed(run: &Run, index: Index) -> Vec<ExplanationStep> {
+    let commits = run
+        .event_index()
+        .map(|event_index| event_index.metrics().commits());
     let commit = commits.and_then(|commits| {
         let position = commits.partition_point(|commit| commit.index < index);
         commits.get(position)
@@ -80,16 +82,16 @@ fn committed(run: &Run, index: Index) -> Vec<ExplanationStep> {
 
 /// Explains why candidate `id` has not won its election.
 pub(super) fn explain_not_elected(run: &Run, id: ServerId) -> Vec<ExplanationStep> {
-    let Some(server) = run.world().host(id).map(Host::node) else {
+    let Some(node) = run.world().host(id).map(Host::node) else {
         return Vec::new();
     };
-    let voters = server.configuration().voters();
-    let granted: Vec<ServerId> = server
+    let voters = node.configuration().voters();
+    let granted: Vec<ServerId> = node
         .votes()
         .filter(|(_, yes)| *yes)
         .map(|(id, _)| id)
         .collect();
-    let needed = server
+    let needed = node
         .configuration()
         .votes_needed(|voter| granted.contains(&voter));
     let missing: Vec<ServerId> = voters
@@ -103,16 +105,16 @@ pub(super) fn explain_not_elected(run: &Run, id: ServerId) -> Vec<ExplanationSte
         missing: missing.clone(),
         needed,
     };
-    let began = super::last_flagged(run, id, EventFlags::ELECTION);
-    let mut steps = vec![step(began, quorum)];
+    let started = super::last_flagged(run, id, EventFlags::ELECTION);
+    let mut steps = vec![step(started, quorum)];
     for voter in missing {
         let refused = last_before(run, run.moment(), |summary| {
             summary.flags.intersects(EventFlags::REFUSED)
                 && summary.lane() == Some(lane_of(voter))
                 && summary.sender_lane() == Some(lane_of(id))
         });
-        let refused = refused.filter(|&refused| began.is_some_and(|began| refused > began));
-        match refused.and_then(|number| happened(run, number)) {
+        let refused = refused.filter(|&refused| started.is_some_and(|started| refused > started));
+        match refused.and_then(|number| event_step(run, number)) {
             Some(refusal) => steps.push(refusal),
             None => steps.push(obstacle(run, id, voter)),
         }
@@ -157,15 +159,15 @@ pub(super) fn explain_no_progress(run: &Run) -> Vec<ExplanationStep> {
         }
     }
     let configuration = best.node().configuration();
-    let votes = |&voter: &ServerId| analysis.obstacle(id, voter, Contribution::Vote).is_none();
+    let can_vote = |&voter: &ServerId| analysis.obstacle(id, voter, Contribution::Vote).is_none();
     let voters = configuration.voters().iter().copied();
-    let (have, missing): (Vec<ServerId>, Vec<ServerId>) = voters.partition(votes);
+    let (have, missing): (Vec<ServerId>, Vec<ServerId>) = voters.partition(can_vote);
     let needed = configuration
         .members()
         .map_or(0, |members| members.quorums().election);
-    let behind = have.clone().into_iter();
-    let behind = behind.filter(|&voter| analysis.would_refuse_vote(voter, id));
-    let behind: Vec<ExplanationStep> = behind
+    let refusals = have.clone().into_iter();
+    let refusals = refusals.filter(|&voter| analysis.would_refuse_vote(voter, id));
+    let refusals: Vec<ExplanationStep> = refusals
         .map(|voter| {
             let candidate = id;
             step(None, CausalFact::LogBehind { candidate, voter })
@@ -178,7 +180,7 @@ pub(super) fn explain_no_progress(run: &Run) -> Vec<ExplanationStep> {
         (have, missing),
         needed,
     ));
-    steps.extend(behind);
+    steps.extend(refusals);
     steps
 }
 
@@ -191,15 +193,15 @@ fn explain_blocked_leader(
     let Some(host) = run.world().host(leader) else {
         return Vec::new();
     };
-    let stores = |id| analysis.obstacle(leader, id, Contribution::Store).is_none();
+    let can_store = |id| analysis.obstacle(leader, id, Contribution::Store).is_none();
     let configuration = host.node().configuration();
-    let missing = configuration.missing(stores);
+    let missing = configuration.missing(can_store);
     if missing.is_empty() {
         // A quorum is reachable, so the leader itself must be blocked.
         return vec![obstacle(run, leader, leader)];
     }
     let voters = configuration.voters().iter().copied();
-    let have: Vec<ServerId> = voters.filter(|&voter| stores(voter)).collect();
+    let have: Vec<ServerId> = voters.filter(|&voter| can_store(voter)).collect();
     let needed = commit_quorum_size(run, leader);
     explain_missing_quorum(
         run,
@@ -226,17 +228,17 @@ fn explain_missing_quorum(
         needed,
     };
     let mut steps = vec![step(None, quorum)];
-    let mut broken = Vec::new();
+    let mut faulty = Vec::new();
     for server in missing {
         let step = obstacle(run, from, server);
-        let waits = CausalFact::is_transient(&step.fact);
+        let is_transient = CausalFact::is_transient(&step.fact);
         steps.push(step);
-        if !waits {
-            broken.push(server);
+        if !is_transient {
+            faulty.push(server);
         }
     }
-    if !broken.is_empty() {
-        steps.push(remedy(broken, shortfall));
+    if !faulty.is_empty() {
+        steps.push(remedy(faulty, shortfall));
     }
     steps
 }
@@ -262,12 +264,12 @@ impl CausalFact {
 /// Explains why `server` does not count toward the quorum of `from`.
 pub(super) fn obstacle(run: &Run, from: ServerId, server: ServerId) -> ExplanationStep {
     let world = run.world();
-    let done = |what, who| last_action(run, run.moment(), what, who);
-    let lasting = QuorumAnalysis::new(world).obstacle(from, server, Contribution::Store);
-    let event = match lasting {
-        Some(Obstacle::Down) => done(EventTag::Crash, Some(server)),
-        Some(Obstacle::Paused) => done(EventTag::Pause, Some(server)),
-        Some(Obstacle::CutTo | Obstacle::CutFrom) => done(EventTag::Cut, None),
+    let last = |tag, target| last_action(run, run.moment(), tag, target);
+    let persistent = QuorumAnalysis::new(world).obstacle(from, server, Contribution::Store);
+    let event = match persistent {
+        Some(Obstacle::Down) => last(EventTag::Crash, Some(server)),
+        Some(Obstacle::Paused) => last(EventTag::Pause, Some(server)),
+        Some(Obstacle::CutTo | Obstacle::CutFrom) => last(EventTag::Cut, None),
         _ => None,
     };
     let transient = || {
@@ -275,7 +277,9 @@ pub(super) fn obstacle(run: &Run, from: ServerId, server: ServerId) -> Explanati
             .host(server)
             .map(|host| transient_obstacle(world, from, host))
     };
-    let obstacle = lasting.or_else(transient).unwrap_or(Obstacle::NoResponse);
+    let obstacle = persistent
+        .or_else(transient)
+        .unwrap_or(Obstacle::NoResponse);
     step(event, CausalFact::Missing { server, obstacle })
 }
 
@@ -286,10 +290,10 @@ fn transient_obstacle(world: &World, from: ServerId, host: &Host) -> Obstacle {
     let mode = progress.map(|progress| progress.mode);
     let ends = (Address::Server(from), Address::Server(host.id()));
     let between = |a: Address, b: Address| (a, b) == ends || (b, a) == ends;
-    let mut flights = world.in_flight_messages();
+    let mut messages = world.in_flight_messages();
     match mode {
         _ if host.disk().pending().next().is_some() => Obstacle::Writing,
-        _ if flights.any(|flight| between(flight.id.from, flight.id.to)) => Obstacle::InFlight,
+        _ if messages.any(|message| between(message.id.from, message.id.to)) => Obstacle::InFlight,
         Some(Mode::Probe) => Obstacle::Probing,
         _ => Obstacle::NoResponse,
     }

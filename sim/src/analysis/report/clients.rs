@@ -155,11 +155,11 @@ impl From<&OperationRecord> for OperationReport {
             }
             OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
         };
-        let answer = match &record.status {
+        let response = match &record.status {
             OperationStatus::Completed { outcome, index, .. } => Some((outcome, index.0)),
             _ => None,
         };
-        let outcome = answer.map(|(outcome, _)| match outcome {
+        let outcome = response.map(|(outcome, _)| match outcome {
             CommandResult::Done => ("done", None),
             CommandResult::Mismatch { current } => ("unequal", current.as_ref()),
             CommandResult::Value { value } => ("value", value.as_ref()),
@@ -182,21 +182,21 @@ impl From<&OperationRecord> for OperationReport {
             by,
             outcome: outcome.map(|(name, _)| name),
             found: outcome.and_then(|(_, found)| found.map(text)),
-            index: answer.map(|(.., index)| index),
+            index: response.map(|(.., index)| index),
             effect: record.effect.as_ref().map(|effect| effect.index.0),
         }
     }
 }
 
 impl SearchReport {
-    fn new(key: &str, explanation: &KeyAnalysis) -> SearchReport {
+    fn new(key: &str, analysis: &KeyAnalysis) -> SearchReport {
         SearchReport {
             key: key.to_owned(),
-            verdict: explanation.result.name(),
-            order: explanation.order.clone(),
-            stuck: explanation.stuck,
-            conflict: explanation.conflict,
-            steps: explanation.steps,
+            verdict: analysis.result.name(),
+            order: analysis.order.clone(),
+            stuck: analysis.stuck,
+            conflict: analysis.conflict,
+            steps: analysis.steps,
         }
     }
 }
@@ -204,11 +204,11 @@ impl SearchReport {
 impl LinearizabilityReport {
     /// Checks the client history of `world` up to its latest event.
     pub fn new(world: &World) -> LinearizabilityReport {
-        let found = world.linearizability(MAX_SEARCH_STEPS);
-        let searched = found.searched.iter();
+        let linearizability = world.linearizability(MAX_SEARCH_STEPS);
+        let searched = linearizability.searched.iter();
         let suspicions = world.suspicions().iter();
         LinearizabilityReport {
-            verdict: found.result.name(),
+            verdict: linearizability.result.name(),
             searched: searched.map(|(key, e)| SearchReport::new(key, e)).collect(),
             suspicions: suspicions
                 .map(|suspicion| SuspicionReport {

@@ -134,8 +134,8 @@ impl ConfigurationReport {
 
 impl From<&Host> for ServerReport {
     fn from(host: &Host) -> ServerReport {
-        let server = host.node();
-        let log = server.log();
+        let node = host.node();
+        let log = node.log();
         let entries = log.range(Index(1), log.last().index);
         let mut state = BTreeMap::new();
         for (key, value) in host.store().values() {
@@ -145,13 +145,13 @@ impl From<&Host> for ServerReport {
             id: host.id().0,
             up: host.is_up(),
             paused: host.is_paused(),
-            role: role_name(server.role()),
-            term: server.term().0,
-            voted_for: server.voted_for().map(|id| id.0),
-            snapshot_index: server.snapshot().map_or(0, |s| s.last.index.0),
+            role: role_name(node.role()),
+            term: node.term().0,
+            voted_for: node.voted_for().map(|id| id.0),
+            snapshot_index: node.snapshot().map_or(0, |s| s.last.index.0),
             configuration: ConfigurationReport::new(
-                server.configuration(),
-                server.configuration_index(),
+                node.configuration(),
+                node.configuration_index(),
             ),
             log: entries
                 .map(|entry| EntryReport {
@@ -165,8 +165,8 @@ impl From<&Host> for ServerReport {
                     },
                 })
                 .collect(),
-            commit_index: server.commit_index().0,
-            last_applied: server.last_applied().0,
+            commit_index: node.commit_index().0,
+            last_applied: node.last_applied().0,
             state,
         }
     }

@@ -71,12 +71,12 @@ impl KeySearch {
             if record.invocation.key() != key || record.is_stale_read() {
                 continue;
             }
-            if let Some(step) = register_op(record, &mut values) {
+            if let Some(op) = register_op(record, &mut values) {
                 numbers.push(record.number);
                 calls.push(RegisterCall {
                     invoked: record.invoked.event,
                     returned: record.returned().map(|at| at.event),
-                    step,
+                    op,
                 });
             }
         }
@@ -132,7 +132,7 @@ impl KeySearch {
         let is_write = |index: &&usize| {
             let call = self.calls.get(**index);
             call.is_some_and(|call| {
-                !matches!(call.step, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
+                !matches!(call.op, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
             })
         };
         let conflict = stuck.and_then(|_| order.iter().rfind(is_write).and_then(number));

@@ -74,7 +74,7 @@ pub struct RegisterCall {
     /// invocation with the same time.
     pub returned: Option<u64>,
     /// The operation and its observed result.
-    pub step: RegisterOp,
+    pub op: RegisterOp,
 }
 
 /// Result of a search. Operations are identified by their indexes in the searched slice.

@@ -76,7 +76,7 @@ impl LinearizabilitySearch {
         // A read-only operation without a response constrains nothing.
         let matters = |call: &RegisterCall| {
             call.returned.is_some()
-                || !matches!(call.step, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
+                || !matches!(call.op, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
         };
         let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(calls.len() * 2);
         let (mut bits, mut completed_count, mut pending_count) =
@@ -98,7 +98,7 @@ impl LinearizabilitySearch {
         }
         // At equal times, responses sort before invocations.
         events.sort_unstable();
-        let mut steps: Vec<RegisterOp> = calls.iter().map(|call| call.step).collect();
+        let mut steps: Vec<RegisterOp> = calls.iter().map(|call| call.op).collect();
         let values = ValueCounts::new(&mut steps, calls);
         let mut search = LinearizabilitySearch {
             steps,
@@ -128,7 +128,7 @@ impl LinearizabilitySearch {
     }
 
     fn link(&mut self, events: &[(u64, bool, usize)], operations: usize) {
-        let mut begins = vec![NONE; operations];
+        let mut invocations = vec![NONE; operations];
         self.entries.push(ListNode {
             operation: NONE,
             response: NONE,
@@ -137,21 +137,21 @@ impl LinearizabilitySearch {
             next: if events.is_empty() { NONE } else { 1 },
         });
         for (index, &(_, is_invocation, operation)) in events.iter().enumerate() {
-            let here = index as u32 + 1;
+            let node = index as u32 + 1;
             if is_invocation {
-                begins[operation] = here;
-            } else if let Some(begin) = self.entries.get_mut(begins[operation] as usize) {
-                begin.response = here;
+                invocations[operation] = node;
+            } else if let Some(invocation) = self.entries.get_mut(invocations[operation] as usize) {
+                invocation.response = node;
             }
             self.entries.push(ListNode {
                 operation: operation as u32,
                 response: NONE,
                 is_response: !is_invocation,
-                previous: here - 1,
-                next: if here as usize == events.len() {
+                previous: node - 1,
+                next: if node as usize == events.len() {
                     NONE
                 } else {
-                    here + 1
+                    node + 1
                 },
             });
         }
@@ -166,9 +166,9 @@ impl LinearizabilitySearch {
             .skip(1)
             .filter(|entry| !entry.is_response)
         {
-            let (is_completed, number) = &mut self.bits[entry.operation as usize];
+            let (is_completed, bit) = &mut self.bits[entry.operation as usize];
             let count = &mut counts[usize::from(*is_completed)];
-            *number = *count;
+            *bit = *count;
             *count += 1;
         }
     }
@@ -213,18 +213,18 @@ impl LinearizabilitySearch {
                 }
             }
             _ => {
-                let now: Vec<u32> = self.order().collect();
-                let longer = now.len() > self.longest.len();
+                let current: Vec<u32> = self.order().collect();
+                let longer = current.len() > self.longest.len();
                 SearchVerdict::Unknown {
-                    order: to_indexes(if longer { &now } else { &self.longest }),
+                    order: to_indexes(if longer { &current } else { &self.longest }),
                 }
             }
         }
     }
 
     fn order(&self) -> impl Iterator<Item = u32> + '_ {
-        let taken = self.stack.iter();
-        taken.map(|taken| self.entries[taken.entry as usize].operation)
+        let frame = self.stack.iter();
+        frame.map(|frame| self.entries[frame.entry as usize].operation)
     }
 
     fn first(&self) -> u32 {
@@ -252,13 +252,13 @@ impl LinearizabilitySearch {
             return;
         };
         let before = self.value;
-        let step = self.steps[entry.operation as usize];
-        let read_only = matches!(step, RegisterOp::Read(_) | RegisterOp::CasFailed(..));
-        let after = step.apply(before);
+        let op = self.steps[entry.operation as usize];
+        let read_only = matches!(op, RegisterOp::Read(_) | RegisterOp::CasFailed(..));
+        let after = op.apply(before);
         let is_pending = entry.response == NONE;
         // An operation without a response need not be linearized if it changes nothing.
         let after = after.filter(|&after| !(is_pending && after == before));
-        let after = after.filter(|&after| self.survives_pruning(step, before, after));
+        let after = after.filter(|&after| self.survives_pruning(op, before, after));
         if let Some(after) = after {
             self.mark(entry.operation, true);
             if self
@@ -272,7 +272,7 @@ impl LinearizabilitySearch {
                 });
                 self.value = after;
                 self.remaining -= usize::from(!is_pending);
-                self.values.remove(step, !is_pending);
+                self.values.remove(op, !is_pending);
                 self.unlink(self.cursor);
                 self.cursor = self.first();
                 return;
@@ -292,27 +292,27 @@ impl LinearizabilitySearch {
     /// be written again.
     fn survives_pruning(
         &self,
-        step: RegisterOp,
+        op: RegisterOp,
         before: RegisterValue,
         after: RegisterValue,
     ) -> bool {
-        let needs_it = matches!(step, RegisterOp::CasSucceeded(..));
+        let is_reader = matches!(op, RegisterOp::CasSucceeded(..));
         before == after
             || self.diagnostic_limit.is_some()
-            || self.values.can_overwrite(before, needs_it)
+            || self.values.can_overwrite(before, is_reader)
     }
 
     /// Undoes operations up to and including the latest one that has an alternative.
     fn backtrack(&mut self) {
-        while let Some(taken) = self.stack.pop() {
-            let entry = self.entries[taken.entry as usize];
-            self.value = taken.value;
+        while let Some(frame) = self.stack.pop() {
+            let entry = self.entries[frame.entry as usize];
+            self.value = frame.value;
             self.mark(entry.operation, false);
             self.remaining += usize::from(entry.response != NONE);
-            let step = self.steps[entry.operation as usize];
-            self.values.add(step, entry.response != NONE);
-            self.relink(taken.entry);
-            if !taken.read_only {
+            let op = self.steps[entry.operation as usize];
+            self.values.add(op, entry.response != NONE);
+            self.relink(frame.entry);
+            if !frame.read_only {
                 self.cursor = entry.next;
                 return;
             }
@@ -333,16 +333,16 @@ impl LinearizabilitySearch {
     }
 
     fn update_longest(&mut self) {
-        let blocks = self.entries.get(self.cursor as usize);
+        let blocker = self.entries.get(self.cursor as usize);
         if (self.stuck.is_none() || self.stack.len() > self.longest.len())
-            && let Some(blocks) = blocks
+            && let Some(blocker) = blocker
         {
             self.longest = self.order().collect();
-            self.stuck = Some((blocks.operation, self.value));
+            self.stuck = Some((blocker.operation, self.value));
         }
     }
 
-    fn mark(&mut self, operation: u32, taken: bool) {
+    fn mark(&mut self, operation: u32, linearized: bool) {
         let (is_completed, number) = self.bits[operation as usize];
         let set = if is_completed {
             &mut self.completed_bits
@@ -351,7 +351,11 @@ impl LinearizabilitySearch {
         };
         let bit = 1 << (number % 64);
         let word = &mut set[number as usize / 64];
-        *word = if taken { *word | bit } else { *word & !bit };
+        *word = if linearized {
+            *word | bit
+        } else {
+            *word & !bit
+        };
     }
 
     /// Unlinks an invocation and its response from the list.

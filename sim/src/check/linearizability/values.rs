@@ -15,25 +15,27 @@ pub(super) struct ValueCounts {
 
 impl ValueCounts {
     /// Rewrites the values in `ops` to dense ids, and counts their readers and writers.
-    pub(super) fn new(steps: &mut [RegisterOp], calls: &[RegisterCall]) -> ValueCounts {
+    pub(super) fn new(ops: &mut [RegisterOp], calls: &[RegisterCall]) -> ValueCounts {
         let mut originals: Vec<RegisterValue> = vec![0];
-        for step in steps.iter() {
-            let (first, second) = operands(*step);
+        for op in ops.iter() {
+            let (first, second) = operands(*op);
             originals.push(first);
             originals.extend(second);
         }
         originals.sort_unstable();
         originals.dedup();
-        let number = |name: RegisterValue| {
-            originals.binary_search(&name).unwrap_or_default() as RegisterValue
+        let dense_id = |value: RegisterValue| {
+            originals.binary_search(&value).unwrap_or_default() as RegisterValue
         };
-        for step in steps.iter_mut() {
-            *step = match *step {
-                RegisterOp::Write(a) => RegisterOp::Write(number(a)),
-                RegisterOp::Read(a) => RegisterOp::Read(number(a)),
-                RegisterOp::CasSucceeded(a, b) => RegisterOp::CasSucceeded(number(a), number(b)),
-                RegisterOp::CasFailed(a, b) => RegisterOp::CasFailed(number(a), number(b)),
-                RegisterOp::CasUnknown(a, b) => RegisterOp::CasUnknown(number(a), number(b)),
+        for op in ops.iter_mut() {
+            *op = match *op {
+                RegisterOp::Write(a) => RegisterOp::Write(dense_id(a)),
+                RegisterOp::Read(a) => RegisterOp::Read(dense_id(a)),
+                RegisterOp::CasSucceeded(a, b) => {
+                    RegisterOp::CasSucceeded(dense_id(a), dense_id(b))
+                }
+                RegisterOp::CasFailed(a, b) => RegisterOp::CasFailed(dense_id(a), dense_id(b)),
+                RegisterOp::CasUnknown(a, b) => RegisterOp::CasUnknown(dense_id(a), dense_id(b)),
             };
         }
         let count = originals.len();
@@ -42,8 +44,8 @@ impl ValueCounts {
             readers: vec![0; count],
             writers: vec![0; count],
         };
-        for (step, call) in steps.iter().zip(calls) {
-            values.add(*step, call.returned.is_some());
+        for (op, call) in ops.iter().zip(calls) {
+            values.add(*op, call.returned.is_some());
         }
         values
     }
@@ -64,8 +66,8 @@ impl ValueCounts {
     }
 
     /// Removes a linearized operation from the counts.
-    pub(super) fn remove(&mut self, step: RegisterOp, is_completed: bool) {
-        let (reads, writes) = reads_and_writes(step);
+    pub(super) fn remove(&mut self, op: RegisterOp, is_completed: bool) {
+        let (reads, writes) = reads_and_writes(op);
         if let Some(value) = reads.filter(|_| is_completed) {
             self.readers[value as usize] -= 1;
         }
@@ -75,8 +77,8 @@ impl ValueCounts {
     }
 
     /// Adds an operation to the counts, initially or when backtracking.
-    pub(super) fn add(&mut self, step: RegisterOp, is_completed: bool) {
-        let (reads, writes) = reads_and_writes(step);
+    pub(super) fn add(&mut self, op: RegisterOp, is_completed: bool) {
+        let (reads, writes) = reads_and_writes(op);
         if let Some(value) = reads.filter(|_| is_completed) {
             self.readers[value as usize] += 1;
         }
@@ -86,8 +88,8 @@ impl ValueCounts {
     }
 }
 
-fn operands(step: RegisterOp) -> (RegisterValue, Option<RegisterValue>) {
-    match step {
+fn operands(op: RegisterOp) -> (RegisterValue, Option<RegisterValue>) {
+    match op {
         RegisterOp::Write(a) | RegisterOp::Read(a) => (a, None),
         RegisterOp::CasSucceeded(a, b)
         | RegisterOp::CasFailed(a, b)
@@ -96,8 +98,8 @@ fn operands(step: RegisterOp) -> (RegisterValue, Option<RegisterValue>) {
 }
 
 /// Returns the value that an operation must observe, and the value that it writes.
-fn reads_and_writes(step: RegisterOp) -> (Option<RegisterValue>, Option<RegisterValue>) {
-    match step {
+fn reads_and_writes(op: RegisterOp) -> (Option<RegisterValue>, Option<RegisterValue>) {
+    match op {
         RegisterOp::Write(a) => (None, Some(a)),
         RegisterOp::Read(a) | RegisterOp::CasFailed(_, a) => (Some(a), None),
         RegisterOp::CasSucceeded(a, b) => (Some(a), Some(b)),

@@ -46,7 +46,7 @@ impl VisitedStates {
         loop {
             match self.table[slot] {
                 0 => break,
-                begin if self.key_at(begin) == self.key => return false,
+                start if self.key_at(start) == self.key => return false,
                 _ => slot = (slot + 1) & mask,
             }
         }
@@ -73,23 +73,23 @@ impl VisitedStates {
         self.key.extend_from_slice(pending);
     }
 
-    fn key_at(&self, begin: u32) -> &[u64] {
-        let begin = begin as usize - 1;
-        let lengths = self.words[begin + 1];
+    fn key_at(&self, start: u32) -> &[u64] {
+        let start = start as usize - 1;
+        let lengths = self.words[start + 1];
         let length = 2 + (lengths & 0xFFFF_FFFF) as usize + (lengths >> 32) as usize;
-        &self.words[begin..begin + length]
+        &self.words[start..start + length]
     }
 
     fn grow(&mut self) {
         let old = std::mem::take(&mut self.table);
         self.table = vec![0; old.len() * 2];
         let mask = self.table.len() - 1;
-        for begin in old.into_iter().filter(|&begin| begin != 0) {
-            let mut slot = hash(self.key_at(begin)) as usize & mask;
+        for start in old.into_iter().filter(|&start| start != 0) {
+            let mut slot = hash(self.key_at(start)) as usize & mask;
             while self.table[slot] != 0 {
                 slot = (slot + 1) & mask;
             }
-            self.table[slot] = begin;
+            self.table[slot] = start;
         }
     }
 }

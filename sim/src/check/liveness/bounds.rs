@@ -107,19 +107,19 @@ fn worst_case(settings: &ClusterSettings, quorum: &[ServerId]) -> Option<Cluster
         .map(|&id| settings.server_config(id))
         .collect();
     let all = || configs.iter();
-    let longest = all().map(|own| own.election_timeout_max_us).max()?;
-    let spread = |own: &Config| own.election_timeout_max_us - own.election_timeout_min_us;
+    let longest = all().map(|config| config.election_timeout_max_us).max()?;
+    let spread = |config: &Config| config.election_timeout_max_us - config.election_timeout_min_us;
     let narrowest = all().map(spread).min()?;
-    let heartbeat_us = all().map(|own| own.heartbeat_interval_us).max()?;
-    let min_timeout_us = all().map(|own| own.election_timeout_min_us).min()?;
+    let heartbeat_us = all().map(|config| config.heartbeat_interval_us).max()?;
+    let min_timeout_us = all().map(|config| config.election_timeout_min_us).min()?;
     let mut worst_case = settings.clone();
     worst_case.election_timeout = DelayDistribution::between(longest - narrowest, longest);
     worst_case.heartbeat_us = heartbeat_us;
-    worst_case.options.pre_vote = all().any(|own| own.pre_vote);
-    let paces = || quorum.iter().map(|&id| settings.server_apply_latency(id));
+    worst_case.options.pre_vote = all().any(|config| config.pre_vote);
+    let latencies = || quorum.iter().map(|&id| settings.server_apply_latency(id));
     worst_case.options.apply_latency = ApplyLatency {
-        apply_us: paces().map(|pace| pace.apply_us).max()?,
-        load_us: paces().map(|pace| pace.load_us).max()?,
+        apply_us: latencies().map(|latency| latency.apply_us).max()?,
+        load_us: latencies().map(|latency| latency.load_us).max()?,
     };
     (heartbeat_us < min_timeout_us).then_some(worst_case)
 }
@@ -165,8 +165,8 @@ fn follower_first_ppm(settings: &ClusterSettings) -> u64 {
     let sum: u64 = (0..SAMPLES)
         .map(|sample| {
             let spread = timeout.max_us - timeout.min_us;
-            let own = timeout.min_us + spread * (2 * sample + 1) / (2 * SAMPLES);
-            high.saturating_sub(own).min(width) * MILLION / width
+            let follower_us = timeout.min_us + spread * (2 * sample + 1) / (2 * SAMPLES);
+            high.saturating_sub(follower_us).min(width) * MILLION / width
         })
         .sum();
     sum / SAMPLES

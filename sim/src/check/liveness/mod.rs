@@ -122,8 +122,8 @@ impl LivenessChecker {
         if self.is_unmet(LivenessRequirement::Convergence) && self.converged(world, tenure) {
             self.mark_met(LivenessRequirement::Convergence, now);
         }
-        let leading = world.host(tenure.leader);
-        let joint = leading.is_some_and(|host| host.node().configuration().is_joint());
+        let leader = world.host(tenure.leader);
+        let joint = leader.is_some_and(|host| host.node().configuration().is_joint());
         if !joint {
             self.mark_met(LivenessRequirement::LeavesJoint, now);
         }
@@ -141,19 +141,22 @@ impl LivenessChecker {
             .client_targets
             .as_ref()
             .map_or(tenure.since, |(since, _)| *since);
-        let pause = world.settings().clients.iter();
-        let pause_us = pause
+        let clients = world.settings().clients.iter();
+        let think_time_us = clients
             .map(|client| client.think_time.max_us)
             .max()
             .unwrap_or(0);
         if self.is_unmet(LivenessRequirement::Responses)
-            && late(asked, bounds.response_us * 2 + pause_us)
+            && late(asked, bounds.response_us * 2 + think_time_us)
         {
             let within_us = bounds.response_us;
             self.fail(
                 world,
                 LivenessRequirement::Responses,
-                LivenessFailure::Responses { asked, within_us },
+                LivenessFailure::Responses {
+                    since: asked,
+                    within_us,
+                },
             );
         } else if self.is_unmet(LivenessRequirement::Convergence)
             && late(tenure.since, bounds.convergence_us)
@@ -208,22 +211,22 @@ impl LivenessChecker {
                 last: host.map_or(Index::ZERO, |host| host.node().log().last().index),
             });
             self.mark_met(LivenessRequirement::Leader, now);
-            let enough = |client: &Client| {
+            let target = |client: &Client| {
                 let in_flight = client.in_flight().len() as u64;
                 client.completed() + in_flight + 1
             };
-            self.client_targets = Some((now, world.clients().iter().map(enough).collect()));
+            self.client_targets = Some((now, world.clients().iter().map(target).collect()));
         }
     }
 
     /// Returns whether every automatic client has completed an operation that it sent after the
     /// leader was acknowledged.
     fn clients_progressed(&self, world: &World) -> bool {
-        let Some((_, enough)) = &self.client_targets else {
+        let Some((_, target)) = &self.client_targets else {
             return false;
         };
-        let mut both = world.clients().iter().zip(enough);
-        both.all(|(client, &enough)| client.id() == ClientId::USER || client.completed() >= enough)
+        let mut pairs = world.clients().iter().zip(target);
+        pairs.all(|(client, &target)| client.id() == ClientId::USER || client.completed() >= target)
     }
 
     fn converged(&self, world: &World, tenure: AcknowledgedLeader) -> bool {
@@ -268,11 +271,11 @@ impl LivenessChecker {
     fn decide(&mut self, mut failure: Option<(LivenessRequirement, LivenessFailure)>) {
         let guaranteed = self.bounds.is_some();
         let checked = REQUIREMENTS.iter().zip(self.met_at).filter(|_| guaranteed);
-        let mut outcomes: Vec<RequirementResult> = Vec::new();
+        let mut results: Vec<RequirementResult> = Vec::new();
         for (&requirement, met_at) in checked {
             let late = failure.take_if(|(late, _)| *late == requirement);
             if met_at.is_some() || late.is_some() {
-                outcomes.push(RequirementResult {
+                results.push(RequirementResult {
                     requirement,
                     met_at,
                     failure: late.map(|(_, failure)| failure),
@@ -282,7 +285,7 @@ impl LivenessChecker {
         self.verdict = Some(LivenessVerdict {
             since: self.healed.since,
             quorum: self.healed.servers.clone(),
-            results: outcomes,
+            results,
             guaranteed,
         });
     }
@@ -299,14 +302,14 @@ impl LivenessChecker {
         self.latest_term = highest;
         let mut state = Digest::new();
         for host in hosts() {
-            let server = host.node();
+            let node = host.node();
             state.add_all(&[
                 host.id().0,
-                server.role() as u64,
-                highest.0 - server.term().0,
-                server.log().last().index.0,
-                server.log().last().term.0,
-                server.leader().map_or(0, |id| id.0),
+                node.role() as u64,
+                highest.0 - node.term().0,
+                node.log().last().index.0,
+                node.log().last().term.0,
+                node.leader().map_or(0, |id| id.0),
             ]);
         }
         let state = state.value();
@@ -345,11 +348,11 @@ fn members<'a>(
     quorum: &'a [ServerId],
     leader: ServerId,
 ) -> impl Iterator<Item = &'a Host> {
-    let counts = move |id: &ServerId| {
-        let leading = world.host(leader);
-        leading.is_some_and(|host| host.node().configuration().contains(*id))
+    let is_member = move |id: &ServerId| {
+        let host = world.host(leader);
+        host.is_some_and(|host| host.node().configuration().contains(*id))
     };
-    let ids = quorum.iter().copied().filter(counts);
+    let ids = quorum.iter().copied().filter(is_member);
     ids.filter_map(|id| world.host(id))
 }
 
@@ -362,8 +365,8 @@ fn acknowledged_leader(world: &World, quorum: &[ServerId]) -> Option<(ServerId, 
     let &leader = leaders.max_by_key(|id| world.host(**id).map(|host| host.node().term()))?;
     let term = world.host(leader)?.node().term();
     let follows = |host: &Host| {
-        let server = host.node();
-        server.term() == term && server.leader() == Some(leader)
+        let node = host.node();
+        node.term() == term && node.leader() == Some(leader)
     };
     let all = members(world, quorum, leader).all(|host| host.id() == leader || follows(host));
     all.then_some((leader, term))
@@ -375,8 +378,9 @@ fn has_disruptive_server(world: &World, quorum: &[ServerId]) -> bool {
     let hosts = || quorum.iter().filter_map(|&id| world.host(id));
     let latest = hosts().max_by_key(|host| host.node().commit_index());
     let removed = |host: &Host| {
-        let by = latest.is_some_and(|by| !by.node().configuration().contains(host.id()));
-        by && host.node().may_campaign() && !host.node().config().pre_vote
+        let excluded =
+            latest.is_some_and(|excluded| !excluded.node().configuration().contains(host.id()));
+        excluded && host.node().may_campaign() && !host.node().config().pre_vote
     };
     let is_disruptable = |host: &Host| !host.node().config().leader_stickiness;
     hosts().any(removed) && hosts().any(is_disruptable)
@@ -392,20 +396,20 @@ fn replication_lag(world: &World, healed: &HealedQuorum) -> ReplicationLag {
     let hosts = || world.hosts().iter();
     let last = hosts().map(|host| host.node().log().last().index.0).max();
     let quorum = || healed.servers.iter().filter_map(|&id| world.host(id));
-    let least = quorum().map(|host| host.node().last_applied().0).min();
+    let min_applied = quorum().map(|host| host.node().last_applied().0).min();
     let image = hosts()
         .map(|host| host.store().image(true).len() as u64)
         .max();
-    let campaigns = || quorum().filter(|host| host.node().may_campaign());
+    let candidates = || quorum().filter(|host| host.node().may_campaign());
     let requests_vote_from =
         |host: &Host, other: &Host| host.node().configuration().is_voter(other.id());
-    let asymmetric_candidates = campaigns().any(|host| {
-        let mut others = campaigns().filter(|other| other.id() != host.id());
+    let asymmetric_candidates = candidates().any(|host| {
+        let mut others = candidates().filter(|other| other.id() != host.id());
         others.any(|other| !requests_vote_from(host, other))
     });
     ReplicationLag {
         asymmetric_candidates,
-        entries: last.unwrap_or(0).saturating_sub(least.unwrap_or(0)),
+        entries: last.unwrap_or(0).saturating_sub(min_applied.unwrap_or(0)),
         snapshot_chunks: image.unwrap_or(0) / world.settings().options.chunk_bytes.max(1) + 1,
     }
 }

@@ -60,7 +60,7 @@ pub enum LivenessFailure {
     /// A client received no response.
     Responses {
         /// Time from which requests counted.
-        asked: Time,
+        since: Time,
         /// Time limit, in microseconds.
         within_us: u64,
     },
@@ -97,11 +97,11 @@ impl fmt::Display for LivenessFailure {
                     Ok(())
                 })
             }
-            LivenessFailure::Responses { asked, within_us } => {
+            LivenessFailure::Responses { since, within_us } => {
                 write!(
                     f,
                     "asked after {}, within {}",
-                    DisplayMicros(asked.0),
+                    DisplayMicros(since.0),
                     DisplayMicros(*within_us)
                 )
             }
@@ -155,18 +155,18 @@ impl LivenessVerdict {
 
     /// Returns the result of the requirement that was missed, if any.
     pub fn missed(&self) -> Option<&RequirementResult> {
-        let mut outcomes = self.results.iter();
-        outcomes.find(|outcome| outcome.met_at.is_none())
+        let mut results = self.results.iter();
+        results.find(|result| result.met_at.is_none())
     }
 }
 
 impl fmt::Display for LivenessVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let core: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
+        let quorum: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
         write!(
             f,
             "servers {} were healed at {}; ",
-            core.join(" "),
+            quorum.join(" "),
             DisplayMicros(self.since.0)
         )?;
         match self.missed() {
@@ -174,7 +174,7 @@ impl fmt::Display for LivenessVerdict {
             None => f.write_str("they recovered"),
             Some(failed) => {
                 write!(f, "missing: {}: ", failed.requirement)?;
-                failed.failure.iter().try_for_each(|missing| missing.fmt(f))
+                failed.failure.iter().try_for_each(|failure| failure.fmt(f))
             }
         }
     }

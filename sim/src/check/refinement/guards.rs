@@ -65,14 +65,17 @@ pub(super) fn find_unjustified_change(
             role_allowed(old, new, timed_out, host, event),
         ),
         (UnjustifiedChange::Log, log_allowed(old, new, message)),
-        (UnjustifiedChange::Commit, commit(old, new, host, message)),
+        (
+            UnjustifiedChange::Commit,
+            commit_allowed(old, new, host, message),
+        ),
         (
             UnjustifiedChange::Applied,
             old.applied <= new.applied && new.applied <= new.commit,
         ),
     ];
-    let broken = guards.into_iter().find(|(_, holds)| !holds);
-    broken.map(|(changed, _)| changed)
+    let violated = guards.into_iter().find(|(_, holds)| !holds);
+    violated.map(|(change, _)| change)
 }
 
 /// `Restart`: only persisted state survives.
@@ -131,14 +134,14 @@ fn vote_allowed(
     let Body::RequestVote { last, .. } = &message.body else {
         return false;
     };
-    let own = (
+    let own_last = (
         old.log.last().copied().unwrap_or_default(),
         old.log.len() as u64,
     );
     before.is_none()
         && message.term == new.term()
         && new.hard_state.voted_for == Some(message.from)
-        && (last.term, last.index.0) >= own
+        && (last.term, last.index.0) >= own_last
 }
 
 fn role_allowed(
@@ -182,10 +185,10 @@ fn may_become_leader(
     host: &Host,
 ) -> bool {
     let me = host.id();
-    let own = host.disk().hard_state() == new.hard_state;
-    let has = |id: ServerId| (id == me && own) || new.votes.contains(&id);
+    let self_voted = host.disk().hard_state() == new.hard_state;
+    let voted = |id: ServerId| (id == me && self_voted) || new.votes.contains(&id);
     let candidate = old.role == Role::Candidate && old.term() == new.term();
-    (candidate || timed_out) && has_quorum(host.node().configuration(), &has, true)
+    (candidate || timed_out) && has_quorum(host.node().configuration(), &voted, true)
 }
 
 fn has_quorum(
@@ -221,9 +224,9 @@ fn log_allowed(
             previous, entries, ..
         }) => {
             let covered = previous.index < old.base;
-            let before = covered || old.term_at(previous.index) == Some(previous.term);
+            let matches = covered || old.term_at(previous.index) == Some(previous.term);
             new.log
-                == if before {
+                == if matches {
                     log_after_append(old, entries)
                 } else {
                     old.log.clone()
@@ -236,7 +239,7 @@ fn log_allowed(
         }
         _ if new.role == Role::Leader => {
             let grown = new.log.get(old.log.len()..);
-            grown.is_some_and(|own| own.iter().all(|&term| term == new.term()))
+            grown.is_some_and(|appended| appended.iter().all(|&term| term == new.term()))
                 && new.log.starts_with(&old.log)
         }
         // A leader may append entries and step down in the same event.
@@ -248,20 +251,20 @@ fn log_allowed(
 /// Returns the log after appending `entries` as in Figure 2: matching entries stay, and the log is
 /// replaced from the first conflict onwards.
 fn log_after_append(old: &AbstractState, entries: &[Entry<Command>]) -> Vec<Term> {
-    let mut log_after_append = old.log.clone();
+    let mut log = old.log.clone();
     for entry in entries.iter().filter(|entry| entry.index > old.base) {
         let offset = entry.index.0 as usize - 1;
-        if log_after_append.get(offset) != Some(&entry.term) {
-            log_after_append.truncate(offset);
-            log_after_append.push(entry.term);
+        if log.get(offset) != Some(&entry.term) {
+            log.truncate(offset);
+            log.push(entry.term);
         }
     }
-    log_after_append
+    log
 }
 
 /// Returns whether `AdvanceCommitIndex`, a message from the leader or a snapshot justifies the new
 /// commit index.
-fn commit(
+fn commit_allowed(
     old: &AbstractState,
     new: &AbstractState,
     host: &Host,
@@ -291,17 +294,17 @@ fn commit(
 /// Returns whether the leader's new commit index is an entry of its own term that a quorum has
 /// stored (§5.4.2).
 fn quorum_committed(new: &AbstractState, host: &Host) -> bool {
-    let server = host.node();
-    let has = |id: ServerId| {
-        let follower = server.follower(id);
-        let own = id == host.id() && server.stable_index() >= new.commit;
+    let node = host.node();
+    let stores = |id: ServerId| {
+        let follower = node.follower(id);
+        let own = id == host.id() && node.stable_index() >= new.commit;
         own || follower.is_some_and(|follower| follower.match_index >= new.commit)
     };
-    let configuration = server.configuration();
+    let configuration = node.configuration();
     // The commit may have used a joint configuration that the leader left in this same event.
     let joint = configuration
         .members()
-        .is_some_and(|_| server.configuration_index() > new.commit && !configuration.is_joint());
+        .is_some_and(|_| node.configuration_index() > new.commit && !configuration.is_joint());
     let own_term = new.term_at(new.commit) == Some(new.term());
-    own_term && new.role == Role::Leader && (joint || has_quorum(configuration, &has, false))
+    own_term && new.role == Role::Leader && (joint || has_quorum(configuration, &stores, false))
 }

@@ -103,8 +103,8 @@ struct AbstractState {
 impl AbstractState {
     /// Captures the current state of `host`. `before` supplies the terms of compacted entries.
     fn capture(host: &Host, before: &[Term]) -> AbstractState {
-        let server = host.node();
-        let log = server.log();
+        let node = host.node();
+        let log = node.log();
         let base = log.base();
         let mut terms = before.to_vec();
         terms.resize(base.index.0 as usize, Term(0));
@@ -117,14 +117,14 @@ impl AbstractState {
             up: host.is_up(),
             incarnation: host.incarnation(),
             hard_state: HardState {
-                term: server.term(),
-                voted_for: server.voted_for(),
+                term: node.term(),
+                voted_for: node.voted_for(),
             },
-            role: server.role(),
+            role: node.role(),
             log: terms,
             base: base.index,
-            commit: server.commit_index(),
-            applied: server.last_applied(),
+            commit: node.commit_index(),
+            applied: node.last_applied(),
             votes: Vec::new(),
         }
     }
@@ -171,14 +171,14 @@ impl RefinementChecker {
         for (index, host) in world.hosts().iter().enumerate() {
             let old = &self.nodes[index];
             let mut new = AbstractState::capture(host, &old.log);
-            let changed = if may_affect(&event.kind, host.id()) {
+            let unjustified = if may_affect(&event.kind, host.id()) {
                 new.votes = guards::votes(old, &new, event);
                 guards::find_unjustified_change(old, &new, host, event)
             } else {
                 new.votes.clone_from(&old.votes);
                 (*old != new).then_some(UnjustifiedChange::Unrelated)
             };
-            if let Some(change) = changed
+            if let Some(change) = unjustified
                 && self.violations.len() < MAX_VIOLATIONS
             {
                 self.violations.push(RefinementViolation {

@@ -94,25 +94,25 @@ impl Checker {
     /// proves its key linearizable.
     pub(crate) fn on_failure_response(&mut self, number: u64, by: ServerId) {
         let now = self.moment();
-        let fault = self.responses.on_failure(number, by, now);
+        let mismatch = self.responses.on_failure(number, by, now);
         if let Some(record) = self.responses.history.get(number) {
             self.suspicions.mark_suspect(record.invocation.key().into());
         }
-        if let Some(detail) = fault.and_then(|_| self.search_linearization(number, fault)) {
+        if let Some(detail) = mismatch.and_then(|_| self.search_linearization(number, mismatch)) {
             self.results
                 .record_failure(Property::Linearizability, detail);
         }
     }
 
     /// Records a successful response and checks I21 to I23.
-    pub(crate) fn on_response(&mut self, number: u64, by: ServerId, answer: &ResponseBody) {
+    pub(crate) fn on_response(&mut self, number: u64, by: ServerId, response: &ResponseBody) {
         let now = self.moment();
-        let errors = self.responses.answered(number, by, answer, now);
+        let errors = self.responses.answered(number, by, response, now);
         if errors.guarantee == Guarantee::None {
             return;
         }
         if errors.guarantee == Guarantee::Command {
-            let mut check = |property, fault: Option<ViolationDetail>| match fault {
+            let mut check = |property, mismatch: Option<ViolationDetail>| match mismatch {
                 None => self.results.record_passes(property, 1),
                 Some(detail) => self.results.record_failure(property, detail),
             };
@@ -137,25 +137,25 @@ impl Checker {
     fn search_linearization(
         &mut self,
         number: u64,
-        fault: Option<ViolationDetail>,
+        mismatch: Option<ViolationDetail>,
     ) -> Option<ViolationDetail> {
         let record = self.responses.history.get(number)?;
         let (client, sequence) = (record.client, record.invocation.sequence());
         let key: Arc<str> = record.invocation.key().into();
         let due = self.suspicions.is_due(&key);
-        if fault.is_none() && !due {
+        if mismatch.is_none() && !due {
             return None;
         }
         if self.suspicions.last_result(&key) == Some(LinearizabilityResult::NotLinearizable) {
             // Further operations cannot make a history linearizable again.
-            return fault;
+            return mismatch;
         }
         let mut search = KeySearch::new(&self.responses.history, &key);
-        let explanation = search.finish(SEARCH_STEP_BUDGET);
-        let detail = fault.unwrap_or(ViolationDetail::NotLinearizable { client, sequence });
-        let result = explanation.result;
+        let analysis = search.finish(SEARCH_STEP_BUDGET);
+        let detail = mismatch.unwrap_or(ViolationDetail::NotLinearizable { client, sequence });
+        let result = analysis.result;
         self.suspicions.set_result(&key, result);
-        if fault.is_none() && result != LinearizabilityResult::NotLinearizable {
+        if mismatch.is_none() && result != LinearizabilityResult::NotLinearizable {
             return None;
         }
         self.suspicions.push(Suspicion {
@@ -164,7 +164,7 @@ impl Checker {
             key,
             operation: number,
             detail,
-            analysis: explanation,
+            analysis,
         });
         (result != LinearizabilityResult::Linearizable).then_some(detail)
     }
@@ -188,7 +188,9 @@ impl Checker {
         };
         let searched: Vec<_> = self.suspicions.suspect_keys.keys().map(search).collect();
         let any = |result: LinearizabilityResult| {
-            searched.iter().any(|(_, found)| found.result == result)
+            searched
+                .iter()
+                .any(|(_, analysis)| analysis.result == result)
         };
         Linearizability {
             result: if any(LinearizabilityResult::NotLinearizable) {
@@ -205,7 +207,7 @@ impl Checker {
 
 impl Suspicions {
     fn last_result(&self, key: &Arc<str>) -> Option<LinearizabilityResult> {
-        self.suspect_keys.get(key).map(|doubt| doubt.result)
+        self.suspect_keys.get(key).map(|suspect| suspect.result)
     }
 
     fn push(&mut self, suspicion: Suspicion) {
@@ -216,13 +218,13 @@ impl Suspicions {
 
     /// Counts a response on `key` and returns whether another search is due.
     fn is_due(&mut self, key: &Arc<str>) -> bool {
-        let Some(doubt) = self.suspect_keys.get_mut(key) else {
+        let Some(suspect) = self.suspect_keys.get_mut(key) else {
             return false;
         };
-        doubt.responses += 1;
-        let due = doubt.responses >= doubt.search_after;
+        suspect.responses += 1;
+        let due = suspect.responses >= suspect.search_after;
         if due {
-            doubt.search_after *= 2;
+            suspect.search_after *= 2;
         }
         due
     }

@@ -22,12 +22,12 @@ pub(super) struct WonElection {
 impl WonElection {
     /// Returns whether this term's leader has, or once had, the log prefix that ends with this
     /// entry. It either held the entry when elected, or created it afterwards.
-    pub(super) fn leader_had(&self, index: Index, record: HashedEntry) -> bool {
+    pub(super) fn leader_had(&self, index: Index, entry: HashedEntry) -> bool {
         if index.0 <= self.log.len() {
-            self.log.get(index) == Some(record)
+            self.log.get(index) == Some(entry)
         } else {
             // By Log Matching, an entry of this term determines the entire log before it.
-            record.term == self.term
+            entry.term == self.term
         }
     }
 }
@@ -68,7 +68,7 @@ impl ElectionHistory {
     }
 
     fn up_to(&self, term: Term) -> &[WonElection] {
-        let offset = self.recent.partition_point(|known| known.term <= term);
+        let offset = self.recent.partition_point(|other| other.term <= term);
         &self.recent[..offset]
     }
 
@@ -83,7 +83,7 @@ impl ElectionHistory {
     /// Records an election and returns the first leader of its term. Evicts the elections of terms
     /// before `oldest`.
     pub(super) fn add(&mut self, election: WonElection, oldest: Term) -> ServerId {
-        self.recent.retain(|known| known.term >= oldest);
+        self.recent.retain(|other| other.term >= oldest);
         if self.recent.len() >= MAX_RETAINED_ELECTIONS {
             self.recent.remove(0);
         }

@@ -14,15 +14,15 @@ use super::{Checker, server_slot};
 impl Checker {
     /// Records that `server` is about to start with a forced configuration.
     pub(crate) fn on_forced_reconfiguration(&mut self, server: ServerId) {
-        let own = &self.servers[server_slot(server)].durable;
-        let forced = own.last().index;
-        if let Some(record) = own.get(forced) {
+        let durable = &self.servers[server_slot(server)].durable;
+        let forced = durable.last().index;
+        if let Some(record) = durable.get(forced) {
             // No leader created this entry, so the checker has not seen it yet.
             self.ghost_entries.register(forced, record);
         }
         let committed = self.committed.log();
-        let common = (0..=committed.len().min(own.len())).rev().map(Index);
-        let mut common = common.skip_while(|&index| !committed.agrees_with(own, index));
+        let common = (0..=committed.len().min(durable.len())).rev().map(Index);
+        let mut common = common.skip_while(|&index| !committed.agrees_with(durable, index));
         let kept = common.next().unwrap_or_default();
         let last = self.committed.last();
         let complete = self

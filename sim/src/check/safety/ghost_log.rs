@@ -64,7 +64,7 @@ impl GhostLog {
     /// Returns the configuration in effect at `index`.
     pub(super) fn configuration_at(&self, index: Index) -> &QuorumConfig {
         let all = self.configurations.iter().rev();
-        let mut before = all.filter(|known| known.index <= index);
+        let mut before = all.filter(|config| config.index <= index);
         before.next().unwrap_or(&self.configurations[0])
     }
 
@@ -121,7 +121,7 @@ impl GhostLog {
     pub(super) fn discard_after(&mut self, kept: Index) {
         self.log.truncate_from(kept.next());
         self.terms.truncate(kept.0 as usize);
-        Arc::make_mut(&mut self.configurations).retain(|known| known.index <= kept);
+        Arc::make_mut(&mut self.configurations).retain(|config| config.index <= kept);
     }
 
     /// Returns the index and commit term of the first entry that was committed before `term` and is
@@ -134,7 +134,11 @@ impl GhostLog {
         }
         while low < high {
             let middle = low + (high - low) / 2;
-            if self.terms.get(middle).is_some_and(|known| *known < term) {
+            if self
+                .terms
+                .get(middle)
+                .is_some_and(|commit_term| *commit_term < term)
+            {
                 low = middle + 1;
             } else {
                 high = middle;

@@ -171,14 +171,14 @@ impl Checker {
         // Checking the first entry is enough: if it is not committed, no later one is. An entry
         // committed in a term after the server's own may be removed, because a message from an
         // earlier leader can be delayed arbitrarily.
-        let held = committed.agrees_with(&record.memory, first)
+        let is_committed = committed.agrees_with(&record.memory, first)
             && self
                 .committed
                 .commit_term_at(first)
-                .is_some_and(|known| known <= term);
+                .is_some_and(|commit_term| commit_term <= term);
         self.results.check(
             Property::NoCommittedTruncation,
-            first > commit && !held,
+            first > commit && !is_committed,
             || ViolationDetail::CommittedRemoved {
                 server,
                 index: first,
@@ -237,7 +237,7 @@ impl Checker {
         snapshot: &Snapshot,
         durable: bool,
     ) -> Option<HashedLog> {
-        let has = |log: &&HashedLog| {
+        let has_last = |log: &&HashedLog| {
             let record = log.get(snapshot.last.index);
             record.is_some_and(|record| record.term == snapshot.last.term)
         };
@@ -247,7 +247,7 @@ impl Checker {
         } else {
             &record.memory
         };
-        if has(&own) {
+        if has_last(&own) {
             return None;
         }
         // The prefix is usually committed. If not, the server that took the snapshot had the
@@ -256,7 +256,7 @@ impl Checker {
         let others = taker.into_iter().chain(&self.servers);
         let others = others.flat_map(|record| [&record.memory, &record.durable]);
         let mut all = std::iter::once(self.committed.log()).chain(others);
-        let mut log = all.find(has).cloned().unwrap_or_default();
+        let mut log = all.find(has_last).cloned().unwrap_or_default();
         log.truncate_from(snapshot.last.index.next());
         Some(log)
     }
@@ -371,9 +371,9 @@ impl Checker {
         } else {
             (&record.memory, &record.configurations)
         };
-        let known = self.committed.last();
-        let outcome = self.committed.extend(log, index, term);
-        let conflict = outcome.conflict;
+        let previous = self.committed.last();
+        let result = self.committed.extend(log, index, term);
+        let conflict = result.conflict;
         self.results
             .check(Property::CommitConsistent, conflict.is_none(), || {
                 ViolationDetail::CommittedTwice {
@@ -381,10 +381,10 @@ impl Checker {
                     term,
                 }
             });
-        if !outcome.changed {
+        if !result.changed {
             return;
         }
-        for quorum_config in configurations.between(known, index) {
+        for quorum_config in configurations.between(previous, index) {
             self.committed.push_configuration(*quorum_config);
         }
         // The leader of an old term can commit late. Leaders already elected in later terms must
@@ -402,11 +402,11 @@ impl Checker {
     /// won with.
     pub(crate) fn on_elected(&mut self, leader: ServerId, term: Term) {
         let record = &mut self.servers[server_slot(leader)];
-        let mine = HardState {
+        let self_vote = HardState {
             term,
             voted_for: Some(leader),
         };
-        if record.hard_state == mine {
+        if record.hard_state == self_vote {
             record.received_votes.add(term, leader);
             self.record_vote(leader, term, leader);
         }

@@ -48,8 +48,8 @@ impl Checker {
                 self.record_mut(message.to).vote_request = Some(request);
             }
             Body::RequestVoteReply { granted: true } => {
-                let ballot = &mut self.record_mut(message.to).received_votes;
-                ballot.add(message.term, message.from);
+                let votes = &mut self.record_mut(message.to).received_votes;
+                votes.add(message.term, message.from);
             }
             _ => {}
         }
@@ -133,7 +133,7 @@ impl Checker {
             Index::ZERO => previous.term == Term(0),
             index => log
                 .get(index)
-                .is_some_and(|known| known.term == previous.term),
+                .is_some_and(|entry| entry.term == previous.term),
         };
         let absent = if previous_matches {
             let mut absent = entries.iter().filter(|entry| !log.contains(entry));

@@ -79,12 +79,13 @@ impl Checker {
     /// waiting to join.
     pub(crate) fn new<'a>(
         cluster: &Configuration,
-        own: impl ExactSizeIterator<Item = &'a Configuration>,
+        initial: impl ExactSizeIterator<Item = &'a Configuration>,
     ) -> Checker {
-        let servers = own.len();
-        let own = own.map(|own| ServerRecord::new(servers, QuorumConfig::new(Index::ZERO, own)));
+        let servers = initial.len();
+        let initial = initial
+            .map(|initial| ServerRecord::new(servers, QuorumConfig::new(Index::ZERO, initial)));
         Checker {
-            servers: own.collect(),
+            servers: initial.collect(),
             ghost_entries: GhostEntries::default(),
             committed: GhostLog::new(QuorumConfig::new(Index::ZERO, cluster)),
             elections: ElectionHistory::default(),
@@ -135,8 +136,8 @@ impl Checker {
     /// Returns the lowest persisted term, ignoring servers that are still in term 0.
     fn oldest_term(&self) -> Term {
         let terms = self.servers.iter().map(|record| record.hard_state.term);
-        let known = terms.filter(|&term| term > Term(0));
-        known.min().unwrap_or_default()
+        let nonzero = terms.filter(|&term| term > Term(0));
+        nonzero.min().unwrap_or_default()
     }
 }
 

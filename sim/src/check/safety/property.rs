@@ -344,13 +344,13 @@ impl Property {
     }
 
     /// Looks up a property by number, name or key, ignoring case.
-    pub fn named(text: &str) -> Option<Property> {
+    pub fn from_name(text: &str) -> Option<Property> {
         let text = text.trim().to_ascii_lowercase();
         let key = text.replace(',', "").replace(' ', "-");
-        let is = |property: &Property| {
+        let matches = |property: &Property| {
             property.key() == key || property.number().eq_ignore_ascii_case(&text)
         };
-        PROPERTIES.into_iter().find(is)
+        PROPERTIES.into_iter().find(matches)
     }
 
     /// Returns the index of this property in [`PROPERTIES`].

@@ -106,14 +106,14 @@ impl QuorumConfig {
 
     /// Returns whether `servers` contains an election quorum.
     pub(super) fn is_election_quorum(&self, servers: ServerSet) -> bool {
-        let enough = |set: VoterSet| (set.bits & servers).count_ones() >= set.election_quorum;
-        self.members.is_some() && self.sets().all(enough)
+        let has_quorum = |set: VoterSet| (set.bits & servers).count_ones() >= set.election_quorum;
+        self.members.is_some() && self.sets().all(has_quorum)
     }
 
     /// Returns whether `servers` contains a commit quorum.
     pub(super) fn is_commit_quorum(&self, servers: ServerSet) -> bool {
-        let enough = |set: VoterSet| (set.bits & servers).count_ones() >= set.commit_quorum;
-        self.members.is_some() && self.sets().all(enough)
+        let has_quorum = |set: VoterSet| (set.bits & servers).count_ones() >= set.commit_quorum;
+        self.members.is_some() && self.sets().all(has_quorum)
     }
 
     /// Returns whether this configuration may directly follow `before` (dissertation 4.1, 4.3).
@@ -162,7 +162,7 @@ impl ConfigurationHistory {
     pub(super) fn truncate_from(&mut self, first: Index) -> bool {
         let removes = self.0.len() > 1 && self.latest().index >= first;
         if removes {
-            let keep = self.0.partition_point(|known| known.index < first);
+            let keep = self.0.partition_point(|config| config.index < first);
             Arc::make_mut(&mut self.0).truncate(keep.max(1));
         }
         removes
@@ -182,14 +182,14 @@ impl ConfigurationHistory {
 
     /// Returns the configuration in effect at `index`.
     pub(super) fn at(&self, index: Index) -> &QuorumConfig {
-        let before = self.0.iter().rev().find(|known| known.index <= index);
+        let before = self.0.iter().rev().find(|config| config.index <= index);
         before.unwrap_or(&self.0[0])
     }
 
     /// Returns the configurations with an index greater than `after` and at most `last`.
     pub(super) fn between(&self, after: Index, last: Index) -> impl Iterator<Item = &QuorumConfig> {
-        let offset = self.0.partition_point(|known| known.index <= after);
+        let offset = self.0.partition_point(|config| config.index <= after);
         let rest = self.0[offset..].iter();
-        rest.take_while(move |known| known.index <= last)
+        rest.take_while(move |config| config.index <= last)
     }
 }

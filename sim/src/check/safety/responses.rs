@@ -114,10 +114,10 @@ impl ResponseChecker {
     /// Records the invocation of an operation and returns its number in the history.
     pub(super) fn begin(&mut self, client: ClientId, invocation: &Invocation, now: Moment) -> u64 {
         let seen = self.keys.get(invocation.key()).map(|key| key.last_observed);
-        let must_see = seen.unwrap_or(Index::ZERO);
+        let min_version = seen.unwrap_or(Index::ZERO);
         let number = self
             .history
-            .begin(client, invocation, now, must_see, self.answered);
+            .begin(client, invocation, now, min_version, self.answered);
         if let (Some(effect), Invocation::Command(command)) =
             (self.premature(client, invocation.sequence()), invocation)
         {
@@ -128,7 +128,7 @@ impl ResponseChecker {
 
     fn premature(&self, client: ClientId, sequence: u64) -> Option<CommandEffect> {
         let mut early = self.premature.iter();
-        let found = early.find(|(of, n, _)| (*of, *n) == (client, sequence))?;
+        let found = early.find(|(sender, n, _)| (*sender, *n) == (client, sequence))?;
         Some(found.2.clone())
     }
 
@@ -196,9 +196,9 @@ impl ResponseChecker {
         if self.first_pending.len() <= slot {
             self.first_pending.resize(slot + 1, 0);
         }
-        let unanswered = &mut self.first_pending[slot];
-        *unanswered = command.first_pending().max(*unanswered);
-        if sequence < *unanswered {
+        let first_pending = &mut self.first_pending[slot];
+        *first_pending = command.first_pending().max(*first_pending);
+        if sequence < *first_pending {
             return true;
         }
         match self.history.get_by_sequence(client, sequence) {
@@ -212,10 +212,10 @@ impl ResponseChecker {
         &mut self,
         number: u64,
         by: ServerId,
-        answer: &ResponseBody,
+        response: &ResponseBody,
         at: Moment,
     ) -> ResponseErrors {
-        let (index, outcome) = match answer {
+        let (index, outcome) = match response {
             ResponseBody::Done { index, outcome } => (*index, outcome.clone()),
             ResponseBody::Value { value, applied } => {
                 let value = value.clone();
@@ -223,13 +223,13 @@ impl ResponseChecker {
             }
             _ => return ResponseErrors::default(),
         };
-        let end = OperationStatus::Completed {
+        let status = OperationStatus::Completed {
             at,
             by,
             outcome: outcome.clone(),
             index,
         };
-        self.history.set_status(number, end);
+        self.history.set_status(number, status);
         let Some(record) = self.history.get(number) else {
             return ResponseErrors::default();
         };
@@ -240,7 +240,7 @@ impl ResponseChecker {
             Some(key) => key,
             None => self.keys.entry(record.invocation.key().into()).or_default(),
         };
-        let arrival = ReceivedResponse {
+        let received = ReceivedResponse {
             client: record.client,
             sequence: record.invocation.sequence(),
             index,
@@ -249,11 +249,11 @@ impl ResponseChecker {
             must_follow: record.must_follow,
         };
         let (seen, errors) = match (&record.invocation, &record.effect) {
-            (Invocation::Read { .. }, _) => (index, arrival.check_read(key)),
-            (Invocation::Command(_), None) => (Index::ZERO, arrival.without_effect()),
+            (Invocation::Read { .. }, _) => (index, received.check_read(key)),
+            (Invocation::Command(_), None) => (Index::ZERO, received.without_effect()),
             (Invocation::Command(_), Some(effect)) => {
                 self.answered = self.answered.max(effect.index);
-                (effect.index, arrival.check_command(key, effect))
+                (effect.index, received.check_command(key, effect))
             }
         };
         key.last_observed = key.last_observed.max(key.version_index(seen));

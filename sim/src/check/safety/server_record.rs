@@ -132,8 +132,8 @@ impl LeaderRecord {
 
     /// Records that a follower truthfully acknowledged the log up to `index`.
     pub(super) fn acknowledge(&mut self, follower: usize, index: Index) {
-        let known = &mut self.followers[follower].acknowledged;
-        *known = index.max(*known);
+        let acked = &mut self.followers[follower].acknowledged;
+        *acked = index.max(*acked);
     }
 
     /// Starts a new pass over the followers.
@@ -150,17 +150,17 @@ impl LeaderRecord {
         last: Index,
     ) -> Option<ProgressCheck> {
         let slot = (progress.id.0 as usize).checked_sub(1)?;
-        let known = self.followers.get_mut(slot)?;
+        let follower = self.followers.get_mut(slot)?;
         // The match index may restart if the follower lost its disk, or was removed and added
         // again.
-        let restarted = progress.regressed || known.last_pass + 1 != self.pass;
-        let before = std::mem::replace(&mut known.matched, progress.match_index);
-        known.last_pass = self.pass;
+        let restarted = progress.regressed || follower.last_pass + 1 != self.pass;
+        let before = std::mem::replace(&mut follower.matched, progress.match_index);
+        follower.last_pass = self.pass;
         Some(ProgressCheck {
             progress,
-            acknowledged: known.acknowledged,
+            acknowledged: follower.acknowledged,
             previous_match_index: before,
-            truthful: progress.match_index <= known.acknowledged,
+            truthful: progress.match_index <= follower.acknowledged,
             monotonic: restarted || progress.match_index >= before,
             in_range: progress.next_index > progress.match_index
                 && progress.next_index <= last.next(),

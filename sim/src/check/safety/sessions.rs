@@ -96,7 +96,7 @@ impl SessionChecker {
         }
         let same_response = match session.effects.get(sequence) {
             _ if effect.expired => sequence < session.first_pending,
-            Some((_, answer)) => answer == effect.result_hash,
+            Some((_, hash)) => hash == effect.result_hash,
             None => false,
         };
         if same_response {

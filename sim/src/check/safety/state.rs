@@ -50,19 +50,12 @@ impl Checker {
             let mut passed = 0;
             for progress in followers {
                 match leadership.check_progress(progress, observed.last) {
-                    Some(progress_check)
-                        if progress_check.truthful
-                            && progress_check.monotonic
-                            && progress_check.in_range =>
-                    {
+                    Some(check) if check.truthful && check.monotonic && check.in_range => {
                         passed += 3;
                     }
-                    Some(progress_check) => report_progress_violations(
-                        &mut self.results,
-                        server,
-                        observed,
-                        progress_check,
-                    ),
+                    Some(check) => {
+                        report_progress_violations(&mut self.results, server, observed, check)
+                    }
                     None => {}
                 }
             }
@@ -126,23 +119,23 @@ impl Checker {
     fn check_commit(&mut self, server: ServerId, observed: ObservedState) {
         let committed = self.committed.log();
         let justified = committed.agrees_with(&self.record(server).memory, observed.commit);
-        let known = self.committed.last();
+        let last_committed = self.committed.last();
         self.results
             .check(Property::CommitJustified, justified, || {
                 ViolationDetail::CommitUnjustified {
                     server,
                     commit: observed.commit,
-                    committed: known,
+                    committed: last_committed,
                 }
             });
     }
 
     /// Checks that the server uses the latest configuration in its log.
-    pub(super) fn check_configuration(&mut self, server: ServerId, own: &Configuration) {
+    pub(super) fn check_configuration(&mut self, server: ServerId, in_use: &Configuration) {
         let record = self.record_mut(server);
         record.configuration_dirty = false;
         let latest = *record.configurations.latest();
-        let uses_latest = QuorumConfig::new(latest.index, own).hash == latest.hash;
+        let uses_latest = QuorumConfig::new(latest.index, in_use).hash == latest.hash;
         self.results
             .check(Property::ConfigurationRules, uses_latest, || {
                 ViolationDetail::ConfigurationBreaksRule {
@@ -157,34 +150,34 @@ impl Checker {
 /// Reports the I16 violations in a leader's progress for one follower.
 #[cold]
 fn report_progress_violations(
-    found: &mut CheckResults,
+    results: &mut CheckResults,
     leader: ServerId,
     observed: ObservedState,
-    progress_check: ProgressCheck,
+    check: ProgressCheck,
 ) {
     let ObservedProgress {
         id: follower,
         match_index,
         next_index,
         ..
-    } = progress_check.progress;
-    found.check(Property::MatchTruthful, progress_check.truthful, || {
+    } = check.progress;
+    results.check(Property::MatchTruthful, check.truthful, || {
         ViolationDetail::MatchUnacknowledged {
             leader,
             follower,
             match_index,
-            acknowledged: progress_check.acknowledged,
+            acknowledged: check.acknowledged,
         }
     });
-    found.check(Property::MatchTruthful, progress_check.monotonic, || {
+    results.check(Property::MatchTruthful, check.monotonic, || {
         ViolationDetail::MatchDecreased {
             leader,
             follower,
-            from: progress_check.previous_match_index,
+            from: check.previous_match_index,
             to: match_index,
         }
     });
-    found.check(Property::MatchTruthful, progress_check.in_range, || {
+    results.check(Property::MatchTruthful, check.in_range, || {
         ViolationDetail::NextOutOfRange {
             leader,
             follower,

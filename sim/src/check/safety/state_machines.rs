@@ -71,10 +71,10 @@ impl Checker {
         };
         let moment = self.moment();
         self.responses.apply(entry.index, command, moment);
-        let once = self
+        let result = self
             .sessions
             .on_applied(command, entry.index, current.effect);
-        self.check_exactly_once(command, entry.index, once);
+        self.check_exactly_once(command, entry.index, result);
     }
 
     fn check_repeat_application(
@@ -94,12 +94,12 @@ impl Checker {
             return;
         }
         if let Some(command) = entry.command() {
-            let once = match (current.effect == first.effect, current.effect.executed) {
+            let result = match (current.effect == first.effect, current.effect.executed) {
                 (true, _) => Ok(()),
                 (false, true) => Err(DuplicateError::AppliedTwice),
                 (false, false) => Err(DuplicateError::DifferentResponse),
             };
-            self.check_exactly_once(command, index, once);
+            self.check_exactly_once(command, index, result);
         }
         self.results.check(
             Property::StateMachineSafety,
@@ -112,11 +112,11 @@ impl Checker {
         &mut self,
         command: &Command,
         index: Index,
-        once: Result<(), DuplicateError>,
+        result: Result<(), DuplicateError>,
     ) {
         let (client, sequence) = (command.client(), command.sequence());
         self.results
-            .check(Property::ExactlyOnce, once.is_ok(), || match once {
+            .check(Property::ExactlyOnce, result.is_ok(), || match result {
                 Err(DuplicateError::DifferentResponse) => ViolationDetail::ResponsesDiffer {
                     client,
                     sequence,
@@ -148,7 +148,7 @@ impl Checker {
         let record = self.record(server);
         let last = snapshot.last.index;
         let kept = record.memory.get(last);
-        let kept = kept.is_some_and(|known| known.term == snapshot.last.term);
+        let kept = kept.is_some_and(|entry| entry.term == snapshot.last.term);
         let fault = if record.observed.commit > last || record.observed.applied > last {
             Some(SnapshotFault::LowersIndices)
         } else if kept && !self.committed.log().agrees_with(&record.memory, last) {
@@ -204,7 +204,7 @@ impl Checker {
     ) -> Option<SnapshotFault> {
         let last = snapshot.last;
         let committed = self.committed.log().get(last.index);
-        if committed.is_none_or(|known| known.term != last.term) {
+        if committed.is_none_or(|entry| entry.term != last.term) {
             return Some(SnapshotFault::LastEntry);
         }
         let quorum_config = self.committed.configuration_at(last.index);

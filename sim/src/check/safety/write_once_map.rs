@@ -56,8 +56,8 @@ impl<K: Copy + Ord, T: Copy> WriteOnceMap<K, T> {
 
     /// Inserts `value` unless `key` is already present, and returns the stored value.
     pub(super) fn get_or_insert(&mut self, key: K, value: T) -> T {
-        if let Some(known) = self.get(key) {
-            return known;
+        if let Some(existing) = self.get(key) {
+            return existing;
         }
         match self.ascending.last() {
             Some(&(last, _)) if last > key => {
@@ -75,11 +75,11 @@ mod tests {
 
     #[test]
     fn first_value_wins_regardless_of_key_order() {
-        let mut firsts = WriteOnceMap::default();
+        let mut map = WriteOnceMap::default();
         for (key, value) in [(3, 'a'), (7, 'b'), (5, 'c'), (3, 'x'), (5, 'x'), (9, 'd')] {
-            firsts.get_or_insert(key, value);
+            map.get_or_insert(key, value);
         }
-        let found: Vec<_> = (1..=10).filter_map(|key| firsts.get(key)).collect();
+        let found: Vec<_> = (1..=10).filter_map(|key| map.get(key)).collect();
         assert_eq!(found, ['a', 'c', 'b', 'd']);
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use raftworks_core::Time;
 
 use super::passes::PassResult;
-use super::target::Reproduction;
+use super::target::FailurePoint;
 use crate::net::link::LinkChange;
 use crate::net::message::DeliveryOutcome;
 use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
@@ -21,13 +21,13 @@ const MAX_EXPLICIT_STEPS: usize = 300;
 /// as steps allow.
 pub(super) fn make_faults_explicit(
     best: &Scenario,
-    reproduction: &Reproduction,
+    failure: &FailurePoint,
     cursor: usize,
 ) -> PassResult {
     if cursor > 0 || !has_random_faults(best) {
         return PassResult::Exhausted;
     }
-    let Some(steps) = random_faults_as_steps(best, reproduction) else {
+    let Some(steps) = random_faults_as_steps(best, failure) else {
         return PassResult::Exhausted;
     };
     PassResult::change(best, |scenario| {
@@ -37,8 +37,8 @@ pub(super) fn make_faults_explicit(
 }
 
 fn is_random(change: &LinkChange) -> bool {
-    let some = |ppm: Option<u32>| ppm.is_some_and(|ppm| ppm > 0);
-    some(change.loss_ppm) || some(change.duplicate_ppm)
+    let nonzero = |ppm: Option<u32>| ppm.is_some_and(|ppm| ppm > 0);
+    nonzero(change.loss_ppm) || nonzero(change.duplicate_ppm)
 }
 
 fn has_random_faults(scenario: &Scenario) -> bool {
@@ -62,10 +62,10 @@ fn remove_random_faults(scenario: &mut Scenario) {
     scenario.cluster.link.loss_ppm = 0;
     scenario.cluster.link.duplicate_ppm = 0;
     let keep = |change: &mut LinkChange| {
-        let had = is_random(change);
+        let was_random = is_random(change);
         change.loss_ppm = None;
         change.duplicate_ppm = None;
-        !had || *change != LinkChange::default()
+        !was_random || *change != LinkChange::default()
     };
     scenario.links.retain_mut(|link| keep(&mut link.change));
     scenario.steps.retain_mut(|step| match &mut step.directive {
@@ -77,21 +77,18 @@ fn remove_random_faults(scenario: &mut Scenario) {
 
 /// Returns one step per message that was randomly lost or duplicated, or `None` if there are too
 /// many.
-fn random_faults_as_steps(
-    best: &Scenario,
-    reproduction: &Reproduction,
-) -> Option<Vec<ScenarioStep>> {
+fn random_faults_as_steps(best: &Scenario, failure: &FailurePoint) -> Option<Vec<ScenarioStep>> {
     let mut world = World::new(Arc::new(best.clone()), best.seed);
     let mut steps = Vec::new();
-    while world.events() <= reproduction.event {
+    while world.events() <= failure.event {
         world.step()?;
         let event = world.last_event()?;
         let is_action = matches!(event.kind, EventKind::Acted { .. });
         for id in &event.sent {
-            let Some(flight) = world.in_flight_message(*id) else {
+            let Some(message) = world.in_flight_message(*id) else {
                 continue;
             };
-            let action = match (flight.original(), flight.outcome) {
+            let action = match (message.original(), message.outcome) {
                 (Some(original), _) if !is_action => Action::Duplicate(original),
                 (_, DeliveryOutcome::Lost) => Action::Drop(*id),
                 _ => continue,

@@ -23,7 +23,7 @@ use crate::client::workload::ClientSettings;
 use crate::scenario::{Condition, Expectation, Scenario, TimeConstraint};
 
 use self::passes::{PASSES, PassResult};
-pub use self::target::{Reproduction, ShrinkTarget};
+pub use self::target::{FailurePoint, ShrinkTarget};
 
 /// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
 const EVENT_BUDGET_FACTOR: u64 = 2;
@@ -35,7 +35,7 @@ const EVENT_BUDGET_SLACK: u64 = 2_000;
 pub struct Shrinker {
     target: ShrinkTarget,
     best: Arc<Scenario>,
-    reproduction: Reproduction,
+    failure: FailurePoint,
     /// Index of the current pass. `cursor` is the position within that pass.
     pass: usize,
     cursor: usize,
@@ -53,11 +53,11 @@ impl Shrinker {
         let mut first = scenario.clone();
         first.seed = seed;
         let best = Arc::new(Scenario::parse(&first.to_string()).ok()?);
-        let reproduction = target.reproduce(&best, u64::MAX)?;
+        let failure = target.reproduce(&best, u64::MAX)?;
         Some(Shrinker {
             target,
             best,
-            reproduction,
+            failure,
             pass: 0,
             cursor: 0,
             changed: false,
@@ -105,8 +105,8 @@ impl Shrinker {
     }
 
     /// Returns the point at which the smallest scenario so far fails.
-    pub fn reproduction(&self) -> &Reproduction {
-        &self.reproduction
+    pub fn failure(&self) -> &FailurePoint {
+        &self.failure
     }
 
     /// Returns the failure that is being preserved.
@@ -129,7 +129,7 @@ impl Shrinker {
             self.end_round();
             return;
         };
-        match pass(&self.best, &self.reproduction, self.cursor) {
+        match pass(&self.best, &self.failure, self.cursor) {
             PassResult::Exhausted => {
                 self.pass += 1;
                 self.cursor = 0;
@@ -158,7 +158,7 @@ impl Shrinker {
         let Ok(candidate) = Scenario::parse(&candidate.to_string()) else {
             return false;
         };
-        if self.reproduction.missed.is_some()
+        if self.failure.missed.is_some()
             && has_lease_reads_without_leases(&candidate)
             && !has_lease_reads_without_leases(&self.best)
         {
@@ -166,16 +166,14 @@ impl Shrinker {
         }
         self.runs += 1;
         let max_events =
-            self.reproduction.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
+            self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
         let candidate = Arc::new(candidate);
-        let reproduction = self.target.reproduce(&candidate, max_events);
-        let Some(reproduction) =
-            reproduction.filter(|reproduction| reproduction.missed == self.reproduction.missed)
-        else {
+        let failure = self.target.reproduce(&candidate, max_events);
+        let Some(failure) = failure.filter(|failure| failure.missed == self.failure.missed) else {
             return false;
         };
         self.best = candidate;
-        self.reproduction = reproduction;
+        self.failure = failure;
         self.changed = true;
         self.accepted += 1;
         true

@@ -3,7 +3,7 @@
 //! A pass maps the best scenario so far and a cursor, counted from 0, to a candidate. Each
 //! candidate is simpler by a measure that no later pass makes worse, so shrinking terminates.
 
-use super::target::Reproduction;
+use super::target::FailurePoint;
 use super::{explicit, servers, settings, steps, times};
 use crate::scenario::Scenario;
 
@@ -30,7 +30,7 @@ impl PassResult {
     }
 }
 
-type Pass = fn(&Scenario, &Reproduction, usize) -> PassResult;
+type Pass = fn(&Scenario, &FailurePoint, usize) -> PassResult;
 
 /// All passes, in order. Those that shorten the run come first, because they speed up all later
 /// ones.

@@ -4,7 +4,7 @@
 use raftworks_core::ServerId;
 
 use super::passes::PassResult;
-use super::target::Reproduction;
+use super::target::FailurePoint;
 use crate::net::message::{Address, MessageId};
 use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use crate::world::action::{Action, MemberChange, Selector};
@@ -15,7 +15,7 @@ use crate::world::settings::MemberSettings;
 const SEEDS_PER_REMOVAL: usize = 4;
 
 /// Proposes removing each server, starting with the last, which needs no renumbering.
-pub(super) fn remove_server(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn remove_server(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let servers = best.cluster.servers;
     let (server, seed) = (cursor / SEEDS_PER_REMOVAL, cursor % SEEDS_PER_REMOVAL);
     if server as u64 >= servers || servers < 2 {
@@ -35,8 +35,8 @@ pub(super) fn remove_server(best: &Scenario, _: &Reproduction, cursor: usize) ->
             .options
             .priorities
             .retain_mut(|(id, _)| renumber(id, removed));
-        let own = &mut cluster.options.overrides;
-        own.retain_mut(|(id, _)| renumber(id, removed));
+        let overrides = &mut cluster.options.overrides;
+        overrides.retain_mut(|(id, _)| renumber(id, removed));
         for client in &mut cluster.clients {
             client.colocated_with.take_if(|id| !renumber(id, removed));
         }
@@ -46,7 +46,9 @@ pub(super) fn remove_server(best: &Scenario, _: &Reproduction, cursor: usize) ->
         scenario.links.retain_mut(|link| {
             renumber_selector(&mut link.from, removed) && renumber_selector(&mut link.to, removed)
         });
-        scenario.steps.retain_mut(|step| self::step(step, removed));
+        scenario
+            .steps
+            .retain_mut(|step| self::renumber_step(step, removed));
     })
 }
 
@@ -70,29 +72,31 @@ fn renumber_members(members: &mut MemberSettings, removed: ServerId) {
     // Quorum sizes that are now invalid are rejected when the candidate is parsed.
 }
 
-fn renumber_selector(who: &mut Selector, removed: ServerId) -> bool {
-    match who {
+fn renumber_selector(selector: &mut Selector, removed: ServerId) -> bool {
+    match selector {
         Selector::Server(id) => renumber(id, removed),
         Selector::Several(all) => {
-            all.retain_mut(|who| renumber_selector(who, removed));
+            all.retain_mut(|selector| renumber_selector(selector, removed));
             !all.is_empty()
         }
         _ => true,
     }
 }
 
-fn step(step: &mut ScenarioStep, removed: ServerId) -> bool {
+fn renumber_step(step: &mut ScenarioStep, removed: ServerId) -> bool {
     let keeps_trigger = match &mut step.when {
         Schedule::On(trigger) => trigger
             .at
             .as_mut()
-            .is_none_or(|who| renumber_selector(who, removed)),
+            .is_none_or(|selector| renumber_selector(selector, removed)),
         Schedule::At(_) | Schedule::Every { .. } | Schedule::Now => true,
     };
     keeps_trigger
         && match &mut step.directive {
-            Directive::Act(action) | Directive::Invite(action) => self::action(action, removed),
-            Directive::Name { who, .. } => renumber_selector(who, removed),
+            Directive::Act(action) | Directive::Invite(action) => {
+                self::renumber_action(action, removed)
+            }
+            Directive::Name { who: selector, .. } => renumber_selector(selector, removed),
             _ => true,
         }
 }
@@ -101,12 +105,12 @@ fn step(step: &mut ScenarioStep, removed: ServerId) -> bool {
 ///
 /// Faults and attacks are left unchanged. If one refers to a server that no longer exists, the
 /// candidate fails to parse.
-fn action(action: &mut Action, removed: ServerId) -> bool {
+fn renumber_action(action: &mut Action, removed: ServerId) -> bool {
     let selectors = action.selectors_mut();
     if !selectors
         .into_iter()
         .flatten()
-        .all(|who| renumber_selector(who, removed))
+        .all(|selector| renumber_selector(selector, removed))
     {
         return false;
     }
@@ -115,7 +119,7 @@ fn action(action: &mut Action, removed: ServerId) -> bool {
             // A partition needs two groups, unless it started as a single isolated group.
             let min_groups = groups.len().min(2);
             for group in groups.iter_mut() {
-                group.retain_mut(|who| renumber_selector(who, removed));
+                group.retain_mut(|selector| renumber_selector(selector, removed));
             }
             groups.retain(|group| !group.is_empty());
             groups.len() >= min_groups

@@ -2,7 +2,7 @@
 //! small seeds.
 
 use super::passes::PassResult;
-use super::target::Reproduction;
+use super::target::FailurePoint;
 use crate::scenario::Scenario;
 use crate::world::settings::{ClusterSettings, DelayDistribution};
 
@@ -10,7 +10,7 @@ use crate::world::settings::{ClusterSettings, DelayDistribution};
 const SMALL_SEEDS: usize = 8;
 
 /// Proposes removing each workload client.
-pub(super) fn remove_client(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn remove_client(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     if cursor >= best.cluster.clients.len() {
         return PassResult::Exhausted;
     }
@@ -20,7 +20,7 @@ pub(super) fn remove_client(best: &Scenario, _: &Reproduction, cursor: usize) ->
 }
 
 /// Proposes resetting each setting to its default or to a fixed value.
-pub(super) fn reset_setting(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn reset_setting(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let defaults = ClusterSettings::default();
     let resets: [&dyn Fn(&mut ClusterSettings); 12] = [
         // First try resetting everything at once.
@@ -49,7 +49,7 @@ pub(super) fn reset_setting(best: &Scenario, _: &Reproduction, cursor: usize) ->
     if let Some(reset) = resets.get(cursor) {
         // Fixed delays are simpler than the default ranges. Resetting them would make the search
         // cycle.
-        let exact = |span: DelayDistribution| span.min_us == span.max_us;
+        let exact = |delay: DelayDistribution| delay.min_us == delay.max_us;
         let would_regress = match cursor {
             5 | 6 => exact(best.cluster.link.latency),
             8 => exact(best.cluster.disk),
@@ -94,7 +94,7 @@ fn remove_repeatable_setting(best: &Scenario, cursor: usize) -> PassResult {
 }
 
 /// Proposes a smaller seed, which is easier to type.
-pub(super) fn smaller_seed(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn smaller_seed(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let seed = cursor as u64 + 1;
     if cursor >= SMALL_SEEDS || seed >= best.seed {
         return PassResult::Exhausted;

@@ -2,7 +2,7 @@
 //! in pairs.
 
 use super::passes::PassResult;
-use super::target::Reproduction;
+use super::target::FailurePoint;
 use crate::scenario::{Directive, Scenario};
 
 /// Maximum number of steps for which pairs are tried, because the number of pairs is quadratic.
@@ -11,7 +11,7 @@ const MAX_STEPS_FOR_PAIRS: usize = 40;
 const MAX_CHUNK_LEN: usize = 1024;
 
 /// Proposes removing the description, expectations and captions, which do not affect the cluster.
-pub(super) fn remove_text(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn remove_text(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     match cursor {
         0 => PassResult::change(best, |scenario| {
             scenario.description.clear();
@@ -38,15 +38,15 @@ pub(super) fn remove_text(best: &Scenario, _: &Reproduction, cursor: usize) -> P
     }
 }
 
-fn is_text_only(order: &Directive) -> bool {
+fn is_text_only(directive: &Directive) -> bool {
     matches!(
-        order,
+        directive,
         Directive::Say { .. } | Directive::Ask(_) | Directive::Remember(_)
     )
 }
 
 /// Proposes removing each aligned chunk of 1024, 512, …, 2 steps.
-pub(super) fn remove_chunk(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn remove_chunk(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let count = best.steps.len();
     let mut cursor = cursor;
     let mut chunk_len = MAX_CHUNK_LEN;
@@ -68,7 +68,7 @@ pub(super) fn remove_chunk(best: &Scenario, _: &Reproduction, cursor: usize) -> 
 }
 
 /// Proposes removing each step.
-pub(super) fn remove_step(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn remove_step(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     if cursor >= best.steps.len() {
         return PassResult::Exhausted;
     }
@@ -76,7 +76,7 @@ pub(super) fn remove_step(best: &Scenario, _: &Reproduction, cursor: usize) -> P
 }
 
 /// Proposes removing each pair of steps, if there are few enough.
-pub(super) fn remove_pair(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn remove_pair(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let count = best.steps.len();
     if count > MAX_STEPS_FOR_PAIRS {
         return PassResult::Exhausted;

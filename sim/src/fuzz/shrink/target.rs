@@ -27,7 +27,7 @@ pub enum ShrinkTarget {
 
 /// The point in a run at which the target failure occurs.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Reproduction {
+pub struct FailurePoint {
     /// Index of the event.
     pub event: u64,
     /// Time of the event.
@@ -58,13 +58,13 @@ impl ShrinkTarget {
     }
 
     /// Returns the failure of a fuzzing run, if any.
-    pub fn from_swarm_result(outcome: &SwarmResult) -> Option<ShrinkTarget> {
-        let violated = outcome.violations.first();
-        let stopped = outcome.abort_reason.as_ref();
-        let late = outcome.liveness.as_ref().filter(|verdict| !verdict.holds());
+    pub fn from_swarm_result(result: &SwarmResult) -> Option<ShrinkTarget> {
+        let violated = result.violations.first();
+        let aborted = result.abort_reason.as_ref();
+        let late = result.liveness.as_ref().filter(|verdict| !verdict.holds());
         violated
             .map(|violation| ShrinkTarget::Violates(violation.property))
-            .or(stopped.map(ShrinkTarget::from_abort_reason))
+            .or(aborted.map(ShrinkTarget::from_abort_reason))
             .or(late.map(|_| ShrinkTarget::DoesNotRecover))
     }
 
@@ -107,7 +107,7 @@ impl ShrinkTarget {
         self,
         scenario: &Arc<Scenario>,
         max_events: u64,
-    ) -> Option<Reproduction> {
+    ) -> Option<FailurePoint> {
         if self == ShrinkTarget::DoesNotRecover {
             return liveness_failure(scenario, scenario.seed);
         }
@@ -141,11 +141,11 @@ impl ShrinkTarget {
         others
     }
 
-    fn detect(self, world: &World) -> Option<Reproduction> {
+    fn detect(self, world: &World) -> Option<FailurePoint> {
         if let ShrinkTarget::Violates(property) = self {
             let mut all = world.violations().iter();
             let violation = all.find(|violation| violation.property == property)?;
-            return Some(Reproduction {
+            return Some(FailurePoint {
                 event: violation.event,
                 time: violation.time,
                 detail: violation.to_string(),
@@ -155,7 +155,7 @@ impl ShrinkTarget {
         let abort_reason = world
             .abort_reason()
             .filter(|abort_reason| ShrinkTarget::from_abort_reason(abort_reason) == self)?;
-        Some(Reproduction {
+        Some(FailurePoint {
             event: world.events(),
             time: world.now(),
             detail: abort_reason.to_string(),
@@ -166,17 +166,17 @@ impl ShrinkTarget {
 
 /// Returns the liveness failure of `scenario`, if it has a recovery phase and does not recover in
 /// time.
-fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<Reproduction> {
+fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint> {
     let heals = |step: &ScenarioStep| step.directive.action() == Some(&Action::Settle);
     if !scenario.steps.iter().any(heals) {
         return None;
     }
-    let outcome = swarm::run_scenario(Arc::clone(scenario), seed);
-    let verdict = outcome.liveness.filter(|verdict| !verdict.holds())?;
-    Some(Reproduction {
-        event: outcome.events,
-        time: outcome.time,
+    let result = swarm::run_scenario(Arc::clone(scenario), seed);
+    let verdict = result.liveness.filter(|verdict| !verdict.holds())?;
+    Some(FailurePoint {
+        event: result.events,
+        time: result.time,
         detail: verdict.to_string(),
-        missed: verdict.missed().map(|outcome| outcome.requirement),
+        missed: verdict.missed().map(|result| result.requirement),
     })
 }

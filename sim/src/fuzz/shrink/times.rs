@@ -3,7 +3,7 @@
 use raftworks_core::Time;
 
 use super::passes::PassResult;
-use super::target::Reproduction;
+use super::target::FailurePoint;
 use crate::scenario::{Scenario, ScenarioStep, Schedule};
 
 /// Rounding granularities in microseconds, coarsest first.
@@ -13,10 +13,10 @@ const GRIDS_US: [u64; 5] = [1_000_000, 100_000, 10_000, 1_000, 100];
 /// liveness failure, this can move the end later.
 pub(super) fn truncate_at_failure(
     best: &Scenario,
-    reproduction: &Reproduction,
+    failure: &FailurePoint,
     cursor: usize,
 ) -> PassResult {
-    let end = reproduction.time;
+    let end = failure.time;
     match cursor {
         0 => PassResult::change(best, |scenario| {
             let late = |step: &ScenarioStep| matches!(step.when, Schedule::At(time) if time > end);
@@ -31,7 +31,7 @@ pub(super) fn truncate_at_failure(
 }
 
 /// Proposes rounding all times at once, then the times of each step separately.
-pub(super) fn round_times(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn round_times(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     if let Some(&grid_us) = GRIDS_US.get(cursor) {
         return PassResult::change(best, |scenario| {
             let rounded = scenario.steps.iter_mut().map(|step| round(step, grid_us));
@@ -77,7 +77,7 @@ fn round(step: &mut ScenarioStep, grid_us: u64) -> bool {
 }
 
 /// Proposes sorting the steps by time, if all have fixed times and none uses `then`.
-pub(super) fn sort_steps(best: &Scenario, _: &Reproduction, cursor: usize) -> PassResult {
+pub(super) fn sort_steps(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let timed = |step: &ScenarioStep| !step.then && matches!(step.when, Schedule::At(_));
     if cursor > 0 || !best.steps.iter().all(timed) {
         return PassResult::Exhausted;

@@ -65,19 +65,19 @@ pub(super) fn make_heterogeneous(rng: SwarmRng, cluster: &mut ClusterSettings) {
     if !rng.percent(SwarmPurpose::Heterogeneous, 0, 15) {
         return;
     }
-    let one = ServerId(rng.between(SwarmPurpose::Heterogeneous, 1, 1, cluster.servers));
+    let server = ServerId(rng.between(SwarmPurpose::Heterogeneous, 1, 1, cluster.servers));
     let settings = [
         Setting::CheckDisk(true),
         Setting::Apply(rng.between(SwarmPurpose::Heterogeneous, 2, 100, 2_000)),
         Setting::Load(rng.between(SwarmPurpose::Heterogeneous, 3, 1_000, 1_000_000)),
         Setting::Override(
-            one,
+            server,
             ServerOverride::ElectionTimeout(DelayDistribution::between(150_000, 900_000)),
         ),
-        Setting::Override(one, ServerOverride::PreVote(!cluster.options.pre_vote)),
+        Setting::Override(server, ServerOverride::PreVote(!cluster.options.pre_vote)),
         // Disable campaigning only if the other servers form a majority without this one.
         Setting::Override(
-            one,
+            server,
             ServerOverride::Campaign(cluster.servers < 3 || cluster.members.is_some()),
         ),
     ];

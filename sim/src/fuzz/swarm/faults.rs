@@ -5,7 +5,7 @@ use raftworks_core::{Quorums, ServerId};
 
 use super::rng::{SwarmPurpose, SwarmRng};
 use crate::client::ReadMode;
-use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, Shape, SurvivingWrites};
+use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 use crate::world::action::{Action, MemberChange, Selector};
 use crate::world::settings::{ClusterSettings, DelayDistribution, MemberSettings, Setting};
 
@@ -100,19 +100,19 @@ pub(in crate::fuzz) fn generate(
         let Some(kind) = kind(rng, count, &weights) else {
             return steps;
         };
-        let one = FaultGenerator {
+        let generator = FaultGenerator {
             rng,
             count,
             cluster,
         };
-        if let Some(compound) = one.compound(kind) {
+        if let Some(compound) = generator.compound(kind) {
             let compound = compound
                 .into_iter()
                 .map(|(us, action)| (time_us + us, action));
             steps.extend(compound.filter(|(us, _)| *us < chaos_us));
             continue;
         }
-        let (action, undo) = one.generate(kind);
+        let (action, undo) = generator.generate(kind);
         steps.push((time_us, action));
         // A fault that outlasts this phase gets no repair of its own. The recovery phase may heal
         // it.
@@ -154,12 +154,12 @@ fn kind(rng: SwarmRng, count: u64, weights: &[u64; FAULT_KINDS.len()]) -> Option
     if sum == 0 {
         return None;
     }
-    let mut left = rng.between(SwarmPurpose::Kind, count, 0, sum - 1);
-    let mut both = FAULT_KINDS.into_iter().zip(weights);
-    both.find_map(|(kind, &weight)| {
-        let here = left < weight;
-        left = left.saturating_sub(weight);
-        here.then_some(kind)
+    let mut remaining = rng.between(SwarmPurpose::Kind, count, 0, sum - 1);
+    let mut weighted = FAULT_KINDS.into_iter().zip(weights);
+    weighted.find_map(|(kind, &weight)| {
+        let chosen = remaining < weight;
+        remaining = remaining.saturating_sub(weight);
+        chosen.then_some(kind)
     })
 }
 
@@ -225,7 +225,7 @@ impl FaultGenerator<'_> {
     /// Returns `None` for a simple fault.
     fn compound(&self, kind: FaultKind) -> Option<Vec<(u64, Action)>> {
         match kind {
-            FaultKind::PowerOutage => Some(self.power_cut()),
+            FaultKind::PowerOutage => Some(self.power_outage()),
             FaultKind::RollingRestart => Some(self.rolling_restart()),
             FaultKind::MembershipChange
                 if self.rng.percent(SwarmPurpose::Timing, self.count, 30) =>
@@ -237,15 +237,15 @@ impl FaultGenerator<'_> {
     }
 
     /// Cuts the power during an election, while votes and entries are still being written to disk.
-    fn power_cut(&self) -> Vec<(u64, Action)> {
+    fn power_outage(&self) -> Vec<(u64, Action)> {
         let (link, disk) = (self.cluster.link.latency, self.cluster.disk);
         let election_us = 2 * link.max_us + disk.max_us;
-        let fails_us = self.number(SwarmPurpose::Timing, 0, election_us);
+        let crash_us = self.number(SwarmPurpose::Timing, 0, election_us);
         let duration_us = self.number(SwarmPurpose::Duration, 1_000, 50_000);
         vec![
             (0, Action::Campaign(Selector::Follower)),
-            (fails_us, Action::Crash(self.failure_domain())),
-            (fails_us + duration_us, Action::Restart(Selector::Down)),
+            (crash_us, Action::Crash(self.failure_domain())),
+            (crash_us + duration_us, Action::Restart(Selector::Down)),
         ]
     }
 
@@ -272,20 +272,20 @@ impl FaultGenerator<'_> {
         let gap_us = self.number(SwarmPurpose::Timing, 5_000, 500_000);
         let down_us = self.number(SwarmPurpose::Duration, 1_000, 2 * gap_us);
         let ids = (1..=self.cluster.servers).map(ServerId);
-        let one = |id: ServerId| {
+        let restart = |id: ServerId| {
             let (who, at_us) = (Selector::Server(id), (id.0 - 1) * gap_us);
             [
                 (at_us, Action::Crash(who.clone())),
                 (at_us + down_us, Action::Restart(who)),
             ]
         };
-        ids.flat_map(one).collect()
+        ids.flat_map(restart).collect()
     }
 
     /// Picks a group of servers that fail together: all of them, a majority or a minority.
     fn failure_domain(&self) -> Selector {
-        let sites = [Selector::All, Selector::Majority, Selector::Minority];
-        sites[self.number(SwarmPurpose::Site, 0, 2) as usize].clone()
+        let domains = [Selector::All, Selector::Majority, Selector::Minority];
+        domains[self.number(SwarmPurpose::FailureDomain, 0, 2) as usize].clone()
     }
 
     /// Generates one of the less common faults and its repair. All of them are within Raft's fault
@@ -302,7 +302,7 @@ impl FaultGenerator<'_> {
                 (Fault::Clog { from, to }, Some(Action::Fault(undo)))
             }
             FaultKind::Flap => {
-                let rhythm = DutyCycle {
+                let duty_cycle = DutyCycle {
                     period_us: self.number(SwarmPurpose::Detail, 20_000, 1_000_000),
                     up_ppm: self.number(SwarmPurpose::Detail, 100_000, 900_000) as u32,
                 };
@@ -311,34 +311,31 @@ impl FaultGenerator<'_> {
                     Fault::Flap {
                         from,
                         to,
-                        duty_cycle: rhythm,
+                        duty_cycle,
                     },
                     Some(Action::Heal),
                 )
             }
             FaultKind::Shape => {
                 let shape = match self.number(SwarmPurpose::Detail, 0, 2) {
-                    0 => Shape::Bridge(who),
-                    1 => Shape::Ring,
-                    _ => Shape::Chain,
+                    0 => Topology::Bridge(who),
+                    1 => Topology::Ring,
+                    _ => Topology::Chain,
                 };
                 (Fault::Shape(shape), Some(Action::Heal))
             }
             FaultKind::CrashKeeping => {
-                let keeps = SurvivingWrites {
+                let surviving = SurvivingWrites {
                     writes: self.number(SwarmPurpose::Detail, 0, 3) as u32,
                     torn: self.rng.percent(SwarmPurpose::Detail, self.count, 50),
                 };
-                let writes = keeps.writes.max(u32::from(!keeps.torn));
-                let keeps = SurvivingWrites { writes, ..keeps };
+                let writes = surviving.writes.max(u32::from(!surviving.torn));
+                let surviving = SurvivingWrites {
+                    writes,
+                    ..surviving
+                };
                 let undo = Action::Restart(Selector::Down);
-                (
-                    Fault::Crash {
-                        who,
-                        surviving: keeps,
-                    },
-                    Some(undo),
-                )
+                (Fault::Crash { who, surviving }, Some(undo))
             }
             FaultKind::Slow => {
                 let us = self.number(SwarmPurpose::Detail, 500, 5_000);
@@ -412,13 +409,13 @@ impl FaultGenerator<'_> {
     fn partition(&self) -> Action {
         let bits = self.number(SwarmPurpose::Detail, 1, 1 << 12);
         let ids = (1..=self.cluster.servers).map(ServerId);
-        let one = ids.filter(|id| bits & (1 << id.0) != 0);
-        let one: Vec<Selector> = one.map(Selector::Server).collect();
-        if one.is_empty() || one.len() as u64 == self.cluster.servers {
+        let group = ids.filter(|id| bits & (1 << id.0) != 0);
+        let group: Vec<Selector> = group.map(Selector::Server).collect();
+        if group.is_empty() || group.len() as u64 == self.cluster.servers {
             let alone = Selector::Server(self.server(SwarmPurpose::Target));
             return Action::Partition(vec![vec![alone], vec![Selector::Rest]]);
         }
-        Action::Partition(vec![one, vec![Selector::Rest]])
+        Action::Partition(vec![group, vec![Selector::Rest]])
     }
 
     fn key(&self) -> String {

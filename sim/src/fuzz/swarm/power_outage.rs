@@ -34,12 +34,12 @@ pub(super) fn generate(
     };
     cluster.disk = DelayDistribution::between(0, MAX_WRITE_US);
     let outage = |number: u64| {
-        let fails_us =
+        let crash_us =
             number * PERIOD_US + rng.between(SwarmPurpose::Outage, number, 1, MAX_WRITE_US);
         [
             (number * PERIOD_US, Action::Campaign(Selector::Follower)),
-            (fails_us, Action::Crash(Selector::All)),
-            (fails_us + 10_000, Action::Restart(Selector::Down)),
+            (crash_us, Action::Crash(Selector::All)),
+            (crash_us + 10_000, Action::Restart(Selector::Down)),
         ]
     };
     (1..chaos_us / PERIOD_US).flat_map(outage).collect()

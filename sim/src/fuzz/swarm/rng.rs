@@ -34,7 +34,7 @@ pub(super) enum SwarmPurpose {
     Detail = 28,
     Heartbeat = 29,
     Links = 30,
-    Site = 31,
+    FailureDomain = 31,
     Timing = 32,
     StaleLeader = 33,
     Outage = 34,

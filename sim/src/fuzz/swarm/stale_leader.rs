@@ -19,7 +19,7 @@ use crate::fault::{ClockFault, Fault};
 use crate::net::link::{LinkChange, LinkSettings};
 use crate::rng::MILLION;
 use crate::world::action::{Action, MemberChange, Selector};
-use crate::world::settings::{ClusterSettings, DelayDistribution, Limit, MemberSettings};
+use crate::world::settings::{ClusterSettings, DelayDistribution, MemberSettings, ResourceLimit};
 
 /// Maximum total duration of the scenes.
 const CHAOS_US: u64 = 3_000_000;
@@ -54,8 +54,8 @@ impl SequentialRng {
             .between(SwarmPurpose::StaleLeader, self.count, low, high)
     }
 
-    fn choose<T: Copy>(&mut self, of: &[T]) -> T {
-        of[self.between(0, of.len() as u64 - 1) as usize]
+    fn choose<T: Copy>(&mut self, options: &[T]) -> T {
+        options[self.between(0, options.len() as u64 - 1) as usize]
     }
 
     fn percent(&mut self, percent: u64) -> bool {
@@ -86,15 +86,15 @@ pub(super) fn cluster(rng: SwarmRng, profile: &SwarmProfile, cluster: &mut Clust
     options.chunk_bytes = random.choose(&[1, 1, 16]);
     if random.percent(30) {
         options.limits = vec![
-            (Limit::UncommittedBytes, random.between(100, 400)),
-            (Limit::InFlightBytes, random.between(20, 200)),
-            (Limit::Snapshots, 1),
+            (ResourceLimit::UncommittedBytes, random.between(100, 400)),
+            (ResourceLimit::InFlightBytes, random.between(20, 200)),
+            (ResourceLimit::Snapshots, 1),
         ];
     }
     // Send one chunk at a time, so that a follower hears from the leader only through a long series
     // of snapshot chunks.
     if options.chunk_bytes == 1 {
-        options.limits.push((Limit::SnapshotParts, 1));
+        options.limits.push((ResourceLimit::SnapshotParts, 1));
     }
     if profile.membership {
         cluster.members = Some(members(&mut random, cluster.servers));
@@ -183,14 +183,14 @@ fn clocks(rng: SwarmRng, cluster: &ClusterSettings) -> Vec<(u64, Action)> {
         return Vec::new();
     };
     // Solves (1000 + x) / (1000 - x) = 1 + drift for x.
-    let off = drift_ppm / (2_000 + drift_ppm / 1_000);
+    let skew = drift_ppm / (2_000 + drift_ppm / 1_000);
     let mut random = SequentialRng {
         rng,
         count: COUNTERS_PER_SCENE / 2,
     };
     let ids = (1..=cluster.servers).map(ServerId);
     let clock = |id| {
-        let rate = random.choose(&[1_000 - off, 1_000 + off]);
+        let rate = random.choose(&[1_000 - skew, 1_000 + skew]);
         let (who, fault) = (Selector::Server(id), ClockFault::Rate(rate));
         (1_000, Action::Fault(Fault::Clock { who, fault }))
     };
@@ -216,7 +216,7 @@ impl Scene {
             Scene::lease_during_snapshot,
             Scene::lease_across_restart,
         ];
-        let without = [
+        let without_leases = [
             Scene::competing_candidates,
             Scene::isolated_leader,
             Scene::stale_read_index_reply,
@@ -228,8 +228,8 @@ impl Scene {
         let scene = if leases == self.random.percent(80) {
             self.random.choose(&with_leases)
         } else {
-            let possible = without.len() - usize::from(!membership);
-            self.random.choose(&without[..possible])
+            let possible = without_leases.len() - usize::from(!membership);
+            self.random.choose(&without_leases[..possible])
         };
         scene(self);
     }
@@ -305,10 +305,10 @@ impl Scene {
             self.delay_messages_to_leader(late_us, 20_000);
         }
         let [one, other, _] = self.three_servers();
-        let both = [one, other];
+        let candidates = [one, other];
         let mut us = self.random.between(1, 20_000);
         for index in 0..self.random.between(1, 4) {
-            self.campaign(us, &both[index as usize % 2]);
+            self.campaign(us, &candidates[index as usize % 2]);
             us += self.random.between(10_000, 100_000);
         }
     }
@@ -358,13 +358,13 @@ impl Scene {
         self.at(15_000, clog(&former, &next));
         self.transfer_leadership(45_000, &leader);
         self.at(70_000, Action::Cut { from, to });
-        let tries_us = self.random.between(215_000, 260_000);
-        self.at(tries_us, Action::Campaign(next.clone()));
-        let answers_us = tries_us + self.random.between(5_000, 20_000);
-        self.delay_messages_to_leader(answers_us, 20_000);
-        self.at(answers_us + 2_000, unclog(&former, &next));
-        let again_us = answers_us + self.random.between(5_000, 15_000);
-        self.campaign(again_us, &next);
+        let campaign_us = self.random.between(215_000, 260_000);
+        self.at(campaign_us, Action::Campaign(next.clone()));
+        let reply_us = campaign_us + self.random.between(5_000, 20_000);
+        self.delay_messages_to_leader(reply_us, 20_000);
+        self.at(reply_us + 2_000, unclog(&former, &next));
+        let retry_us = reply_us + self.random.between(5_000, 15_000);
+        self.campaign(retry_us, &next);
     }
 
     /// One follower is cut off from the leader, and another is told to campaign although it still
@@ -380,15 +380,15 @@ impl Scene {
     /// leader.
     fn lease_during_snapshot(&mut self) {
         let [late, next, other] = self.three_servers();
-        let back_us = self.random.between(40_000, 100_000);
-        let us = back_us + self.random.between(160_000, 280_000);
+        let recover_us = self.random.between(40_000, 100_000);
+        let us = recover_us + self.random.between(160_000, 280_000);
         let from = Selector::All;
         self.cut_from_leader(0, late.clone());
         self.write(0, &Selector::Leader);
-        self.at(back_us - 5_000, Action::Snapshot(Selector::All));
-        self.at(back_us, Action::Restore { from, to: late });
-        self.cut_from_leader(back_us + 1, next.clone());
-        self.cut_from_leader(back_us + 1, other);
+        self.at(recover_us - 5_000, Action::Snapshot(Selector::All));
+        self.at(recover_us, Action::Restore { from, to: late });
+        self.cut_from_leader(recover_us + 1, next.clone());
+        self.cut_from_leader(recover_us + 1, other);
         self.campaign_unnoticed(us, &next);
     }
 
@@ -426,18 +426,18 @@ impl Scene {
         self.at(65_000, read.clone());
         self.at(72_000, straggle(&Selector::Leader, &follower, 0, delay_us));
         self.at(76_000, Action::Abandon);
-        let again_us = 65_000 + delay_us + self.random.between(0, 6_000);
-        self.at(again_us, read);
+        let retry_us = 65_000 + delay_us + self.random.between(0, 6_000);
+        self.at(retry_us, read);
     }
 
     /// The leader crashes after its last messages failed to reach one follower.
     fn crash(&mut self) {
         let cut_off = self.random_server();
         let us = self.random.between(1, 20_000);
-        let back_us = us + self.random.between(1_000, 200_000);
+        let recover_us = us + self.random.between(1_000, 200_000);
         self.cut_from_leader(0, cut_off);
         self.at(us, Action::Crash(Selector::Leader));
-        self.at(back_us, Action::Restart(Selector::Down));
+        self.at(recover_us, Action::Restart(Selector::Down));
     }
 
     /// The leader is partitioned together with the new members, before the other servers learn of

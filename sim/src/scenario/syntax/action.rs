@@ -18,7 +18,7 @@ use crate::net::message::{Address, MessageId};
 use crate::replay::run::RunAction;
 use crate::scenario::expected_input::{Limit, Thing};
 use crate::scenario::keywords::{
-    FAULT_VERBS, LINK_WORDS, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS, keyword_for,
+    FAULT_VERBS, LINK_CLAUSES, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS, keyword_for,
 };
 use crate::scenario::lexer::{Token, TokenCursor};
 use crate::scenario::validate::ReferenceKind;
@@ -122,11 +122,11 @@ fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
 
 fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, Limit::Key)?;
-    let named = line.peek_word();
+    let next = line.peek_word();
     line.suggest(READ_MODES.map(|(word, _)| word));
-    let mode = READ_MODES.iter().find(|(word, _)| named == Some(word));
+    let mode = READ_MODES.iter().find(|(word, _)| next == Some(word));
     let mode = mode.map_or(ReadMode::Index, |(_, mode)| *mode);
-    if READ_MODES.iter().any(|(word, _)| named == Some(word)) {
+    if READ_MODES.iter().any(|(word, _)| next == Some(word)) {
         line.skip();
     }
     let to = optional_target(line, "to")?;
@@ -240,7 +240,7 @@ pub(super) fn one_way(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector)
 pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
     let mut change = LinkChange::default();
     loop {
-        match line.require_one_of(Thing::LinkChange, &LINK_WORDS)? {
+        match line.require_one_of(Thing::LinkChange, &LINK_CLAUSES)? {
             0 => change.latency = Some(delay_distribution(line)?),
             1 => change.loss_ppm = Some(percentage(line)?),
             2 => change.duplicate_ppm = Some(percentage(line)?),
@@ -254,7 +254,7 @@ pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
             }
         }
         if line.is_at_end() {
-            line.suggest(LINK_WORDS.map(|(word, _)| word));
+            line.suggest(LINK_CLAUSES.map(|(word, _)| word));
             return Ok(change);
         }
     }
@@ -298,9 +298,9 @@ fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
         }
     }
     line.suggest(SELECTORS.iter().map(|&(word, _)| word));
-    let read = |word: &str| {
-        let known = SELECTORS.iter().find(|(name, _)| *name == word);
-        if let Some((_, selector)) = known {
+    let parse = |word: &str| {
+        let keyword = SELECTORS.iter().find(|(name, _)| *name == word);
+        if let Some((_, selector)) = keyword {
             return Some(selector.clone());
         }
         if let Some(id) = parse_server_id(word) {
@@ -308,7 +308,7 @@ fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
         }
         is_name(word).then(|| Selector::Named(word.to_owned()))
     };
-    let selector = line.require(Thing::Servers, read)?;
+    let selector = line.require(Thing::Servers, parse)?;
     match selector {
         Selector::Server(id) => line.record_reference(ReferenceKind::Server(id)),
         Selector::Named(_) => line.record_reference(ReferenceKind::Name),
@@ -547,7 +547,7 @@ impl Display for SkipReason {
             SkipReason::NoSuchServer(id) => write!(f, "there is no server {id}"),
             SkipReason::NoSuchMessage(id) => write!(f, "there is no message {id} on its way"),
             SkipReason::NothingToDo => f.write_str("the action would change nothing"),
-            SkipReason::NotPossible(obstacle) => obstacle.fmt(f),
+            SkipReason::NotPossible(reason) => reason.fmt(f),
             SkipReason::CorruptDisk(id) => write!(
                 f,
                 "the disk of server {id} has a record that fails its checksum: it must not start \

@@ -32,10 +32,10 @@ pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
             Attack::Redirect { message, to }
         }
         "alter" => {
-            let (message, lie) = forgery(line)?;
+            let (message, forged) = forgery(line)?;
             Attack::Alter {
                 message,
-                forgery: lie,
+                forgery: forged,
             }
         }
         "forge"
@@ -49,10 +49,10 @@ pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
         }
         "forge" => {
             line.suggest(MEMBER_CHANGE_VERBS);
-            let (message, lie) = forgery(line)?;
+            let (message, forged) = forgery(line)?;
             Attack::Forge {
                 message,
-                forgery: lie,
+                forgery: forged,
             }
         }
         "hold" => Attack::Hold(message_filter(line)?),

@@ -9,7 +9,7 @@ use crate::client::workload::{ClientSettings, MAX_KEYS};
 use crate::rng::MILLION;
 use crate::scenario::error::nearest;
 use crate::scenario::expected_input::{Limit, Thing};
-use crate::scenario::keywords::{CLIENT_WORDS, KEY_DISTRIBUTIONS, READ_MODES, keyword_for};
+use crate::scenario::keywords::{CLIENT_CLAUSES, KEY_DISTRIBUTIONS, READ_MODES, keyword_for};
 use crate::scenario::lexer::TokenCursor;
 
 /// Default limit on the concurrent operations of an open-loop client.
@@ -21,7 +21,7 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
     let mut client = ClientSettings::default();
     let mut is_closed_loop = false;
     // Each clause may appear at most once.
-    let mut unused = CLIENT_WORDS.to_vec();
+    let mut unused = CLIENT_CLAUSES.to_vec();
     while !line.is_at_end() {
         let word = line.peek_word().unwrap_or_default();
         let contradicts = (word == "every" && is_closed_loop)
@@ -76,8 +76,8 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
 /// Consumes one of the keywords in `words`, if present, and returns its value.
 fn take_one_of<T: Copy>(line: &mut TokenCursor<'_>, words: &[(&'static str, T)]) -> Option<T> {
     line.suggest(words.iter().map(|&(word, _)| word));
-    let named = line.peek_word()?;
-    let (_, value) = words.iter().find(|(word, _)| *word == named)?;
+    let next = line.peek_word()?;
+    let (_, value) = words.iter().find(|(word, _)| *word == next)?;
     line.skip();
     Some(*value)
 }
@@ -102,7 +102,7 @@ fn keys(line: &mut TokenCursor<'_>, client: &mut ClientSettings) -> Parsed<()> {
 
 impl Display for ClientSettings {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let plain = ClientSettings::default();
+        let defaults = ClientSettings::default();
         match self.open_loop_limit {
             None => write!(f, "pause {}", self.think_time)?,
             Some(max) => write!(f, "every {} outstanding {max}", self.think_time)?,
@@ -111,11 +111,11 @@ impl Display for ClientSettings {
         if let Some(server) = self.colocated_with {
             write!(f, " near {server}")?;
         }
-        if (self.keys, self.key_distribution) != (plain.keys, plain.key_distribution) {
-            let spread = keyword_for(&KEY_DISTRIBUTIONS, &self.key_distribution);
-            write!(f, " keys {} {spread}", self.keys)?;
+        if (self.keys, self.key_distribution) != (defaults.keys, defaults.key_distribution) {
+            let distribution = keyword_for(&KEY_DISTRIBUTIONS, &self.key_distribution);
+            write!(f, " keys {} {distribution}", self.keys)?;
         }
-        if self.reads_ppm > 0 || self.read_mode != plain.read_mode {
+        if self.reads_ppm > 0 || self.read_mode != defaults.read_mode {
             let mode = keyword_for(&READ_MODES, &self.read_mode);
             write!(f, " reads {} {mode}", Percent(self.reads_ppm))?;
         }

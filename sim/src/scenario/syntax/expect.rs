@@ -39,8 +39,8 @@ pub(super) fn expectation(line: &mut TokenCursor<'_>) -> Parsed<Expectation> {
             (condition, TimeConstraint::Never { from, to })
         }
         Some(word) if COUNTS.iter().any(|(known, _)| *known == word) => {
-            let (happens, (from, to)) = (event_count(line)?, window(line)?);
-            (happens, TimeConstraint::During { from, to })
+            let (count, (from, to)) = (event_count(line)?, window(line)?);
+            (count, TimeConstraint::During { from, to })
         }
         _ => condition_with_deadline(line)?,
     };
@@ -91,7 +91,7 @@ fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
         Some(Token::Text(name)) => name.to_string(),
         _ => String::new(),
     };
-    if let Some(property) = Property::named(&found) {
+    if let Some(property) = Property::from_name(&found) {
         line.skip();
         return Ok(property);
     }
@@ -105,8 +105,12 @@ fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
 fn event_count(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
     let bound = line.require_one_of(Thing::HowOften, &COUNTS)?;
     let times = line.require(Thing::Times, |word| word.parse().ok())?;
-    let what = trigger(line, true)?;
-    Ok(Condition::EventCount { bound, times, what })
+    let counted = trigger(line, true)?;
+    Ok(Condition::EventCount {
+        bound,
+        times,
+        trigger: counted,
+    })
 }
 
 fn deadline(line: &mut TokenCursor<'_>) -> Parsed<Time> {
@@ -239,8 +243,12 @@ impl Display for Condition {
                 also.try_for_each(|word| write!(f, " {word}"))
             }
             Condition::ViolatedAny => f.write_str("violates any"),
-            Condition::EventCount { bound, times, what } => {
-                write!(f, "{} {times} {what}", keyword_for(&COUNTS, bound))
+            Condition::EventCount {
+                bound,
+                times,
+                trigger,
+            } => {
+                write!(f, "{} {times} {trigger}", keyword_for(&COUNTS, bound))
             }
         }
     }

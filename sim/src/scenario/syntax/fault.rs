@@ -7,33 +7,30 @@ use raftworks_core::Index;
 use super::action::{message, one_way, selector};
 use super::value::{DisplayMicros, Percent, delay_distribution, number, percentage, time};
 use super::{Parsed, checked};
-use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, Shape, SurvivingWrites};
+use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 use crate::scenario::expected_input::Thing;
-use crate::scenario::keywords::{CLOCK_WORDS, DISK_WORDS};
+use crate::scenario::keywords::{CLOCK_FAULTS, DISK_FAULTS};
 use crate::scenario::lexer::TokenCursor;
 use crate::world::action::Action;
 
 /// Parses the arguments of `crash`.
 pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let who = selector(line)?;
-    let mut keeps = SurvivingWrites {
+    let mut surviving = SurvivingWrites {
         writes: 0,
         torn: false,
     };
     if line.take_word("keeping") {
-        keeps.writes = line.require(Thing::Survivors, |word| match word {
+        surviving.writes = line.require(Thing::Survivors, |word| match word {
             "all" => Some(u32::MAX),
             word => word.parse().ok(),
         })?;
     }
-    keeps.torn = line.take_word("torn");
-    if keeps.writes == 0 && !keeps.torn {
+    surviving.torn = line.take_word("torn");
+    if surviving.writes == 0 && !surviving.torn {
         return Ok(Action::Crash(who));
     }
-    Ok(Action::Fault(Fault::Crash {
-        who,
-        surviving: keeps,
-    }))
+    Ok(Action::Fault(Fault::Crash { who, surviving }))
 }
 
 /// Parses the arguments of the fault named by `verb`, other than `crash`.
@@ -48,9 +45,9 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
             Fault::Unclog { from, to }
         }
         "flap" => flap(line)?,
-        "bridge" => Fault::Shape(Shape::Bridge(selector(line)?)),
-        "ring" => Fault::Shape(Shape::Ring),
-        "chain" => Fault::Shape(Shape::Chain),
+        "bridge" => Fault::Shape(Topology::Bridge(selector(line)?)),
+        "ring" => Fault::Shape(Topology::Ring),
+        "chain" => Fault::Shape(Topology::Chain),
         "delay" => {
             let id = message(line)?;
             line.require_word("by")?;
@@ -99,7 +96,7 @@ fn flap(line: &mut TokenCursor<'_>) -> Parsed<Fault> {
 }
 
 fn disk(line: &mut TokenCursor<'_>) -> Parsed<DiskFault> {
-    Ok(match line.require_one_of(Thing::DiskFault, &DISK_WORDS)? {
+    Ok(match line.require_one_of(Thing::DiskFault, &DISK_FAULTS)? {
         0 => DiskFault::Latency(delay_distribution(line)?),
         1 => DiskFault::Stuck,
         2 => DiskFault::Full,
@@ -113,7 +110,7 @@ fn disk(line: &mut TokenCursor<'_>) -> Parsed<DiskFault> {
 
 fn clock(line: &mut TokenCursor<'_>) -> Parsed<ClockFault> {
     Ok(
-        match line.require_one_of(Thing::ClockFault, &CLOCK_WORDS)? {
+        match line.require_one_of(Thing::ClockFault, &CLOCK_FAULTS)? {
             0 => ClockFault::Rate(rate(line)?),
             1 => ClockFault::Ahead(positive_time_us(line)?),
             2 => ClockFault::Back(positive_time_us(line)?),
@@ -149,20 +146,20 @@ impl Display for Fault {
             Fault::Flap {
                 from,
                 to,
-                duty_cycle: rhythm,
+                duty_cycle,
             } => {
-                let (period, up) = (DisplayMicros(rhythm.period_us), Percent(rhythm.up_ppm));
+                let (period, up) = (
+                    DisplayMicros(duty_cycle.period_us),
+                    Percent(duty_cycle.up_ppm),
+                );
                 write!(f, "flap {from} -> {to} every {period} up {up}")
             }
-            Fault::Shape(Shape::Bridge(who)) => write!(f, "bridge {who}"),
-            Fault::Shape(Shape::Ring) => f.write_str("ring"),
-            Fault::Shape(Shape::Chain) => f.write_str("chain"),
+            Fault::Shape(Topology::Bridge(who)) => write!(f, "bridge {who}"),
+            Fault::Shape(Topology::Ring) => f.write_str("ring"),
+            Fault::Shape(Topology::Chain) => f.write_str("chain"),
             Fault::Delay(id, us) => write!(f, "delay {id} by {}", DisplayMicros(*us)),
             Fault::Deliver(id) => write!(f, "deliver {id}"),
-            Fault::Crash {
-                who,
-                surviving: keeps,
-            } => write!(f, "crash {who}{keeps}"),
+            Fault::Crash { who, surviving } => write!(f, "crash {who}{surviving}"),
             Fault::Slow { who, us: 0 } => write!(f, "slow {who} off"),
             Fault::Slow { who, us } => write!(f, "slow {who} {}", DisplayMicros(*us)),
             Fault::Backup(who) => write!(f, "backup {who}"),
@@ -187,7 +184,7 @@ impl Display for SurvivingWrites {
 impl Display for DiskFault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            DiskFault::Latency(span) => write!(f, "takes {span}"),
+            DiskFault::Latency(latency) => write!(f, "takes {latency}"),
             DiskFault::Stuck => f.write_str("stuck"),
             DiskFault::Full => f.write_str("full"),
             DiskFault::Failing => f.write_str("failing"),

@@ -82,7 +82,7 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     if let Err(error) = check_size(text) {
         return (scenario, vec![error]);
     }
-    let mut given: Vec<&str> = Vec::new();
+    let mut seen: Vec<&str> = Vec::new();
     let mut references = Vec::new();
     let mut errors = Vec::new();
     let mut unparsed = Vec::new();
@@ -91,7 +91,7 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     for (text, number) in lines(text).zip(1_u32..) {
         let line = TokenCursor::new(number, text).and_then(|mut line| {
             if !line.is_at_end() {
-                check_unique(&line, &mut given)?;
+                check_unique(&line, &mut seen)?;
                 match line.first_word() {
                     Some("in") => translation(&mut scenario, &mut line, source_texts.as_deref())?,
                     word => {
@@ -211,7 +211,7 @@ fn check_size(text: &str) -> Parsed<()> {
 }
 
 /// Rejects a repeated setting, which would otherwise silently override the first.
-fn check_unique(line: &TokenCursor<'_>, given: &mut Vec<&'static str>) -> Parsed<()> {
+fn check_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed<()> {
     let first = line.first_word();
     let Some(word) = UNIQUE_STATEMENTS
         .into_iter()
@@ -219,10 +219,10 @@ fn check_unique(line: &TokenCursor<'_>, given: &mut Vec<&'static str>) -> Parsed
     else {
         return Ok(());
     };
-    if given.contains(&word) {
+    if seen.contains(&word) {
         return Err(line.expected(Expected::Once(word)));
     }
-    given.push(word);
+    seen.push(word);
     Ok(())
 }
 
@@ -251,11 +251,11 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
     Ok(())
 }
 
-fn check_limit(what: Limit, count: usize, max: usize, line: &TokenCursor<'_>) -> Parsed<()> {
+fn check_limit(limit: Limit, count: usize, max: usize, line: &TokenCursor<'_>) -> Parsed<()> {
     if count < max {
         return Ok(());
     }
-    Err(line.expected((what, max as u64)))
+    Err(line.expected((limit, max as u64)))
 }
 
 fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
@@ -303,7 +303,7 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
         "rule" => {
             let rule = rule(line)?;
             line.require_word("off")?;
-            cluster.options.rules.switch(rule, false);
+            cluster.options.rules.set_enabled(rule, false);
         }
         _ => initial_link(&mut scenario.links, line)?,
     }
@@ -322,9 +322,9 @@ fn checked<'a, T>(
 }
 
 fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Parsed<()> {
-    let given: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
+    let seen: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
     let server = checked(line, Thing::FreshLog, |line| {
-        Ok(Some(server(line)?).filter(|id| !given.contains(id)))
+        Ok(Some(server(line)?).filter(|id| !seen.contains(id)))
     })?;
     line.require_symbol(":")?;
     let terms = terms(line)?;
@@ -381,7 +381,7 @@ impl Display for Scenario {
         self.write_translations(f, &[&self.description])?;
         writeln!(f, "seed {}", self.seed)?;
         writeln!(f, "until {}", DisplayMicros(self.until.0))?;
-        cluster(f, &self.cluster)?;
+        write_cluster(f, &self.cluster)?;
         for link in &self.links {
             writeln!(f, "link {} -> {} {}", link.from, link.to, link.change)?;
         }
@@ -396,7 +396,7 @@ impl Display for Scenario {
     }
 }
 
-fn cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
+fn write_cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
     writeln!(f, "servers {}", cluster.servers)?;
     writeln!(f, "election-timeout {}", cluster.election_timeout)?;
     writeln!(f, "heartbeat {}", DisplayMicros(cluster.heartbeat_us))?;

@@ -53,8 +53,8 @@ pub(super) fn servers(line: &mut TokenCursor<'_>) -> Parsed<Vec<ServerId>> {
 
 /// Parses the election and commit quorum sizes.
 pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
-    let mut size = |what: Thing| {
-        line.require(what, |word| {
+    let mut size = |expected: Thing| {
+        line.require(expected, |word| {
             let is_valid = |n: &usize| (1..=MAX_SERVERS as usize).contains(n);
             word.parse().ok().filter(is_valid)
         })
@@ -182,9 +182,9 @@ fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
     line.require_one_of(Thing::OnOrOff, &[("on", true), ("off", false)])
 }
 
-fn count(line: &mut TokenCursor<'_>, what: Limit, max: u64) -> Parsed<u64> {
+fn count(line: &mut TokenCursor<'_>, limit: Limit, max: u64) -> Parsed<u64> {
     let is_valid = |n: &u64| (1..=max).contains(n);
-    line.require((what, max), |word| word.parse().ok().filter(is_valid))
+    line.require((limit, max), |word| word.parse().ok().filter(is_valid))
 }
 
 fn lease(line: &mut TokenCursor<'_>) -> Parsed<Setting> {

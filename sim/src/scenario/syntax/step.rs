@@ -75,10 +75,10 @@ pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigg
     }
     if let TriggerKind::Reply(reply) = &mut kind {
         line.suggest(REPLIES.map(|(word, _)| word));
-        let named = REPLIES
+        let found = REPLIES
             .iter()
             .find(|(word, _)| line.peek_word() == Some(word));
-        if let Some((_, known)) = named {
+        if let Some((_, known)) = found {
             line.skip();
             *reply = Some(*known);
         }
@@ -158,15 +158,15 @@ fn about(line: &mut TokenCursor<'_>) -> Parsed<Option<CaptionTopic>> {
 /// Parses a question, its choices and the explanation of the correct one.
 fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
     let text = Arc::from(quoted_text(line)?);
-    let about = about(line)?;
+    let topic = about(line)?;
     let mut choices = Vec::new();
-    let mut right = None;
+    let mut correct = None;
     while choices.len() < MAX_CHOICES {
         let enough = choices.len() >= MIN_CHOICES;
         if enough && line.peek_word() == Some("because") {
             break;
         }
-        let is_right = match right {
+        let is_correct = match correct {
             None => {
                 line.require_one_of(Thing::RightOrWrong, &[("right", true), ("wrong", false)])?
             }
@@ -176,31 +176,31 @@ fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
             }
             Some(_) => line.require_one_of(Thing::WrongChoice, &[("wrong", false)])?,
         };
-        if is_right {
-            right = Some(choices.len());
+        if is_correct {
+            correct = Some(choices.len());
         }
         choices.push(quoted_text(line)?);
     }
-    let right = right.ok_or_else(|| line.expected(Thing::RightChoice))?;
+    let correct = correct.ok_or_else(|| line.expected(Thing::RightChoice))?;
     line.require_word("because")?;
     Ok(QuizQuestion {
         text,
-        topic: about,
+        topic,
         choices,
-        correct_index: right,
+        correct_index: correct,
         explanation: quoted_text(line)?,
     })
 }
 
 impl Display for Trigger {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (plain, index) = match self.kind {
+        let (base, index) = match self.kind {
             TriggerKind::Commit(index) => (TriggerKind::Commit(Index(0)), index),
             TriggerKind::Apply(index) => (TriggerKind::Apply(Index(0)), index),
             TriggerKind::Reply(_) => (TriggerKind::Reply(None), Index(0)),
             other => (other, Index(0)),
         };
-        f.write_str(keyword_for(&TRIGGERS, &plain))?;
+        f.write_str(keyword_for(&TRIGGERS, &base))?;
         if index > Index(0) {
             write!(f, " {index}")?;
         }

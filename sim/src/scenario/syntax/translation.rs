@@ -52,7 +52,7 @@ pub(super) fn translation(
         let at = line.clone();
         let text = quoted_text(line)?;
         match scenario.translation(&language, source) {
-            Some(known) if known == text => {}
+            Some(existing) if existing == text => {}
             Some(_) => return Err(at.expected(Thing::OneTranslation)),
             None => scenario.translations.push(Translation {
                 language: language.clone(),

@@ -46,7 +46,7 @@ pub(super) fn quoted_text(line: &mut TokenCursor<'_>) -> Parsed<String> {
 }
 
 /// Parses a key or value, given as a word or a quoted string.
-pub(super) fn value_text(line: &mut TokenCursor<'_>, what: Limit) -> Parsed<String> {
+pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: Limit) -> Parsed<String> {
     let max_bytes = command::MAX_TEXT_BYTES;
     let text = match line.peek() {
         Some(Token::Word(text)) => Some((*text).to_owned()),
@@ -58,7 +58,7 @@ pub(super) fn value_text(line: &mut TokenCursor<'_>, what: Limit) -> Parsed<Stri
             line.skip();
             Ok(text)
         }
-        None => Err(line.expected((what, max_bytes as u64))),
+        None => Err(line.expected((limit, max_bytes as u64))),
     }
 }
 

@@ -88,21 +88,21 @@ impl TraceChecker {
     pub fn observe(&mut self, line: u64, observation: &Observation) {
         self.advance_to(observation);
         self.line = line;
-        let mut known = self.servers.remove(&observation.server).unwrap_or_default();
-        let members = known.members.clone();
-        known.invalidate(observation);
-        let (previous_leader_term, committed) = (known.leader_term, known.commit_index);
-        self.check_term(&mut known, observation);
-        self.check_vote(&known, observation);
-        self.check_role(&mut known, observation);
-        self.check_log(&mut known, previous_leader_term, observation);
-        self.check_leader_completeness(&known, previous_leader_term, observation);
-        self.check_commit(&mut known, observation);
-        self.check_applied(&mut known, observation);
-        let elected = known
+        let mut state = self.servers.remove(&observation.server).unwrap_or_default();
+        let members = state.members.clone();
+        state.invalidate(observation);
+        let (previous_leader_term, committed) = (state.leader_term, state.commit_index);
+        self.check_term(&mut state, observation);
+        self.check_vote(&state, observation);
+        self.check_role(&mut state, observation);
+        self.check_log(&mut state, previous_leader_term, observation);
+        self.check_leader_completeness(&state, previous_leader_term, observation);
+        self.check_commit(&mut state, observation);
+        self.check_applied(&mut state, observation);
+        let elected = state
             .leader_term
-            .filter(|_| known.leader_term != previous_leader_term);
-        let commits = known
+            .filter(|_| state.leader_term != previous_leader_term);
+        let commits = state
             .commits_since(committed)
             .filter(|_| !observation.started);
         let quorum_check = |term: u64, entry: Option<(u64, Option<u64>)>| QuorumCheck {
@@ -110,17 +110,17 @@ impl TraceChecker {
             server: Arc::clone(&observation.server),
             term,
             entry,
-            members: self.applicable_configurations(&known, members.clone()),
+            members: self.applicable_configurations(&state, members.clone()),
         };
         let elected = elected.map(|term| quorum_check(term, None));
-        let commits = commits.zip(known.leader_term);
+        let commits = commits.zip(state.leader_term);
         let commits =
-            commits.map(|(index, term)| quorum_check(term, Some((index, known.term_at(index)))));
-        self.servers.insert(Arc::clone(&observation.server), known);
+            commits.map(|(index, term)| quorum_check(term, Some((index, state.term_at(index)))));
+        self.servers.insert(Arc::clone(&observation.server), state);
         elected
             .into_iter()
             .chain(commits)
-            .for_each(|q| self.require_majority(q));
+            .for_each(|q| self.require_quorum(q));
     }
 
     /// Returns the result for each invariant, in the order of [`INVARIANTS`].
@@ -143,9 +143,9 @@ impl TraceChecker {
         INVARIANTS.map(result_of).into()
     }
 
-    fn check_term(&mut self, known: &mut ObservedServer, observation: &Observation) {
+    fn check_term(&mut self, state: &mut ObservedServer, observation: &Observation) {
         let Some(term) = observation.term else { return };
-        if let Some(before) = known.term {
+        if let Some(before) = state.term {
             self.record_check(Invariant::TermMonotonic, before <= term, || {
                 let server = Arc::clone(&observation.server);
                 ViolationEvidence::TermDecreased {
@@ -155,14 +155,14 @@ impl TraceChecker {
                 }
             });
         }
-        if known.term != Some(term) {
-            known.leader_term = None;
+        if state.term != Some(term) {
+            state.leader_term = None;
         }
-        known.term = Some(term);
+        state.term = Some(term);
     }
 
-    fn check_vote(&mut self, known: &ObservedServer, observation: &Observation) {
-        let (Some(Some(candidate)), Some(term)) = (&observation.voted_for, known.term) else {
+    fn check_vote(&mut self, state: &ObservedServer, observation: &Observation) {
+        let (Some(Some(candidate)), Some(term)) = (&observation.voted_for, state.term) else {
             return;
         };
         let key = (Arc::clone(&observation.server), term);
@@ -179,17 +179,17 @@ impl TraceChecker {
         });
     }
 
-    fn check_role(&mut self, known: &mut ObservedServer, observation: &Observation) {
-        known.role = observation.role.or(known.role);
-        if known.role != Some(ObservedRole::Leader) {
-            known.leader_term = None;
+    fn check_role(&mut self, state: &mut ObservedServer, observation: &Observation) {
+        state.role = observation.role.or(state.role);
+        if state.role != Some(ObservedRole::Leader) {
+            state.leader_term = None;
             return;
         }
-        let Some(term) = known.term else { return };
-        if known.leader_term == Some(term) {
+        let Some(term) = state.term else { return };
+        if state.leader_term == Some(term) {
             return;
         }
-        known.leader_term = Some(term);
+        state.leader_term = Some(term);
         let own = || Arc::clone(&observation.server);
         let first = Arc::clone(self.leaders.entry(term).or_insert_with(own));
         self.record_check(
@@ -208,27 +208,27 @@ impl TraceChecker {
 
     fn check_log(
         &mut self,
-        known: &mut ObservedServer,
+        state: &mut ObservedServer,
         previous_leader_term: Option<u64>,
         observation: &Observation,
     ) {
         if let Some(snapshot) = observation.snapshot {
-            known.restore(snapshot);
+            state.restore(snapshot);
         }
         let mut removed = None;
         if let Some(suffix) = &observation.log {
-            removed = known.replace_suffix(suffix);
-            self.check_log_matching(known, suffix, observation);
+            removed = state.replace_suffix(suffix);
+            self.check_log_matching(state, suffix, observation);
         }
         if let Some(last) = observation.last_index {
-            removed = removed.or(known.set_last_index(last));
+            removed = removed.or(state.set_last_index(last));
         }
-        known.update_max_last_index();
-        let still = known
+        state.update_max_last_index();
+        let same_leader_term = state
             .leader_term
-            .filter(|_| known.leader_term == previous_leader_term);
+            .filter(|_| state.leader_term == previous_leader_term);
         if let (Some(term), true) = (
-            still,
+            same_leader_term,
             observation.log.is_some() || observation.last_index.is_some(),
         ) {
             self.record_check(Invariant::LeaderAppendOnly, removed.is_none(), || {
@@ -246,12 +246,12 @@ impl TraceChecker {
     /// same term.
     fn check_log_matching(
         &mut self,
-        known: &ObservedServer,
+        state: &ObservedServer,
         suffix: &LogSuffix,
         observation: &Observation,
     ) {
         let from = suffix.from.max(1);
-        let mut previous = known.term_at(from - 1);
+        let mut previous = state.term_at(from - 1);
         for (&term, index) in suffix.terms.iter().zip(from..) {
             if let Some(previous) = previous {
                 let expected = *self.previous_terms.entry((index, term)).or_insert(previous);
@@ -272,35 +272,35 @@ impl TraceChecker {
     /// Checks Leader Completeness: a new leader must have every entry committed in earlier terms.
     fn check_leader_completeness(
         &mut self,
-        known: &ObservedServer,
+        state: &ObservedServer,
         previous_leader_term: Option<u64>,
         observation: &Observation,
     ) {
-        let Some(term) = known
+        let Some(term) = state
             .leader_term
-            .filter(|_| known.leader_term != previous_leader_term)
+            .filter(|_| state.leader_term != previous_leader_term)
         else {
             return;
         };
-        let Some(last) = known.last_index() else {
+        let Some(last) = state.last_index() else {
             return;
         };
         let mut missing = None;
         let mut checked = false;
-        for (&index, commit) in self.committed.range(known.base() + 1..) {
+        for (&index, commit) in self.committed.range(state.base() + 1..) {
             self.compared += 1;
             if self.compared > MAX_COMPARISONS {
                 return;
             }
             // If the term is unknown, an entry is provably missing only beyond the end of the log.
-            let has = match known.term_at(index) {
+            let has_entry = match state.term_at(index) {
                 Some(own) => own == commit.term,
                 None if index > last => false,
                 None => continue,
             };
             if commit.in_term < term {
                 checked = true;
-                if !has {
+                if !has_entry {
                     missing = Some((index, commit.in_term));
                     break;
                 }
@@ -319,8 +319,8 @@ impl TraceChecker {
         }
     }
 
-    fn check_commit(&mut self, known: &mut ObservedServer, observation: &Observation) {
-        let before = known.commit_index;
+    fn check_commit(&mut self, state: &mut ObservedServer, observation: &Observation) {
+        let before = state.commit_index;
         let server = &observation.server;
         if let Some(commit) = observation.commit_index {
             if let Some(before) = before {
@@ -332,7 +332,7 @@ impl TraceChecker {
                     }
                 });
             }
-            if let Some(last) = known.last_index() {
+            if let Some(last) = state.last_index() {
                 self.record_check(Invariant::IndicesInOrder, commit <= last, || {
                     ViolationEvidence::CommitBeyondLog {
                         server: Arc::clone(server),
@@ -341,17 +341,17 @@ impl TraceChecker {
                     }
                 });
             }
-            known.commit_index = Some(commit);
+            state.commit_index = Some(commit);
         }
-        let Some(commit) = known.commit_index else {
+        let Some(commit) = state.commit_index else {
             return;
         };
-        let in_term = known.term.unwrap_or(u64::MAX);
-        let first = before.unwrap_or(0).max(known.base()) + 1;
-        let last = commit.min(known.last_index().unwrap_or(0));
+        let in_term = state.term.unwrap_or(u64::MAX);
+        let first = before.unwrap_or(0).max(state.base()) + 1;
+        let last = commit.min(state.last_index().unwrap_or(0));
         for index in first..=last {
             // The known terms are contiguous, so all later ones are unknown too.
-            let Some(term) = known.term_at(index) else {
+            let Some(term) = state.term_at(index) else {
                 break;
             };
             self.record_commit(index, term, in_term, observation);
@@ -386,7 +386,7 @@ impl TraceChecker {
         });
     }
 
-    fn check_applied(&mut self, known: &mut ObservedServer, observation: &Observation) {
+    fn check_applied(&mut self, state: &mut ObservedServer, observation: &Observation) {
         let server = &observation.server;
         for applied in &observation.applied {
             let index = applied.index;
@@ -408,8 +408,8 @@ impl TraceChecker {
         let Some(last) = observation.last_applied else {
             return;
         };
-        let is_known = observation.commit_index.is_some() || !known.is_sampled();
-        if let Some(commit) = known.commit_index.filter(|_| is_known) {
+        let is_known = observation.commit_index.is_some() || !state.is_sampled();
+        if let Some(commit) = state.commit_index.filter(|_| is_known) {
             self.record_check(Invariant::IndicesInOrder, last <= commit, || {
                 ViolationEvidence::AppliedNotCommitted {
                     server: Arc::clone(server),
@@ -418,7 +418,7 @@ impl TraceChecker {
                 }
             });
         }
-        if let Some(before) = known.last_applied {
+        if let Some(before) = state.last_applied {
             self.record_check(Invariant::IndicesInOrder, before <= last, || {
                 ViolationEvidence::AppliedDecreased {
                     server: Arc::clone(server),
@@ -427,7 +427,7 @@ impl TraceChecker {
                 }
             });
         }
-        known.last_applied = Some(last);
+        state.last_applied = Some(last);
     }
 
     fn record_check(

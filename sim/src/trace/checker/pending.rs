@@ -37,15 +37,15 @@ impl TraceChecker {
     /// that just changed, the previous one.
     pub(super) fn applicable_configurations(
         &self,
-        known: &ObservedServer,
+        state: &ObservedServer,
         before: Option<Arc<[ObservedVoters]>>,
     ) -> Vec<Arc<[ObservedVoters]>> {
-        let own = known.members.clone().or_else(|| self.members.clone());
+        let own = state.members.clone().or_else(|| self.members.clone());
         let changed = before.filter(|before| own.as_ref() != Some(before));
         own.into_iter().chain(changed).collect()
     }
 
-    pub(super) fn require_majority(&mut self, check: QuorumCheck) {
+    pub(super) fn require_quorum(&mut self, check: QuorumCheck) {
         match check.evaluate(|voter| self.voter_status(voter, &check)) {
             QuorumResult::Confirmed => *self.checks.entry(check.invariant()).or_default() += 1,
             _ => self.pending.push(check),
@@ -97,15 +97,15 @@ impl TraceChecker {
     fn vote_status(&self, voter: &ServerName, check: &QuorumCheck) -> VoterStatus {
         let term = check.term;
         if let Some(candidate) = self.votes.get(&(Arc::clone(voter), term)) {
-            let is_for_it = *candidate == check.server;
-            return if is_for_it {
+            let for_leader = *candidate == check.server;
+            return if for_leader {
                 VoterStatus::Contributed
             } else {
                 VoterStatus::NotContributed
             };
         }
-        let known = self.servers.get(voter);
-        let votes_covered = known.is_some_and(|known| known.completeness.covers_votes_in(term));
+        let state = self.servers.get(voter);
+        let votes_covered = state.is_some_and(|state| state.completeness.covers_votes_in(term));
         if votes_covered && self.reports_votes {
             VoterStatus::NotContributed
         } else {
@@ -121,22 +121,22 @@ impl TraceChecker {
         (index, term): (u64, Option<u64>),
         leader_term: u64,
     ) -> VoterStatus {
-        let Some(known) = self.servers.get(voter) else {
+        let Some(state) = self.servers.get(voter) else {
             return VoterStatus::Unknown;
         };
-        let Some(last) = known.last_index() else {
+        let Some(last) = state.last_index() else {
             return VoterStatus::Unknown;
         };
-        let is_other = match known.term_at(index).zip(term) {
+        let conflicts = match state.term_at(index).zip(term) {
             Some((own, term)) => own != term,
             // A voter that is still in an earlier term has accepted nothing from this leader.
-            None => known.term.is_some_and(|own| own < leader_term),
+            None => state.term.is_some_and(|own| own < leader_term),
         };
         match index <= last {
-            true if !is_other => VoterStatus::Contributed,
-            _ if !known.completeness.is_complete() => VoterStatus::Unknown,
+            true if !conflicts => VoterStatus::Contributed,
+            _ if !state.completeness.is_complete() => VoterStatus::Unknown,
             true => VoterStatus::NotContributed,
-            false if index > known.completeness.max_last_index => VoterStatus::NotContributed,
+            false if index > state.completeness.max_last_index => VoterStatus::NotContributed,
             false => VoterStatus::Unknown,
         }
     }

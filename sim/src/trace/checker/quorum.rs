@@ -85,17 +85,17 @@ impl QuorumCheck {
         let mut is_undecided = false;
         for voters in groups() {
             let needed = self.entry.map_or(voters.election, |_| voters.commit);
-            let of = |wanted: VoterStatus| {
+            let with_status = |wanted: VoterStatus| {
                 let names = voters.names.iter().filter(|name| status(name) == wanted);
                 names.cloned().collect::<Vec<ServerName>>()
             };
-            let without = of(VoterStatus::NotContributed);
+            let without = with_status(VoterStatus::NotContributed);
             if voters.names.len() - without.len() < needed {
                 return QuorumResult::Impossible(self.evidence(without, voters.names.len()));
             }
-            if of(VoterStatus::Contributed).len() < needed {
+            if with_status(VoterStatus::Contributed).len() < needed {
                 is_undecided = true;
-                unknown.extend(of(VoterStatus::Unknown));
+                unknown.extend(with_status(VoterStatus::Unknown));
             }
         }
         if !is_undecided {
@@ -124,14 +124,14 @@ impl QuorumCheck {
         }
     }
 
-    fn missing(&self, of: Vec<ServerName>) -> MissingData {
+    fn missing(&self, voters: Vec<ServerName>) -> MissingData {
         match self.entry {
             None => MissingData::Votes {
                 server: Arc::clone(&self.server),
                 term: self.term,
-                of,
+                voters,
             },
-            Some((index, _)) => MissingData::Entry { index, of },
+            Some((index, _)) => MissingData::Entry { index, voters },
         }
     }
 }

@@ -127,8 +127,8 @@ fn entries_of(kind: &str, event: &Value, server: &ServerName) -> Vec<(u64, u64)>
         "SendRequestVoteRequest" => message["type"] == "MsgVote",
         _ => false,
     };
-    let own = name(&message["from"]).is_some_and(|from| from == *server);
+    let is_sender = name(&message["from"]).is_some_and(|from| from == *server);
     let entry = number(&message["index"]).zip(number(&message["logTerm"]));
     let known = entry.filter(|&(index, term)| index > 0 && term > 0);
-    known.filter(|_| sends && own).into_iter().collect()
+    known.filter(|_| sends && is_sender).into_iter().collect()
 }

@@ -50,12 +50,8 @@ fn effect(effect: &Effect) -> Value {
             "effect": "redirected", "client": client.0, "server": by.0,
             "leader": leader.map(|leader| leader.0)
         }),
-        Effect::Refused {
-            client,
-            by,
-            reason: why,
-        } => json!({
-            "effect": "refused", "client": client.0, "server": by.0, "why": why.to_string()
+        Effect::Refused { client, by, reason } => json!({
+            "effect": "refused", "client": client.0, "server": by.0, "why": reason.to_string()
         }),
         Effect::Completed {
             client, sequence, ..

@@ -103,7 +103,7 @@ pub struct ImportResult {
     /// The result for each invariant.
     pub results: Vec<InvariantResult>,
     /// Unrecognized field names, which were ignored.
-    pub unknown_names: Vec<UnknownField>,
+    pub unknown_fields: Vec<UnknownField>,
     /// The result of the replay, for a Raftworks trace.
     pub replay: Option<ReplayResult>,
     /// The replayed run, up to its end or the first mismatch, and its scenario text. Present only
@@ -114,14 +114,14 @@ pub struct ImportResult {
 impl ImportResult {
     /// Returns whether the trace was replayed or at least one invariant could be checked.
     pub fn is_checked(&self) -> bool {
-        let checked = |j: &InvariantResult| j.verdict != InvariantStatus::NotChecked;
+        let checked = |r: &InvariantResult| r.verdict != InvariantStatus::NotChecked;
         self.replay.is_some() || self.results.iter().any(checked)
     }
 
     /// Returns whether no invariant was violated and the replay, if any, matched. A trace in which
     /// nothing could be checked does not pass.
     pub fn passed(&self) -> bool {
-        let violated = |j: &InvariantResult| matches!(j.verdict, InvariantStatus::Violated { .. });
+        let violated = |r: &InvariantResult| matches!(r.verdict, InvariantStatus::Violated { .. });
         let same = self.replay.as_ref().is_none_or(ReplayResult::is_match);
         same && self.is_checked() && !self.results.iter().any(violated)
     }
@@ -164,12 +164,12 @@ impl TraceImporter {
         let line = self.line;
         let imported = decode(bytes, line).and_then(|value| {
             if let Some(value) = value {
-                return self.value(&value);
+                return self.read_value(&value);
             }
             self.blank_lines.push(line);
             Ok(Vec::new())
         });
-        imported.map_err(|problem| problem.at(line))
+        imported.map_err(|kind| kind.at(line))
     }
 
     /// Ends the input and completes the checks.
@@ -198,13 +198,13 @@ impl TraceImporter {
             format,
             observations: self.observations,
             results: self.checker.finish(),
-            unknown_names: self.unknown.finish(),
+            unknown_fields: self.unknown.finish(),
             replay,
             run,
         })
     }
 
-    fn value(&mut self, value: &Value) -> Result<Vec<ImportedObservation>, TraceErrorKind> {
+    fn read_value(&mut self, value: &Value) -> Result<Vec<ImportedObservation>, TraceErrorKind> {
         let is_first = self.state.is_none();
         if is_first {
             self.state = Some(match TraceFormat::detect(value) {

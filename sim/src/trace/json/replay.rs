@@ -278,7 +278,7 @@ fn first_difference<'a>(
     if found == expected {
         return None;
     }
-    let below = |name: &str| {
+    let child_path = |name: &str| {
         let dot = if path.is_empty() { "" } else { "." };
         format!("{path}{dot}{name}")
     };
@@ -297,7 +297,7 @@ fn first_difference<'a>(
             all.find_map(|name| {
                 let a = a.get(name).unwrap_or(&Value::Null);
                 let b = b.get(name).unwrap_or(&Value::Null);
-                first_difference(below(name), a, b)
+                first_difference(child_path(name), a, b)
             })
         }
         (Value::Array(a), Value::Array(b)) if a.len() == b.len() => {

@@ -71,7 +71,7 @@ impl UnknownFields {
     /// Returns each unknown field once, ordered by first occurrence.
     pub(super) fn finish(self) -> Vec<UnknownField> {
         let mut all: Vec<UnknownField> = self.0.into_iter().map(UnknownField::new).collect();
-        all.sort_by_key(|name| name.line);
+        all.sort_by_key(|field| field.line);
         all
     }
 }

@@ -27,8 +27,8 @@ pub fn branches(tree: &BranchTree<SavedRun>, run: &Run) -> Vec<BranchView> {
     let view = branches.map(|branch| {
         let run = branch.stored.as_ref().map_or(run, |stored| &stored.run);
         let forked_from = branch.fork.and_then(|fork| {
-            let brief = run.event_index()?.summaries().get(fork.moment as usize)?;
-            Some((branch_name(tree.get(fork.parent)?), brief.time.0))
+            let summary = run.event_index()?.summaries().get(fork.moment as usize)?;
+            Some((branch_name(tree.get(fork.parent)?), summary.time.0))
         });
         BranchView {
             id: branch.id,
@@ -74,8 +74,8 @@ pub struct CompareView {
 
 /// Compares two runs, each at its own playhead.
 pub fn compare(here: &Run, there: &Run) -> CompareView {
-    let outlines = here.event_index().zip(there.event_index());
-    let first_divergence = outlines.and_then(|(here, there)| here.first_difference(there));
+    let indexes = here.event_index().zip(there.event_index());
+    let first_divergence = indexes.and_then(|(here, there)| here.first_difference(there));
     let pairs = here.world().hosts().iter().zip(there.world().hosts());
     let differences = pairs.flat_map(|(here, there)| {
         let fields = fields(here).into_iter().zip(fields(there));
@@ -124,8 +124,8 @@ fn fields(host: &Host) -> Vec<(&'static str, String)> {
 pub fn variants(settings: &ClusterSettings) -> Vec<Setting> {
     let options = &settings.options;
     let timeout = settings.election_timeout;
-    let scaled = |n: u64, by: u64| {
-        DelayDistribution::between(timeout.min_us * n / by, timeout.max_us * n / by)
+    let scaled = |n: u64, divisor: u64| {
+        DelayDistribution::between(timeout.min_us * n / divisor, timeout.max_us * n / divisor)
     };
     vec![
         Setting::PreVote(!options.pre_vote),

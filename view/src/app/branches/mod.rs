@@ -148,17 +148,17 @@ impl<R> BranchTree<R> {
     /// # Errors
     ///
     /// Returns `active` and changes nothing if the branch does not exist or is already current.
-    pub fn switch(&mut self, id: u32, playing: R) -> Result<R, R> {
+    pub fn switch(&mut self, id: u32, active: R) -> Result<R, R> {
         let taken = match self.get_mut(id) {
             Some(branch) => branch.stored.take(),
             None => None,
         };
         let Some(taken) = taken else {
-            return Err(playing);
+            return Err(active);
         };
-        let before = self.current;
-        if let Some(branch) = self.get_mut(before) {
-            branch.stored = Some(playing);
+        let previous = self.current;
+        if let Some(branch) = self.get_mut(previous) {
+            branch.stored = Some(active);
         }
         self.current = id;
         Ok(taken)
@@ -194,12 +194,12 @@ impl<R> BranchTree<R> {
     /// Returns the number of ancestors of a branch.
     pub fn depth(&self, id: u32) -> usize {
         let mut depth = 0;
-        let mut at = self.get(id);
-        while let Some(fork) = at.and_then(|branch| branch.fork)
+        let mut ancestor = self.get(id);
+        while let Some(fork) = ancestor.and_then(|branch| branch.fork)
             && depth < MAX_BRANCHES
         {
             depth += 1;
-            at = self.get(fork.parent);
+            ancestor = self.get(fork.parent);
         }
         depth
     }
@@ -207,7 +207,7 @@ impl<R> BranchTree<R> {
 
 /// Returns the label of the branch menu: the current branch's name, and the number of branches if
 /// there are several.
-pub fn branch_count(name: &str, count: usize) -> String {
+pub fn menu_label(name: &str, count: usize) -> String {
     if count > 1 {
         t!("branch-count", name, count)
     } else {
@@ -216,7 +216,7 @@ pub fn branch_count(name: &str, count: usize) -> String {
 }
 
 /// Returns a label saying that a branch forked from the branch `name` at `time_us`.
-pub fn branch_left(name: &str, time_us: u64) -> String {
+pub fn fork_label(name: &str, time_us: u64) -> String {
     t!("branch-left", name, time = time(time_us))
 }
 
@@ -279,10 +279,10 @@ mod tests {
             tree.fork(format!("branch {number}"), number, number);
         }
         assert_eq!(tree.branches().len(), MAX_BRANCHES);
-        let played = tree
+        let unstored = tree
             .branches()
             .iter()
             .filter(|branch| branch.stored.is_none());
-        assert_eq!(played.count(), 1);
+        assert_eq!(unstored.count(), 1);
     }
 }

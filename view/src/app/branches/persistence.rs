@@ -48,10 +48,12 @@ impl BranchTree<SavedRun> {
                 let run = link.run().ok()?;
                 Some(SavedRun::new(run, link.source))
             };
-            let fork = number("of").zip(number("left")).map(|(of, moment)| Fork {
-                parent: of as u32,
-                moment,
-            });
+            let fork = number("of")
+                .zip(number("left"))
+                .map(|(parent, moment)| Fork {
+                    parent: parent as u32,
+                    moment,
+                });
             branches.push(Branch {
                 id,
                 name: value(&pairs, "name")?.to_owned(),
@@ -87,11 +89,14 @@ mod tests {
         let mut tree = BranchTree::new("");
         tree.fork("crash 1 & more".to_owned(), 100, stored(three, 900_000));
         tree.fork("other servers".to_owned(), 0, stored(three, 700_000));
-        let played = stored(five, 500_000);
-        let text = tree.save(&played);
-        let read = BranchTree::restore(&text, &played).unwrap();
-        assert_eq!((read.current, read.next_id), (tree.current, tree.next_id));
-        for (branch, before) in read.branches.iter().zip(&tree.branches) {
+        let active = stored(five, 500_000);
+        let text = tree.save(&active);
+        let restored = BranchTree::restore(&text, &active).unwrap();
+        assert_eq!(
+            (restored.current, restored.next_id),
+            (tree.current, tree.next_id)
+        );
+        for (branch, before) in restored.branches.iter().zip(&tree.branches) {
             assert_eq!((branch.id, &branch.name), (before.id, &before.name));
             assert_eq!(branch.fork, before.fork);
             let digest = |stored: &SavedRun| stored.run.world().digest();
@@ -104,13 +109,13 @@ mod tests {
             BranchTree::restore(&text, &stored(three, 0)).is_none(),
             "another run"
         );
-        for broken in [
+        for invalid in [
             "",
             "2",
             "9\nbranch=1",
             &text.replace("branch=0", "branch=2"),
         ] {
-            assert!(BranchTree::restore(broken, &played).is_none(), "{broken}");
+            assert!(BranchTree::restore(invalid, &active).is_none(), "{invalid}");
         }
     }
 }

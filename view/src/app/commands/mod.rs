@@ -12,7 +12,7 @@ use raftworks_sim::{Action, Fault, Host, LinkChange, Rule, Selector, ServerId, W
 use crate::app::state::{Dialog, MainView, Panel, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
 use crate::command_name;
-use crate::describe::Named;
+use crate::describe::CommandName;
 use crate::selection::Selection;
 
 /// An operation that the user can trigger.
@@ -123,14 +123,14 @@ pub struct CommandItem {
 
 impl CommandItem {
     fn new(
-        named: &Named,
+        label: &CommandName,
         shortcut: &'static str,
         category: CommandCategory,
         command: UiCommand,
     ) -> CommandItem {
         CommandItem {
-            name: named.name.to_owned(),
-            keywords: named.also,
+            name: label.name.to_owned(),
+            keywords: label.keywords,
             english_keywords: String::new(),
             shortcut,
             category,
@@ -140,27 +140,27 @@ impl CommandItem {
 
     /// Creates an item that applies `actions` to the cluster.
     fn act(
-        named: &Named,
+        label: &CommandName,
         shortcut: &'static str,
         actions: impl IntoIterator<Item = Action>,
     ) -> CommandItem {
         let command = UiCommand::Act(actions.into_iter().collect());
-        CommandItem::new(named, shortcut, CommandCategory::Action, command)
+        CommandItem::new(label, shortcut, CommandCategory::Action, command)
     }
 }
 
 /// Returns the commands that are available regardless of the selection.
 pub fn global_commands() -> Vec<CommandItem> {
-    let playback_item = |named, key, to| {
-        CommandItem::new(named, key, CommandCategory::View, UiCommand::Playback(to))
+    let playback_item = |label, key, to| {
+        CommandItem::new(label, key, CommandCategory::View, UiCommand::Playback(to))
     };
-    let ui_item = |named, key, change| {
-        CommandItem::new(named, key, CommandCategory::View, UiCommand::Ui(change))
+    let ui_item = |label, key, change| {
+        CommandItem::new(label, key, CommandCategory::View, UiCommand::Ui(change))
     };
     let view_item =
-        |named, key, command| CommandItem::new(named, key, CommandCategory::View, command);
+        |label, key, command| CommandItem::new(label, key, CommandCategory::View, command);
     let action_item =
-        |named, key, command| CommandItem::new(named, key, CommandCategory::Action, command);
+        |label, key, command| CommandItem::new(label, key, CommandCategory::Action, command);
     vec![
         action_item(
             &command_name!("command-write"),
@@ -385,11 +385,11 @@ pub fn global_commands() -> Vec<CommandItem> {
 }
 
 /// Returns the global commands with these names, in the order of `names`.
-pub fn select_global_commands(names: &[Named]) -> Vec<CommandItem> {
+pub fn select_global_commands(names: &[CommandName]) -> Vec<CommandItem> {
     let all = global_commands();
     let found = names
         .iter()
-        .filter_map(|named| all.iter().find(|item| item.name == named.name));
+        .filter_map(|label| all.iter().find(|item| item.name == label.name));
     found.cloned().collect()
 }
 
@@ -419,10 +419,10 @@ pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem>
         Selection::Message(id) => {
             // The message may have been delivered since it was selected, or the run may have been
             // rewound.
-            let Some(flight) = world.in_flight_message(id) else {
+            let Some(message) = world.in_flight_message(id) else {
                 return Vec::new();
             };
-            let hold_or_release = if flight.held_at.is_some() {
+            let hold_or_release = if message.held_at.is_some() {
                 CommandItem::act(
                     &command_name!("command-release"),
                     "G",
@@ -451,25 +451,25 @@ pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem>
                 .clients()
                 .first()
                 .is_some_and(|it| it.current().is_some());
-            let mut context_commands = vec![CommandItem::new(
+            let mut items = vec![CommandItem::new(
                 &command_name!("command-write"),
                 "W",
                 CommandCategory::Action,
                 UiCommand::OpenWriteForm,
             )];
             if is_waiting {
-                context_commands.push(CommandItem::act(
+                items.push(CommandItem::act(
                     &command_name!("command-send-again"),
                     "",
                     [Action::SendAgain { to: None }],
                 ));
-                context_commands.push(CommandItem::act(
+                items.push(CommandItem::act(
                     &command_name!("command-stop-waiting"),
                     "",
                     [Action::Abandon],
                 ));
             }
-            context_commands
+            items
         }
         Selection::Client(_) | Selection::Cluster | Selection::Nothing => Vec::new(),
     }
@@ -528,8 +528,8 @@ fn server_commands(host: &Host) -> Vec<CommandItem> {
 
 /// Returns the actions that cut all links to and from a server and leave the other links unchanged.
 fn isolate(id: ServerId) -> [Action; 2] {
-    let (it, all) = (|| Selector::Server(id), || Selector::All);
-    [(it(), all()), (all(), it())].map(|(from, to)| Action::Cut { from, to })
+    let (server, all) = (|| Selector::Server(id), || Selector::All);
+    [(server(), all()), (all(), server())].map(|(from, to)| Action::Cut { from, to })
 }
 
 fn link_commands(world: &World, a: ServerId, b: ServerId) -> Vec<CommandItem> {

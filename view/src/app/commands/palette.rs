@@ -20,16 +20,16 @@ pub fn all_commands(
     selection: Selection,
     labs: fn(&World) -> Vec<CommandItem>,
 ) -> Vec<CommandItem> {
-    let mut all_commands = localized_commands(run, selection, labs);
+    let mut items = localized_commands(run, selection, labs);
     if i18n::language() != i18n::Language::English {
         let english = i18n::with_language(i18n::Language::English, || {
             localized_commands(run, selection, labs)
         });
-        for (item, english) in all_commands.iter_mut().zip(english) {
+        for (item, english) in items.iter_mut().zip(english) {
             item.english_keywords = [&english.name, " ", english.keywords].concat();
         }
     }
-    all_commands
+    items
 }
 
 fn localized_commands(
@@ -38,37 +38,35 @@ fn localized_commands(
     labs: fn(&World) -> Vec<CommandItem>,
 ) -> Vec<CommandItem> {
     let world = run.world();
-    let mut all_commands: Vec<CommandItem> = context_commands(world, selection);
-    all_commands.retain(|item| matches!(item.command, UiCommand::Act(_)));
+    let mut items: Vec<CommandItem> = context_commands(world, selection);
+    items.retain(|item| matches!(item.command, UiCommand::Act(_)));
     for host in world.hosts() {
         let server_items = context_commands(world, Selection::Server(host.id())).into_iter();
-        all_commands.extend(server_items.map(|item| CommandItem {
-            name: to_server(&item.name, host.id()),
+        items.extend(server_items.map(|item| CommandItem {
+            name: label_with_server(&item.name, host.id()),
             shortcut: "",
             ..item
         }));
     }
-    all_commands.extend(global_commands());
-    all_commands.extend(cluster_commands(run));
+    items.extend(global_commands());
+    items.extend(cluster_commands(run));
     // The commands that open a lab follow the one that opens the Labs tab.
     let opens_lab =
         |item: &CommandItem| matches!(item.command, UiCommand::Ui(UiChange::SwitchTab(_)));
     let (openers, others): (Vec<CommandItem>, Vec<CommandItem>) =
         labs(world).into_iter().partition(opens_lab);
     let labs_tab = UiCommand::Ui(UiChange::SwitchTab(Tab::Labs));
-    let index = all_commands
-        .iter()
-        .position(|item| item.command == labs_tab);
-    let index = index.map_or(all_commands.len(), |index| index + 1);
-    all_commands.splice(index..index, openers);
-    all_commands.extend(others);
-    all_commands.extend(
+    let index = items.iter().position(|item| item.command == labs_tab);
+    let index = index.map_or(items.len(), |index| index + 1);
+    items.splice(index..index, openers);
+    items.extend(others);
+    items.extend(
         Rule::all()
             .into_iter()
             .map(|rule| rule_command(world, rule)),
     );
     let questions = why::questions(run, selection).into_iter();
-    all_commands.extend(questions.map(|question| CommandItem {
+    items.extend(questions.map(|question| CommandItem {
         name: t!("why-asked", question = why::question_text(question)),
         keywords: if question == CausalQuery::NoProgress {
             t!("why-no-progress")
@@ -84,15 +82,15 @@ fn localized_commands(
     // finds them.
     let rule_of =
         |key| scenarios::chapter(key).map_or(scenarios::related_rule(key), scenarios::chapter_rule);
-    all_commands.extend(scenarios::LIST.iter().map(|file| CommandItem {
+    items.extend(scenarios::LIST.iter().map(|file| CommandItem {
         name: file.title().to_owned(),
-        keywords: rule_of(file.key).map_or("", |rule| describe::rule_text(rule).also),
+        keywords: rule_of(file.key).map_or("", |rule| describe::rule_text(rule).keywords),
         english_keywords: String::new(),
         shortcut: "",
         category: file.command_category(),
         command: UiCommand::OpenScenario(file.key),
     }));
-    all_commands
+    items
 }
 
 /// Returns the enabled buttons among the cluster-wide controls, such as preset partitions.
@@ -121,7 +119,7 @@ fn rule_command(world: &World, rule: Rule) -> CommandItem {
     let is_enabled = world.settings().options.rules.is_enabled(rule);
     CommandItem {
         name: text.sentence.to_owned(),
-        keywords: text.also,
+        keywords: text.keywords,
         english_keywords: String::new(),
         shortcut: "",
         category: CommandCategory::Rule,
@@ -149,17 +147,16 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     // Rules are too numerous to list for an empty query.
     let listed = |item: &CommandItem| !needle.is_empty() || item.category != CommandCategory::Rule;
     let matches = items.iter().filter(|item| listed(item) && is_match(item));
-    let mut matching_commands: Vec<CommandItem> = matches.cloned().collect();
+    let mut results: Vec<CommandItem> = matches.cloned().collect();
     // If the query looks like a symptom, rank explanations above actions, so that pressing Enter
     // does not inject the fault into the user's cluster.
     let is_named = |item: &CommandItem| {
         item.category == CommandCategory::Action && i18n::fold_case(&item.name).contains(&needle)
     };
     let is_scenario = |item: &CommandItem| matches!(item.command, UiCommand::OpenScenario(_));
-    let is_symptom =
-        matching_commands.iter().any(is_scenario) && !matching_commands.iter().any(is_named);
+    let is_symptom = results.iter().any(is_scenario) && !results.iter().any(is_named);
     // Within each category, labels that start with the query come first.
-    matching_commands.sort_by_key(|item| {
+    results.sort_by_key(|item| {
         let is_prefix = i18n::fold_case(&item.name).starts_with(&needle);
         (
             is_symptom && item.category == CommandCategory::Action,
@@ -167,7 +164,7 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
             !is_prefix,
         )
     });
-    matching_commands.truncate(MAX_RESULTS);
+    results.truncate(MAX_RESULTS);
     if let Ok(action) = parse_action(query.trim()) {
         let item = CommandItem {
             name: query.trim().to_owned(),
@@ -177,13 +174,13 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
             category: CommandCategory::Action,
             command: UiCommand::Act(vec![action]),
         };
-        matching_commands.insert(0, item);
+        results.insert(0, item);
     }
-    matching_commands
+    results
 }
 
 /// Appends the target server to a command's label, as in "Crash: server 2".
-fn to_server(name: &str, id: ServerId) -> String {
+fn label_with_server(name: &str, id: ServerId) -> String {
     t!("command-to-server", command = name, server = id)
 }
 

@@ -20,13 +20,13 @@ fn search_matches_common_terms_and_symptoms() {
             .next()
             .map(|item| item.name)
     };
-    for (query, named) in [
+    for (query, expected) in [
         ("partition", command_name!("command-partition")),
         ("RECONNECT ALL", command_name!("command-reconnect")),
         ("seed", command_name!("command-other-timing")),
         ("prevote", command_name!("command-options")),
     ] {
-        assert_eq!(first(query).as_deref(), Some(named.name), "{query}");
+        assert_eq!(first(query).as_deref(), Some(expected.name), "{query}");
     }
     let restart = matching_commands(&all, "restart 2");
     let is_restart = |item: &CommandItem| matches!(&item.command, UiCommand::Act(actions) if actions[0].to_string() == "restart 2");
@@ -43,12 +43,17 @@ fn search_matches_common_terms_and_symptoms() {
             .iter()
             .find(|item| item.category == CommandCategory::Rule);
         assert!(rule.is_some(), "{query}");
-        let plays = |item: &CommandItem| matches!(item.command, UiCommand::OpenScenario(_));
-        assert!(rules.iter().any(plays), "{query}");
+        let opens_scenario =
+            |item: &CommandItem| matches!(item.command, UiCommand::OpenScenario(_));
+        assert!(rules.iter().any(opens_scenario), "{query}");
         assert_ne!(rules[0].category, CommandCategory::Action, "{query}");
     }
-    let cuts = |item: &CommandItem| item.name == t!("command-partition");
-    assert!(matching_commands(&all, "split brain").iter().any(cuts));
+    let is_partition = |item: &CommandItem| item.name == t!("command-partition");
+    assert!(
+        matching_commands(&all, "split brain")
+            .iter()
+            .any(is_partition)
+    );
     assert_eq!(first("stuck").as_deref(), Some("Why does nothing happen?"));
     for query in [
         "kill",
@@ -89,25 +94,25 @@ fn english_terms_match_in_every_language() {
 fn shortcuts_are_unique_within_each_menu() {
     let run = run_of("servers 3\nclient pause 20ms\n", 1_000_000);
     let leader = run.world().leader().unwrap();
-    let flight = run.world().in_flight_messages().next().unwrap().id;
+    let message = run.world().in_flight_messages().next().unwrap().id;
     for selection in [
         selection::Selection::Nothing,
         selection::Selection::Server(leader),
         selection::Selection::Link(ServerId(1), ServerId(2)),
-        selection::Selection::Message(flight),
+        selection::Selection::Message(message),
         selection::Selection::Client(0),
     ] {
-        let verbs = context_commands(run.world(), selection);
-        assert!(verbs.len() <= 4, "{verbs:?}");
-        let mut keys: Vec<&str> = verbs.iter().map(|item| item.shortcut).collect();
+        let menu = context_commands(run.world(), selection);
+        assert!(menu.len() <= 4, "{menu:?}");
+        let mut keys: Vec<&str> = menu.iter().map(|item| item.shortcut).collect();
         keys.retain(|key| !key.is_empty());
         let count = keys.len();
         keys.sort_unstable();
         keys.dedup();
-        assert_eq!(keys.len(), count, "{verbs:?}");
+        assert_eq!(keys.len(), count, "{menu:?}");
     }
-    let always = global_commands();
-    let mut keys: Vec<&str> = always.iter().map(|item| item.shortcut).collect();
+    let global = global_commands();
+    let mut keys: Vec<&str> = global.iter().map(|item| item.shortcut).collect();
     keys.retain(|key| !key.is_empty());
     let count = keys.len();
     keys.sort_unstable();
@@ -128,11 +133,11 @@ fn offered_server_actions_are_not_skipped() {
             let now = run.world().now();
             for action in actions {
                 let event = run.act(now, action.clone()).unwrap();
-                let done = matches!(
+                let applied = matches!(
                     &event.kind,
                     raftworks_sim::EventKind::Acted { skipped: None, .. }
                 );
-                assert!(done, "{}: {action}", item.name);
+                assert!(applied, "{}: {action}", item.name);
             }
         }
     }

@@ -140,7 +140,7 @@ pub async fn decode_embed_with_pauses(
             .map(str::to_owned),
         embedding: Embedding {
             views: if shows_crdt_view {
-                vec![EmbedView::Worlds]
+                vec![EmbedView::Crdt]
             } else {
                 views(&pairs)?
             },
@@ -184,12 +184,15 @@ fn views(pairs: &Pairs) -> Result<Vec<EmbedView>, LinkError> {
     let Some(text) = value(pairs, "views") else {
         return Ok(Embedding::default().views);
     };
-    let known = ExpectedValue::OneOf("picture, logs, sequence, requests");
-    let one = |name| find(&VIEWS, name).ok_or_else(|| bad_parameter("views", name, known));
-    let mut views: Vec<EmbedView> = text.split_whitespace().map(one).collect::<Result<_, _>>()?;
+    let expected = ExpectedValue::OneOf("picture, logs, sequence, requests");
+    let parse = |name| find(&VIEWS, name).ok_or_else(|| bad_parameter("views", name, expected));
+    let mut views: Vec<EmbedView> = text
+        .split_whitespace()
+        .map(parse)
+        .collect::<Result<_, _>>()?;
     views.dedup();
     if views.is_empty() {
-        return Err(bad_parameter("views", text, known));
+        return Err(bad_parameter("views", text, expected));
     }
     Ok(views)
 }
@@ -230,7 +233,7 @@ mod tests {
         assert!(decode_embed("", "").is_err());
         let error = decode_embed("?scenario=x", "").unwrap_err().to_string();
         assert!(error.contains("figure-7"), "{error}");
-        for wrong in [
+        for invalid in [
             "speed=fast",
             "start=soon",
             "theme=blue",
@@ -241,22 +244,25 @@ mod tests {
             "views=",
             "controls=all",
         ] {
-            let query = format!("?scenario=welcome&{wrong}");
-            assert!(decode_embed(&query, "").is_err(), "{wrong}");
+            let query = format!("?scenario=welcome&{invalid}");
+            assert!(decode_embed(&query, "").is_err(), "{invalid}");
         }
         let query = "?scenario=welcome&views=picture+logs&controls=none";
         let embedding = decode_embed(query, "").unwrap().embedding;
         assert_eq!(
             embedding.views,
-            [EmbedView::Picture, EmbedView::Panel(Panel::Logs)]
+            [EmbedView::Cluster, EmbedView::Panel(Panel::Logs)]
         );
         assert_eq!(embedding.controls, EmbedControls::None);
         // Scenario text goes in the fragment.
-        let own = decode_embed("?theme=dark", "#text=servers+3%0A").unwrap();
-        assert_eq!(own.source, ScenarioSource::Text("servers 3\n".to_owned()));
+        let inline = decode_embed("?theme=dark", "#text=servers+3%0A").unwrap();
+        assert_eq!(
+            inline.source,
+            ScenarioSource::Text("servers 3\n".to_owned())
+        );
         // A share link also goes in the fragment.
-        let moment = "#v=2&scenario=leader-crash&seed=3&at=700&do=600+at+1s+crash+3";
-        let link = decode_embed("?autoplay=0", moment).unwrap().link.unwrap();
+        let fragment = "#v=2&scenario=leader-crash&seed=3&at=700&do=600+at+1s+crash+3";
+        let link = decode_embed("?autoplay=0", fragment).unwrap().link.unwrap();
         assert_eq!((link.seed, link.moment, link.actions.len()), (3, 700, 1));
         let error = decode_embed("", "#text=srvers+3").unwrap_err();
         assert!(error.to_string().contains("line 1, column 1"), "{error}");

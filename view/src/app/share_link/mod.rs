@@ -319,22 +319,22 @@ pub fn is_presentation(fragment: &str) -> bool {
 /// perform them.
 pub fn from_start(tab: Tab, link: ShareLink) -> String {
     let is_course = tab == Tab::Learn;
-    let from_start = ShareLink {
+    let rewound = ShareLink {
         moment: 0,
         time_us: 0,
         actions: if is_course { Vec::new() } else { link.actions },
         provenance: None,
         ..link
     };
-    with_tab(tab, "play=1", &encode(&from_start))
+    with_tab(tab, "play=1", &encode(&rewound))
 }
 
 /// Returns whether the fragment names a tab but no run. Such a link switches tabs and keeps the
 /// current run.
 pub fn names_only_a_tab(fragment: &str, labs: &[Tab]) -> bool {
     let names_run = |(name, _): &(String, String)| matches!(&**name, "v" | "scenario" | "text");
-    let is_alone = |pairs: Pairs| !pairs.iter().any(names_run);
-    tab(fragment, labs).is_some() && pairs(fragment).is_ok_and(is_alone)
+    let has_no_run = |pairs: Pairs| !pairs.iter().any(names_run);
+    tab(fragment, labs).is_some() && pairs(fragment).is_ok_and(has_no_run)
 }
 
 /// Builds a fragment from a tab, a lab's query parameters and an encoded link. Empty parts are
@@ -445,9 +445,9 @@ mod tests {
             600_000,
         )))
         .unwrap();
-        let again = link.run().unwrap();
+        let replayed = link.run().unwrap();
         assert_eq!(
-            (again.moment(), link.mismatched_version(&again)),
+            (replayed.moment(), link.mismatched_version(&replayed)),
             (run.moment(), None)
         );
         let provenance = Provenance {
@@ -458,7 +458,7 @@ mod tests {
             provenance: Some(provenance),
             ..link
         };
-        assert_eq!(older.mismatched_version(&again), Some("0.0.1"));
+        assert_eq!(older.mismatched_version(&replayed), Some("0.0.1"));
     }
 
     #[test]
@@ -506,13 +506,13 @@ mod tests {
 
     proptest! {
         #[test]
-        fn anything_is_read_or_refused(text in "\\PC{0,200}") {
+        fn decoding_never_panics(text in "\\PC{0,200}") {
             let _ = decode(&text);
             let _ = decode_embed(&text, &text);
         }
 
         #[test]
-        fn texts_and_seeds_read_back(seed in any::<u64>(), moment in 0..=MAX_MOMENT, word in "[a-zA-Z0-9 +&=%#;]{0,40}") {
+        fn texts_and_seeds_round_trip(seed in any::<u64>(), moment in 0..=MAX_MOMENT, word in "[a-zA-Z0-9 +&=%#;]{0,40}") {
             let text = format!("title \"{word}\"\nservers 3\n");
             let link = ShareLink {
                 source: ScenarioSource::Text(text), seed, moment, time_us: moment, actions: Vec::new(), provenance: None,

@@ -256,8 +256,8 @@ impl Recorder {
                 }
             }
             let mut cursor = 0;
-            let drawn = elements(&part.markup).filter(|markup| !markup.contains(SELECTION_CLASS));
-            for markup in drawn {
+            let leaves = elements(&part.markup).filter(|markup| !markup.contains(SELECTION_CLASS));
+            for markup in leaves {
                 let leaf = Sprite::find_or_insert(
                     &mut sprite.children,
                     &mut cursor,
@@ -315,13 +315,13 @@ fn opacity(world: &World, part: &SvgPart, time: Time) -> f64 {
     let Motion::Message(id) = part.motion else {
         return 1.0;
     };
-    let flight = world.in_flight_message(id);
-    flight.map_or(1.0, |flight| message_opacity(flight, time.0))
+    let message = world.in_flight_message(id);
+    message.map_or(1.0, |message| message_opacity(message, time.0))
 }
 
 /// Iterates over the leaf elements of SVG markup, flattening groups.
-fn elements(inside: &str) -> impl Iterator<Item = &str> {
-    let mut rest = inside;
+fn elements(markup: &str) -> impl Iterator<Item = &str> {
+    let mut rest = markup;
     std::iter::from_fn(move || {
         while let Some(group) = rest.strip_prefix("<g ").or(rest.strip_prefix("</g")) {
             rest = group.split_once('>').map_or("", |(_, after)| after);
@@ -341,7 +341,7 @@ fn elements(inside: &str) -> impl Iterator<Item = &str> {
 /// Renders a caption as SVG text elements: the first sentence on one or two lines, and the rest in
 /// small print.
 fn caption(text: &str, viewport: Viewport, lines: usize) -> Vec<String> {
-    let (text, more) = split_headline(text, viewport);
+    let (text, rest) = split_headline(text, viewport);
     // A character is about half as wide as the font size.
     let fits = |chars: usize| (viewport.width - 32.0) / 0.54 / chars.max(1) as f64;
     let chars = text.chars().count();
@@ -364,7 +364,7 @@ fn caption(text: &str, viewport: Viewport, lines: usize) -> Vec<String> {
     let large = large.into_iter().enumerate();
     let large =
         large.map(|(index, line)| draw("caption", first + index as f64 * size * 1.25, size, line));
-    let small = wrap_small_print(more, viewport).into_iter().enumerate();
+    let small = wrap_small_print(rest, viewport).into_iter().enumerate();
     let small = small.map(|(index, line)| {
         let y = bottom + 4.0 + (index + 1) as f64 * SMALL_LINE_HEIGHT;
         draw("caption more", y, SMALL_FONT_SIZE, &line)

@@ -114,9 +114,9 @@ impl Sequence {
             window.reveal(until.0 as f64);
         }
         let actions = run.actions().to_vec();
-        let mut whole =
+        let mut replay =
             Run::replay(Arc::clone(run.scenario()), run.seed(), actions).with_event_index();
-        whole.seek_time(Time(until.0 + LOOKAHEAD_US));
+        replay.seek_time(Time(until.0 + LOOKAHEAD_US));
         let (width, height) = (
             viewport.width - LANE_NAMES_WIDTH,
             viewport.height - TOP_MARGIN,
@@ -127,7 +127,7 @@ impl Sequence {
             drawing: SvgPart::decorative("sequence", "sequence", String::new()),
             overlay: SvgPart::decorative("later", "later", overlay_markup(width, height)),
         };
-        sequence.drawing.markup = sequence.draw(&whole, height);
+        sequence.drawing.markup = sequence.draw(&replay, height);
         sequence
     }
 
@@ -135,12 +135,12 @@ impl Sequence {
         let world = run.world();
         let servers = world.hosts().len();
         let lanes = servers + world.clients().len();
-        let Some(outline) = run.event_index() else {
+        let Some(index) = run.event_index() else {
             return String::new();
         };
         let filter = DiagramFilter::default();
         let plot = Plot::new(
-            outline,
+            index,
             self.window,
             &filter,
             lanes,
@@ -151,9 +151,9 @@ impl Sequence {
             moment: run.moment(),
             time_us: u64::MAX,
         };
-        let mut picture = draw(&plot, Highlight::default(), now, &[]);
+        let mut list = draw(&plot, Highlight::default(), now, &[]);
         for (lane, y) in plot.lanes() {
-            picture.labels.push(TextLabel {
+            list.labels.push(TextLabel {
                 x: 12.0 - LANE_NAMES_WIDTH,
                 y: y + 4.0,
                 text: describe::lane(lane, servers),
@@ -166,7 +166,7 @@ impl Sequence {
             "--page" => "var(--stage)".to_owned(),
             name => format!("var({name})"),
         };
-        picture.to_svg_fragment(&PAINTS.map(colour))
+        list.to_svg_fragment(&PAINTS.map(colour))
     }
 
     /// Returns the position of the playhead at `time`.

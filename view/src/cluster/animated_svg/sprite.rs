@@ -40,14 +40,16 @@ impl Sprite {
     /// Returns a free sprite with this key, or inserts a new one at `cursor`. Moves `cursor` past
     /// the result, so that new sprites keep their drawing order.
     pub(super) fn find_or_insert<'a>(
-        all: &'a mut Vec<Sprite>,
+        sprites: &'a mut Vec<Sprite>,
         cursor: &mut usize,
         key: &str,
         markup: &str,
         is_free: impl Fn(&Sprite) -> bool,
     ) -> &'a mut Sprite {
-        let found = all.iter().position(|one| one.key == key && is_free(one));
-        let at = found.unwrap_or_else(|| {
+        let found = sprites
+            .iter()
+            .position(|sprite| sprite.key == key && is_free(sprite));
+        let index = found.unwrap_or_else(|| {
             let new = Sprite {
                 key: key.to_owned(),
                 owner: String::new(),
@@ -56,11 +58,11 @@ impl Sprite {
                 keyframes: Vec::new(),
                 children: Vec::new(),
             };
-            all.insert(*cursor, new);
+            sprites.insert(*cursor, new);
             *cursor
         });
-        *cursor = at + 1;
-        &mut all[at]
+        *cursor = index + 1;
+        &mut sprites[index]
     }
 
     /// Returns the end of the last visible interval, in milliseconds.
@@ -77,9 +79,9 @@ impl Sprite {
 
     /// Adds a keyframe, and drops the previous one if linear interpolation reproduces it.
     pub(super) fn add_keyframe(&mut self, at_ms: f64, keyframe: Keyframe) {
-        let begun = self.visible_ms.last().map_or(0.0, |(from, _)| *from);
+        let visible_since = self.visible_ms.last().map_or(0.0, |(from, _)| *from);
         if let [.., (before_ms, before), (last_ms, last)] = self.keyframes.as_slice()
-            && *before_ms >= begun
+            && *before_ms >= visible_since
             && last_ms > before_ms
         {
             let fraction = (last_ms - before_ms) / (at_ms - before_ms);
@@ -98,10 +100,10 @@ impl Sprite {
         &self,
         parent_visible_ms: &[(f64, f64)],
         sheet: &mut AnimationSheet,
-        to: &mut String,
+        out: &mut String,
     ) {
         let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
-        to.push_str(tag);
+        out.push_str(tag);
         let is_initially_visible = self.visible_ms.first().is_some_and(|it| it.0 == 0.0);
         let is_moving = self
             .keyframes
@@ -109,7 +111,7 @@ impl Sprite {
             .any(|(_, keyframe)| *keyframe != self.keyframes[0].1);
         let rest = if is_moving || self.visible_ms != parent_visible_ms {
             if !is_initially_visible {
-                to.push_str(" visibility=\"hidden\"");
+                out.push_str(" visibility=\"hidden\"");
             }
             let rule = sheet.rule(
                 self.frames(sheet.duration_ms, is_initially_visible),
@@ -122,23 +124,23 @@ impl Sprite {
         // Static attributes for renderers that do not animate, and for still images.
         match self.keyframes.first() {
             Some((_, Keyframe::At(at, _))) => {
-                let _ = write!(to, " transform=\"{}\"", translate(*at));
+                let _ = write!(out, " transform=\"{}\"", translate(*at));
             }
             Some((_, Keyframe::Ring(elapsed))) => {
                 let elapsed = Fixed(*elapsed, 3);
                 let _ = write!(
-                    to,
+                    out,
                     " pathLength=\"1\" stroke-dasharray=\"1\" stroke-dashoffset=\"{elapsed}\""
                 );
             }
             None => {}
         }
-        let _ = write!(to, " {rest}");
-        for inner in &self.children {
-            inner.write(&self.visible_ms, sheet, to);
+        let _ = write!(out, " {rest}");
+        for child in &self.children {
+            child.write(&self.visible_ms, sheet, out);
         }
         for _ in self.markup.matches("<g ") {
-            to.push_str("</g>");
+            out.push_str("</g>");
         }
     }
 
@@ -241,8 +243,8 @@ impl AnimationSheet {
         } else {
             ""
         };
-        let known = self.rules.iter().position(|(it, _)| *it == frames);
-        known.unwrap_or_else(|| {
+        let existing = self.rules.iter().position(|(it, _)| *it == frames);
+        existing.unwrap_or_else(|| {
             self.rules.push((frames, timing));
             self.rules.len() - 1
         })

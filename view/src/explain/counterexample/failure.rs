@@ -57,9 +57,8 @@ fn impact(property: Property) -> Impact {
 /// Returns the earliest of the most serious violations in `world`.
 pub fn worst_violation(world: &World) -> Option<&Violation> {
     let all = world.violations().iter().enumerate();
-    let worst_violation =
-        all.max_by_key(|(index, violation)| (impact(violation.property), Reverse(*index)));
-    worst_violation.map(|(_, violation)| violation)
+    let worst = all.max_by_key(|(index, violation)| (impact(violation.property), Reverse(*index)));
+    worst.map(|(_, violation)| violation)
 }
 
 /// Returns the first harmful violation, simulating ahead if necessary.

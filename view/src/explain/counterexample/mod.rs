@@ -94,10 +94,10 @@ pub fn failure_event(run: &Run) -> Option<u64> {
 /// ```
 pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
     match failure::failing_violation(run) {
-        Some(found) => {
+        Some(violation) => {
             let mut run = run.fork();
-            run.seek(found.event + 1);
-            Some(explain_violation(&run, &found))
+            run.seek(violation.event + 1);
+            Some(explain_violation(&run, &violation))
         }
         None => explain_stall(run),
     }
@@ -119,24 +119,24 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     );
     let (headline, consequence) = failure_text(&violation.detail);
     let mut highlighted_servers = servers_to_highlight(&violation.detail);
-    let lied = events
+    let lie_event = events
         .iter()
-        .find(|moment| lie == Some(moment.event.number));
+        .find(|key_event| lie == Some(key_event.event.number));
     let meaning = describe::property_text(violation.property).meaning;
-    let (more, fault, objection) = match (disabled_rule, lied) {
+    let (explanation, fault, objection) = match (disabled_rule, lie_event) {
         (Some((rule, _)), _) => {
-            let (server, fault, mark) = fault(&events, decisive_event, rule);
+            let (server, fault, label) = fault(&events, decisive_event, rule);
             if highlighted_servers
                 .iter()
                 .all(|(other, _)| *other != server)
             {
-                highlighted_servers.push((server, mark));
+                highlighted_servers.push((server, label));
             }
-            (prevents(rule), fault, rule_says_no(rule))
+            (prevention_text(rule), fault, rule_objection(rule))
         }
-        (None, Some(lied)) => (
+        (None, Some(lie_event)) => (
             meaning.to_owned(),
-            describe::event_sentence(&lied.event).text,
+            describe::event_sentence(&lie_event.event).text,
             match run.world().proofs().first() {
                 Some(proof) => t!("counterexample-proven", culprit = proof.culprit),
                 None => t!("counterexample-believed").to_owned(),
@@ -144,8 +144,8 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         ),
         (None, None) => (
             meaning.to_owned(),
-            failure_sentence(&describe::detail(&first.detail)),
-            raft_says_no(first.property),
+            to_sentence(&describe::detail(&first.detail)),
+            property_objection(first.property),
         ),
     };
     let mut steps = steps(&events, decisive_event, &fault, &objection);
@@ -154,7 +154,9 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     }
     Counterexample {
         headline,
-        details: format!("{consequence} {more}").trim_start().to_owned(),
+        details: format!("{consequence} {explanation}")
+            .trim_start()
+            .to_owned(),
         property: t!(
             "counterexample-is-violated",
             property = violation.property.name()
@@ -174,20 +176,20 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         decisive_event,
         last_scenario_event(run)?,
     );
-    let (server, fault, mark) = fault(&events, decisive_event, rule);
-    let mut steps = steps(&events, decisive_event, &fault, &rule_says_no(rule));
+    let (server, fault, label) = fault(&events, decisive_event, rule);
+    let mut steps = steps(&events, decisive_event, &fault, &rule_objection(rule));
     if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
         t!("counterexample-stays-so").clone_into(&mut last.sentence);
     }
     let scenario = run.scenario();
-    let about = localize(run.world(), &scenario.description);
+    let description = localize(run.world(), &scenario.description);
     Some(Counterexample {
         headline: format!("{}.", localize(run.world(), &scenario.title)),
-        details: format!("{about} {}", prevents(rule)),
+        details: format!("{description} {}", prevention_text(rule)),
         property: t!("counterexample-stands-still").to_owned(),
         arrows: arrows(&events, decisive_event),
         steps,
-        highlighted_servers: vec![(server, mark)],
+        highlighted_servers: vec![(server, label)],
     })
 }
 
@@ -205,15 +207,15 @@ fn steps(
     fault: &str,
     objection: &str,
 ) -> Vec<CounterexampleStep> {
-    let all = events.iter().map(|moment| {
-        let is_decisive = moment.event.number == decisive_event;
+    let all = events.iter().map(|key_event| {
+        let is_decisive = key_event.event.number == decisive_event;
         CounterexampleStep {
-            event: moment.event.number,
-            time_us: moment.event.time.0,
+            event: key_event.event.number,
+            time_us: key_event.event.time.0,
             sentence: if is_decisive {
                 fault.to_owned()
             } else {
-                describe::event_sentence(&moment.event).text
+                describe::event_sentence(&key_event.event).text
             },
             objection: is_decisive.then(|| objection.to_owned()),
         }
@@ -249,10 +251,10 @@ fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: 
 /// Returns the server that broke `rule` in the decisive event, a description of what it did, and
 /// its label.
 fn fault(events: &[KeyEvent], decisive_event: u64, rule: Rule) -> (ServerId, String, String) {
-    let moment = events
+    let key_event = events
         .iter()
-        .find(|moment| moment.event.number == decisive_event);
-    let server = moment.and_then(KeyEvent::server).unwrap_or(ServerId(1));
+        .find(|key_event| key_event.event.number == decisive_event);
+    let server = key_event.and_then(KeyEvent::server).unwrap_or(ServerId(1));
     let (sentence, label) = describe::fault_text(rule, server);
     (server, sentence, label.to_owned())
 }
@@ -279,9 +281,9 @@ fn servers_to_highlight(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
 fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, String, bool)> {
     let mut votes: Vec<(ServerId, Term)> = Vec::new();
     let mut arrows: Vec<(ServerId, ServerId, String, bool)> = Vec::new();
-    for moment in events {
-        let is_decisive = moment.event.number == decisive_event;
-        let mut notes = moment.event.notes.iter();
+    for key_event in events {
+        let is_decisive = key_event.event.number == decisive_event;
+        let mut notes = key_event.event.notes.iter();
         let vote = notes.find_map(|(voter, note)| match *note {
             Note::VoteGranted { candidate, term } => Some((*voter, candidate, term)),
             _ => None,
@@ -296,14 +298,14 @@ fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, 
             votes.push((voter, term));
             arrows.push((voter, candidate, label.to_owned(), is_decisive || again));
         } else if is_decisive
-            && let EventKind::Delivered { message, .. } = &moment.event.kind
+            && let EventKind::Delivered { message, .. } = &key_event.event.kind
             && let Some((from, to)) = message.servers()
         {
             let label = match message.kind {
                 MessageKind::RequestVoteReply => t!("counterexample-a-vote"),
                 other => describe::message_name(other),
             };
-            arrows.retain(|(other, then, ..)| (*other, *then) != (from, to));
+            arrows.retain(|(other, other_to, ..)| (*other, *other_to) != (from, to));
             arrows.push((from, to, label.to_owned(), true));
         }
     }
@@ -311,8 +313,8 @@ fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, 
 }
 
 /// Returns the headline for a violation and a sentence about its consequence, which may be empty.
-fn failure_text(seen: &ViolationDetail) -> (String, &'static str) {
-    match seen {
+fn failure_text(violation: &ViolationDetail) -> (String, &'static str) {
+    match violation {
         ViolationDetail::TwoLeaders { term, .. } => (
             t!("counterexample-two-leaders", term),
             t!("counterexample-two-leaders.consequence"),
@@ -369,19 +371,19 @@ fn failure_text(seen: &ViolationDetail) -> (String, &'static str) {
             t!("counterexample-twice").to_owned(),
             t!("counterexample-twice.consequence"),
         ),
-        other => (failure_sentence(&detail(other)), ""),
+        other => (to_sentence(&detail(other)), ""),
     }
 }
 
 /// Turns a phrase into a sentence by capitalizing it and appending a period.
-pub fn failure_sentence(seen: &str) -> String {
-    let mut letters = seen.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(letters).chain(['.']).collect()
+pub fn to_sentence(phrase: &str) -> String {
+    let mut chars = phrase.chars();
+    let first = chars.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(chars).chain(['.']).collect()
 }
 
 /// Returns the sentence stating that `rule` prevents the failure.
-fn prevents(rule: Rule) -> String {
+fn prevention_text(rule: Rule) -> String {
     let rule = rule_text(rule).sentence;
     let mut lowercase_rule = rule.to_owned();
     if let Some(first) = lowercase_rule.get_mut(..1) {
@@ -391,7 +393,7 @@ fn prevents(rule: Rule) -> String {
 }
 
 /// Returns the note that `rule` forbids the decisive step, citing the rule's section.
-fn rule_says_no(rule: Rule) -> String {
+fn rule_objection(rule: Rule) -> String {
     t!(
         "counterexample-rule-forbids",
         section = rule_text(rule).section
@@ -399,7 +401,7 @@ fn rule_says_no(rule: Rule) -> String {
 }
 
 /// Returns the note that Raft forbids the decisive step, citing the source of `property`.
-fn raft_says_no(property: Property) -> String {
+fn property_objection(property: Property) -> String {
     t!("counterexample-raft-forbids", property = property.source())
 }
 

@@ -63,5 +63,5 @@ fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
         }
         checker.observe(&world);
     }
-    checker.finish(&world).iter().all(|verdict| verdict.holds)
+    checker.finish(&world).iter().all(|result| result.holds)
 }

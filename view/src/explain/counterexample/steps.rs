@@ -45,10 +45,10 @@ pub(super) fn key_events(
     failure: u64,
 ) -> Vec<KeyEvent> {
     let from = decisive_event.min(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
-    let mut walk = run.cursor_at(from);
+    let mut cursor = run.cursor_at(from);
     let mut chosen: Vec<(u8, Event)> = Vec::new();
-    while walk.moment() <= failure
-        && let Some(world) = walk.step(run)
+    while cursor.moment() <= failure
+        && let Some(world) = cursor.step(run)
     {
         let Some(event) = world.last_event() else {
             break;
@@ -72,12 +72,12 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
     if !run.latest().is_attacked() {
         return None;
     }
-    let (mut walk, mut last) = (
+    let (mut cursor, mut last) = (
         run.cursor_at(failure.saturating_sub(MAX_LOOK_BACK_EVENTS)),
         None,
     );
-    while walk.moment() <= failure
-        && let Some(world) = walk.step(run)
+    while cursor.moment() <= failure
+        && let Some(world) = cursor.step(run)
     {
         let event = world.last_event()?;
         if let EventKind::Acted {
@@ -165,7 +165,7 @@ impl ViolationFocus {
             .effects
             .iter()
             .map(|effect| self.effect_weight(effect));
-        let done = match &event.kind {
+        let acted = match &event.kind {
             EventKind::Acted {
                 action,
                 skipped: None,
@@ -173,7 +173,7 @@ impl ViolationFocus {
             } => action_weight(action),
             _ => 0,
         };
-        notes.chain(effects).max().unwrap_or(0).max(done)
+        notes.chain(effects).max().unwrap_or(0).max(acted)
     }
 
     fn note_weight(&self, server: ServerId, note: &Note) -> u8 {

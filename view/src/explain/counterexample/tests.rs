@@ -62,7 +62,7 @@ fn decisive_step_is_the_last_chance_to_enable_the_rule() {
     let mut tried = 0;
     for rule in Rule::all() {
         let run = run_example(rule);
-        let Some(found) = failure::failing_violation(&run) else {
+        let Some(failure) = failure::failing_violation(&run) else {
             continue;
         };
         let counterexample = find_counterexample(&run).unwrap();
@@ -71,22 +71,22 @@ fn decisive_step_is_the_last_chance_to_enable_the_rule() {
             .iter()
             .find(|step| step.objection.is_some());
         let decisive_step = decisive_step.unwrap().event;
-        let is_harmed = |enable_at: u64| {
+        let is_violated = |enable_at: u64| {
             let mut run = run.fork();
             run.seek(enable_at);
             let now = run.world().now();
             run.act(now, Action::Switch(Setting::Rule(rule, true)));
-            run.seek_time(Time(found.time.0 + 500_000));
+            run.seek_time(Time(failure.time.0 + 500_000));
             let mut all = run.world().violations().iter();
-            all.any(|violation| violation.property == found.property)
+            all.any(|violation| violation.property == failure.property)
         };
         assert!(
-            !is_harmed(decisive_step),
+            !is_violated(decisive_step),
             "{}: {decisive_step} is too late",
             rule.name()
         );
         assert!(
-            is_harmed(decisive_step + 1),
+            is_violated(decisive_step + 1),
             "{}: {decisive_step} is early",
             rule.name()
         );

@@ -4,39 +4,39 @@
 use raftworks_sim::check::availability::{Availability, Contribution, Obstacle, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Members, Quorums, Role, ServerId, World};
 
-use super::labels::Trouble;
+use super::labels::ServerProblem;
 
 /// The cluster's state as seen from a reference server.
 pub(super) struct ClusterPerspective<'a> {
     pub(super) world: &'a World,
-    pub(super) outlook: QuorumAnalysis<'a>,
-    pub(super) standing: Availability,
+    pub(super) analysis: QuorumAnalysis<'a>,
+    pub(super) availability: Availability,
     /// The effective leader or, failing that, the server best placed to become leader.
     pub(super) reference: &'a Host,
     /// All voters, including those of both configurations during joint consensus.
     pub(super) voters: Vec<ServerId>,
     /// The voters that the reference server cannot count on, each with the reason.
-    pub(super) unavailable: Vec<(ServerId, Trouble)>,
+    pub(super) unavailable: Vec<(ServerId, ServerProblem)>,
 }
 
 impl<'a> ClusterPerspective<'a> {
     /// Returns `None` only if there are no servers, which no valid scenario allows.
     pub(super) fn of(world: &'a World) -> Option<ClusterPerspective<'a>> {
-        let outlook = QuorumAnalysis::new(world);
-        let standing = outlook.availability();
-        let reference = reference(world, outlook, standing)?;
+        let analysis = QuorumAnalysis::new(world);
+        let availability = analysis.availability();
+        let reference = reference(world, analysis, availability)?;
         let mut cluster = ClusterPerspective {
             world,
-            outlook,
-            standing,
+            analysis,
+            availability,
             reference,
             voters: reference.node().configuration().all(),
             unavailable: Vec::new(),
         };
         let configuration = cluster.configuration();
         cluster.voters.retain(|&id| configuration.is_voter(id));
-        let trouble = |&id: &ServerId| Some((id, cluster.trouble(id)?));
-        cluster.unavailable = cluster.voters.iter().filter_map(trouble).collect();
+        let problem = |&id: &ServerId| Some((id, cluster.problem(id)?));
+        cluster.unavailable = cluster.voters.iter().filter_map(problem).collect();
         Some(cluster)
     }
 
@@ -58,7 +58,7 @@ impl<'a> ClusterPerspective<'a> {
         self.quorums() == Quorums::majority(self.voters.len())
     }
 
-    pub(super) fn leads(&self) -> bool {
+    pub(super) fn is_leader(&self) -> bool {
         self.reference.is_leader()
     }
 
@@ -74,37 +74,37 @@ impl<'a> ClusterPerspective<'a> {
     }
 
     /// Returns the reason why the reference server cannot count on server `id`, if any.
-    pub(super) fn trouble(&self, id: ServerId) -> Option<Trouble> {
-        let service = if self.leads() {
+    pub(super) fn problem(&self, id: ServerId) -> Option<ServerProblem> {
+        let contribution = if self.is_leader() {
             Contribution::Store
         } else {
             Contribution::Vote
         };
         let reference = self.reference.id();
-        let heard = (
-            self.outlook.can_reach(reference, id),
-            self.outlook.can_reach(id, reference),
+        let links = (
+            self.analysis.can_reach(reference, id),
+            self.analysis.can_reach(id, reference),
         );
-        Some(match self.outlook.obstacle(reference, id, service)? {
-            Obstacle::Down => Trouble::Down,
-            Obstacle::Paused => Trouble::Paused,
-            Obstacle::DiskStuck => Trouble::DiskStuck,
-            Obstacle::DiskFull => Trouble::DiskFull,
-            Obstacle::Regressed => Trouble::Forgetful,
-            _ if self.leads() && heard == (false, true) => Trouble::Deaf,
-            _ if self.leads() && heard == (true, false) => Trouble::Mute,
-            _ => Trouble::CutOff,
+        Some(match self.analysis.obstacle(reference, id, contribution)? {
+            Obstacle::Down => ServerProblem::Down,
+            Obstacle::Paused => ServerProblem::Paused,
+            Obstacle::DiskStuck => ServerProblem::DiskStuck,
+            Obstacle::DiskFull => ServerProblem::DiskFull,
+            Obstacle::Regressed => ServerProblem::Regressed,
+            _ if self.is_leader() && links == (false, true) => ServerProblem::CannotReceive,
+            _ if self.is_leader() && links == (true, false) => ServerProblem::CannotSend,
+            _ => ServerProblem::Unreachable,
         })
     }
 
     /// Returns the leader that all reachable voters still follow, if it has become unavailable.
-    pub(super) fn undetected_leader_failure(&self) -> Option<(ServerId, Trouble)> {
-        let followed = self.reference.node().leader()?;
-        let missing = self.unavailable.iter().find(|(id, _)| *id == followed)?;
-        let reached = self.voters.iter().filter(|&&id| self.trouble(id).is_none());
-        let mut hosts = reached.filter_map(|&id| self.world.host(id));
-        let follow = hosts.all(|host| host.node().leader() == Some(followed));
-        follow.then_some(*missing)
+    pub(super) fn undetected_leader_failure(&self) -> Option<(ServerId, ServerProblem)> {
+        let leader = self.reference.node().leader()?;
+        let missing = self.unavailable.iter().find(|(id, _)| *id == leader)?;
+        let reachable = self.voters.iter().filter(|&&id| self.problem(id).is_none());
+        let mut hosts = reachable.filter_map(|&id| self.world.host(id));
+        let all_follow = hosts.all(|host| host.node().leader() == Some(leader));
+        all_follow.then_some(*missing)
     }
 
     /// Returns whether another running voter is allowed to campaign.
@@ -118,7 +118,7 @@ impl<'a> ClusterPerspective<'a> {
 
     /// Returns the voters that cannot win an election only because their logs are behind.
     pub(super) fn lagging_voters(&self) -> Vec<ServerId> {
-        let lacks = |id: &ServerId| self.outlook.lacks_entries(*id);
+        let lacks = |id: &ServerId| self.analysis.lacks_entries(*id);
         self.voters.iter().copied().filter(lacks).collect()
     }
 
@@ -142,45 +142,50 @@ impl<'a> ClusterPerspective<'a> {
     /// starting elections.
     pub(super) fn disruptive_servers(&self) -> Vec<ServerId> {
         let leader = self.reference.id();
-        let disruptive_servers = self.running().filter(|host| {
+        let disruptive = self.running().filter(|host| {
             let id = host.id();
-            let hears = self.outlook.can_reach(leader, id) && self.configuration().contains(id);
-            let heard = self.voters.iter().any(|&voter| {
-                let counts = voter != id && self.trouble(voter).is_none();
-                counts && self.outlook.can_reach(id, voter)
+            let hears_leader =
+                self.analysis.can_reach(leader, id) && self.configuration().contains(id);
+            let reaches_voter = self.voters.iter().any(|&voter| {
+                let counts = voter != id && self.problem(voter).is_none();
+                counts && self.analysis.can_reach(id, voter)
             });
-            id != leader && !hears && heard && host.node().may_campaign() && !host.is_leader()
+            id != leader
+                && !hears_leader
+                && reaches_voter
+                && host.node().may_campaign()
+                && !host.is_leader()
         });
-        disruptive_servers.map(Host::id).collect()
+        disruptive.map(Host::id).collect()
     }
 }
 
 /// Chooses the server whose perspective best explains the cluster's status.
 fn reference<'a>(
     world: &'a World,
-    outlook: QuorumAnalysis<'a>,
-    standing: Availability,
+    analysis: QuorumAnalysis<'a>,
+    availability: Availability,
 ) -> Option<&'a Host> {
-    let best = || world.host(outlook.closest_to_quorum()?);
-    match standing {
+    let best = || world.host(analysis.closest_to_quorum()?);
+    match availability {
         Availability::Available(leader) => world.host(leader),
         Availability::Unavailable => best(),
         Availability::Electable(first) => {
             let leader = world.leader().and_then(|id| world.host(id));
             let leader = leader.filter(|host| !host.is_paused());
-            let all_hear = |leader: &&Host| {
-                let runs = |host: &&Host| host.is_up() && !host.is_paused();
-                let mut others = world.hosts().iter().filter(runs);
-                others.all(|host| outlook.can_reach(leader.id(), host.id()))
+            let reaches_all = |leader: &&Host| {
+                let is_running = |host: &&Host| host.is_up() && !host.is_paused();
+                let mut others = world.hosts().iter().filter(is_running);
+                others.all(|host| analysis.can_reach(leader.id(), host.id()))
             };
             let other = || {
                 let mut hosts = world.hosts().iter();
-                hosts.find(|host| outlook.could_win(host.id()) && !host.is_leader())
+                hosts.find(|host| analysis.could_win(host.id()) && !host.is_leader())
             };
             // While every server hears from a leader, no election starts, even if that leader
             // cannot commit.
-            let heard = leader.filter(all_hear);
-            heard.or_else(other).or_else(|| world.host(first))
+            let stable_leader = leader.filter(reaches_all);
+            stable_leader.or_else(other).or_else(|| world.host(first))
         }
     }
 }

@@ -9,14 +9,16 @@ pub mod labels;
 mod request;
 
 use cluster::ClusterPerspective;
-use labels::{Trouble, leader_trouble, remedy, server_trouble, shared_trouble};
+use labels::{
+    ServerProblem, leader_problem_text, remedy, server_problem_text, shared_problem_text,
+};
 use raftworks_sim::check::availability::Availability;
 use raftworks_sim::{
     Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
 };
 pub use request::describe_request;
 
-use crate::describe::{capital, number, rule_text, who};
+use crate::describe::{capitalize, number_word, rule_text, servers_or_count};
 use crate::{about_servers, t};
 
 /// A plain-language summary of the cluster's status.
@@ -59,19 +61,19 @@ pub fn cluster_status(run: &Run) -> ClusterStatus {
     let Some(cluster) = ClusterPerspective::of(run.world()) else {
         return ClusterStatus::default();
     };
-    match cluster.standing {
+    match cluster.availability {
         Availability::Available(leader) => {
-            let waits = request::stalled_request_status(&cluster);
-            waits.unwrap_or_else(|| ClusterStatus {
+            let stalled = request::stalled_request_status(&cluster);
+            stalled.unwrap_or_else(|| ClusterStatus {
                 is_serving: true,
                 ..serving_status(&cluster, leader)
             })
         }
-        Availability::Electable(_) if !cluster.leads() => leaderless_status(&cluster),
+        Availability::Electable(_) if !cluster.is_leader() => leaderless_status(&cluster),
         // A disabled rule may let a leader commit without a majority, so report the rule instead of
         // claiming that nothing commits.
         _ => disabled_rules_status(cluster.world)
-            .filter(|_| cluster.leads())
+            .filter(|_| cluster.is_leader())
             .unwrap_or_else(|| unavailable_status(&cluster)),
     }
 }
@@ -84,18 +86,18 @@ fn serving_status(cluster: &ClusterPerspective<'_>, leader: ServerId) -> Cluster
         let details = [
             t!("status-serves", leader),
             if disruptive.is_empty() {
-                tolerance(cluster)
+                tolerance_text(cluster)
             } else {
                 elections
             },
             stale_leader_text(cluster),
         ];
         return ClusterStatus::new(
-            missing(cluster, quorum_remains_text(cluster)),
+            unavailable_text(cluster, quorum_remains_text(cluster)),
             &details,
             ids(&cluster.unavailable),
         )
-        .with_remedies(cluster.outlook.remedies());
+        .with_remedies(cluster.analysis.remedies());
     }
     if let Some(&removed) = disruptive.first() {
         let details = [elections, t!("status-serves", leader)];
@@ -135,24 +137,24 @@ fn healthy_status(cluster: &ClusterPerspective<'_>, leader: ServerId) -> Cluster
         let details = [t!("status-alone-more").to_owned()];
         return ClusterStatus::new(t!("status-alone", leader), &details, vec![leader]);
     }
-    let (quorums, all) = (cluster.quorums(), number(cluster.voters.len()));
-    let (commit, elect) = (number(quorums.commit), number(quorums.election));
+    let (quorums, voters) = (cluster.quorums(), number_word(cluster.voters.len()));
+    let (commit, elect) = (number_word(quorums.commit), number_word(quorums.election));
     let rule = if cluster.has_majorities() {
-        t!("status-commits", commit, total = all)
+        t!("status-commits", commit, total = voters)
     } else {
-        t!("status-elects-and-commits", commit, total = all, elect)
+        t!("status-elects-and-commits", commit, total = voters, elect)
     };
-    let tolerance = cluster.voters.len() - quorums.commit.max(quorums.election);
-    let may_fail = match tolerance {
+    let spare = cluster.voters.len() - quorums.commit.max(quorums.election);
+    let may_fail = match spare {
         0 => t!("status-none-may-fail").to_owned(),
         _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
         1 => t!("status-one-may-fail").to_owned(),
-        _ => capital(&t!("status-many-may-fail", spare = number(tolerance))),
+        _ => capitalize(&t!("status-many-may-fail", spare = number_word(spare))),
     };
     let learners = cluster.members().map_or(&[][..], Members::learners);
     let witnesses = cluster.members().map_or(&[][..], Members::witnesses);
     let details = [
-        capital(&rule),
+        capitalize(&rule),
         may_fail,
         match learners {
             [] => String::new(),
@@ -167,7 +169,7 @@ fn healthy_status(cluster: &ClusterPerspective<'_>, leader: ServerId) -> Cluster
 }
 
 /// Describes how many more failures the cluster can tolerate.
-fn tolerance(cluster: &ClusterPerspective<'_>) -> String {
+fn tolerance_text(cluster: &ClusterPerspective<'_>) -> String {
     let quorums = cluster.quorums();
     if cluster.configuration().is_joint() {
         return joint_quorum_text(cluster);
@@ -175,49 +177,56 @@ fn tolerance(cluster: &ClusterPerspective<'_>) -> String {
     if !cluster.has_majorities() && cluster.available_voters() <= quorums.election {
         return t!("status-no-successor").to_owned();
     }
-    let tolerance = cluster.available_voters().saturating_sub(quorums.commit);
-    match tolerance {
+    let spare = cluster.available_voters().saturating_sub(quorums.commit);
+    match spare {
         0 => t!("status-next-stops-all").to_owned(),
         _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
         1 => t!("status-one-more-may-fail").to_owned(),
-        _ => capital(&t!("status-many-more-may-fail", spare = number(tolerance))),
+        _ => capitalize(&t!("status-many-more-may-fail", spare = number_word(spare))),
     }
 }
 
 /// Describes a cluster that has no working leader but can elect one.
 fn leaderless_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
-    if let Some((leader, trouble)) = cluster.undetected_leader_failure() {
-        let headline = format!("{} {}", leader_trouble(trouble), t!("status-unnoticed"));
-        let several = match cluster.unavailable.len() {
+    if let Some((leader, problem)) = cluster.undetected_leader_failure() {
+        let headline = format!(
+            "{} {}",
+            leader_problem_text(problem),
+            t!("status-unnoticed")
+        );
+        let others_text = match cluster.unavailable.len() {
             1 => String::new(),
-            _ => missing(cluster, quorum_remains_text(cluster)),
+            _ => unavailable_text(cluster, quorum_remains_text(cluster)),
         };
         let details = [
-            several,
+            others_text,
             t!("status-will-notice").to_owned(),
             stale_leader_text(cluster),
         ];
         return ClusterStatus::new(headline, &details, vec![leader])
-            .with_remedies(cluster.outlook.remedies());
+            .with_remedies(cluster.analysis.remedies());
     }
-    let (needed, all) = (cluster.quorums().election, cluster.voters.len());
-    let wins = if cluster.configuration().is_joint() {
+    let (needed, voters) = (cluster.quorums().election, cluster.voters.len());
+    let quorum_text = if cluster.configuration().is_joint() {
         joint_quorum_text(cluster)
     } else {
         t!(
             "status-votes-win",
-            needed = number(needed),
-            total = number(all)
+            needed = number_word(needed),
+            total = number_word(voters)
         )
     };
-    let could = |id: &ServerId| cluster.outlook.could_win(*id);
-    let winners: Vec<ServerId> = cluster.voters.iter().copied().filter(could).collect();
-    if let Some(waits) = blocked_election_status(cluster, &winners) {
-        return waits;
+    let could_win = |id: &ServerId| cluster.analysis.could_win(*id);
+    let winners: Vec<ServerId> = cluster.voters.iter().copied().filter(could_win).collect();
+    if let Some(blocked) = blocked_election_status(cluster, &winners) {
+        return blocked;
     }
-    let (behind, rivals) = (cluster.lagging_voters(), cluster.candidates());
-    let who_wins = match &behind[..] {
-        _ if rivals.len() > 1 => capital(&t!("status-rivals", servers = who(&rivals))),
+    let (behind, candidates) = (cluster.lagging_voters(), cluster.candidates());
+    let winner_text = match &behind[..] {
+        _ if candidates.len() > 1 => capitalize(&t!(
+            "status-rivals",
+            servers = servers_or_count(&candidates)
+        )),
         [] if winners.len() < cluster.available_voters() => {
             about_servers!(&winners, "status-only-can-win")
         }
@@ -226,7 +235,7 @@ fn leaderless_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
     };
     let stale_leader_text = stale_leader_text(cluster);
     let headline = if !cluster.unavailable.is_empty() {
-        missing(cluster, t!("status-election-decides"))
+        unavailable_text(cluster, t!("status-election-decides"))
     } else if stale_leader_text.is_empty() {
         format!(
             "{} {}",
@@ -240,9 +249,13 @@ fn leaderless_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
             t!("status-election-decides")
         )
     };
-    let remedies = cluster.outlook.remedies();
-    ClusterStatus::new(headline, &[wins, who_wins, stale_leader_text], winners)
-        .with_remedies(remedies)
+    let remedies = cluster.analysis.remedies();
+    ClusterStatus::new(
+        headline,
+        &[quorum_text, winner_text, stale_leader_text],
+        winners,
+    )
+    .with_remedies(remedies)
 }
 
 /// Describes the case in which no election starts: the servers that could win still hear from a
@@ -252,14 +265,14 @@ fn blocked_election_status(
     winners: &[ServerId],
 ) -> Option<ClusterStatus> {
     let leaders = cluster.stale_leaders();
-    let hears = |id: &ServerId| {
+    let hears_leader = |id: &ServerId| {
         let mut leaders = leaders.iter();
-        leaders.any(|&leader| cluster.outlook.can_reach(leader, *id))
+        leaders.any(|&leader| cluster.analysis.can_reach(leader, *id))
     };
-    if !resists_disruption(cluster.world) || !winners.iter().all(hears) {
+    if !resists_disruption(cluster.world) || !winners.iter().all(hears_leader) {
         return None;
     }
-    let checks = leaders.iter().all(|&id| checks_quorum(cluster.world, id));
+    let check_quorum = leaders.iter().all(|&id| checks_quorum(cluster.world, id));
     let headline = format!(
         "{} {}",
         t!("status-leader-lost-majority"),
@@ -267,38 +280,43 @@ fn blocked_election_status(
     );
     let details = [
         about_servers!(winners, "status-hears-leader"),
-        if checks { t!("status-steps-down") } else { "" }.to_owned(),
+        if check_quorum {
+            t!("status-steps-down")
+        } else {
+            ""
+        }
+        .to_owned(),
         request::waiting_client_text(cluster),
     ];
-    Some(ClusterStatus::new(headline, &details, leaders).with_remedies(cluster.outlook.remedies()))
+    Some(ClusterStatus::new(headline, &details, leaders).with_remedies(cluster.analysis.remedies()))
 }
 
 /// Describes a cluster that cannot commit until something is repaired.
 fn unavailable_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
-    let own = cluster.trouble(cluster.reference.id());
-    let unheard = cluster.leads() && cluster.available_voters() == 1;
-    let unheard = unheard
+    let own_problem = cluster.problem(cluster.reference.id());
+    let receives_nothing = cluster.is_leader() && cluster.available_voters() == 1;
+    let receives_nothing = receives_nothing
         && cluster
             .unavailable
             .iter()
-            .all(|(_, trouble)| *trouble == Trouble::Mute);
+            .all(|(_, problem)| *problem == ServerProblem::CannotSend);
     // A problem with the leader is more informative than a list of unreachable followers.
-    let leader_problem = if unheard && cluster.voters.len() > 1 {
-        Some(Trouble::Mute)
+    let leader_problem = if receives_nothing && cluster.voters.len() > 1 {
+        Some(ServerProblem::CannotSend)
     } else {
-        own.filter(|_| cluster.leads())
+        own_problem.filter(|_| cluster.is_leader())
     };
-    let implication = if cluster.leads() {
+    let implication = if cluster.is_leader() {
         t!("status-nothing-commits")
     } else {
         t!("status-nobody-can-lead")
     };
     let headline = match leader_problem {
-        Some(trouble) => format!("{} {implication}", leader_trouble(trouble)),
-        None => missing(cluster, implication),
+        Some(problem) => format!("{} {implication}", leader_problem_text(problem)),
+        None => unavailable_text(cluster, implication),
     };
-    let checks = checks_quorum(cluster.world, cluster.reference.id());
-    let steps_down = if cluster.leads() && checks && own.is_none() {
+    let check_quorum = checks_quorum(cluster.world, cluster.reference.id());
+    let steps_down = if cluster.is_leader() && check_quorum && own_problem.is_none() {
         t!("status-steps-down").to_owned()
     } else {
         String::new()
@@ -309,58 +327,61 @@ fn unavailable_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
         request::waiting_client_text(cluster),
     ];
     ClusterStatus::new(headline, &details, ids(&cluster.unavailable))
-        .with_remedies(cluster.outlook.remedies())
+        .with_remedies(cluster.analysis.remedies())
 }
 
 /// Describes what the cluster lacks to elect a leader or to commit.
-fn requirement_text(cluster: &ClusterPerspective<'_>, leader_problem: Option<Trouble>) -> String {
+fn requirement_text(
+    cluster: &ClusterPerspective<'_>,
+    leader_problem: Option<ServerProblem>,
+) -> String {
     let quorums = cluster.quorums();
-    let all = number(cluster.voters.len());
-    let (elect, commit) = (number(quorums.election), number(quorums.commit));
+    let voters = number_word(cluster.voters.len());
+    let (elect, commit) = (number_word(quorums.election), number_word(quorums.commit));
     let leader = cluster.reference.id();
     let behind = cluster.lagging_voters();
     match leader_problem {
-        Some(Trouble::DiskFull) => t!("status-leader-is-full").to_owned(),
-        Some(Trouble::Mute) => t!("status-hears-nobody").to_owned(),
+        Some(ServerProblem::DiskFull) => t!("status-leader-is-full").to_owned(),
+        Some(ServerProblem::CannotSend) => t!("status-hears-nobody").to_owned(),
         _ if cluster.voters.len() == 1 => String::new(),
         _ if cluster.configuration().is_joint() => joint_quorum_text(cluster),
-        Some(_) => capital(&t!("status-commits", commit, total = all)),
-        None if cluster.leads() && cluster.available_voters() == 1 => {
-            t!("status-has-nobody", leader, commit, total = all)
+        Some(_) => capitalize(&t!("status-commits", commit, total = voters)),
+        None if cluster.is_leader() && cluster.available_voters() == 1 => {
+            t!("status-has-nobody", leader, commit, total = voters)
         }
-        None if cluster.leads() => {
-            let available = number(cluster.available_voters());
+        None if cluster.is_leader() => {
+            let available = number_word(cluster.available_voters());
             t!(
                 "status-has-too-few",
                 leader,
                 commit,
-                total = all,
+                total = voters,
                 left = available
             )
         }
         None if !behind.is_empty() => about_servers!(&behind, "status-cannot-win"),
-        None => t!("status-needs", elect, total = all),
+        None => t!("status-needs", elect, total = voters),
     }
 }
 
 /// Describes which voters are unavailable, followed by `implication`.
-fn missing(cluster: &ClusterPerspective<'_>, implication: &str) -> String {
+fn unavailable_text(cluster: &ClusterPerspective<'_>, implication: &str) -> String {
     let Some(&(first, kind)) = cluster.unavailable.first() else {
         return implication.to_owned();
     };
     let same = cluster
         .unavailable
         .iter()
-        .all(|(_, trouble)| *trouble == kind);
-    let kind = if same { kind } else { Trouble::Missing };
-    let missing = match cluster.unavailable.len() {
-        1 => server_trouble(kind, first),
-        all if all == cluster.voters.len() && kind == Trouble::Down => {
+        .all(|(_, problem)| *problem == kind);
+    let kind = if same { kind } else { ServerProblem::Mixed };
+    let text = match cluster.unavailable.len() {
+        1 => server_problem_text(kind, first),
+        count if count == cluster.voters.len() && kind == ServerProblem::Down => {
             t!("status-all-down").to_owned()
         }
-        several => shared_trouble(kind, several, cluster.voters.len()),
+        count => shared_problem_text(kind, count, cluster.voters.len()),
     };
-    format!("{missing} {implication}")
+    format!("{text} {implication}")
 }
 
 /// Describes the effect of servers that do not hear from the leader but can still request votes.
@@ -399,7 +420,7 @@ fn disabled_rules_status(world: &World) -> Option<ClusterStatus> {
     let rule = *off.first()?;
     let headline = match off.len() {
         1 => t!("status-rule-off").to_owned(),
-        several => capital(&t!("status-rules-off", rules = number(several))),
+        count => capitalize(&t!("status-rules-off", rules = number_word(count))),
     };
     let details = [t!("status-not-raft", rule = rule_text(rule).sentence)];
     let on = off
@@ -433,7 +454,7 @@ fn joint_consensus_status(cluster: &ClusterPerspective<'_>) -> Option<ClusterSta
 }
 
 fn joint_quorum_text(cluster: &ClusterPerspective<'_>) -> String {
-    let voters = |members: Option<&Members>| who(members.map_or(&[], Members::voters));
+    let voters = |members: Option<&Members>| servers_or_count(members.map_or(&[], Members::voters));
     let configuration = cluster.configuration();
     let (old, new) = (
         voters(configuration.outgoing()),
@@ -448,7 +469,7 @@ fn missing_learners_status(
     leader: ServerId,
 ) -> Option<ClusterStatus> {
     let learners = cluster.members()?.learners().iter().copied();
-    let missing = learners.filter(|&id| cluster.trouble(id).is_some());
+    let missing = learners.filter(|&id| cluster.problem(id).is_some());
     let missing: Vec<ServerId> = missing.collect();
     let headline = match &missing[..] {
         [] => return None,
@@ -456,9 +477,9 @@ fn missing_learners_status(
         _ => t!("status-learners-missing").to_owned(),
     };
     let details = [t!("status-serves", leader)];
-    Some(ClusterStatus::new(headline, &details, missing).with_remedies(cluster.outlook.remedies()))
+    Some(ClusterStatus::new(headline, &details, missing).with_remedies(cluster.analysis.remedies()))
 }
 
-fn ids(unavailable: &[(ServerId, Trouble)]) -> Vec<ServerId> {
+fn ids(unavailable: &[(ServerId, ServerProblem)]) -> Vec<ServerId> {
     unavailable.iter().map(|(id, _)| *id).collect()
 }

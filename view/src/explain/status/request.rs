@@ -38,7 +38,7 @@ pub(super) fn stalled_request_status(cluster: &ClusterPerspective<'_>) -> Option
         }
         RequestLocation::Lost => (request.target, t!("status-lost").to_owned()),
     };
-    let again = next_retry_us(client).map(|at| t!("status-again-at", time = i18n::time(at)));
+    let retry_text = next_retry_us(client).map(|at| t!("status-again-at", time = i18n::time(at)));
     let headline = match client.id() {
         ClientId::USER => t!(
             "status-you-wait",
@@ -46,7 +46,11 @@ pub(super) fn stalled_request_status(cluster: &ClusterPerspective<'_>) -> Option
         ),
         ClientId(id) => t!("status-client-waits", client = id),
     };
-    let status = ClusterStatus::new(headline, &[reason, again.unwrap_or_default()], vec![server]);
+    let status = ClusterStatus::new(
+        headline,
+        &[reason, retry_text.unwrap_or_default()],
+        vec![server],
+    );
     let to_leader = Action::SendAgain {
         to: Some(Selector::Leader),
     };
@@ -61,20 +65,20 @@ pub(super) fn waiting_client_text(cluster: &ClusterPerspective<'_>) -> String {
         return t!("status-writes-wait").to_owned();
     };
     let since = i18n::time(request.first_sent_at.unwrap_or_default().0);
-    let every = i18n::span(client.settings().timeout_us);
+    let timeout = i18n::duration(client.settings().timeout_us);
     match client.id() {
         ClientId::USER => t!(
             "status-you-waited",
             request = describe_request(&request.invocation),
             since,
-            interval = every
+            interval = timeout
         ),
         ClientId(id) => t!(
             "status-client-waited",
             client = id,
             request = describe_request(&request.invocation),
             since,
-            interval = every
+            interval = timeout
         ),
     }
 }
@@ -86,18 +90,18 @@ fn is_stalled(
     request: &PendingOperation,
 ) -> bool {
     let timeout_us = client.settings().timeout_us;
-    let asked_at = request.first_sent_at.unwrap_or_default();
+    let sent_at = request.first_sent_at.unwrap_or_default();
     let now = cluster.world.now();
     // A request that was just retried is not overdue yet.
     let recent = |at: Time| at > now.after_us(timeout_us / 2);
-    let late = |us| now > asked_at.after_us(us) && !client.wakes_at().is_some_and(recent);
+    let is_overdue = |us| now > sent_at.after_us(us) && !client.wakes_at().is_some_and(recent);
     if client.id() != ClientId::USER {
         // Workload clients retry on their own, and unavailable servers are more important to
         // report.
-        return cluster.unavailable.is_empty() && late(2 * timeout_us);
+        return cluster.unavailable.is_empty() && is_overdue(2 * timeout_us);
     }
     // Report the user's request immediately if its server cannot complete it.
-    late(timeout_us)
+    is_overdue(timeout_us)
         || match locate_request(cluster.world, client) {
             Some(RequestLocation::InLog { server, .. }) => server != cluster.reference.id(),
             Some(RequestLocation::Lost) => is_unavailable(cluster, request.target),
@@ -107,7 +111,9 @@ fn is_stalled(
 
 /// Returns whether the server itself is out of action, regardless of the network.
 fn is_unavailable(cluster: &ClusterPerspective<'_>, server: ServerId) -> bool {
-    let obstacle = cluster.outlook.obstacle(server, server, Contribution::Vote);
+    let obstacle = cluster
+        .analysis
+        .obstacle(server, server, Contribution::Vote);
     obstacle.is_some()
 }
 

@@ -80,11 +80,11 @@ impl CaptionCache {
         let Some(&first) = missing.first() else {
             return;
         };
-        let mut walk = run.cursor_at(first);
+        let mut cursor = run.cursor_at(first);
         for number in missing {
-            walk.skip_to_checkpoint(run, number);
-            while walk.moment() <= number && walk.step(run).is_some() {}
-            if let Some(event) = walk.world().last_event() {
+            cursor.skip_to_checkpoint(run, number);
+            while cursor.moment() <= number && cursor.step(run).is_some() {}
+            if let Some(event) = cursor.world().last_event() {
                 self.by_event
                     .insert(number, describe::event_sentence(event).text);
             }
@@ -103,7 +103,7 @@ pub fn events(
     captions: &mut CaptionCache,
     generation: u64,
 ) -> EventsView {
-    let Some(outline) = run.event_index() else {
+    let Some(index) = run.event_index() else {
         return EventsView::default();
     };
     let total = matches.map_or(run.frontier(), |matches| matches.len() as u64);
@@ -128,7 +128,7 @@ pub fn events(
     captions.fill(run, generation, &numbers);
     let servers = run.world().hosts().len();
     let rows = row_range.zip(numbers).filter_map(|(row, number)| {
-        let summary = outline.summaries().get(number as usize)?;
+        let summary = index.summaries().get(number as usize)?;
         let lane = summary.lane().map(|lane| describe::lane(lane, servers));
         Some(EventRow {
             row,
@@ -190,22 +190,22 @@ mod tests {
     #[test]
     fn lists_only_matches_and_new_generation_clears_the_cache() {
         let mut run = run_of("servers 3\nclient pause 5ms\n", 3_000_000);
-        let mut scan = EventSearch::new(parse_query("kind:commit").unwrap());
-        while !scan.advance(&run, u64::MAX) {}
+        let mut search = EventSearch::new(parse_query("kind:commit").unwrap());
+        while !search.advance(&run, u64::MAX) {}
         let mut captions = CaptionCache::default();
         let list = |run: &Run, captions: &mut CaptionCache, generation| {
             events(
                 run,
-                Some(scan.matches()),
+                Some(search.matches()),
                 (Some(3), 5, 28.0),
                 captions,
                 generation,
             )
         };
         let view = list(&run, &mut captions, 0);
-        assert_eq!(view.total, scan.matches().len() as u64);
+        assert_eq!(view.total, search.matches().len() as u64);
         let numbers: Vec<u64> = view.rows.iter().map(|row| row.number).collect();
-        let expected: Vec<u64> = scan.matches()[3..8].iter().map(|&it| it.into()).collect();
+        let expected: Vec<u64> = search.matches()[3..8].iter().map(|&it| it.into()).collect();
         assert_eq!(numbers, expected);
         assert!(
             view.rows

@@ -16,7 +16,7 @@ const REPLAY_COST: u64 = 60;
 #[derive(Clone, Debug)]
 pub struct EventSearch {
     query: Query,
-    walk: Option<RunCursor>,
+    cursor: Option<RunCursor>,
     /// Index of the next event to check.
     next_event: u64,
     matches: Vec<u32>,
@@ -27,7 +27,7 @@ impl EventSearch {
     pub fn new(query: Query) -> EventSearch {
         EventSearch {
             query,
-            walk: None,
+            cursor: None,
             next_event: 0,
             matches: Vec::new(),
         }
@@ -59,7 +59,7 @@ impl EventSearch {
     /// Checking a summary costs one unit; replaying an event costs considerably more. The playhead
     /// of `run` does not move.
     pub fn advance(&mut self, run: &Run, mut budget: u64) -> bool {
-        let Some(outline) = run.event_index() else {
+        let Some(index) = run.event_index() else {
             return true;
         };
         let servers = run.world().hosts().len();
@@ -68,16 +68,16 @@ impl EventSearch {
                 return false;
             }
             budget -= 1;
-            let Some(summary) = outline.summaries().get(self.next_event as usize) else {
+            let Some(summary) = index.summaries().get(self.next_event as usize) else {
                 break;
             };
             let mut is_match = self.query.may_match(summary, servers);
             if is_match && self.query.needs_events() {
-                let walk = self.walk.get_or_insert_with(|| run.cursor_at(0));
-                walk.skip_to_checkpoint(run, self.next_event);
-                let before = walk.moment();
-                while walk.moment() < self.next_event && walk.step(run).is_some() {}
-                let event = walk.step(run).and_then(|world| world.last_event());
+                let cursor = self.cursor.get_or_insert_with(|| run.cursor_at(0));
+                cursor.skip_to_checkpoint(run, self.next_event);
+                let before = cursor.moment();
+                while cursor.moment() < self.next_event && cursor.step(run).is_some() {}
+                let event = cursor.step(run).and_then(|world| world.last_event());
                 is_match = event.is_some_and(|event| {
                     let sentence = || describe::event_sentence(event).text;
                     self.query.matches(event, summary, sentence)
@@ -107,7 +107,7 @@ impl EventSearch {
 }
 
 /// Returns the suggested searches, each as a query and its description.
-pub fn searches() -> [(&'static str, &'static str); 8] {
+pub fn suggested_searches() -> [(&'static str, &'static str); 8] {
     [
         (
             "kind:vote-refused refusal:log-behind",
@@ -130,12 +130,12 @@ pub fn searches() -> [(&'static str, &'static str); 8] {
 }
 
 /// Returns the number of matches as text, with the search's progress if `percent` is below 100.
-pub fn found_events(found: usize, percent: u64) -> String {
-    let told = t!("panel-found", count = found);
+pub fn match_count_text(count: usize, percent: u64) -> String {
+    let text = t!("panel-found", count);
     if percent < 100 {
-        t!("panel-searched", result = told, percent)
+        t!("panel-searched", result = text, percent)
     } else {
-        told
+        text
     }
 }
 
@@ -183,9 +183,9 @@ mod tests {
     #[test]
     fn events_rejected_by_summary_are_not_replayed() {
         let run = run_of("servers 3\nclient pause 1ms\nclient pause 1ms\n", 5_000_000);
-        let mut scan = EventSearch::new(parse_query("kind:vote-refused").unwrap());
+        let mut search = EventSearch::new(parse_query("kind:vote-refused").unwrap());
         assert!(
-            scan.advance(&run, run.frontier() + 2_000 * REPLAY_COST),
+            search.advance(&run, run.frontier() + 2_000 * REPLAY_COST),
             "one glance each"
         );
     }

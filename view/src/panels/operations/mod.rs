@@ -134,18 +134,18 @@ impl HistoryDiagram {
     pub fn new(run: &Run, from_us: u64, to_us: u64, width: f64) -> HistoryDiagram {
         let world = run.latest();
         let clients = world.clients().len();
-        let mut all = HistoryDiagram {
+        let mut diagram = HistoryDiagram {
             bars: Vec::new(),
             lines: vec![1; clients],
         };
         // For each line of each lane: the time until which it is occupied, and the last pixel
         // column drawn.
         let mut taken: Vec<Vec<(u64, i64)>> = vec![Vec::new(); clients];
-        let per_px = (to_us.saturating_sub(from_us)).max(1) as f64 / width.max(1.0);
+        let us_per_px = (to_us.saturating_sub(from_us)).max(1) as f64 / width.max(1.0);
         let violating = violating(world);
         for record in world.history().records() {
-            let began = record.invoked.time.0;
-            if began > to_us {
+            let invoked_us = record.invoked.time.0;
+            if invoked_us > to_us {
                 break;
             }
             let ended_us = record.ended().map(|at| at.time.0);
@@ -155,24 +155,24 @@ impl HistoryDiagram {
                 continue;
             }
             let lines = &mut taken[client];
-            let free = lines.iter().position(|(until, _)| *until <= began);
+            let free = lines.iter().position(|(until, _)| *until <= invoked_us);
             let line = free.unwrap_or(lines.len()).min(MAX_LINES - 1);
             if line == lines.len() {
                 lines.push((0, -1));
             }
             lines[line].0 = ended_us.unwrap_or(u64::MAX);
-            let column = (ended_us.unwrap_or(to_us) as f64 / per_px) as i64;
+            let column = (ended_us.unwrap_or(to_us) as f64 / us_per_px) as i64;
             let is_violating = violating.contains(&record.number);
             if column <= lines[line].1 && !is_violating {
                 continue;
             }
             lines[line].1 = column;
-            all.lines[client] = all.lines[client].max(line + 1);
-            all.bars.push(OperationBar {
+            diagram.lines[client] = diagram.lines[client].max(line + 1);
+            diagram.bars.push(OperationBar {
                 number: record.number,
                 client: record.client.0,
                 line,
-                from_us: began,
+                from_us: invoked_us,
                 to_us: ended_us,
                 linearized_at_us: None,
                 status: status(record),
@@ -182,16 +182,16 @@ impl HistoryDiagram {
             });
         }
         // Skip linearization points if the bars are too dense to show them.
-        if (all.bars.len() as f64) < width {
-            all.find_linearization_points(world, to_us);
+        if (diagram.bars.len() as f64) < width {
+            diagram.find_linearization_points(world, to_us);
         }
-        all
+        diagram
     }
 
     fn find_linearization_points(&mut self, world: &World, to_us: u64) {
         let history = world.history();
-        let known = history.records();
-        let effects = effects(known.take_while(|record| record.invoked.time.0 <= to_us));
+        let records = history.records();
+        let effects = effects(records.take_while(|record| record.invoked.time.0 <= to_us));
         for bar in &mut self.bars {
             let record = history.get(bar.number);
             bar.linearized_at_us = record.and_then(|record| linearization_point(&effects, record));
@@ -255,23 +255,23 @@ impl HistoryDiagram {
         highlight: HistoryHighlight,
         now_us: u64,
     ) -> DisplayList {
-        let mut picture = DisplayList::new(width, height);
+        let mut list = DisplayList::new(width, height);
         let x_of = |us: u64| (us as f64 - window.from) / window.span * width;
-        draw_axis(&mut picture, window, height);
+        draw_axis(&mut list, window, height);
         for (client, top, lane_height) in self.lanes() {
             if highlight.client == Some(client) {
-                picture.rect(
+                list.rect(
                     ShapeStyle::fill(0, Paint::Soft, 100),
                     [0.0, top, width, lane_height],
                 );
             }
-            picture.line(
+            list.line(
                 ShapeStyle::stroke(1, Paint::Line, 10, 100),
                 [0.0, top, width, top],
             );
         }
         for (client, top, _) in self.lanes() {
-            picture.labels.push(TextLabel {
+            list.labels.push(TextLabel {
                 x: 6.0,
                 y: top + 13.0,
                 text: describe::lane(client as usize, 0),
@@ -282,7 +282,7 @@ impl HistoryDiagram {
         }
         for bar in &self.bars {
             self.draw_bar(
-                &mut picture,
+                &mut list,
                 bar,
                 &x_of,
                 highlight.operation == Some(bar.number),
@@ -291,36 +291,36 @@ impl HistoryDiagram {
         let x = x_of(now_us);
         if x < width {
             let left = x.max(0.0);
-            let veil = ShapeStyle::fill(7, Paint::Surface, 60);
-            picture.rect(
-                veil,
+            let overlay = ShapeStyle::fill(7, Paint::Surface, 60);
+            list.rect(
+                overlay,
                 [left, AXIS_HEIGHT, width - left, height - AXIS_HEIGHT],
             );
         }
         if (-1.0..=width + 1.0).contains(&x) {
-            picture.line(
+            list.line(
                 ShapeStyle::stroke(8, Paint::Ink, 20, 100),
                 [x, 0.0, x, height],
             );
-            picture.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
+            list.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
         }
-        picture.finish();
-        picture
+        list.finish();
+        list
     }
 
     /// Draws one bar: filled for a write, hollow for a read, dashed if it had no effect, and open
     /// on the right if it is pending or its outcome is unknown.
     fn draw_bar(
         &self,
-        picture: &mut DisplayList,
+        list: &mut DisplayList,
         bar: &OperationBar,
         x_of: &impl Fn(u64) -> f64,
         is_highlighted: bool,
     ) {
         let y = self.y_of(bar) - BAR_HEIGHT / 2.0;
         let left = x_of(bar.from_us).max(-20.0);
-        let right = bar.to_us.map_or(picture.width + 20.0, x_of);
-        let right = right.clamp(left + 2.0, picture.width + 20.0);
+        let right = bar.to_us.map_or(list.width + 20.0, x_of);
+        let right = right.clamp(left + 2.0, list.width + 20.0);
         let paint = match (bar.violating, is_highlighted) {
             (true, _) => Paint::Bad,
             (false, true) => Paint::Accent,
@@ -337,37 +337,37 @@ impl HistoryDiagram {
             stroke = stroke.dashed();
         }
         if !bar.is_read {
-            picture.rect(
+            list.rect(
                 ShapeStyle::fill(2, paint, 16),
                 [left, y, right - left, BAR_HEIGHT],
             );
         }
         match bar.status {
             BarStatus::Succeeded | BarStatus::NoEffect => {
-                picture.rect(stroke, [left, y, right - left, BAR_HEIGHT])
+                list.rect(stroke, [left, y, right - left, BAR_HEIGHT])
             }
             BarStatus::Pending | BarStatus::Unknown => {
                 // An abandoned operation may still take effect, so extend its bar with dashes.
                 let open = if bar.status == BarStatus::Unknown {
-                    picture.line(stroke, [right, y, right, y + BAR_HEIGHT]);
-                    picture.width + 20.0
+                    list.line(stroke, [right, y, right, y + BAR_HEIGHT]);
+                    list.width + 20.0
                 } else {
                     right
                 };
-                picture.line(stroke, [left, y, left, y + BAR_HEIGHT]);
+                list.line(stroke, [left, y, left, y + BAR_HEIGHT]);
                 for edge in [y, y + BAR_HEIGHT] {
-                    picture.line(stroke, [left, edge, right, edge]);
-                    picture.line(stroke.dashed(), [right, edge, open.min(right + 60.0), edge]);
+                    list.line(stroke, [left, edge, right, edge]);
+                    list.line(stroke.dashed(), [right, edge, open.min(right + 60.0), edge]);
                 }
             }
         }
         if let Some(linearization_point) = bar.linearized_at_us {
             let x = x_of(linearization_point);
-            picture.line(
+            list.line(
                 ShapeStyle::stroke(4, Paint::Ok, 16, 100),
                 [x, y - 3.0, x, y + BAR_HEIGHT + 3.0],
             );
-            picture.dot(
+            list.dot(
                 ShapeStyle::fill(5, Paint::Ok, 100),
                 x,
                 y + BAR_HEIGHT / 2.0,
@@ -375,7 +375,7 @@ impl HistoryDiagram {
             );
         }
         if (right - left) > bar.label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
-            picture.labels.push(TextLabel {
+            list.labels.push(TextLabel {
                 x: left.max(0.0) + 6.0,
                 y: y + BAR_HEIGHT / 2.0 + 4.0,
                 text: bar.label.clone(),
@@ -404,16 +404,16 @@ fn violating(world: &World) -> Vec<u64> {
 }
 
 /// Draws the time axis and its grid lines.
-fn draw_axis(picture: &mut DisplayList, window: &ViewWindow, height: f64) {
-    let step = axis_step(window.span, picture.width / 90.0);
+fn draw_axis(list: &mut DisplayList, window: &ViewWindow, height: f64) {
+    let step = axis_step(window.span, list.width / 90.0);
     let mut at = (window.from / step).ceil() * step;
     while at < window.from + window.span {
-        let x = (at - window.from) / window.span * picture.width;
-        picture.line(
+        let x = (at - window.from) / window.span * list.width;
+        list.line(
             ShapeStyle::stroke(0, Paint::Line, 10, 100),
             [x, AXIS_HEIGHT - 5.0, x, height],
         );
-        picture.labels.push(TextLabel {
+        list.labels.push(TextLabel {
             x: x + 4.0,
             y: 14.0,
             text: describe::axis_time(at.max(0.0) as u64, step as u64),
@@ -460,7 +460,7 @@ fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
         OperationStatus::Pending => t!("panel-no-answer").to_owned(),
         OperationStatus::Abandoned { at } => t!("panel-given-up", time = time(at.time.0)),
         OperationStatus::Failed { at, by } => {
-            let failed = describe::answer_name(&ResponseBody::Failed);
+            let failed = describe::response_name(&ResponseBody::Failed);
             t!(
                 "panel-answered",
                 server = by,
@@ -471,20 +471,20 @@ fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
         OperationStatus::Completed {
             at,
             by,
-            outcome: told,
+            outcome: result,
             ..
         } => t!(
             "panel-answered",
             server = by,
             time = time(at.time.0),
-            outcome = outcome(told)
+            outcome = outcome(result)
         ),
     };
-    let who = client_name(record.client.0);
+    let name = client_name(record.client.0);
     let asked = time(record.invoked.time.0);
     t!(
         "panel-operation",
-        client = who,
+        client = name,
         invocation = record.invocation,
         asked,
         effect,

@@ -12,11 +12,11 @@ const TEXT: &str = "servers 3\nclient pause 10ms reads 40% cas 20% keys 2\nclien
 #[test]
 fn bars_match_the_history_and_contain_their_linearization_points() {
     let run = run_of(TEXT, 3_000_000);
-    let all = HistoryDiagram::new(&run, 0, 3_000_000, 1e7);
+    let diagram = HistoryDiagram::new(&run, 0, 3_000_000, 1e7);
     let history = run.world().history();
-    assert_eq!(all.bars.len() as u64, history.len());
+    assert_eq!(diagram.bars.len() as u64, history.len());
     let (mut points, mut kinds) = (0, std::collections::BTreeSet::new());
-    for bar in &all.bars {
+    for bar in &diagram.bars {
         let record = history.get(bar.number).unwrap();
         assert_eq!(bar.from_us, record.invoked.time.0);
         assert_eq!(
@@ -27,8 +27,8 @@ fn bars_match_the_history_and_contain_their_linearization_points() {
         if let Some(point) = bar.linearized_at_us {
             points += 1;
             assert!(bar.from_us <= point, "{bar:?}");
-            let answered = record.returned().map(|at| at.time.0);
-            assert!(answered.is_none_or(|at| point <= at), "{bar:?}");
+            let returned = record.returned().map(|at| at.time.0);
+            assert!(returned.is_none_or(|at| point <= at), "{bar:?}");
         } else {
             assert!(
                 record.returned().is_none(),
@@ -44,9 +44,9 @@ fn bars_match_the_history_and_contain_their_linearization_points() {
 fn linearization_order_reproduces_every_read() {
     let text = "servers 3\nclient pause 5ms keys 1 reads 50%\nclient pause 7ms keys 1 reads 50%\nat 800ms crash leader\n";
     let run = run_of(text, 2_000_000);
-    let all = HistoryDiagram::new(&run, 0, 2_000_000, 1e7);
+    let diagram = HistoryDiagram::new(&run, 0, 2_000_000, 1e7);
     let history = run.world().history();
-    let mut order: Vec<_> = all
+    let mut order: Vec<_> = diagram
         .bars
         .iter()
         .filter(|bar| bar.linearized_at_us.is_some())
@@ -88,9 +88,9 @@ fn linearization_order_reproduces_every_read() {
 #[test]
 fn concurrent_operations_get_separate_lines() {
     let run = run_of(TEXT, 3_000_000);
-    let all = HistoryDiagram::new(&run, 900_000, 1_400_000, 1e7);
-    for (index, one) in all.bars.iter().enumerate() {
-        for other in &all.bars[index + 1..] {
+    let diagram = HistoryDiagram::new(&run, 900_000, 1_400_000, 1e7);
+    for (index, one) in diagram.bars.iter().enumerate() {
+        for other in &diagram.bars[index + 1..] {
             let same = one.client == other.client && one.line == other.line;
             let apart = one.to_us.is_some_and(|to| to <= other.from_us);
             assert!(
@@ -99,7 +99,11 @@ fn concurrent_operations_get_separate_lines() {
             );
         }
     }
-    assert!(all.lines[2] > 1 && all.lines[1] == 1, "{:?}", all.lines);
+    assert!(
+        diagram.lines[2] > 1 && diagram.lines[1] == 1,
+        "{:?}",
+        diagram.lines
+    );
 }
 
 #[test]
@@ -110,20 +114,20 @@ fn bars_can_be_hit_and_seek_to_their_events() {
         span: 3e6,
         ..ViewWindow::default()
     };
-    let all = HistoryDiagram::new(&run, 0, 3_000_000, 900.0);
-    assert!(all.bars.len() <= 900 * all.lines.iter().sum::<usize>());
-    let bar = all
+    let diagram = HistoryDiagram::new(&run, 0, 3_000_000, 900.0);
+    assert!(diagram.bars.len() <= 900 * diagram.lines.iter().sum::<usize>());
+    let bar = diagram
         .bars
         .iter()
         .find(|bar| bar.status == BarStatus::Succeeded && !bar.is_read)
         .unwrap()
         .clone();
     let x = bar.from_us as f64 / 3e6 * 900.0 + 1.0;
-    let found = all
-        .hit_test(&window, 900.0, (x, all.y_of(&bar)), 4.0)
+    let found = diagram
+        .hit_test(&window, 900.0, (x, diagram.y_of(&bar)), 4.0)
         .unwrap();
     assert_eq!((found.client, found.line), (bar.client, bar.line));
-    assert_eq!(all.hit_test(&window, 900.0, (x, 2.0), 4.0), None);
+    assert_eq!(diagram.hit_test(&window, 900.0, (x, 2.0), 4.0), None);
     let record = run.world().history().get(bar.number).unwrap().clone();
     assert_eq!(
         seek_target(&run, bar.number, 0),
@@ -132,15 +136,15 @@ fn bars_can_be_hit_and_seek_to_their_events() {
     let end = record.returned().unwrap();
     assert_eq!(seek_target(&run, bar.number, u64::MAX), Some(end.event + 1));
     // The diagram does not depend on the playhead.
-    let picture = all.draw(
+    let list = diagram.draw(
         &window,
-        (900.0, all.height()),
+        (900.0, diagram.height()),
         HistoryHighlight::default(),
         3_000_000,
     );
     run.seek(100);
-    assert_eq!(HistoryDiagram::new(&run, 0, 3_000_000, 900.0), all);
-    assert!(picture.shape_count() > 50);
+    assert_eq!(HistoryDiagram::new(&run, 0, 3_000_000, 900.0), diagram);
+    assert!(list.shape_count() > 50);
     assert!(describe_operation(&run, bar.number).unwrap().ends_with('.'));
 }
 

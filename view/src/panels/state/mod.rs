@@ -139,10 +139,10 @@ fn row(
 
 /// Returns the last unapplied write to each key in the server's log.
 fn pending_writes(host: &Host) -> BTreeMap<String, UnappliedWrite> {
-    let server = host.node();
-    let log = server.log();
+    let node = host.node();
+    let log = node.log();
     let last = log.last().index.0;
-    let first = (server.last_applied().0 + 1).max(last.saturating_sub(MAX_PENDING_ENTRIES));
+    let first = (node.last_applied().0 + 1).max(last.saturating_sub(MAX_PENDING_ENTRIES));
     let mut pending = BTreeMap::new();
     for index in first..=last {
         let entry = log.get(Index(index));
@@ -152,7 +152,7 @@ fn pending_writes(host: &Host) -> BTreeMap<String, UnappliedWrite> {
         let view = UnappliedWrite {
             text: pending_label(command.kind()),
             index,
-            committed: index <= server.commit_index().0,
+            committed: index <= node.commit_index().0,
         };
         pending.insert(command.key().to_owned(), view);
     }
@@ -166,9 +166,9 @@ fn sessions(world: &World, reference: Option<&Host>) -> Vec<StateRow> {
     let session_text = |host: &Host, client: ClientId| {
         let mut sessions = host.store().sessions();
         let (_, last) = sessions.find(|(id, _)| *id == client)?;
-        let answer = host.store().cached_results(client).last();
-        let answer = answer.map(|(_, outcome)| describe::outcome(outcome));
-        Some(session_label(last, answer.as_deref()))
+        let result = host.store().cached_results(client).last();
+        let result = result.map(|(_, outcome)| describe::outcome(outcome));
+        Some(session_label(last, result.as_deref()))
     };
     let rows = clients.into_iter().map(|client| StateRow {
         name: describe::client_name(client.0),
@@ -184,8 +184,8 @@ fn sessions(world: &World, reference: Option<&Host>) -> Vec<StateRow> {
 
 /// Returns the label of an unapplied command: the value that it writes, with a question mark for a
 /// compare-and-set, or a note that it is a read.
-fn pending_label(change: &CommandKind) -> String {
-    match change {
+fn pending_label(kind: &CommandKind) -> String {
+    match kind {
         CommandKind::Set { value } => value.to_string(),
         CommandKind::CompareAndSet { value, .. } => format!("{value}?"),
         CommandKind::Get => t!("panel-pending-read").to_owned(),
@@ -202,9 +202,9 @@ pub fn pending_title(index: u64, committed: bool) -> String {
 }
 
 /// Formats a client session as its last sequence number and the cached result, if any.
-fn session_label(last: u64, answer: Option<&str>) -> String {
-    match answer {
-        Some(answer) => format!("{last}: {answer}"),
+fn session_label(last: u64, result: Option<&str>) -> String {
+    match result {
+        Some(result) => format!("{last}: {result}"),
         None => last.to_string(),
     }
 }

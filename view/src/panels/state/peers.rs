@@ -22,7 +22,7 @@ fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> StateRow {
 
 /// Returns a short label for the leader's replication mode for a follower.
 fn mode_label(progress: &FollowerProgress) -> String {
-    match describe::mode(progress).trim_start_matches([',', ' ']) {
+    match describe::replication_mode(progress).trim_start_matches([',', ' ']) {
         "" => t!("panel-replicates").to_owned(),
         other => other.to_owned(),
     }
@@ -34,24 +34,24 @@ pub(super) fn replication_rows(world: &World) -> Vec<StateRow> {
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return Vec::new();
     };
-    let (server, last) = (leader.node(), leader.node().log().last().index.0);
-    let progress = |host: &Host| server.follower(host.id());
-    let of = |value: &dyn Fn(&FollowerProgress) -> String| {
+    let (node, last) = (leader.node(), leader.node().log().last().index.0);
+    let progress = |host: &Host| node.follower(host.id());
+    let per_follower = |value: &dyn Fn(&FollowerProgress) -> String| {
         let cells = hosts.iter().map(|host| progress(host).as_ref().map(value));
         cells.collect::<Vec<Option<String>>>().into_iter()
     };
     vec![
-        row("matchIndex", of(&|it| it.match_index.to_string())),
-        row("nextIndex", of(&|it| it.next_index.to_string())),
+        row("matchIndex", per_follower(&|it| it.match_index.to_string())),
+        row("nextIndex", per_follower(&|it| it.next_index.to_string())),
         row(
             t!("panel-behind"),
-            of(&|it| last.saturating_sub(it.match_index.0).to_string()),
+            per_follower(&|it| last.saturating_sub(it.match_index.0).to_string()),
         ),
         row(
             t!("panel-on-the-way"),
-            of(&|it| it.messages_in_flight.to_string()),
+            per_follower(&|it| it.messages_in_flight.to_string()),
         ),
-        row(t!("panel-sending"), of(&mode_label)),
+        row(t!("panel-sending"), per_follower(&mode_label)),
     ]
 }
 
@@ -70,41 +70,44 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
     let hosts = run.world().hosts().len();
     let mut latest: Vec<Option<RoleChange>> = vec![None; hosts];
     let (mut all, mut last_leader, mut failed_at) = (Vec::new(), None, None);
-    let Some(outline) = run.event_index() else {
+    let Some(index) = run.event_index() else {
         return (all, vec![false; hosts]);
     };
     let is_campaigning = |role| matches!(role, Some(Role::Candidate | Role::PreCandidate));
     // The first record for each server holds its initial role and belongs to no event.
-    let turns = outline.role_changes().iter().enumerate();
-    let known =
-        turns.take_while(|(position, turn)| *position < hosts || turn.number < run.moment());
-    for (_, turn) in known {
-        let Some(latest) = latest.get_mut(turn.server.0 as usize - 1) else {
+    let changes = index.role_changes().iter().enumerate();
+    let past =
+        changes.take_while(|(position, change)| *position < hosts || change.number < run.moment());
+    for (_, change) in past {
+        let Some(latest) = latest.get_mut(change.server.0 as usize - 1) else {
             continue;
         };
-        let before = latest.replace(*turn).and_then(|turn| turn.role);
-        let leads = turn.role == Some(Role::Leader) && !turn.paused;
-        if leads {
-            (last_leader, failed_at) = (Some(turn.server), None);
-        } else if last_leader == Some(turn.server) && failed_at.is_none() {
-            failed_at = Some(turn.time);
+        let before = latest.replace(*change).and_then(|change| change.role);
+        let is_leader = change.role == Some(Role::Leader) && !change.paused;
+        if is_leader {
+            (last_leader, failed_at) = (Some(change.server), None);
+        } else if last_leader == Some(change.server) && failed_at.is_none() {
+            failed_at = Some(change.time);
         }
         // An election started by an action or a leadership transfer is not a suspicion.
-        let summary = outline.summaries().get(turn.number as usize);
+        let summary = index.summaries().get(change.number as usize);
         let timed_out = summary.is_some_and(|summary| summary.tag == EventTag::Deadline);
-        let begins = is_campaigning(turn.role) && before == Some(Role::Follower) && timed_out;
-        if let Some(leader) = last_leader.filter(|leader| begins && *leader != turn.server) {
+        let starts_election =
+            is_campaigning(change.role) && before == Some(Role::Follower) && timed_out;
+        if let Some(leader) =
+            last_leader.filter(|leader| starts_election && *leader != change.server)
+        {
             all.push(Suspicion {
-                by: turn.server,
+                by: change.server,
                 leader,
-                since: turn.time,
-                detection_delay_us: failed_at.map(|since| turn.time.0 - since.0),
+                since: change.time,
+                detection_delay_us: failed_at.map(|since| change.time.0 - since.0),
             });
         }
     }
     let campaigning = latest
         .iter()
-        .map(|turn| is_campaigning(turn.and_then(|turn| turn.role)));
+        .map(|change| is_campaigning(change.and_then(|change| change.role)));
     (all, campaigning.collect())
 }
 
@@ -116,25 +119,29 @@ pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
         return Vec::new();
     }
     let ids = || run.world().hosts().iter().map(Host::id);
-    let own = |id: ServerId| all.iter().filter(move |it| it.by == id);
+    let suspicions_by = |id: ServerId| all.iter().filter(move |it| it.by == id);
     let now = ids().zip(&campaigning).map(|(id, campaigning)| {
-        let last = own(id).next_back().filter(|_| *campaigning)?;
+        let last = suspicions_by(id).next_back().filter(|_| *campaigning)?;
         let leader = format!("S{}", last.leader);
         Some(t!("panel-suspect", leader, time = i18n::time(last.since.0)))
     });
     let wrong = ids().map(|id| {
-        let count = own(id).count();
-        let wrong = own(id).filter(|it| it.detection_delay_us.is_none()).count();
+        let count = suspicions_by(id).count();
+        let wrong = suspicions_by(id)
+            .filter(|it| it.detection_delay_us.is_none())
+            .count();
         (count > 0).then(|| t!("panel-of-them", wrong, count))
     });
-    let took = ids().map(|id| {
-        let last = own(id).filter_map(|it| it.detection_delay_us).next_back();
-        last.map(i18n::span)
+    let delay = ids().map(|id| {
+        let last = suspicions_by(id)
+            .filter_map(|it| it.detection_delay_us)
+            .next_back();
+        last.map(i18n::duration)
     });
     vec![
         row(t!("panel-suspects"), now),
         row(t!("panel-false-alarms"), wrong),
-        row(t!("panel-noticed-after"), took),
+        row(t!("panel-noticed-after"), delay),
     ]
 }
 
@@ -172,8 +179,8 @@ mod tests {
         let crash = "servers 3\nat 1s crash leader\n";
         let (all, campaigning) = suspicions(&run_of(crash, 3_000_000));
         assert!(!all.is_empty() && !campaigning.contains(&true), "{all:?}");
-        let took = all[0].detection_delay_us.unwrap();
-        assert!((90_000..310_000).contains(&took), "{all:?}");
+        let delay = all[0].detection_delay_us.unwrap();
+        assert!((90_000..310_000).contains(&delay), "{all:?}");
         // An isolated follower keeps suspecting a healthy leader.
         let cut = "servers 3\nserver 1 election-timeout 100ms..120ms\nat 1s partition 2 | rest\n";
         let run = run_of(cut, 1_900_000);

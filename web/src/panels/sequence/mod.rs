@@ -140,20 +140,20 @@ impl Component for SequenceDiagram {
         let mut render = true;
         match message {
             DiagramMsg::Zoom(factor) => {
-                player.with(|run, head| surface.zoom(factor, None, run, head))
+                player.with(|run, playhead| surface.zoom(factor, None, run, playhead))
             }
             DiagramMsg::Wheel(event) => render = self.on_wheel(ctx, &event),
             DiagramMsg::Pan(fraction) => player.with(|run, _| surface.pan(fraction, run)),
             DiagramMsg::Fit => player.with(|run, _| surface.fit(run)),
             DiagramMsg::ToggleFollow => surface.toggle_follow(),
             DiagramMsg::Compact(compact) => {
-                player.with(|run, head| surface.set_compact(compact, run, head));
+                player.with(|run, playhead| surface.set_compact(compact, run, playhead));
             }
             DiagramMsg::ToggleCategory(kind) => surface.filter.borrow_mut().toggle(kind),
             DiagramMsg::ToggleLane(lane) => surface.filter.borrow_mut().toggle_lane(lane),
             DiagramMsg::ToggleSelectedOnly => {
-                let mut choice = surface.filter.borrow_mut();
-                choice.selected_lane_only = !choice.selected_lane_only;
+                let mut filter = surface.filter.borrow_mut();
+                filter.selected_lane_only = !filter.selected_lane_only;
             }
             DiagramMsg::PointerDown(event) => render = self.on_pointer_down(&event),
             DiagramMsg::PointerMove(event) => render = self.on_pointer_move(ctx, &event),
@@ -164,12 +164,12 @@ impl Component for SequenceDiagram {
                 render = self.hovered.take().is_some();
             }
             DiagramMsg::SaveSvg => {
-                let svg = player.with(|run, head| surface.svg(run, head.time_us));
+                let svg = player.with(|run, playhead| surface.svg(run, playhead.time_us));
                 platform::save_text("raftworks.svg", "image/svg+xml", &svg);
             }
             DiagramMsg::SavePng => {
                 if let Some(canvas) =
-                    player.with(|run, head| surface.export_canvas(run, head.time_us))
+                    player.with(|run, playhead| surface.export_canvas(run, playhead.time_us))
                 {
                     platform::save_png("raftworks.png", &canvas);
                 }
@@ -200,7 +200,7 @@ impl Component for SequenceDiagram {
         let events = ctx.props().player.with(|run, _| run.frontier());
         html! {
             <section class="diagram" data-part="diagram" aria-label={t!("sequence-name")}>
-                { toolbar::bar(self, link) }
+                { toolbar::toolbar(self, link) }
                 <div class="diagram-body">
                     <div class="lane-names">
                         { for (0..servers + clients).filter(|lane| !self.surface.is_hidden(*lane)).map(|lane| self.lane_name(ctx, lane)) }
@@ -208,9 +208,9 @@ impl Component for SequenceDiagram {
                     <div class="diagram-surface"
                         onpointerdown={link.callback(DiagramMsg::PointerDown)} onpointermove={link.callback(DiagramMsg::PointerMove)}
                         onpointerup={link.callback(DiagramMsg::PointerUp)} onpointercancel={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)}
-                        onpointerleave={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)} onwheel={link.callback(wheel)}>
+                        onpointerleave={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)} onwheel={link.callback(wheel_message)}>
                         <canvas ref={self.surface.canvas.clone()} role="img"
-                            aria-label={sequence::labels::diagram_name(servers + clients, events)}></canvas>
+                            aria-label={sequence::labels::aria_label(servers + clients, events)}></canvas>
                     </div>
                 </div>
                 <p class="diagram-hint quiet" data-part="diagram-hint">{ hint }</p>
@@ -223,15 +223,15 @@ impl SequenceDiagram {
     /// Highlights the application's current selection.
     fn sync_selection(&self, ctx: &Context<Self>) {
         let (player, selection) = (&ctx.props().player, ctx.props().selection);
-        let chosen =
+        let highlight =
             player.with(|run, _| highlight_for(selection, run, self.surface.last_message.get()));
         self.surface
             .last_message
-            .set(chosen.message.and(self.surface.last_message.get()));
-        if let (Selection::Message(id), Some(message)) = (selection, chosen.message) {
+            .set(highlight.message.and(self.surface.last_message.get()));
+        if let (Selection::Message(id), Some(message)) = (selection, highlight.message) {
             self.surface.last_message.set(Some((id, message)));
         }
-        self.surface.highlight.set(chosen);
+        self.surface.highlight.set(highlight);
         player.request_redraw();
     }
 
@@ -261,7 +261,7 @@ impl SequenceDiagram {
                 1.0 / (1.0 - fraction)
             };
             let x = f64::from(event.offset_x());
-            player.with(|run, head| self.surface.zoom(factor, Some(x), run, head));
+            player.with(|run, playhead| self.surface.zoom(factor, Some(x), run, playhead));
         } else if dx.abs() > dy.abs() {
             player.with(|run, _| self.surface.pan(dx / width.max(1.0), run));
         }
@@ -295,19 +295,24 @@ impl SequenceDiagram {
             }
             return false;
         }
-        let found = player.with(|run, _| self.surface.nearest(run, x, y, HIT_RADIUS_PX));
-        if self.surface.hover.replace(found) == found {
+        let hit = player.with(|run, _| self.surface.nearest(run, x, y, HIT_RADIUS_PX));
+        if self.surface.hover.replace(hit) == hit {
             return false;
         }
-        hover::set_hovered(found.and_then(|number| {
-            let brief = |run: &Run| run.event_index()?.summaries().get(number as usize).copied();
+        hover::set_hovered(hit.and_then(|number| {
+            let summary = |run: &Run| run.event_index()?.summaries().get(number as usize).copied();
             player
-                .with(|run, _| brief(run))
+                .with(|run, _| summary(run))
                 .as_ref()
                 .map(HoverTarget::from_event)
         }));
-        self.hovered = found.and_then(|number| {
-            player.with(|run, _| Some((number, sequence::labels::at_event(&run.event_at(number)?))))
+        self.hovered = hit.and_then(|number| {
+            player.with(|run, _| {
+                Some((
+                    number,
+                    sequence::labels::event_label(&run.event_at(number)?),
+                ))
+            })
         });
         true
     }
@@ -327,8 +332,8 @@ impl SequenceDiagram {
         } else {
             HIT_RADIUS_PX
         };
-        let found = player.with(|run, _| self.surface.nearest(run, x, y, radius));
-        let Some(number) = found else {
+        let hit = player.with(|run, _| self.surface.nearest(run, x, y, radius));
+        let Some(number) = hit else {
             let time = player.with(|run, _| self.surface.time_at(run, x));
             player.pause();
             player.seek_time(time);
@@ -387,7 +392,7 @@ fn shiviz_log(run: &Run) -> String {
 /// Prevents the default scrolling for wheel events that the diagram handles.
 ///
 /// This must happen in the listener, because Yew processes the message later.
-fn wheel(event: WheelEvent) -> DiagramMsg {
+fn wheel_message(event: WheelEvent) -> DiagramMsg {
     if event.ctrl_key() || event.delta_x().abs() > event.delta_y().abs() {
         event.prevent_default();
     }

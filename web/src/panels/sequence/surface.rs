@@ -42,7 +42,7 @@ pub(super) struct DiagramSurface {
     /// The last selected message, with its send event and its receiver's lane. Kept so that the
     /// message stays highlighted when it is no longer in flight.
     pub(super) last_message: Cell<Option<(MessageId, (u64, usize))>>,
-    colours: RefCell<canvas::PaletteCache>,
+    palette: RefCell<canvas::PaletteCache>,
 }
 
 /// Returns the highlight for a selection. `last_message` locates a message that is no longer in
@@ -53,29 +53,29 @@ pub(super) fn highlight_for(
     last_message: Option<(MessageId, (u64, usize))>,
 ) -> Highlight {
     let servers = run.world().hosts().len();
-    let mut chosen = Highlight::default();
+    let mut highlight = Highlight::default();
     match selection {
-        Selection::Server(id) => chosen.lane = Some(lane_of(id)),
-        Selection::Client(client) => chosen.lane = Some(servers + client as usize),
-        Selection::Link(a, b) => chosen.link = Some((lane_of(a), lane_of(b))),
+        Selection::Server(id) => highlight.lane = Some(lane_of(id)),
+        Selection::Client(client) => highlight.lane = Some(servers + client as usize),
+        Selection::Link(a, b) => highlight.link = Some((lane_of(a), lane_of(b))),
         Selection::Message(id) => {
-            let flight = run.world().in_flight_message(id);
-            let in_flight = flight.map(|flight| (flight.sent_in, receiver_lane(id, servers)));
+            let message = run.world().in_flight_message(id);
+            let in_flight = message.map(|message| (message.sent_in, receiver_lane(id, servers)));
             let remembered = last_message
                 .filter(|(last_message, _)| *last_message == id)
                 .map(|(_, position)| position);
-            chosen.message = in_flight.or(remembered);
+            highlight.message = in_flight.or(remembered);
         }
         Selection::Cluster | Selection::Nothing => {}
     }
-    chosen
+    highlight
 }
 
 impl DiagramSurface {
-    fn plot<'a>(&self, run: &'a Run, choice: &'a DiagramFilter, width: f64) -> Option<Plot<'a>> {
+    fn plot<'a>(&self, run: &'a Run, filter: &'a DiagramFilter, width: f64) -> Option<Plot<'a>> {
         let lanes = run.world().hosts().len() + run.world().clients().len();
         let size = (width, self.size.get().1, AXIS_HEIGHT_PX);
-        let mut plot = Plot::new(run.event_index()?, self.window.get(), choice, lanes, size);
+        let mut plot = Plot::new(run.event_index()?, self.window.get(), filter, lanes, size);
         plot.selected_lane = self.highlight.get().lane;
         Some(plot)
     }
@@ -99,45 +99,45 @@ impl DiagramSurface {
             window.reveal(position);
             self.window.set(window);
         }
-        if let Some(picture) = self.picture(run, now_us) {
-            canvas::refresh_palette(&canvas, &mut self.colours.borrow_mut());
+        if let Some(list) = self.display_list(run, now_us) {
+            canvas::refresh_palette(&canvas, &mut self.palette.borrow_mut());
             canvas::paint(
                 &canvas,
-                &picture,
-                &self.colours.borrow().1,
+                &list,
+                &self.palette.borrow().1,
                 platform::pixel_ratio(),
             );
         }
     }
 
-    fn picture(&self, run: &Run, now_us: u64) -> Option<DisplayList> {
-        let choice = self.filter.borrow();
-        let plot = self.plot(run, &choice, self.size.get().0)?;
+    fn display_list(&self, run: &Run, now_us: u64) -> Option<DisplayList> {
+        let filter = self.filter.borrow();
+        let plot = self.plot(run, &filter, self.size.get().0)?;
         let now = DiagramPlayhead {
             moment: run.moment(),
             time_us: now_us,
         };
-        let chosen = Highlight {
+        let highlight = Highlight {
             hover: self.hover.get(),
             external_hover: crate::components::hover::hovered(),
             ..self.highlight.get()
         };
         Some(draw(
             &plot,
-            chosen,
+            highlight,
             now,
-            &in_flight_arrows(run, now_us, &choice),
+            &in_flight_arrows(run, now_us, &filter),
         ))
     }
 
     /// Returns the display list with lane labels added, for export.
-    fn labelled_picture(&self, run: &Run, now_us: u64) -> Option<DisplayList> {
-        let mut picture = self.picture(run, now_us)?;
-        let choice = self.filter.borrow();
-        let plot = self.plot(run, &choice, picture.width)?;
+    fn labeled_display_list(&self, run: &Run, now_us: u64) -> Option<DisplayList> {
+        let mut list = self.display_list(run, now_us)?;
+        let filter = self.filter.borrow();
+        let plot = self.plot(run, &filter, list.width)?;
         let servers = run.world().hosts().len();
         for (lane, y) in plot.lanes() {
-            picture.labels.push(TextLabel {
+            list.labels.push(TextLabel {
                 x: 8.0 - LABEL_MARGIN_PX,
                 y: y + 4.0,
                 text: describe::lane(lane, servers),
@@ -146,41 +146,41 @@ impl DiagramSurface {
                 background: LabelBackground::Transparent,
             });
         }
-        picture.margin = LABEL_MARGIN_PX;
-        Some(picture)
+        list.margin = LABEL_MARGIN_PX;
+        Some(list)
     }
 
     /// Renders the visible range as an SVG document.
     pub(super) fn svg(&self, run: &Run, now_us: u64) -> String {
-        let picture = self.labelled_picture(run, now_us).unwrap_or_default();
-        picture.to_svg(&self.colours.borrow().1)
+        let list = self.labeled_display_list(run, now_us).unwrap_or_default();
+        list.to_svg(&self.palette.borrow().1)
     }
 
     /// Renders the visible range to a new canvas, at twice the resolution.
     pub(super) fn export_canvas(&self, run: &Run, now_us: u64) -> Option<HtmlCanvasElement> {
         let canvas = platform::document()?.create_element("canvas").ok()?;
         let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
-        let picture = self.labelled_picture(run, now_us)?;
-        canvas::paint(&canvas, &picture, &self.colours.borrow().1, 2.0)?;
+        let list = self.labeled_display_list(run, now_us)?;
+        canvas::paint(&canvas, &list, &self.palette.borrow().1, 2.0)?;
         Some(canvas)
     }
 
     /// Returns the index of the nearest event within `radius` pixels of a point.
     pub(super) fn nearest(&self, run: &Run, x: f64, y: f64, radius: f64) -> Option<u64> {
-        let choice = self.filter.borrow();
-        self.plot(run, &choice, self.size.get().0)?
+        let filter = self.filter.borrow();
+        self.plot(run, &filter, self.size.get().0)?
             .nearest(x, y, radius)
     }
 
     /// Returns whether `x` is closer to the start of an event's message arrow than to its end.
     pub(super) fn is_near_start(&self, run: &Run, number: u64, x: f64) -> bool {
-        let choice = self.filter.borrow();
-        let plot = self.plot(run, &choice, self.size.get().0);
-        let spot = plot.and_then(|plot| {
-            let brief = plot.event_index.summaries().get(number as usize)?;
-            plot.geometry(number, brief)
+        let filter = self.filter.borrow();
+        let plot = self.plot(run, &filter, self.size.get().0);
+        let geometry = plot.and_then(|plot| {
+            let summary = plot.event_index.summaries().get(number as usize)?;
+            plot.geometry(number, summary)
         });
-        matches!(spot, Some(EventGeometry::Arrow { from, to }) if x < f64::midpoint(from.0, to.0))
+        matches!(geometry, Some(EventGeometry::Arrow { from, to }) if x < f64::midpoint(from.0, to.0))
     }
 
     /// Returns the simulated time at an x coordinate, in microseconds.
@@ -190,10 +190,13 @@ impl DiagramSurface {
         if !window.compact {
             return position.max(0.0) as u64;
         }
-        let briefs = run.event_index().map(raftworks_sim::EventIndex::summaries);
-        let brief =
-            briefs.and_then(|briefs| briefs.get(position.max(0.0) as usize).or(briefs.last()));
-        brief.map_or(0, |brief| brief.time.0)
+        let summaries = run.event_index().map(raftworks_sim::EventIndex::summaries);
+        let summary = summaries.and_then(|summaries| {
+            summaries
+                .get(position.max(0.0) as usize)
+                .or(summaries.last())
+        });
+        summary.map_or(0, |summary| summary.time.0)
     }
 
     fn end(&self, run: &Run) -> f64 {
@@ -202,12 +205,12 @@ impl DiagramSurface {
 
     /// Zooms around the x coordinate `at`. Defaults to the playhead if it is visible, and otherwise
     /// to the center.
-    pub(super) fn zoom(&self, factor: f64, at: Option<f64>, run: &Run, head: Playhead) {
+    pub(super) fn zoom(&self, factor: f64, at: Option<f64>, run: &Run, playhead: Playhead) {
         let mut window = self.window.get();
         let now = if window.compact {
             run.moment() as f64
         } else {
-            head.time_us as f64
+            playhead.time_us as f64
         };
         let middle = window.from + window.span / 2.0;
         let is_visible = (window.from..=window.from + window.span).contains(&now);
@@ -243,10 +246,10 @@ impl DiagramSurface {
     }
 
     /// Sets the axis to event indexes if `compact` is set, and otherwise to time.
-    pub(super) fn set_compact(&self, compact: bool, run: &Run, head: Playhead) {
-        if let Some(outline) = run.event_index() {
+    pub(super) fn set_compact(&self, compact: bool, run: &Run, playhead: Playhead) {
+        if let Some(index) = run.event_index() {
             let mut window = self.window.get();
-            window.set_compact(compact, run.moment(), head.time_us, outline);
+            window.set_compact(compact, run.moment(), playhead.time_us, index);
             self.window.set(window);
         }
     }
@@ -261,7 +264,7 @@ impl DiagramSurface {
 }
 
 /// Returns arrows for in-flight messages whose delivery has not been simulated yet.
-fn in_flight_arrows(run: &Run, now_us: u64, choice: &DiagramFilter) -> Vec<InFlightArrow> {
+fn in_flight_arrows(run: &Run, now_us: u64, filter: &DiagramFilter) -> Vec<InFlightArrow> {
     if run.moment() < run.frontier() {
         return Vec::new();
     }
@@ -270,26 +273,26 @@ fn in_flight_arrows(run: &Run, now_us: u64, choice: &DiagramFilter) -> Vec<InFli
         Address::Server(server) => lane_of(server),
         Address::Client(client) => servers + client.0 as usize,
     };
-    let flights = run.world().in_flight_messages().filter(|flight| {
-        let client = matches!(flight.id.from, Address::Client(_))
-            || matches!(flight.id.to, Address::Client(_));
-        !client || choice.shows(EventCategory::Clients)
+    let messages = run.world().in_flight_messages().filter(|message| {
+        let client = matches!(message.id.from, Address::Client(_))
+            || matches!(message.id.to, Address::Client(_));
+        !client || filter.shows(EventCategory::Clients)
     });
-    flights
-        .map(|flight| {
-            let permille = flight.progress_permille(raftworks_sim::Time(now_us)) as f64;
-            let max_progress = if flight.outcome == DeliveryOutcome::Arrives {
+    messages
+        .map(|message| {
+            let permille = message.progress_permille(raftworks_sim::Time(now_us)) as f64;
+            let max_progress = if message.outcome == DeliveryOutcome::Arrives {
                 1.0
             } else {
                 0.5
             };
             InFlightArrow {
-                cause: flight.sent_in,
-                from: lane(flight.id.from),
-                to: lane(flight.id.to),
+                cause: message.sent_in,
+                from: lane(message.id.from),
+                to: lane(message.id.to),
                 progress: (permille / 1000.0).min(max_progress),
-                kind: flight.id.kind,
-                term: flight.id.term.0,
+                kind: message.id.kind,
+                term: message.id.term.0,
             }
         })
         .collect()

@@ -9,7 +9,7 @@ use super::{DiagramMsg, SequenceDiagram};
 use crate::components::button;
 use crate::panels::canvas::{PAN_STEP, ZOOM_STEP};
 
-pub(super) fn bar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html {
+pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html {
     let window = diagram.surface.window.get();
     let send = |label: &str, name: &str, title: &'static str, message: fn() -> DiagramMsg| {
         button(label, name, title, link.callback(move |()| message()))
@@ -60,7 +60,7 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
             <label key={key.clone()}><input type="checkbox" data-show={key} checked={on} onchange={message} />{ label }</label>
         }
     };
-    let partner = diagram.surface.filter.borrow().selected_lane_only;
+    let selected_only = diagram.surface.filter.borrow().selected_lane_only;
     html! {
         <details class="menu">
             <summary class="button" data-action="diagram-show">{ t!("sequence-show") }</summary>
@@ -68,7 +68,7 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
                 <h2>{ t!("sequence-kinds") }</h2>
                 <div class="checks">
                     { for EVENT_CATEGORIES.into_iter().map(|kind| checkbox(
-                        format!("kind-{}", kind as u8), sequence::labels::kind(kind).to_owned(), diagram.surface.shows(kind),
+                        format!("kind-{}", kind as u8), sequence::labels::category_label(kind).to_owned(), diagram.surface.shows(kind),
                         link.callback(move |_| DiagramMsg::ToggleCategory(kind)))) }
                 </div>
                 <h2>{ t!("sequence-lanes") }</h2>
@@ -78,11 +78,11 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
                         link.callback(move |_| DiagramMsg::ToggleLane(lane)))) }
                 </div>
                 <div class="checks">
-                    { checkbox("partner".to_owned(), t!("sequence-only-selected").to_owned(), partner, link.callback(|_| DiagramMsg::ToggleSelectedOnly)) }
+                    { checkbox("partner".to_owned(), t!("sequence-only-selected").to_owned(), selected_only, link.callback(|_| DiagramMsg::ToggleSelectedOnly)) }
                 </div>
                 <h2>{ t!("sequence-shapes-title") }</h2>
                 <ul class="shapes">
-                    { for sequence::labels::shapes().into_iter().map(|(shape, what)| html! { <li key={shape}><b>{ shape }</b>{ what }</li> }) }
+                    { for sequence::labels::legend().into_iter().map(|(shape, meaning)| html! { <li key={shape}><b>{ shape }</b>{ meaning }</li> }) }
                 </ul>
             </div>
         </details>

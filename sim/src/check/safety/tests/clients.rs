@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use raftworks_core::{Entry, Index, Payload, ServerId, Term, Time};
 
-use super::{S1, all_violations, checker_for, executed, of};
+use super::{S1, all_violations, checker_for, details_of, executed};
 use crate::check::history::{LinearizabilityResult, OperationStatus};
 use crate::check::safety::{Checker, Property, Suspicion, ViolationDetail};
 use crate::client::{ClientId, Invocation, ReadMode, ResponseBody};
@@ -16,7 +16,7 @@ const TWO: ClientId = ClientId(2);
 
 /// Drives the checker with invocations, applied entries and responses, one per event.
 struct Fixture {
-    checks: Checker,
+    checker: Checker,
     event: u64,
     log: u64,
 }
@@ -24,7 +24,7 @@ struct Fixture {
 impl Fixture {
     fn new() -> Fixture {
         Fixture {
-            checks: checker_for(3),
+            checker: checker_for(3),
             event: 0,
             log: 0,
         }
@@ -32,8 +32,8 @@ impl Fixture {
 
     fn event(&mut self) -> &mut Checker {
         self.event += 1;
-        self.checks.begin_event(self.event, Time(self.event));
-        &mut self.checks
+        self.checker.begin_event(self.event, Time(self.event));
+        &mut self.checker
     }
 
     fn begin(&mut self, invocation: &Invocation) -> u64 {
@@ -61,8 +61,8 @@ impl Fixture {
         Index(self.log)
     }
 
-    fn respond(&mut self, number: u64, answer: &ResponseBody) {
-        self.event().on_response(number, S1, answer);
+    fn respond(&mut self, number: u64, response: &ResponseBody) {
+        self.event().on_response(number, S1, response);
     }
 
     /// Invokes, applies and completes a write.
@@ -80,7 +80,7 @@ impl Fixture {
     }
 
     fn suspicions(&self) -> &[Suspicion] {
-        self.checks.suspicions()
+        self.checker.suspicions()
     }
 }
 
@@ -88,8 +88,8 @@ fn set(client: ClientId, sequence: u64, value: &str) -> Invocation {
     Invocation::Command(Command::new(client, sequence, "x", value))
 }
 
-fn swap(client: ClientId, sequence: u64, expected: &str, value: &str) -> Invocation {
-    let change = CommandKind::CompareAndSet {
+fn cas(client: ClientId, sequence: u64, expected: &str, value: &str) -> Invocation {
+    let kind = CommandKind::CompareAndSet {
         expected: Some(expected.into()),
         value: value.into(),
     };
@@ -98,7 +98,7 @@ fn swap(client: ClientId, sequence: u64, expected: &str, value: &str) -> Invocat
         sequence,
         sequence,
         "x".into(),
-        change,
+        kind,
     ))
 }
 
@@ -131,29 +131,29 @@ fn responses_that_match_the_log_need_no_search() {
     fixture.read(1, None, 0);
     fixture.write(ONE, 1, "1");
     fixture.read(2, Some("1"), 1);
-    let (first, second) = (swap(ONE, 2, "1", "2"), swap(TWO, 3, "1", "3"));
+    let (first, second) = (cas(ONE, 2, "1", "2"), cas(TWO, 3, "1", "3"));
     let numbers = [fixture.begin(&first), fixture.begin(&second)];
     let indices = [fixture.apply(&first), fixture.apply(&second)];
     fixture.respond(numbers[0], &done(indices[0]));
-    let unequal = ResponseBody::Done {
+    let mismatch = ResponseBody::Done {
         index: indices[1],
         outcome: CommandResult::Mismatch {
             current: Some("2".into()),
         },
     };
-    fixture.respond(numbers[1], &unequal);
+    fixture.respond(numbers[1], &mismatch);
     fixture.read(4, Some("2"), 3);
     let mode = ReadMode::Stale;
     let number = fixture.begin(&read_request(5, mode));
     // A stale read may return an old value.
     fixture.respond(number, &value_response(None, 0));
-    assert_eq!(all_violations(&fixture.checks), []);
+    assert_eq!(all_violations(&fixture.checker), []);
     assert!(fixture.suspicions().is_empty());
-    let verdict = fixture.checks.linearizability(0);
+    let verdict = fixture.checker.linearizability(0);
     assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
     assert!(verdict.searched.is_empty(), "the log is the proof");
-    assert_eq!(fixture.checks.evaluations(Property::Linearizability), 6);
-    let history = fixture.checks.history();
+    assert_eq!(fixture.checker.evaluations(Property::Linearizability), 6);
+    let history = fixture.checker.history();
     assert_eq!(history.len(), 7);
     let record = history.get_by_sequence(ONE, 2).expect("it is remembered");
     assert_eq!(
@@ -180,7 +180,7 @@ fn i21_acknowledged_command_must_take_effect() {
         sequence: 1,
     };
     assert_eq!(
-        all_violations(&fixture.checks),
+        all_violations(&fixture.checker),
         [(Property::ExactlyOnce, detail)]
     );
     // The history is still linearizable, because no client has read the key.
@@ -194,28 +194,31 @@ fn i21_acknowledged_command_must_take_effect() {
         client: TWO,
         sequence: 1,
     };
-    assert_eq!(of(&fixture.checks, Property::Linearizability), [detail]);
+    assert_eq!(
+        details_of(&fixture.checker, Property::Linearizability),
+        [detail]
+    );
 }
 
 #[test]
 fn i21_retry_gets_the_result_of_its_first_entry() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
-    let invocation = swap(ONE, 2, "1", "2");
+    let invocation = cas(ONE, 2, "1", "2");
     let number = fixture.begin(&invocation);
     fixture.apply(&invocation);
     // The retried request is appended again, but must not swap a second time.
     fixture.apply(&invocation);
     fixture.respond(number, &done(Index(3)));
-    assert_eq!(of(&fixture.checks, Property::RealTimeOrder), []);
-    assert_eq!(of(&fixture.checks, Property::Linearizability), []);
-    let record = fixture.checks.history().get(number).expect("it");
+    assert_eq!(details_of(&fixture.checker, Property::RealTimeOrder), []);
+    assert_eq!(details_of(&fixture.checker, Property::Linearizability), []);
+    let record = fixture.checker.history().get(number).expect("it");
     assert_eq!(
         record.effect.as_ref().map(|effect| effect.index),
         Some(Index(2))
     );
     // A state machine without sessions would report a mismatch.
-    let invocation = swap(ONE, 3, "2", "3");
+    let invocation = cas(ONE, 3, "2", "3");
     let number = fixture.begin(&invocation);
     fixture.apply(&invocation);
     let wrong = ResponseBody::Done {
@@ -230,8 +233,11 @@ fn i21_retry_gets_the_result_of_its_first_entry() {
         sequence: 3,
         index: Index(4),
     };
-    assert!(of(&fixture.checks, Property::ExactlyOnce).contains(&detail));
-    assert_eq!(of(&fixture.checks, Property::Linearizability), [detail]);
+    assert!(details_of(&fixture.checker, Property::ExactlyOnce).contains(&detail));
+    assert_eq!(
+        details_of(&fixture.checker, Property::Linearizability),
+        [detail]
+    );
 }
 
 #[test]
@@ -243,7 +249,7 @@ fn i22_writes_take_effect_in_real_time_order() {
     // The writes were concurrent, so either order is valid.
     fixture.respond(numbers[0], &done(first));
     fixture.respond(numbers[1], &done(second));
-    assert_eq!(all_violations(&fixture.checks), []);
+    assert_eq!(all_violations(&fixture.checker), []);
     // An impossible history: this write takes effect before another write that completes before it
     // is invoked.
     let early = set(TWO, 2, "3");
@@ -259,7 +265,7 @@ fn i22_writes_take_effect_in_real_time_order() {
     };
     // The history is still linearizable, because no client has read the key.
     assert_eq!(
-        all_violations(&fixture.checks),
+        all_violations(&fixture.checker),
         [(Property::RealTimeOrder, detail)]
     );
     assert_eq!(
@@ -280,25 +286,22 @@ fn i23_read_sees_all_completed_writes() {
         applied: Index(1),
     };
     assert_eq!(
-        all_violations(&fixture.checks),
+        all_violations(&fixture.checker),
         [(Property::Linearizability, detail)]
     );
     let [suspicion] = fixture.suspicions() else {
         panic!("one suspicion");
     };
-    let explanation = &suspicion.analysis;
-    assert_eq!(explanation.result, LinearizabilityResult::NotLinearizable);
-    assert_eq!(explanation.order, [0, 1]);
-    assert_eq!(
-        (explanation.stuck, explanation.conflict),
-        (Some(2), Some(1))
-    );
-    let verdict = fixture.checks.linearizability(u64::MAX);
+    let analysis = &suspicion.analysis;
+    assert_eq!(analysis.result, LinearizabilityResult::NotLinearizable);
+    assert_eq!(analysis.order, [0, 1]);
+    assert_eq!((analysis.stuck, analysis.conflict), (Some(2), Some(1)));
+    let verdict = fixture.checker.linearizability(u64::MAX);
     assert_eq!(verdict.result, LinearizabilityResult::NotLinearizable);
     assert_eq!(verdict.searched[0].1.order, [0, 1]);
     // With no search budget, the result is unknown.
     assert_eq!(
-        fixture.checks.linearizability(0).result,
+        fixture.checker.linearizability(0).result,
         LinearizabilityResult::Unknown
     );
 }
@@ -314,7 +317,7 @@ fn i23_read_returns_the_value_at_its_applied_index() {
         index: Index(1),
     };
     assert_eq!(
-        all_violations(&fixture.checks),
+        all_violations(&fixture.checker),
         [(Property::Linearizability, detail)]
     );
 }
@@ -327,7 +330,7 @@ fn i23_log_mismatch_can_still_be_linearizable() {
     fixture.write(ONE, 2, "1");
     // The read sees an outdated index, but the value is the same.
     fixture.read(1, Some("1"), 1);
-    assert_eq!(all_violations(&fixture.checks), []);
+    assert_eq!(all_violations(&fixture.checker), []);
     let [suspicion] = fixture.suspicions() else {
         panic!("one suspicion");
     };
@@ -338,13 +341,16 @@ fn i23_log_mismatch_can_still_be_linearizable() {
     assert_eq!(suspicion.operation, 2);
     // The log order no longer proves anything for this key, so later responses need a search.
     fixture.read(2, Some("1"), 2);
-    let verdict = fixture.checks.linearizability(10_000);
+    let verdict = fixture.checker.linearizability(10_000);
     assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
     assert_eq!(verdict.searched.len(), 1);
     fixture.write(ONE, 3, "3");
     fixture.read(3, Some("1"), 2);
     assert_eq!(fixture.suspicions().len(), 2);
-    assert_eq!(of(&fixture.checks, Property::Linearizability).len(), 1);
+    assert_eq!(
+        details_of(&fixture.checker, Property::Linearizability).len(),
+        1
+    );
 }
 
 /// A response that agrees with the log can rule out the order in which an abandoned write explained
@@ -358,7 +364,7 @@ fn i23_correct_response_can_expose_an_earlier_violation() {
     let number = fixture.begin(&lost);
     fixture.event().on_abandon(number);
     fixture.read(1, Some("2"), 1);
-    assert_eq!(all_violations(&fixture.checks), [], "it may have happened");
+    assert_eq!(all_violations(&fixture.checker), [], "it may have happened");
     assert_eq!(fixture.suspicions().len(), 1);
     fixture.read(2, Some("1"), 1);
     let detail = ViolationDetail::NotLinearizable {
@@ -366,7 +372,7 @@ fn i23_correct_response_can_expose_an_earlier_violation() {
         sequence: 2,
     };
     assert_eq!(
-        all_violations(&fixture.checks),
+        all_violations(&fixture.checker),
         [(Property::Linearizability, detail)]
     );
 }

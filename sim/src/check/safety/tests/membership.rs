@@ -24,27 +24,27 @@ fn joint(before: &[u64], after: &[u64]) -> Configuration {
 fn cluster_with_leader() -> Checker {
     let all = configuration(&[1, 2, 3]);
     let joining = Configuration::joining();
-    let own = [all.clone(), all.clone(), all.clone(), joining];
-    let mut checks = Checker::new(&all, own.iter());
-    elect(&mut checks, S1, S2, 1);
-    store(&mut checks, S1, 1, &[entry(1, 1)]);
-    store(&mut checks, S2, 1, &[entry(1, 1)]);
-    checks
+    let initial = [all.clone(), all.clone(), all.clone(), joining];
+    let mut checker = Checker::new(&all, initial.iter());
+    elect(&mut checker, S1, S2, 1);
+    store(&mut checker, S1, 1, &[entry(1, 1)]);
+    store(&mut checker, S2, 1, &[entry(1, 1)]);
+    checker
 }
 
-fn elect(checks: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
-    cast_vote(checks, leader, leader, term);
-    cast_vote(checks, voter, leader, term);
-    checks.on_elected(leader, Term(term));
+fn elect(checker: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
+    cast_vote(checker, leader, leader, term);
+    cast_vote(checker, voter, leader, term);
+    checker.on_elected(leader, Term(term));
 }
 
-fn propose(checks: &mut Checker, leader: ServerId, term: u64, next: &Entry<Command>) {
+fn propose(checker: &mut Checker, leader: ServerId, term: u64, next: &Entry<Command>) {
     let first = next.index;
-    checks.on_log_changed(leader, Term(term), true, first, std::slice::from_ref(next));
+    checker.on_log_changed(leader, Term(term), true, first, std::slice::from_ref(next));
 }
 
-fn violated_rule(checks: &Checker) -> Option<ConfigurationRule> {
-    let found = of(checks, Property::ConfigurationRules);
+fn violated_rule(checker: &Checker) -> Option<ConfigurationRule> {
+    let found = details_of(checker, Property::ConfigurationRules);
     found.first().map(|detail| match detail {
         ViolationDetail::ConfigurationBreaksRule {
             rule: violated_rule,
@@ -56,64 +56,64 @@ fn violated_rule(checks: &Checker) -> Option<ConfigurationRule> {
 
 #[test]
 fn i18_one_change_at_a_time() {
-    let mut checks = cluster_with_leader();
+    let mut checker = cluster_with_leader();
     let bigger = change(2, 1, &configuration(&[1, 2, 3, 4]));
-    propose(&mut checks, S1, 1, &bigger);
-    assert_eq!(all_violations(&checks), []);
-    let mut early = checks.clone();
+    propose(&mut checker, S1, 1, &bigger);
+    assert_eq!(all_violations(&checker), []);
+    let mut early = checker.clone();
     let next = change(3, 1, &configuration(&[1, 2, 3]));
     propose(&mut early, S1, 1, &next);
     assert_eq!(violated_rule(&early), Some(ConfigurationRule::OneAtATime));
     // A majority of the four new voters commits the change.
-    checks.on_log_persisted(S1, Term(1), Index(2), std::slice::from_ref(&bigger));
+    checker.on_log_persisted(S1, Term(1), Index(2), std::slice::from_ref(&bigger));
     for server in [S2, S3] {
-        store(&mut checks, server, 1, &[entry(1, 1), bigger.clone()]);
+        store(&mut checker, server, 1, &[entry(1, 1), bigger.clone()]);
     }
-    propose(&mut checks, S1, 1, &next);
-    assert_eq!(all_violations(&checks), []);
+    propose(&mut checker, S1, 1, &next);
+    assert_eq!(all_violations(&checker), []);
 }
 
 #[test]
 fn i18_one_voter_at_a_time() {
-    let mut checks = cluster_with_leader();
-    propose(&mut checks, S1, 1, &change(2, 1, &configuration(&[1])));
-    assert_eq!(violated_rule(&checks), Some(ConfigurationRule::OneVoter));
+    let mut checker = cluster_with_leader();
+    propose(&mut checker, S1, 1, &change(2, 1, &configuration(&[1])));
+    assert_eq!(violated_rule(&checker), Some(ConfigurationRule::OneVoter));
 }
 
 /// The single-server change bug found in 2015: a new leader may not know about a change that its
 /// predecessor began.
 #[test]
 fn i18_leader_must_commit_in_its_own_term_first() {
-    let mut checks = cluster_with_leader();
-    elect(&mut checks, S2, S3, 2);
+    let mut checker = cluster_with_leader();
+    elect(&mut checker, S2, S3, 2);
     let next = change(3, 2, &configuration(&[1, 2, 3, 4]));
-    checks.on_log_changed(S2, Term(2), true, Index(2), &[entry(2, 2)]);
-    let mut early = checks.clone();
+    checker.on_log_changed(S2, Term(2), true, Index(2), &[entry(2, 2)]);
+    let mut early = checker.clone();
     propose(&mut early, S2, 2, &next);
     assert_eq!(violated_rule(&early), Some(ConfigurationRule::OwnTermFirst));
-    checks.on_log_persisted(S2, Term(2), Index(2), &[entry(2, 2)]);
-    store(&mut checks, S3, 2, &[entry(1, 1), entry(2, 2)]);
-    propose(&mut checks, S2, 2, &next);
-    assert_eq!(all_violations(&checks), []);
+    checker.on_log_persisted(S2, Term(2), Index(2), &[entry(2, 2)]);
+    store(&mut checker, S3, 2, &[entry(1, 1), entry(2, 2)]);
+    propose(&mut checker, S2, 2, &next);
+    assert_eq!(all_violations(&checker), []);
 }
 
 #[test]
-fn i18_a_joint_configuration_ends_when_it_is_committed() {
-    let mut checks = cluster_with_leader();
+fn i18_joint_configuration_must_commit_before_leaving() {
+    let mut checker = cluster_with_leader();
     let both = change(2, 1, &joint(&[1, 2, 3], &[2, 3, 4]));
-    propose(&mut checks, S1, 1, &both);
+    propose(&mut checker, S1, 1, &both);
     let after = change(3, 1, &configuration(&[2, 3, 4]));
-    let mut early = checks.clone();
+    let mut early = checker.clone();
     propose(&mut early, S1, 1, &after);
     assert_eq!(
         violated_rule(&early),
         Some(ConfigurationRule::JointCommitted)
     );
-    checks.on_log_persisted(S1, Term(1), Index(2), std::slice::from_ref(&both));
+    checker.on_log_persisted(S1, Term(1), Index(2), std::slice::from_ref(&both));
     for server in [S2, S3] {
-        store(&mut checks, server, 1, &[entry(1, 1), both.clone()]);
+        store(&mut checker, server, 1, &[entry(1, 1), both.clone()]);
     }
-    let mut elsewhere = checks.clone();
+    let mut elsewhere = checker.clone();
     propose(
         &mut elsewhere,
         S1,
@@ -121,80 +121,80 @@ fn i18_a_joint_configuration_ends_when_it_is_committed() {
         &change(3, 1, &configuration(&[1, 2, 3])),
     );
     assert_eq!(violated_rule(&elsewhere), Some(ConfigurationRule::OneVoter));
-    propose(&mut checks, S1, 1, &after);
-    assert_eq!(all_violations(&checks), []);
+    propose(&mut checker, S1, 1, &after);
+    assert_eq!(all_violations(&checker), []);
 }
 
 /// A configuration takes effect when it is appended, and is reverted when it is truncated.
 #[test]
 fn i18_server_uses_the_latest_configuration_in_its_log() {
     let (three, four) = (configuration(&[1, 2, 3]), configuration(&[1, 2, 3, 4]));
-    let mut checks = cluster_with_leader();
-    let observe_rule = |checks: &mut Checker, own: &Configuration| {
-        let view = observed_state(checks, S3, 1, Role::Follower);
-        checks.observe(S3, view, own, std::iter::empty());
-        violated_rule(checks)
+    let mut checker = cluster_with_leader();
+    let observe_rule = |checker: &mut Checker, config: &Configuration| {
+        let state = observed_state(checker, S3, 1, Role::Follower);
+        checker.observe(S3, state, config, std::iter::empty());
+        violated_rule(checker)
     };
-    assert_eq!(observe_rule(&mut checks, &three), None);
+    assert_eq!(observe_rule(&mut checker, &three), None);
     let entries = [entry(1, 1), change(2, 1, &four)];
-    checks.on_log_changed(S3, Term(1), false, Index(1), &entries);
-    let mut late = checks.clone();
-    let counts = Some(ConfigurationRule::EffectiveOnAppend);
-    assert_eq!(observe_rule(&mut late, &three), counts);
-    assert_eq!(observe_rule(&mut checks, &four), None);
-    checks.on_log_changed(S3, Term(2), false, Index(2), &[entry(2, 2)]);
-    let mut late = checks.clone();
-    assert_eq!(observe_rule(&mut late, &four), counts);
-    assert_eq!(observe_rule(&mut checks, &three), None);
+    checker.on_log_changed(S3, Term(1), false, Index(1), &entries);
+    let mut late = checker.clone();
+    let violated = Some(ConfigurationRule::EffectiveOnAppend);
+    assert_eq!(observe_rule(&mut late, &three), violated);
+    assert_eq!(observe_rule(&mut checker, &four), None);
+    checker.on_log_changed(S3, Term(2), false, Index(2), &[entry(2, 2)]);
+    let mut late = checker.clone();
+    assert_eq!(observe_rule(&mut late, &four), violated);
+    assert_eq!(observe_rule(&mut checker, &three), None);
     // A restart reverts to the log on disk, which is empty.
-    let mut late = checks.clone();
+    let mut late = checker.clone();
     late.on_restart(S3, ObservedState::default(), &four);
-    assert_eq!(violated_rule(&late), counts);
+    assert_eq!(violated_rule(&late), violated);
 }
 
 /// A leader needs a quorum in both halves of a joint configuration.
 #[test]
 fn i5_both_halves_must_vote() {
-    let mut checks = cluster_with_leader();
+    let mut checker = cluster_with_leader();
     let both = change(2, 1, &joint(&[1, 2, 3], &[3, 4]));
     for server in [S1, S3] {
-        let first = checks.last_log_position(server).index.next();
+        let first = checker.last_log_position(server).index.next();
         let entries = [entry(1, 1), both.clone()];
         let entries = &entries[first.0 as usize - 1..];
-        checks.on_log_changed(server, Term(1), false, first, entries);
+        checker.on_log_changed(server, Term(1), false, first, entries);
     }
-    elect(&mut checks, S3, S2, 2);
-    assert_eq!(of(&checks, Property::LeadershipQuorum).len(), 1);
-    cast_vote(&mut checks, ServerId(4), S3, 3);
-    elect(&mut checks, S3, S2, 3);
-    assert_eq!(of(&checks, Property::LeadershipQuorum).len(), 1);
+    elect(&mut checker, S3, S2, 2);
+    assert_eq!(details_of(&checker, Property::LeadershipQuorum).len(), 1);
+    cast_vote(&mut checker, ServerId(4), S3, 3);
+    elect(&mut checker, S3, S2, 3);
+    assert_eq!(details_of(&checker, Property::LeadershipQuorum).len(), 1);
 }
 
 /// Appending a smaller configuration can immediately commit earlier entries.
 #[test]
 fn i9_smaller_configuration_commits_earlier_entries() {
     let all = configuration(&[1, 2, 3, 4]);
-    let own = vec![all.clone(); 4];
-    let mut checks = Checker::new(&all, own.iter());
-    cast_vote(&mut checks, S3, S1, 1);
-    elect(&mut checks, S1, S2, 1);
-    let view = observed_state(&checks, S1, 1, Role::Leader);
-    checks.observe(S1, view, &all, std::iter::empty());
+    let initial = vec![all.clone(); 4];
+    let mut checker = Checker::new(&all, initial.iter());
+    cast_vote(&mut checker, S3, S1, 1);
+    elect(&mut checker, S1, S2, 1);
+    let state = observed_state(&checker, S1, 1, Role::Leader);
+    checker.observe(S1, state, &all, std::iter::empty());
     for server in [S1, S2, S3] {
-        store(&mut checks, server, 1, &[entry(1, 1)]);
+        store(&mut checker, server, 1, &[entry(1, 1)]);
     }
     for server in [S1, S2] {
-        store(&mut checks, server, 1, &[entry(2, 1)]);
+        store(&mut checker, server, 1, &[entry(2, 1)]);
     }
-    assert_eq!(checks.committed.last(), Index(1), "two of four");
+    assert_eq!(checker.committed.last(), Index(1), "two of four");
     propose(
-        &mut checks,
+        &mut checker,
         S1,
         1,
         &change(3, 1, &configuration(&[1, 2, 3])),
     );
-    assert_eq!(checks.committed.last(), Index(2), "two of three");
-    assert_eq!(all_violations(&checks), []);
+    assert_eq!(checker.committed.last(), Index(2), "two of three");
+    assert_eq!(all_violations(&checker), []);
 }
 
 /// The two changes from the 2015 bug: each differs from the committed configuration by one voter,
@@ -202,28 +202,28 @@ fn i9_smaller_configuration_commits_earlier_entries() {
 #[test]
 fn i19_warns_of_configurations_with_disjoint_quorums() {
     let four = configuration(&[1, 2, 3, 4]);
-    let own = [
+    let initial = [
         four.clone(),
         four.clone(),
         four.clone(),
         four.clone(),
         Configuration::joining(),
     ];
-    let mut checks = Checker::new(&four, own.iter());
-    let warnings = |checks: &Checker| of(checks, Property::OverlapHazard);
-    cast_vote(&mut checks, S3, S1, 1);
-    elect(&mut checks, S1, S2, 1);
+    let mut checker = Checker::new(&four, initial.iter());
+    let warnings = |checker: &Checker| details_of(checker, Property::OverlapHazard);
+    cast_vote(&mut checker, S3, S1, 1);
+    elect(&mut checker, S1, S2, 1);
     propose(
-        &mut checks,
+        &mut checker,
         S1,
         1,
         &change(1, 1, &configuration(&[1, 2, 3, 4, 5])),
     );
-    assert_eq!(warnings(&checks), [], "one server more always meets");
-    cast_vote(&mut checks, ServerId(4), S2, 2);
-    elect(&mut checks, S2, S3, 2);
+    assert_eq!(warnings(&checker), [], "one server more always meets");
+    cast_vote(&mut checker, ServerId(4), S2, 2);
+    elect(&mut checker, S2, S3, 2);
     propose(
-        &mut checks,
+        &mut checker,
         S2,
         2,
         &change(1, 2, &configuration(&[2, 3, 4])),
@@ -234,9 +234,9 @@ fn i19_warns_of_configurations_with_disjoint_quorums() {
         other: S1,
         other_index: Index(1),
     };
-    assert_eq!(warnings(&checks), [detail]);
+    assert_eq!(warnings(&checker), [detail]);
     assert!(
-        checks
+        checker
             .violations()
             .iter()
             .all(|v| v.property != Property::OverlapHazard),

@@ -30,15 +30,15 @@ fn configuration(voters: &[u64]) -> Configuration {
 fn checker_for(servers: u64) -> Checker {
     let all: Vec<u64> = (1..=servers).collect();
     let all = configuration(&all);
-    let own = vec![all.clone(); servers as usize];
-    Checker::new(&all, own.iter())
+    let initial = vec![all.clone(); servers as usize];
+    Checker::new(&all, initial.iter())
 }
 
 fn entry(index: u64, term: u64) -> Entry<Command> {
-    entry_of(index, term, "a")
+    entry_with(index, term, "a")
 }
 
-fn entry_of(index: u64, term: u64, value: &str) -> Entry<Command> {
+fn entry_with(index: u64, term: u64, value: &str) -> Entry<Command> {
     Entry {
         index: Index(index),
         term: Term(term),
@@ -61,28 +61,28 @@ fn vote(term: u64, candidate: ServerId) -> HardState {
 }
 
 /// Returns the observed state of a server, taking its last index from the checker's records.
-fn observed_state(checks: &Checker, server: ServerId, term: u64, role: Role) -> ObservedState {
+fn observed_state(checker: &Checker, server: ServerId, term: u64, role: Role) -> ObservedState {
     ObservedState {
         term: Term(term),
         role,
-        last: checks.last_log_position(server).index,
+        last: checker.last_log_position(server).index,
         ..ObservedState::default()
     }
 }
 
 /// Observes a server that uses the cluster's initial configuration.
-fn observe(checks: &mut Checker, server: ServerId, observed_state: ObservedState) {
-    let servers = checks.servers.len() as u64;
+fn observe(checker: &mut Checker, server: ServerId, observed_state: ObservedState) {
+    let servers = checker.servers.len() as u64;
     let all: Vec<u64> = (1..=servers).collect();
     let all = configuration(&all);
-    checks.observe(server, observed_state, &all, std::iter::empty());
+    checker.observe(server, observed_state, &all, std::iter::empty());
 }
 
 /// Appends and persists `entries` on a server that is in `term`.
-fn store(checks: &mut Checker, server: ServerId, term: u64, entries: &[Entry<Command>]) {
+fn store(checker: &mut Checker, server: ServerId, term: u64, entries: &[Entry<Command>]) {
     let first = entries[0].index;
-    checks.on_log_changed(server, Term(term), false, first, entries);
-    checks.on_log_persisted(server, Term(term), first, entries);
+    checker.on_log_changed(server, Term(term), false, first, entries);
+    checker.on_log_persisted(server, Term(term), first, entries);
 }
 
 fn message(from: ServerId, to: ServerId, term: u64, body: Body<Command>) -> Message<Command> {
@@ -95,23 +95,23 @@ fn message(from: ServerId, to: ServerId, term: u64, body: Body<Command>) -> Mess
 }
 
 /// Persists a vote and delivers it to the candidate.
-fn cast_vote(checks: &mut Checker, voter: ServerId, candidate: ServerId, term: u64) {
-    checks.on_hard_state_persisted(voter, vote(term, candidate));
+fn cast_vote(checker: &mut Checker, voter: ServerId, candidate: ServerId, term: u64) {
+    checker.on_hard_state_persisted(voter, vote(term, candidate));
     if voter != candidate {
         let body = Body::RequestVoteReply { granted: true };
         let reply = message(voter, candidate, term, body);
-        checks.on_sent(&reply);
-        checks.on_delivered(&reply);
+        checker.on_sent(&reply);
+        checker.on_delivered(&reply);
     }
 }
 
 /// Elects `leader` with its own vote and that of `voter`.
-fn win_election(checks: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
-    cast_vote(checks, leader, leader, term);
-    cast_vote(checks, voter, leader, term);
-    checks.on_elected(leader, Term(term));
-    let view = observed_state(checks, leader, term, Role::Leader);
-    observe(checks, leader, view);
+fn win_election(checker: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
+    cast_vote(checker, leader, leader, term);
+    cast_vote(checker, voter, leader, term);
+    checker.on_elected(leader, Term(term));
+    let view = observed_state(checker, leader, term, Role::Leader);
+    observe(checker, leader, view);
 }
 
 /// Returns the summary of a newly executed command.
@@ -131,14 +131,14 @@ fn deduplicated() -> ApplySummary {
     }
 }
 
-fn all_violations(checks: &Checker) -> Vec<(Property, ViolationDetail)> {
-    let violations = checks.violations().iter();
+fn all_violations(checker: &Checker) -> Vec<(Property, ViolationDetail)> {
+    let violations = checker.violations().iter();
     violations.map(|v| (v.property, v.detail)).collect()
 }
 
 /// Returns the violations and warnings of one property.
-fn of(checks: &Checker, property: Property) -> Vec<ViolationDetail> {
-    let all = checks.violations().iter().chain(checks.warnings());
+fn details_of(checker: &Checker, property: Property) -> Vec<ViolationDetail> {
+    let all = checker.violations().iter().chain(checker.warnings());
     let all = all.filter(|v| v.property == property);
     all.map(|v| v.detail).collect()
 }
@@ -149,12 +149,12 @@ fn properties_have_unique_numbers_names_and_keys() {
         assert_eq!(property.number(), format!("I{}", offset + 1));
         assert_eq!(property.ordinal(), offset);
         for name in [property.number(), property.name(), property.key()] {
-            assert_eq!(Property::named(name), Some(property), "{name}");
+            assert_eq!(Property::from_name(name), Some(property), "{name}");
         }
     }
-    assert_eq!(Property::named("nothing"), None);
+    assert_eq!(Property::from_name("nothing"), None);
     assert_eq!(
-        Property::named("leader completeness"),
+        Property::from_name("leader completeness"),
         Some(Property::LeaderCompleteness)
     );
 }
@@ -162,11 +162,11 @@ fn properties_have_unique_numbers_names_and_keys() {
 /// Without these counts, "no violations" could mean that nothing was checked.
 #[test]
 fn evaluations_are_counted() {
-    let mut checks = checker_for(3);
-    let never = |property: &Property| checks.evaluations(*property) == 0;
+    let mut checker = checker_for(3);
+    let never = |property: &Property| checker.evaluations(*property) == 0;
     assert!(PROPERTIES.iter().all(never));
-    win_election(&mut checks, S1, S2, 1);
-    let count = |property: Property| checks.evaluations(property);
+    win_election(&mut checker, S1, S2, 1);
+    let count = |property: Property| checker.evaluations(property);
     assert_eq!(count(Property::ElectionSafety), 1);
     assert_eq!(count(Property::LeadershipQuorum), 1);
     assert_eq!(count(Property::VoteDurable), 1);
@@ -175,17 +175,17 @@ fn evaluations_are_counted() {
 
 #[test]
 fn violation_records_its_event_and_is_deduplicated() {
-    let mut checks = checker_for(3);
-    checks.begin_event(16, Time(4));
-    checks.on_elected(S1, Term(1));
-    checks.begin_event(17, Time(5));
-    checks.on_elected(S3, Term(1));
-    checks.on_elected(S3, Term(1));
-    let mut candidates = checks.violations().iter();
-    let candidates = candidates.rfind(|v| v.property == Property::ElectionSafety);
-    let violation = candidates.expect("two leaders");
+    let mut checker = checker_for(3);
+    checker.begin_event(16, Time(4));
+    checker.on_elected(S1, Term(1));
+    checker.begin_event(17, Time(5));
+    checker.on_elected(S3, Term(1));
+    checker.on_elected(S3, Term(1));
+    let mut found = checker.violations().iter();
+    let found = found.rfind(|v| v.property == Property::ElectionSafety);
+    let violation = found.expect("two leaders");
     assert_eq!((violation.event, violation.time), (17, Time(5)));
-    let all = checks.violations().iter();
+    let all = checker.violations().iter();
     let same = all.filter(|v| v.property == Property::ElectionSafety);
     assert_eq!(same.count(), 1);
 }

@@ -8,16 +8,16 @@ use std::sync::Arc;
 
 #[test]
 fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {
-    let mut checks = checker_for(3);
-    checks.on_applied(S1, &entry(1, 1), executed(), 10);
-    checks.on_applied(S2, &entry(1, 1), executed(), 10);
-    checks.on_applied(S1, &entry(2, 1), executed(), 20);
+    let mut checker = checker_for(3);
+    checker.on_applied(S1, &entry(1, 1), executed(), 10);
+    checker.on_applied(S2, &entry(1, 1), executed(), 10);
+    checker.on_applied(S1, &entry(2, 1), executed(), 20);
     // After a restart, a server reapplies its log from the beginning.
-    checks.on_restart(S1, ObservedState::default(), &configuration(&[1, 2, 3]));
-    checks.on_applied(S1, &entry(1, 1), executed(), 10);
-    assert_eq!(all_violations(&checks), []);
-    let mut other = checks.clone();
-    other.on_applied(S3, &entry_of(1, 1, "b"), executed(), 10);
+    checker.on_restart(S1, ObservedState::default(), &configuration(&[1, 2, 3]));
+    checker.on_applied(S1, &entry(1, 1), executed(), 10);
+    assert_eq!(all_violations(&checker), []);
+    let mut other = checker.clone();
+    other.on_applied(S3, &entry_with(1, 1, "b"), executed(), 10);
     let detail = ViolationDetail::AppliedDifferently {
         server: S3,
         index: Index(1),
@@ -26,13 +26,13 @@ fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {
         all_violations(&other),
         [(Property::StateMachineSafety, detail)]
     );
-    checks.on_applied(S3, &entry(1, 1), executed(), 11);
+    checker.on_applied(S3, &entry(1, 1), executed(), 11);
     let detail = ViolationDetail::StatesDiffer {
         server: S3,
         index: Index(1),
     };
     assert_eq!(
-        all_violations(&checks),
+        all_violations(&checker),
         [(Property::StateMachineSafety, detail)]
     );
 }
@@ -40,16 +40,16 @@ fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {
 /// A witness has no state machine, and that of a former witness is incomplete.
 #[test]
 fn i13_witness_state_is_not_compared() {
-    let mut checks = checker_for(3);
-    checks.on_applied(S1, &entry(1, 1), executed(), 10);
+    let mut checker = checker_for(3);
+    checker.on_applied(S1, &entry(1, 1), executed(), 10);
     let omitted = Entry {
         payload: Payload::Omitted,
         ..entry(1, 1)
     };
-    checks.on_applied(S3, &omitted, deduplicated(), 0);
-    checks.on_applied(S1, &entry(2, 1), executed(), 20);
-    checks.on_applied(S3, &entry(2, 1), executed(), 5);
-    assert_eq!(all_violations(&checks), []);
+    checker.on_applied(S3, &omitted, deduplicated(), 0);
+    checker.on_applied(S1, &entry(2, 1), executed(), 20);
+    checker.on_applied(S3, &entry(2, 1), executed(), 5);
+    assert_eq!(all_violations(&checker), []);
 }
 
 fn snapshot(index: u64, term: u64) -> Snapshot {
@@ -64,40 +64,40 @@ fn snapshot(index: u64, term: u64) -> Snapshot {
 
 /// Returns a checker in which servers 1 and 2 store two entries, and server 1 has applied them.
 fn with_two_entries() -> Checker {
-    let mut checks = checker_for(3);
+    let mut checker = checker_for(3);
     for server in [S1, S2] {
-        store(&mut checks, server, 1, &[entry(1, 1), entry(2, 1)]);
+        store(&mut checker, server, 1, &[entry(1, 1), entry(2, 1)]);
     }
-    checks.on_applied(S1, &entry(1, 1), executed(), 10);
-    checks.on_applied(S1, &entry(2, 1), executed(), 20);
-    checks
+    checker.on_applied(S1, &entry(1, 1), executed(), 10);
+    checker.on_applied(S1, &entry(2, 1), executed(), 20);
+    checker
 }
 
-fn fault(checks: &Checker) -> Option<SnapshotFault> {
-    let found = of(checks, Property::SnapshotConsistency);
+fn fault(checker: &Checker) -> Option<SnapshotFault> {
+    let found = details_of(checker, Property::SnapshotConsistency);
     found.first().map(|detail| match detail {
-        ViolationDetail::SnapshotWrong { fault: what, .. } => *what,
+        ViolationDetail::SnapshotWrong { fault, .. } => *fault,
         other => panic!("{other}"),
     })
 }
 
 #[test]
 fn i20_snapshot_matches_the_committed_log() {
-    let mut checks = with_two_entries();
-    checks.on_snapshot_taken(S1, &snapshot(2, 1), Some(20));
-    checks.on_snapshot_installed(S3, &snapshot(2, 1));
-    checks.on_snapshot_persisted(S3, &snapshot(2, 1));
-    checks.on_snapshot_restored(S3, &snapshot(2, 1), Some(20));
-    assert_eq!(all_violations(&checks), []);
+    let mut checker = with_two_entries();
+    checker.on_snapshot_taken(S1, &snapshot(2, 1), Some(20));
+    checker.on_snapshot_installed(S3, &snapshot(2, 1));
+    checker.on_snapshot_persisted(S3, &snapshot(2, 1));
+    checker.on_snapshot_restored(S3, &snapshot(2, 1), Some(20));
+    assert_eq!(all_violations(&checker), []);
     assert_eq!(
-        checks.last_log_position(S3),
+        checker.last_log_position(S3),
         position(2, 1),
         "its log is what it covers"
     );
     let taken = |snapshot: &Snapshot, digest| {
-        let mut checks = checks.clone();
-        checks.on_snapshot_taken(S1, snapshot, Some(digest));
-        fault(&checks)
+        let mut checker = checker.clone();
+        checker.on_snapshot_taken(S1, snapshot, Some(digest));
+        fault(&checker)
     };
     assert_eq!(taken(&snapshot(3, 1), 20), Some(SnapshotFault::LastEntry));
     assert_eq!(taken(&snapshot(2, 2), 20), Some(SnapshotFault::LastEntry));
@@ -112,28 +112,28 @@ fn i20_snapshot_matches_the_committed_log() {
 /// A duplicated or delayed snapshot must not roll a server back.
 #[test]
 fn i20_installing_never_lowers_commit_or_applied_index() {
-    let mut checks = with_two_entries();
-    let view = ObservedState {
+    let mut checker = with_two_entries();
+    let state = ObservedState {
         commit: Index(2),
-        ..observed_state(&checks, S2, 1, Role::Follower)
+        ..observed_state(&checker, S2, 1, Role::Follower)
     };
-    observe(&mut checks, S2, view);
-    let mut installs = checks.clone();
+    observe(&mut checker, S2, state);
+    let mut installs = checker.clone();
     installs.on_snapshot_installed(S2, &snapshot(1, 1));
     assert_eq!(fault(&installs), Some(SnapshotFault::LowersIndices));
-    checks.on_snapshot_restored(S1, &snapshot(1, 1), Some(10));
-    assert_eq!(fault(&checks), Some(SnapshotFault::LowersIndices));
+    checker.on_snapshot_restored(S1, &snapshot(1, 1), Some(10));
+    assert_eq!(fault(&checker), Some(SnapshotFault::LowersIndices));
 }
 
 /// Entries retained after a snapshot must extend the log that the snapshot covers.
 #[test]
 fn i20_a_retained_suffix_matches() {
-    let mut checks = with_two_entries();
+    let mut checker = with_two_entries();
     // This log has the same term at the snapshot's last index, but a different prefix.
-    let other = [entry_of(1, 1, "b"), entry(2, 1), entry(3, 1)];
-    checks.on_log_changed(S3, Term(1), false, Index(1), &other);
-    checks.on_snapshot_installed(S3, &snapshot(2, 1));
-    assert_eq!(fault(&checks), Some(SnapshotFault::Suffix));
+    let other = [entry_with(1, 1, "b"), entry(2, 1), entry(3, 1)];
+    checker.on_log_changed(S3, Term(1), false, Index(1), &other);
+    checker.on_snapshot_installed(S3, &snapshot(2, 1));
+    assert_eq!(fault(&checker), Some(SnapshotFault::Suffix));
 }
 
 #[test]
@@ -142,24 +142,24 @@ fn i21_a_command_changes_the_state_once() {
         index: Index(index),
         ..entry(1, 1)
     };
-    let mut checks = checker_for(3);
-    checks.on_applied(S1, &entry(1, 1), executed(), 10);
-    checks.on_applied(S1, &repeated(2), deduplicated(), 10);
-    checks.on_applied(S2, &entry(1, 1), executed(), 10);
-    assert_eq!(all_violations(&checks), []);
+    let mut checker = checker_for(3);
+    checker.on_applied(S1, &entry(1, 1), executed(), 10);
+    checker.on_applied(S1, &repeated(2), deduplicated(), 10);
+    checker.on_applied(S2, &entry(1, 1), executed(), 10);
+    assert_eq!(all_violations(&checker), []);
     let detail = |index| ViolationDetail::AppliedTwice {
         client: ClientId(1),
         sequence: 1,
         index: Index(index),
     };
     // A server that lost its session table applies the duplicate again.
-    let mut lost = checks.clone();
+    let mut lost = checker.clone();
     lost.on_applied(S2, &repeated(2), executed(), 11);
-    assert_eq!(of(&lost, Property::ExactlyOnce), [detail(2)]);
+    assert_eq!(details_of(&lost, Property::ExactlyOnce), [detail(2)]);
     // The first server to apply this entry also fails to deduplicate it.
-    checks.on_applied(S1, &repeated(3), executed(), 12);
+    checker.on_applied(S1, &repeated(3), executed(), 12);
     assert_eq!(
-        all_violations(&checks),
+        all_violations(&checker),
         [(Property::ExactlyOnce, detail(3))]
     );
 }
@@ -167,16 +167,16 @@ fn i21_a_command_changes_the_state_once() {
 /// A duplicate gets the original response, unless the client has already acknowledged receiving it.
 #[test]
 fn i21_duplicate_gets_the_original_response() {
-    let command = |index, sequence, unanswered| {
-        let change = crate::node::command::CommandKind::Get;
-        let command = Command::with_kind(ClientId(1), sequence, unanswered, "x".into(), change);
+    let command = |index, sequence, first_pending| {
+        let kind = crate::node::command::CommandKind::Get;
+        let command = Command::with_kind(ClientId(1), sequence, first_pending, "x".into(), kind);
         Entry {
             index: Index(index),
             term: Term(1),
             payload: Payload::Command(command),
         }
     };
-    let forgotten = ApplySummary {
+    let expired = ApplySummary {
         executed: false,
         expired: true,
         result_hash: 2,
@@ -186,38 +186,38 @@ fn i21_duplicate_gets_the_original_response() {
         ..deduplicated()
     };
     // Two commands are in flight at once, and the second arrives first.
-    let mut checks = checker_for(3);
-    checks.on_applied(S1, &command(1, 2, 1), executed(), 1);
-    checks.on_applied(S1, &command(2, 1, 1), executed(), 2);
-    checks.on_applied(S1, &command(3, 2, 1), deduplicated(), 2);
-    assert_eq!(all_violations(&checks), []);
+    let mut checker = checker_for(3);
+    checker.on_applied(S1, &command(1, 2, 1), executed(), 1);
+    checker.on_applied(S1, &command(2, 1, 1), executed(), 2);
+    checker.on_applied(S1, &command(3, 2, 1), deduplicated(), 2);
+    assert_eq!(all_violations(&checker), []);
     let detail = ViolationDetail::ResponsesDiffer {
         client: ClientId(1),
         sequence: 1,
         index: Index(4),
     };
-    for wrong in [other, forgotten] {
-        let mut checks = checks.clone();
-        checks.on_applied(S1, &command(4, 1, 1), wrong, 2);
-        assert_eq!(all_violations(&checks), [(Property::ExactlyOnce, detail)]);
+    for wrong in [other, expired] {
+        let mut checker = checker.clone();
+        checker.on_applied(S1, &command(4, 1, 1), wrong, 2);
+        assert_eq!(all_violations(&checker), [(Property::ExactlyOnce, detail)]);
     }
     // This command acknowledges the response to the first one.
-    checks.on_applied(S1, &command(4, 3, 2), executed(), 3);
-    checks.on_applied(S1, &command(5, 1, 1), forgotten, 3);
-    assert_eq!(all_violations(&checks), []);
+    checker.on_applied(S1, &command(4, 3, 2), executed(), 3);
+    checker.on_applied(S1, &command(5, 1, 1), expired, 3);
+    assert_eq!(all_violations(&checker), []);
 }
 
 #[test]
 fn i24_aborted_run_is_a_violation() {
-    let mut checks = checker_for(3);
-    checks.end_event(None);
-    assert_eq!(all_violations(&checks), []);
-    checks.begin_event(1, Time(7));
+    let mut checker = checker_for(3);
+    checker.end_event(None);
+    assert_eq!(all_violations(&checker), []);
+    checker.begin_event(1, Time(7));
     let abort_reason = AbortReason::TimeStalled {
         time: Time(7),
         events: 10_001,
     };
-    checks.end_event(Some(&abort_reason));
+    checker.end_event(Some(&abort_reason));
     let detail = ViolationDetail::Aborted(abort_reason);
-    assert_eq!(all_violations(&checks), [(Property::RunsOn, detail)]);
+    assert_eq!(all_violations(&checker), [(Property::RunsOn, detail)]);
 }

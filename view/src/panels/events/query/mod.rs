@@ -65,7 +65,7 @@ pub const FILTER_KEYS: [(&str, FilterKey); 8] = [
 /// tags.
 struct EventClass {
     name: &'static str,
-    marks: u16,
+    flags: u16,
     /// One bit per message kind, plus one for heartbeats.
     messages: u16,
     tags: u16,
@@ -76,7 +76,7 @@ const HEARTBEAT_BIT: u16 = 15;
 
 const fn class(
     name: &'static str,
-    marks: EventFlags,
+    flags: EventFlags,
     messages: u16,
     tags: &[EventTag],
 ) -> EventClass {
@@ -87,13 +87,13 @@ const fn class(
     }
     EventClass {
         name,
-        marks: marks.0,
+        flags: flags.0,
         messages,
         tags: set,
     }
 }
 
-const NO_MARKS: EventFlags = EventFlags(0);
+const NO_FLAGS: EventFlags = EventFlags(0);
 
 /// The classes in order of precedence. An event is labeled with the first class that contains it.
 const CLASSES: [EventClass; 21] = [
@@ -106,22 +106,22 @@ const CLASSES: [EventClass; 21] = [
     class("commit", EventFlags::COMMIT, 0, &[]),
     class(
         "lost",
-        NO_MARKS,
+        NO_FLAGS,
         0,
         &[EventTag::Lost, EventTag::ReceiverDown],
     ),
     class("vote", EventFlags::VOTE, 0b1_0000_0011, &[]),
-    class("pre-vote", NO_MARKS, 0b11_0000, &[]),
+    class("pre-vote", NO_FLAGS, 0b11_0000, &[]),
     class("refused", EventFlags::REFUSED, 0, &[]),
-    class("snapshot", NO_MARKS, 0b1100_0000, &[]),
-    class("read", NO_MARKS, 0b110_0000_0000, &[]),
-    class("key", NO_MARKS, 0b110_0000_0000_0000, &[]),
+    class("snapshot", NO_FLAGS, 0b1100_0000, &[]),
+    class("read", NO_FLAGS, 0b110_0000_0000, &[]),
+    class("key", NO_FLAGS, 0b110_0000_0000_0000, &[]),
     class("answer", EventFlags::REPLY, 0, &[]),
-    class("client", NO_MARKS, 0b1_1000_0000_0000, &[EventTag::Client]),
-    class("heartbeat", NO_MARKS, 1 << HEARTBEAT_BIT, &[]),
-    class("append", NO_MARKS, 0b1100, &[]),
-    class("disk", NO_MARKS, 0, &[EventTag::Written]),
-    class("timeout", NO_MARKS, 0, &[EventTag::Deadline]),
+    class("client", NO_FLAGS, 0b1_1000_0000_0000, &[EventTag::Client]),
+    class("heartbeat", NO_FLAGS, 1 << HEARTBEAT_BIT, &[]),
+    class("append", NO_FLAGS, 0b1100, &[]),
+    class("disk", NO_FLAGS, 0, &[EventTag::Written]),
+    class("timeout", NO_FLAGS, 0, &[EventTag::Deadline]),
     class("story", EventFlags::CAPTION, 0, &[EventTag::Narrated]),
 ];
 
@@ -131,7 +131,7 @@ impl EventClass {
             let empty = kind == raftworks_sim::MessageKind::AppendEntries && summary.count() == 0;
             1 << if empty { HEARTBEAT_BIT } else { kind as u16 }
         });
-        summary.flags.intersects(EventFlags(self.marks))
+        summary.flags.intersects(EventFlags(self.flags))
             || self.messages & message != 0
             || self.tags & (1 << summary.tag as u16) != 0
     }
@@ -189,7 +189,7 @@ const LOSS_REASONS: [LossReason; 10] = [
 ];
 
 /// Decisions that set a flag in the event summary, so that they can be prefiltered.
-const MARKED_DECISIONS: [(&str, EventFlags); 12] = [
+const FLAGGED_DECISIONS: [(&str, EventFlags); 12] = [
     ("vote-refused", EventFlags::REFUSED),
     ("pre-vote-refused", EventFlags::REFUSED),
     ("append-refused", EventFlags::REFUSED),
@@ -281,7 +281,7 @@ impl Query {
         }) {
             return false;
         }
-        let about = |condition: &FilterCondition| match condition.key {
+        let matches_index = |condition: &FilterCondition| match condition.key {
             Some(FilterKey::Index) => condition
                 .values
                 .iter()
@@ -290,7 +290,7 @@ impl Query {
         };
         if !full()
             .filter(|it| it.key == Some(FilterKey::Index))
-            .all(|it| about(it) != it.negated)
+            .all(|it| matches_index(it) != it.negated)
         {
             return false;
         }
@@ -300,8 +300,8 @@ impl Query {
         }
         let sentence = fold_case(&sentence());
         texts.all(|it| {
-            let says = |value: &FilterValue| matches!(value, FilterValue::Text(text) if sentence.contains(text.as_str()));
-            it.values.iter().any(says) != it.negated
+            let contains = |value: &FilterValue| matches!(value, FilterValue::Text(text) if sentence.contains(text.as_str()));
+            it.values.iter().any(contains) != it.negated
         })
     }
 }
@@ -323,11 +323,11 @@ fn decisions_of(event: &Event) -> impl Iterator<Item = Decision> + '_ {
 impl FilterCondition {
     /// Returns whether the event summary is enough to evaluate this condition.
     fn is_summary_only(&self) -> bool {
-        let words = self
+        let has_names = self
             .values
             .iter()
             .any(|value| matches!(value, FilterValue::Word(_)));
-        self.key.is_some_and(|key| key != FilterKey::Index) && !words
+        self.key.is_some_and(|key| key != FilterKey::Index) && !has_names
     }
 
     fn tests_decisions(&self) -> bool {
@@ -365,14 +365,14 @@ impl FilterCondition {
         match (self.key, value) {
             (Some(FilterKey::Kind), FilterValue::Class(index)) => CLASSES[*index].contains(summary),
             (Some(FilterKey::Kind), FilterValue::Word(word)) => {
-                let marked = MARKED_DECISIONS.iter().find(|(name, _)| name == word);
-                marked.is_none_or(|(_, marks)| summary.flags.intersects(*marks))
+                let flagged = FLAGGED_DECISIONS.iter().find(|(name, _)| name == word);
+                flagged.is_none_or(|(_, flags)| summary.flags.intersects(*flags))
             }
             (Some(FilterKey::Refusal), _) => summary.flags.intersects(EventFlags::REFUSED),
             (Some(FilterKey::Server), FilterValue::Range(..)) => {
-                let concerned = |id: u64| summary.target_mask() & (1 << (id - 1)) != 0;
+                let is_target = |id: u64| summary.target_mask() & (1 << (id - 1)) != 0;
                 within(server(summary.lane()), value)
-                    || (1..=32).any(|id| concerned(id) && within(Some(id), value))
+                    || (1..=32).any(|id| is_target(id) && within(Some(id), value))
             }
             (Some(FilterKey::Partner), FilterValue::Range(..)) => {
                 within(server(summary.sender_lane()), value)
@@ -434,7 +434,7 @@ fn involves_index(event: &Event, value: &FilterValue) -> bool {
 }
 
 /// Returns the label of a key in the filter form.
-pub fn query_key(key: FilterKey) -> &'static str {
+pub fn key_label(key: FilterKey) -> &'static str {
     match key {
         FilterKey::Kind => t!("panel-query-key-kind"),
         FilterKey::Server => t!("panel-query-key-server"),

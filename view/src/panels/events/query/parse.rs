@@ -73,18 +73,18 @@ fn error(from: usize, part: &str, kind: QueryErrorKind) -> QueryError {
 
 fn tokenize(line: &str) -> Result<Vec<Token>, QueryError> {
     let mut tokens: Vec<Token> = Vec::new();
-    let mut open: Option<Token> = None;
+    let mut current: Option<Token> = None;
     let mut quote = None;
     for (offset, character) in line.chars().enumerate() {
         match (character, quote) {
             ('"', None) => {
                 quote = Some(offset);
-                let token = open.get_or_insert_with(|| empty_token(offset));
+                let token = current.get_or_insert_with(|| empty_token(offset));
                 token.quoted = true;
             }
             ('"', Some(_)) => quote = None,
-            (character, None) if character.is_whitespace() => tokens.extend(open.take()),
-            (character, _) => open
+            (character, None) if character.is_whitespace() => tokens.extend(current.take()),
+            (character, _) => current
                 .get_or_insert_with(|| empty_token(offset))
                 .text
                 .push(character),
@@ -93,7 +93,7 @@ fn tokenize(line: &str) -> Result<Vec<Token>, QueryError> {
     if let Some(offset) = quote {
         return Err(error(offset, "\"", QueryErrorKind::UnclosedQuote));
     }
-    tokens.extend(open);
+    tokens.extend(current);
     Ok(tokens)
 }
 
@@ -209,10 +209,12 @@ pub fn complete(line: &str) -> (&str, Vec<String>) {
             };
             let key = FILTER_KEYS.iter().find(|(word, _)| *word == name);
             let values = key.map(|(_, key)| values_of(*key)).unwrap_or_default();
-            let fits = values
+            let candidates = values
                 .into_iter()
                 .filter(|it| it.contains(last) && *it != last);
-            fits.map(|it| format!("{minus}{name}:{kept}{it}")).collect()
+            candidates
+                .map(|it| format!("{minus}{name}:{kept}{it}"))
+                .collect()
         }
     };
     (
@@ -230,13 +232,13 @@ pub fn value_of<'a>(line: &'a str, key: &str) -> &'a str {
 
 /// Returns `line` with `key` set to `value`. An empty `value` removes the key.
 pub fn with_value(line: &str, key: &str, value: &str) -> String {
-    let of_key = |word: &&str| {
+    let has_key = |word: &&str| {
         let rest = word.strip_prefix(key);
         rest.is_some_and(|rest| rest.starts_with(':'))
     };
     let mut words: Vec<&str> = line
         .split_whitespace()
-        .filter(|word| !of_key(word))
+        .filter(|word| !has_key(word))
         .collect();
     let condition = format!("{key}:{value}");
     if !value.is_empty() {

@@ -10,9 +10,9 @@ use crate::{describe, run_of};
 /// Returns the numbers of all events that match `line`.
 fn matching_events(run: &Run, line: &str) -> Vec<u32> {
     let query = parse_query(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
-    let mut scan = EventSearch::new(query);
-    while !scan.advance(run, 10_000) {}
-    scan.matches().to_vec()
+    let mut search = EventSearch::new(query);
+    while !search.advance(run, 10_000) {}
+    search.matches().to_vec()
 }
 
 const SCENARIO: &str = "servers 5\nclient pause 20ms\nclient pause 15ms\nloss 3%\nat 600ms crash leader\n\
@@ -162,9 +162,9 @@ const CASES: [(&str, Predicate); 14] = [
 fn query_matches_exactly_the_expected_events() {
     let run = run_of(SCENARIO, 3_000_000);
     for (line, predicate) in CASES {
-        let mut walk = run.cursor_at(0);
+        let mut cursor = run.cursor_at(0);
         let mut expected = Vec::new();
-        while let Some(world) = walk.step(&run) {
+        while let Some(world) = cursor.step(&run) {
             let event = world.last_event().unwrap();
             let summary = run
                 .event_index()
@@ -186,11 +186,11 @@ fn query_matches_exactly_the_expected_events() {
 fn prefilter_never_rejects_a_match() {
     let run = run_of(SCENARIO, 3_000_000);
     let servers = run.world().hosts().len();
-    for (name, marks) in MARKED_DECISIONS {
+    for (name, flags) in FLAGGED_DECISIONS {
         assert!(decisions().any(|it| it == name), "{name}");
         let query = parse_query(&format!("kind:{name}")).unwrap();
-        let mut walk = run.cursor_at(0);
-        while let Some(world) = walk.step(&run) {
+        let mut cursor = run.cursor_at(0);
+        while let Some(world) = cursor.step(&run) {
             let event = world.last_event().unwrap();
             let summary = run
                 .event_index()
@@ -201,7 +201,7 @@ fn prefilter_never_rejects_a_match() {
             if query.matches(event, summary, String::new) {
                 assert!(
                     query.may_match(summary, servers),
-                    "{name} {marks:?} {event:?}"
+                    "{name} {flags:?} {event:?}"
                 );
             }
         }
@@ -243,15 +243,11 @@ fn syntax_errors_report_their_position() {
         ("term:5..3", 5, "5..3", QueryErrorKind::ExpectedNumber),
         ("a \"b c", 2, "\"", QueryErrorKind::UnclosedQuote),
     ];
-    for (line, from, part, problem) in table {
+    for (line, from, part, kind) in table {
         let part = part.to_owned();
         assert_eq!(
             parse_query(line),
-            Err(QueryError {
-                from,
-                part,
-                kind: problem
-            }),
+            Err(QueryError { from, part, kind }),
             "{line}"
         );
     }
@@ -303,7 +299,7 @@ fn keys_can_be_read_set_and_removed() {
 
 #[test]
 fn suggested_filters_parse() {
-    for (line, _) in search::searches() {
+    for (line, _) in search::suggested_searches() {
         parse_query(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
     }
 }
