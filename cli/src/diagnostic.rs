@@ -4,7 +4,7 @@
 //! [`crate::exit::error`] adds.
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
-use raftworks_sim::scenario::{Expected, ParseError, Thing};
+use raftworks_sim::scenario::{Expected, ParseError, SyntaxElement};
 use raftworks_view::markup::escape;
 
 /// An error at a position in a file or in a command-line argument.
@@ -88,11 +88,11 @@ pub(crate) fn with_help(message: &str, help: &str) -> String {
 /// Names the kind of word that the parser expected, if it is one from a fixed list.
 fn noun(expected: &Expected) -> Option<&'static str> {
     match expected {
-        Expected::Thing(Thing::Action | Thing::Order) => Some("action"),
-        Expected::Thing(Thing::Statement) => Some("keyword"),
-        Expected::Thing(Thing::Rule) => Some("rule"),
-        Expected::Thing(Thing::Option) => Some("option"),
-        Expected::Thing(Thing::Property) => Some("property"),
+        Expected::Element(SyntaxElement::Action | SyntaxElement::Directive) => Some("action"),
+        Expected::Element(SyntaxElement::Statement) => Some("keyword"),
+        Expected::Element(SyntaxElement::Rule) => Some("rule"),
+        Expected::Element(SyntaxElement::Option) => Some("option"),
+        Expected::Element(SyntaxElement::Property) => Some("property"),
         _ => None,
     }
 }

@@ -79,14 +79,14 @@ fn assert_rows_cover(headings: &[&str], prefix: &str) {
 fn assert_passes(scenario: &Arc<Scenario>, seed: u64) {
     let title = &scenario.title;
     let mut run = Run::new(Arc::clone(scenario), seed);
-    let mut judge = ExpectationChecker::new(Arc::clone(scenario));
-    judge.observe(run.world());
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
+    checker.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
-        judge.observe(run.world());
+        checker.observe(run.world());
     }
     let mut violations = scenario.unexpected_violations(run.world().violations());
     assert_eq!(violations.next(), None, "{title}, seed {seed}");
-    for verdict in judge.finish(run.world()) {
+    for verdict in checker.finish(run.world()) {
         let (text, detail) = (&verdict.text, verdict.detail());
         assert!(verdict.holds, "{title}, seed {seed}: {text}: {detail}");
     }

@@ -108,7 +108,7 @@ fn impossible_actions_are_recorded_as_skipped() {
     let mut run = run_to("servers 3\n", 1_000_000);
     let nobody = |command: &str| {
         Some(SkipReason::NoMatch(match parse_action(command) {
-            Ok(raftworks_sim::Action::Restart(who)) => who,
+            Ok(raftworks_sim::Action::Restart(target)) => target,
             other => panic!("{other:?}"),
         }))
     };

@@ -25,12 +25,12 @@ fn verdict_in(text: &str, until: Option<Time>) -> ExpectationResult {
     let scenario = Arc::new(Scenario::parse(text).expect(text));
     let until = until.unwrap_or(scenario.until);
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-    let mut judge = ExpectationChecker::new(scenario);
-    judge.observe(run.world());
+    let mut checker = ExpectationChecker::new(scenario);
+    checker.observe(run.world());
     while run.next_event_by(until).is_some() {
-        judge.observe(run.world());
+        checker.observe(run.world());
     }
-    let mut verdicts = judge.finish(run.world());
+    let mut verdicts = checker.finish(run.world());
     verdicts.pop().expect("one verdict")
 }
 
@@ -196,16 +196,16 @@ fn only_unexpected_violations_fail_a_run() {
         let text = format!("{INCONSISTENT_LOGS}{expectation}\n");
         let scenario = Arc::new(Scenario::parse(&text).expect(expectation));
         let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-        let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
-        judge.observe(run.world());
+        let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
+        checker.observe(run.world());
         while run.next_event_by(scenario.until).is_some() {
-            judge.observe(run.world());
+            checker.observe(run.world());
         }
         let violations = run.world().violations();
         assert!(!violations.is_empty(), "the logs are unsound");
         let unexpected = scenario.unexpected_violations(violations).count();
         assert_eq!(unexpected > 0, is_unexpected, "{expectation}");
-        let verdict = judge.finish(run.world()).pop().expect("one verdict");
+        let verdict = checker.finish(run.world()).pop().expect("one verdict");
         assert_eq!(verdict.holds, holds, "{expectation}");
     }
 }

@@ -16,7 +16,7 @@ fn section(property: Property) -> String {
         property.name(),
         property.statement(),
         property.key(),
-        property.place(),
+        property.checked_at(),
         property.cost(),
     )
 }

@@ -13,11 +13,11 @@ use raftworks_sim::{EventKind, Property, Run, Scenario, Time};
 fn play(text: &str) -> (Vec<ExpectationResult>, Vec<String>, Run) {
     let scenario = Arc::new(Scenario::parse(text).unwrap_or_else(|error| panic!("{error}")));
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-    let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
+    let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
     let mut skipped = Vec::new();
-    judge.observe(run.world());
+    checker.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
-        judge.observe(run.world());
+        checker.observe(run.world());
         if let Some(EventKind::Acted {
             skipped: Some(why), ..
         }) = run.world().last_event().map(|event| &event.kind)
@@ -25,7 +25,7 @@ fn play(text: &str) -> (Vec<ExpectationResult>, Vec<String>, Run) {
             skipped.push(why.to_string());
         }
     }
-    let verdicts = judge.finish(run.world());
+    let verdicts = checker.finish(run.world());
     (verdicts, skipped, run)
 }
 

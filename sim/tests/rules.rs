@@ -23,10 +23,10 @@ struct RunResult {
 fn run_to_the_end(scenario: Scenario) -> RunResult {
     let scenario = Arc::new(scenario);
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
-    let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
-    judge.observe(run.world());
+    let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
+    checker.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
-        judge.observe(run.world());
+        checker.observe(run.world());
     }
     let world = run.world();
     RunResult {
@@ -36,7 +36,7 @@ fn run_to_the_end(scenario: Scenario) -> RunResult {
             .map(|violation| violation.property.name())
             .collect(),
         abort_reason: world.abort_reason().map(ToString::to_string),
-        verdicts: judge.finish(world),
+        verdicts: checker.finish(world),
     }
 }
 

@@ -23,10 +23,10 @@ fn scenarios() -> Vec<(String, Arc<Scenario>)> {
 /// Runs a scenario to its end and returns a description of each failure.
 fn failures_of(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
     let mut run = Run::new(Arc::clone(scenario), seed);
-    let mut judge = ExpectationChecker::new(Arc::clone(scenario));
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     let mut shown = BTreeSet::new();
     let mut watch = |world: &World| {
-        judge.observe(world);
+        checker.observe(world);
         shown.extend(world.caption().map(|caption| Arc::clone(&caption.text)));
     };
     watch(run.world());
@@ -34,7 +34,7 @@ fn failures_of(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
         watch(run.world());
     }
     let mut failures: Vec<String> = Vec::new();
-    for verdict in judge.finish(run.world()) {
+    for verdict in checker.finish(run.world()) {
         if !verdict.holds {
             let (line, detail, text) = (verdict.line, verdict.detail(), verdict.text);
             failures.push(format!("line {line}: {text} (seen: {detail})"));

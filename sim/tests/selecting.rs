@@ -14,13 +14,13 @@ fn selected(lines: &str, selector: &str) -> Vec<u64> {
     let mut run = Run::new(Arc::clone(&scenario), 7);
     run.seek_time(Time(1_000_000));
     let Some(ScenarioStep {
-        directive: Directive::Name { who, .. },
+        directive: Directive::Name { target, .. },
         ..
     }) = scenario.steps.last()
     else {
         unreachable!("the last line gives a name")
     };
-    let servers: Vec<ServerId> = run.world().resolve(who);
+    let servers: Vec<ServerId> = run.world().resolve(target);
     servers.into_iter().map(|id| id.0).collect()
 }
 

@@ -176,13 +176,13 @@ fn generated_test_expects_the_violation() {
         let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
         assert_eq!(scenario.expectations.len(), 1, "{text}");
         let mut world = World::new(Arc::clone(&scenario), scenario.seed);
-        let mut judge = ExpectationChecker::new(Arc::clone(&scenario));
-        judge.observe(&world);
+        let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
+        checker.observe(&world);
         while world.next_event_by(scenario.until).is_some() {
-            judge.observe(&world);
+            checker.observe(&world);
         }
         assert!(
-            judge.finish(&world).iter().all(|verdict| verdict.holds),
+            checker.finish(&world).iter().all(|verdict| verdict.holds),
             "{text}"
         );
         assert_eq!(

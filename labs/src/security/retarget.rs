@@ -53,7 +53,7 @@ impl Threat {
         let protect = Action::Switch(Setting::Protection(protection));
         let mut setup = vec![Directive::Act(Action::TakeOver), Directive::Act(protect)];
         setup.extend(roles.into_iter().map(|(name, id)| Directive::Name {
-            who: Selector::Server(id),
+            target: Selector::Server(id),
             name: name.to_owned(),
         }));
         let setup = setup

@@ -67,8 +67,8 @@ impl QuorumAnalysis<'_> {
             all.push(Action::Resume(Selector::Paused));
         }
         if several(is_disk_blocked) {
-            let (who, fault) = (Selector::All, DiskFault::Healthy);
-            all.push(Action::Fault(Fault::Disk { who, fault }));
+            let (target, fault) = (Selector::All, DiskFault::Healthy);
+            all.push(Action::Fault(Fault::Disk { target, fault }));
         }
         all
     }
@@ -76,14 +76,14 @@ impl QuorumAnalysis<'_> {
 
 /// Returns the action that repairs a server's disk, crash or pause, if it needs one.
 fn repair(host: &Host) -> Option<Action> {
-    let who = Selector::Server(host.id());
+    let target = Selector::Server(host.id());
     if host.disk().is_corrupt() || (host.is_up() && is_disk_blocked(host)) {
         let fault = DiskFault::Healthy;
-        Some(Action::Fault(Fault::Disk { who, fault }))
+        Some(Action::Fault(Fault::Disk { target, fault }))
     } else if !host.is_up() {
-        Some(Action::Restart(who))
+        Some(Action::Restart(target))
     } else {
-        host.is_paused().then_some(Action::Resume(who))
+        host.is_paused().then_some(Action::Resume(target))
     }
 }
 

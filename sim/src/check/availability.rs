@@ -133,7 +133,7 @@ impl<'a> QuorumAnalysis<'a> {
             Action::Restart(selector)
             | Action::Resume(selector)
             | Action::Fault(Fault::Disk {
-                who: selector,
+                target: selector,
                 fault: DiskFault::Healthy,
             }) => selector,
             _ => return self,

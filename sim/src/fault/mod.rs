@@ -68,7 +68,7 @@ pub enum Fault {
     /// Crashes servers, but lets some of their pending disk writes survive.
     Crash {
         /// The servers to crash.
-        who: Selector,
+        target: Selector,
         /// The pending writes that survive.
         surviving: SurvivingWrites,
     },
@@ -76,7 +76,7 @@ pub enum Fault {
     /// are queued.
     Slow {
         /// The servers to slow down.
-        who: Selector,
+        target: Selector,
         /// The delay per input, in microseconds. Zero reverts the fault.
         us: u64,
     },
@@ -88,14 +88,14 @@ pub enum Fault {
     /// Injects or clears a disk fault.
     Disk {
         /// The affected servers.
-        who: Selector,
+        target: Selector,
         /// The fault to inject.
         fault: DiskFault,
     },
     /// Injects or clears a clock fault.
     Clock {
         /// The affected servers.
-        who: Selector,
+        target: Selector,
         /// The fault to inject.
         fault: ClockFault,
     },
@@ -193,13 +193,13 @@ impl World {
                 self.resolve_nonempty(from)?,
                 self.resolve_nonempty(to)?,
             ]),
-            Fault::Shape(Topology::Bridge(who))
-            | Fault::Crash { who, .. }
-            | Fault::Slow { who, .. }
-            | Fault::Backup(who)
-            | Fault::RollBack(who)
-            | Fault::Disk { who, .. }
-            | Fault::Clock { who, .. } => Ok(vec![self.resolve_nonempty(who)?]),
+            Fault::Shape(Topology::Bridge(target))
+            | Fault::Crash { target, .. }
+            | Fault::Slow { target, .. }
+            | Fault::Backup(target)
+            | Fault::RollBack(target)
+            | Fault::Disk { target, .. }
+            | Fault::Clock { target, .. } => Ok(vec![self.resolve_nonempty(target)?]),
             Fault::Shape(Topology::Ring | Topology::Chain) => {
                 Ok(vec![self.resolve(&Selector::All)])
             }

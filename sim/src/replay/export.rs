@@ -139,18 +139,18 @@ pub fn as_test(run: &Run, name: &str) -> String {
              let read = |action: &&str| parse_run_action(action).expect(\"an action\");\n    \
              let actions: Vec<RunAction> = actions.iter().map(read).collect();\n    \
              let mut run = Run::replay(Arc::clone(&scenario), {seed}, actions);\n    \
-             let mut judge = ExpectationChecker::new(scenario);\n    \
-             judge.observe(run.world());\n    \
+             let mut checker = ExpectationChecker::new(scenario);\n    \
+             checker.observe(run.world());\n    \
              while run.next_time().is_some_and(|time| time <= Time({until}))\n        \
                  && run.step_forward().is_some()\n    \
              {{\n        \
-                 judge.observe(run.world());\n    \
+                 checker.observe(run.world());\n    \
              }}\n    \
              let world = run.world();\n    \
              let properties = world.violations().iter().map(|found| found.property.name());\n    \
              assert_eq!(properties.collect::<Vec<_>>(), violated);\n    \
-             let verdicts = judge.finish(world).into_iter().map(|verdict| verdict.holds);\n    \
-             assert_eq!(verdicts.collect::<Vec<_>>(), holds);\n    \
+             let results = checker.finish(world).into_iter().map(|result| result.holds);\n    \
+             assert_eq!(results.collect::<Vec<_>>(), holds);\n    \
              assert_eq!(world.digest().to_string(), \"{digest}\");\n\
          }}\n",
         name = identifier(name),

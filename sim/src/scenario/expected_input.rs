@@ -17,37 +17,37 @@ pub enum Expected {
     /// At most one line that starts with this keyword.
     Once(&'static str),
     /// A syntactic element of the given kind.
-    Thing(Thing),
+    Element(SyntaxElement),
     /// A value within the given bound.
-    Within(Limit, u64),
+    Within(InputLimit, u64),
     /// A time no later than the given end of the scenario.
     NotAfter(Time),
     /// A valid configuration. The error explains why the given one is invalid.
     Members(ConfigurationError),
 }
 
-/// Defines [`Thing`] from its variants and their English descriptions.
-macro_rules! things {
-    ($($Thing:ident: $words:literal,)*) => {
+/// Defines [`SyntaxElement`] from its variants and their English descriptions.
+macro_rules! syntax_elements {
+    ($($variant:ident: $description:literal,)*) => {
         /// A kind of syntactic element that the parser can expect.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        pub enum Thing { $(#[doc = $words] $Thing,)* }
+        pub enum SyntaxElement { $(#[doc = $description] $variant,)* }
 
-        impl Thing {
+        impl SyntaxElement {
             /// All variants.
-            pub const ALL: &[Thing] = &[$(Thing::$Thing,)*];
+            pub const ALL: &[SyntaxElement] = &[$(SyntaxElement::$variant,)*];
 
-            fn words(self) -> &'static str {
-                match self { $(Thing::$Thing => $words,)* }
+            fn description(self) -> &'static str {
+                match self { $(SyntaxElement::$variant => $description,)* }
             }
         }
     };
 }
 
-things! {
+syntax_elements! {
     // Line structure.
     EndOfLine: "the end of the line",
-    ClosingMark: "a closing quotation mark",
+    ClosingQuote: "a closing quotation mark",
     Escape: "\\\", \\\\, \\n or \\r",
     Statement: "a setting, a step or an expectation",
     // Servers and clients.
@@ -56,9 +56,9 @@ things! {
     NewName: "a new name: lowercase letters, digits and hyphens, and not a keyword",
     AnotherGroup: "\u{201c}|\u{201d} and another group",
     Direction: "\u{201c}->\u{201d} or \u{201c}<->\u{201d}",
-    FreshLog: "a server whose log is not already defined",
+    ServerWithoutLog: "a server whose log is not already defined",
     ClientNumber: "the number of a client",
-    HowManyServers: "the number of servers",
+    ServerCount: "the number of servers",
     ElectionQuorum: "the election quorum size",
     CommitQuorum: "the commit quorum size",
     MemberKind: "voter, learner or witness",
@@ -68,8 +68,8 @@ things! {
     ShortHeartbeat: "a time shorter than the election timeout, such as 50ms",
     LongTimeout: "a range longer than the heartbeat interval, such as 150ms..300ms",
     Time: "a time such as 150ms, at most 3600s",
-    Span: "a time such as 10ms, or a range such as 8ms..12ms",
-    PositiveSpan: "a range greater than zero, such as 23ms..46ms",
+    TimeRange: "a time such as 10ms, or a range such as 8ms..12ms",
+    PositiveTimeRange: "a range greater than zero, such as 23ms..46ms",
     LaterTime: "a time after the first one",
     Percentage: "a percentage such as 2% or 0.5%",
     Rate: "a rate such as 120% or 99.5%, at most 1000%",
@@ -79,23 +79,23 @@ things! {
     TermNumber: "a term",
     Index: "an index",
     EntryIndex: "the index of an entry",
-    FirstLost: "the first entry that is lost",
-    Entries: "a number of entries",
+    FirstLostEntry: "the first entry that is lost",
+    EntryCount: "a number of entries",
     Priority: "a priority",
-    Most: "a maximum of at least 1",
-    Times: "a number of times",
-    WhichMessage: "the number of the message, starting at 1",
-    Survivors: "the number of writes that survive, or all",
+    Maximum: "a maximum of at least 1",
+    OccurrenceCount: "a number of times",
+    MessageNumber: "the number of the message, starting at 1",
+    SurvivingWrites: "the number of writes that survive, or all",
     Bandwidth: "bytes per second, at least 1, or off",
     Capacity: "messages at once, at least 1, or off",
     // Keywords.
     Rule: "a rule, such as one-vote",
     Option: "an option",
-    Own: "a per-server setting, such as campaign off",
+    ServerOverride: "a per-server setting, such as campaign off",
     OnOrOff: "on or off",
     Lease: "drift and a percentage, or off",
     Backoff: "redraw, exponential, candidates or both",
-    Limited: "the name of a limit",
+    LimitName: "the name of a limit",
     Application: "cart, likes, bank, seats, name or configuration",
     Protection: "off, keys, numbers, encryption or signatures",
     LinkChange: "a link property: latency, loss, duplicate, \u{2026}",
@@ -103,41 +103,41 @@ things! {
     ForgedKind: "a message that can be forged: append, append-reply, vote-request, vote-reply, pre-vote-request, pre-vote-reply or timeout-now, or a change of members",
     DiskFault: "a disk fault",
     ClockFault: "a clock fault",
-    AboutClient: "a client setting (each at most once, and not both pause and every)",
-    EveryFirst: "\u{201c}every\u{201d} before \u{201c}outstanding\u{201d}",
+    ClientSetting: "a client setting (each at most once, and not both pause and every)",
+    EveryBeforeOutstanding: "\u{201c}every\u{201d} before \u{201c}outstanding\u{201d}",
     ReadsAndCas: "reads and cas that add up to at most 100%",
     // Steps and expectations.
     Action: "an action",
-    Order: "an action or a caption",
-    Happening: "an event, such as leader or commit 3",
+    Directive: "an action or a caption",
+    Trigger: "an event, such as leader or commit 3",
     Condition: "a condition, such as leader, commit 3 or x=7",
     ByOrAt: "\u{201c}by\u{201d} or \u{201c}at\u{201d} and a time (\u{201c}from\u{201d} goes with always and never)",
     Property: "a property, such as log-matching",
-    HowOften: "a count",
+    CountBound: "a count",
     RightOrWrong: "right or wrong",
     WrongChoice: "wrong and a choice",
     RightChoice: "a choice that is right",
-    Because: "\u{201c}because\u{201d} and the reason, or another wrong choice",
+    Explanation: "\u{201c}because\u{201d} and the reason, or another wrong choice",
     Topic: "a topic, such as logs",
     // Translations.
-    TextAbove: "a preceding line with text to translate",
+    PrecedingText: "a preceding line with text to translate",
     LanguageCode: "the code of a language, such as de",
-    OneTranslation: "one translation of each text",
+    UniqueTranslation: "one translation of each text",
 }
 
-/// Defines [`Limit`] from its variants and the English text before and after the bound.
+/// Defines [`InputLimit`] from its variants and the English text before and after the bound.
 macro_rules! limits {
-    ($($Limit:ident: $before:literal, $after:literal,)*) => {
+    ($($variant:ident: $before:literal, $after:literal,)*) => {
         /// A bounded quantity in a scenario.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        pub enum Limit { $(#[doc = concat!($before, "…", $after)] $Limit,)* }
+        pub enum InputLimit { $(#[doc = concat!($before, "…", $after)] $variant,)* }
 
-        impl Limit {
+        impl InputLimit {
             /// All variants.
-            pub const ALL: &[Limit] = &[$(Limit::$Limit,)*];
+            pub const ALL: &[InputLimit] = &[$(InputLimit::$variant,)*];
 
-            fn words(self) -> (&'static str, &'static str) {
-                match self { $(Limit::$Limit => ($before, $after),)* }
+            fn description(self) -> (&'static str, &'static str) {
+                match self { $(InputLimit::$variant => ($before, $after),)* }
             }
         }
     };
@@ -149,7 +149,7 @@ limits! {
     Expectations: "at most ", " expectations",
     Clients: "at most ", " clients",
     LogEntries: "at most ", " entries",
-    Words: "quoted text of at most ", " characters",
+    TextChars: "quoted text of at most ", " characters",
     Key: "a key of at most ", " bytes",
     Value: "a value of at most ", " bytes",
     ExpectedValue: "the expected value, or nothing, of at most ", " bytes",
@@ -157,7 +157,7 @@ limits! {
     Server: "a server from 1 to ", "",
     Client: "a client from 0 (your own) to ", "",
     Term: "a term of at least ", "",
-    Pause: "at least ", " ms, or fewer servers: that many messages would exhaust memory",
+    AttackInterval: "at least ", " ms, or fewer servers: that many messages would exhaust memory",
     Operations: "a number of concurrent operations from 1 to ", "",
     Keys: "a number of keys from 1 to ", "",
     Batch: "a number of entries from 1 to ", "",
@@ -166,14 +166,14 @@ limits! {
     Chunk: "a number of bytes from 1 to ", "",
 }
 
-impl From<Thing> for Expected {
-    fn from(thing: Thing) -> Expected {
-        Expected::Thing(thing)
+impl From<SyntaxElement> for Expected {
+    fn from(element: SyntaxElement) -> Expected {
+        Expected::Element(element)
     }
 }
 
-impl From<(Limit, u64)> for Expected {
-    fn from((limit, number): (Limit, u64)) -> Expected {
+impl From<(InputLimit, u64)> for Expected {
+    fn from((limit, number): (InputLimit, u64)) -> Expected {
         Expected::Within(limit, number)
     }
 }
@@ -183,9 +183,9 @@ impl fmt::Display for Expected {
         match self {
             Expected::Word(word) => write!(f, "\u{201c}{word}\u{201d}"),
             Expected::Once(word) => write!(f, "one \u{201c}{word}\u{201d} line only"),
-            Expected::Thing(thing) => f.write_str(thing.words()),
+            Expected::Element(element) => f.write_str(element.description()),
             Expected::Within(limit, number) => {
-                let (before, after) = limit.words();
+                let (before, after) = limit.description();
                 write!(f, "{before}{number}{after}")
             }
             Expected::NotAfter(end) => {

@@ -7,7 +7,7 @@
 use std::borrow::Cow;
 
 use super::error::{ParseError, nearest, shorten};
-use super::expected_input::{Expected, Thing};
+use super::expected_input::{Expected, SyntaxElement};
 use super::validate::{Reference, ReferenceKind};
 
 /// A lexical token.
@@ -91,13 +91,14 @@ impl<'a> TokenCursor<'a> {
     /// ones, so a string that opens with a curly quote ends at any quote. Between straight quotes,
     /// curly quotes are ordinary text.
     fn quoted(&self, rest: &'a str, column: u32) -> Result<(Token<'a>, usize), ParseError> {
-        let error = |characters: usize, found: Option<String>, expected: Thing| ParseError {
-            line: self.number,
-            column: column + characters as u32,
-            found,
-            expected: expected.into(),
-            suggestion: None,
-        };
+        let error =
+            |characters: usize, found: Option<String>, expected: SyntaxElement| ParseError {
+                line: self.number,
+                column: column + characters as u32,
+                found,
+                expected: expected.into(),
+                suggestion: None,
+            };
         let mut text: Cow<'a, str> = Cow::Borrowed("");
         let opening = rest.chars().next().unwrap_or('"');
         let ends = |c: char| c == '"' || (opening != '"' && is_quotation_mark(c));
@@ -123,13 +124,21 @@ impl<'a> TokenCursor<'a> {
                 'n' => '\n',
                 'r' => '\r',
                 other => {
-                    return Err(error(offset, Some(other.to_string()), Thing::Escape));
+                    return Err(error(
+                        offset,
+                        Some(other.to_string()),
+                        SyntaxElement::Escape,
+                    ));
                 }
             };
             text.to_mut().push(unescaped);
             start = after + escaped.len_utf8();
         }
-        Err(error(rest.chars().count(), None, Thing::ClosingMark))
+        Err(error(
+            rest.chars().count(),
+            None,
+            SyntaxElement::ClosingQuote,
+        ))
     }
 
     pub(super) fn number(&self) -> u32 {
@@ -275,7 +284,7 @@ impl<'a> TokenCursor<'a> {
     /// Consumes one of the keywords in `words` and returns its value, or fails with `expected`.
     pub(super) fn require_one_of<T: Copy>(
         &mut self,
-        expected: Thing,
+        expected: SyntaxElement,
         words: &[(&'static str, T)],
     ) -> Result<T, ParseError> {
         let found = self.peek_word().unwrap_or_default();
@@ -292,7 +301,7 @@ impl<'a> TokenCursor<'a> {
         if self.is_at_end() {
             return Ok(());
         }
-        Err(self.expected(Thing::EndOfLine))
+        Err(self.expected(SyntaxElement::EndOfLine))
     }
 
     /// Builds an error at the next token.
@@ -318,7 +327,7 @@ impl<'a> TokenCursor<'a> {
     /// Builds an error at the next token that suggests the closest of `words`.
     pub(super) fn expected_one_of(
         &mut self,
-        expected: Thing,
+        expected: SyntaxElement,
         words: &[&'static str],
     ) -> ParseError {
         self.suggest(words.iter().copied());

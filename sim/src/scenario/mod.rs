@@ -59,7 +59,7 @@ pub use expectation_checker::{ExpectationChecker, ExpectationResult};
 pub use expectation_failure::{
     ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
 };
-pub use expected_input::{Expected, Limit, Thing};
+pub use expected_input::{Expected, InputLimit, SyntaxElement};
 pub use format::format;
 pub(crate) use keywords::{VERBS as ACTION_VERBS, kind_keyword, verb_index};
 pub use runner::{Caption, Invitation};
@@ -160,7 +160,7 @@ pub enum Directive {
     /// Binds a name to a set of servers, for use in later steps.
     Name {
         /// The servers to name.
-        who: Selector,
+        target: Selector,
         /// The name to bind.
         name: String,
     },

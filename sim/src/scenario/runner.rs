@@ -98,12 +98,12 @@ impl World {
     }
 
     fn is_equivalent(&self, wanted: &Action, action: &Action) -> bool {
-        if let Some(who) = wanted.target() {
+        if let Some(target) = wanted.target() {
             let chosen = action.target().map_or_else(
                 || vec![self.clients[0].leader_hint],
                 |chosen| self.resolve(&chosen),
             );
-            return matches!(chosen[..], [one] if self.resolve(&who).contains(&one));
+            return matches!(chosen[..], [one] if self.resolve(&target).contains(&one));
         }
         match (wanted, action) {
             (Action::Switch(wanted), Action::Switch(setting)) => wanted == setting,
@@ -136,7 +136,9 @@ impl World {
 
     /// Returns the selected servers on which the action would have an effect.
     fn eligible_targets(&self, action: &Action) -> Vec<ServerId> {
-        let mut servers = action.target().map_or(Vec::new(), |who| self.resolve(&who));
+        let mut servers = action
+            .target()
+            .map_or(Vec::new(), |target| self.resolve(&target));
         servers.retain(|&server| self.has_effect(&action.clone().with_target(server)));
         servers
     }
@@ -178,8 +180,8 @@ impl World {
     /// Binds the server names that are due. They are resolved against the state after the previous
     /// event, so binding needs no event of its own.
     pub(crate) fn bind_names(&mut self) {
-        while let Some((who, name)) = self.script.take_name(self.now) {
-            let servers = self.resolve(&who);
+        while let Some((target, name)) = self.script.take_name(self.now) {
+            let servers = self.resolve(&target);
             self.script.set_name(name, servers);
         }
     }
@@ -188,7 +190,7 @@ impl World {
         let bet = self.caption.take().and_then(|caption| caption.bet);
         // The user cannot pick a server that is down.
         let is_up = |id: &ServerId| self.host(*id).is_some_and(Host::is_up);
-        let mut winners = bet.map_or(Vec::new(), |who| self.resolve(&who));
+        let mut winners = bet.map_or(Vec::new(), |target| self.resolve(&target));
         winners.retain(is_up);
         self.caption_count += 1;
         let mut caption = Caption {

@@ -126,7 +126,7 @@ impl StepScheduler {
             return None;
         }
         match self.take_due(now)? {
-            Directive::Name { who, name } => Some((who, name)),
+            Directive::Name { target, name } => Some((target, name)),
             _ => None,
         }
     }
@@ -189,7 +189,7 @@ impl StepScheduler {
         resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
     ) -> bool {
         let at = trigger.at.as_ref();
-        let matches_server = |server| at.is_none_or(|who| self.selects(who, server, resolve));
+        let matches_server = |server| at.is_none_or(|target| self.selects(target, server, resolve));
         trigger_matches(trigger, event, matches_server)
             .next()
             .is_some()
@@ -197,14 +197,16 @@ impl StepScheduler {
 
     fn selects(
         &self,
-        who: &Selector,
+        target: &Selector,
         server: ServerId,
         resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
     ) -> bool {
-        match who {
+        match target {
             Selector::Named(name) => self.named(name).is_some_and(|s| s.contains(&server)),
-            Selector::Several(all) => all.iter().any(|who| self.selects(who, server, resolve)),
-            who => resolve(who).contains(&server),
+            Selector::Several(all) => all
+                .iter()
+                .any(|target| self.selects(target, server, resolve)),
+            target => resolve(target).contains(&server),
         }
     }
 

@@ -7,7 +7,7 @@
 use raftworks_core::{ServerId, Time};
 
 use super::error::{ParseError, nearest, shorten};
-use super::expected_input::{Expected, Limit, Thing};
+use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::SELECTORS;
 use super::{Directive, Scenario};
 use crate::client::ClientId;
@@ -108,17 +108,17 @@ fn check_name(reference: &Reference, names: &[&str]) -> Mismatch {
     let selectors = SELECTORS.iter().map(|&(word, _)| word);
     let known: Vec<&str> = names.iter().copied().chain(selectors).collect();
     let nearest = nearest(&reference.found, &known);
-    Some((Thing::NamedServers.into(), nearest))
+    Some((SyntaxElement::NamedServers.into(), nearest))
 }
 
 fn check_server(id: ServerId, scenario: &Scenario) -> Mismatch {
     let servers = scenario.cluster.servers;
-    (id.0 > servers).then(|| ((Limit::Server, servers).into(), None))
+    (id.0 > servers).then(|| ((InputLimit::Server, servers).into(), None))
 }
 
 fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
     let clients = scenario.cluster.clients.len() as u64;
-    (u64::from(id.0) > clients).then(|| ((Limit::Client, clients).into(), None))
+    (u64::from(id.0) > clients).then(|| ((InputLimit::Client, clients).into(), None))
 }
 
 /// Rejects a repeating attack that would send enough messages to exhaust memory.
@@ -136,7 +136,7 @@ fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Mismatch 
     let messages = max_matches(&message.from, scenario) * max_matches(&message.to, scenario);
     let min_interval_ms = messages.div_ceil(MAX_MESSAGES_PER_MS);
     (every_us < min_interval_ms * 1_000 && messages > 1)
-        .then(|| ((Limit::Pause, min_interval_ms).into(), None))
+        .then(|| ((InputLimit::AttackInterval, min_interval_ms).into(), None))
 }
 
 /// Returns an upper bound on the number of servers that `selector` matches.
@@ -158,7 +158,7 @@ fn max_matches(selector: &Selector, scenario: &Scenario) -> u64 {
                 .iter()
                 .filter_map(|step| match &step.directive {
                     Directive::Name {
-                        who: selector,
+                        target: selector,
                         name: bound,
                     } if bound == name => Some(selector),
                     _ => None,
@@ -193,9 +193,9 @@ fn check_timers(reference: &Reference, server: Option<ServerId>, scenario: &Scen
         return None;
     }
     let expected = if matches!(reference.kind, ReferenceKind::Heartbeat(_)) {
-        Thing::ShortHeartbeat
+        SyntaxElement::ShortHeartbeat
     } else {
-        Thing::LongTimeout
+        SyntaxElement::LongTimeout
     };
     Some((expected.into(), None))
 }

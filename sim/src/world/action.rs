@@ -167,16 +167,16 @@ pub enum Action {
 macro_rules! selectors_of {
     ($action:expr) => {
         match $action {
-            Action::Crash(who)
-            | Action::Restart(who)
-            | Action::Pause(who)
-            | Action::Resume(who)
-            | Action::TimeOut(who)
-            | Action::Campaign(who)
-            | Action::Snapshot(who)
-            | Action::Wipe(who)
-            | Action::Readmit(who)
-            | Action::ForceMembers { on: who, .. } => [Some(who), None],
+            Action::Crash(target)
+            | Action::Restart(target)
+            | Action::Pause(target)
+            | Action::Resume(target)
+            | Action::TimeOut(target)
+            | Action::Campaign(target)
+            | Action::Snapshot(target)
+            | Action::Wipe(target)
+            | Action::Readmit(target)
+            | Action::ForceMembers { on: target, .. } => [Some(target), None],
             Action::Cut { from, to }
             | Action::Restore { from, to }
             | Action::SetLink { from, to, .. } => [Some(from), Some(to)],
@@ -186,10 +186,10 @@ macro_rules! selectors_of {
             | Action::SendAgain { to } => [to.into(), None],
             Action::Transfer { to, by } => [Some(to), by.into()],
             Action::Change { change, by } => match change {
-                MemberChange::AddVoter(who)
-                | MemberChange::AddLearner(who)
-                | MemberChange::AddWitness(who)
-                | MemberChange::Remove(who) => [Some(who), by.into()],
+                MemberChange::AddVoter(target)
+                | MemberChange::AddLearner(target)
+                | MemberChange::AddWitness(target)
+                | MemberChange::Remove(target) => [Some(target), by.into()],
                 MemberChange::Replace { .. } | MemberChange::Leave | MemberChange::Quorums(_) => {
                     [None, by.into()]
                 }
@@ -254,18 +254,18 @@ impl Action {
 
     fn target_mut(&mut self) -> Option<&mut Selector> {
         match self {
-            Action::Transfer { to: who, .. }
+            Action::Transfer { to: target, .. }
             | Action::Fault(
-                Fault::Crash { who, .. }
-                | Fault::Slow { who, .. }
-                | Fault::Backup(who)
-                | Fault::RollBack(who)
-                | Fault::Disk { who, .. }
-                | Fault::Clock { who, .. },
-            ) => Some(who),
+                Fault::Crash { target, .. }
+                | Fault::Slow { target, .. }
+                | Fault::Backup(target)
+                | Fault::RollBack(target)
+                | Fault::Disk { target, .. }
+                | Fault::Clock { target, .. },
+            ) => Some(target),
             Action::Campaign(_) | Action::Change { .. } | Action::ForceMembers { .. } => None,
             other => match other.selectors_mut() {
-                [who, None] => who,
+                [target, None] => target,
                 [_, Some(_)] => None,
             },
         }
@@ -301,10 +301,10 @@ impl MemberChange {
     /// Returns the server being added or removed, if this is a single-server change.
     pub fn target(&self) -> Option<&Selector> {
         match self {
-            MemberChange::AddVoter(who)
-            | MemberChange::AddLearner(who)
-            | MemberChange::AddWitness(who)
-            | MemberChange::Remove(who) => Some(who),
+            MemberChange::AddVoter(target)
+            | MemberChange::AddLearner(target)
+            | MemberChange::AddWitness(target)
+            | MemberChange::Remove(target) => Some(target),
             _ => None,
         }
     }

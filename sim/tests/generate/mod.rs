@@ -269,7 +269,7 @@ fn fault(text: fn() -> &'static str) -> impl Strategy<Value = Action> {
         servers().prop_map(Action::Resume),
         servers().prop_map(Action::TimeOut),
         servers().prop_map(Action::Campaign),
-        selector().prop_map(|who| Action::Partition(vec![vec![who]])),
+        selector().prop_map(|target| Action::Partition(vec![vec![target]])),
         (servers(), servers()).prop_map(|(from, to)| Action::Cut { from, to }),
         (servers(), servers()).prop_map(|(from, to)| Action::Restore { from, to }),
         (servers(), servers(), change()).prop_map(|(from, to, change)| Action::SetLink {
@@ -356,7 +356,8 @@ fn step() -> impl Strategy<Value = ScenarioStep> {
         }),
         "(?s).{0,40}".prop_map(|text| Directive::Remember(text.into())),
         question().prop_map(|question| Directive::Ask(Arc::new(question))),
-        (selector(), "[a-z][a-z0-9-]{3,8}x").prop_map(|(who, name)| Directive::Name { who, name }),
+        (selector(), "[a-z][a-z0-9-]{3,8}x")
+            .prop_map(|(target, name)| Directive::Name { target, name }),
     ];
     (any::<bool>(), when, 0..9_000_000_u64, order).prop_map(|(then, mut when, delay_us, order)| {
         if let (Schedule::Every { every_us, .. }, Some(Action::Attack(_))) =
@@ -516,7 +517,7 @@ fn naming_steps() -> impl Iterator<Item = ScenarioStep> {
         when: Schedule::At(Time(0)),
         delay_us: 0,
         directive: Directive::Name {
-            who: Selector::Follower,
+            target: Selector::Follower,
             name: name.to_owned(),
         },
     })

@@ -7,11 +7,10 @@ use raftworks_sim::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, To
 use super::{message, selector, spread};
 
 pub(super) fn rare_fault() -> impl Strategy<Value = Fault> {
-    let who = selector;
     let time = || 1..9_000_000_u64;
-    let rhythm =
+    let duty_cycle =
         (time(), 0..=1_000_000_u32).prop_map(|(period_us, up_ppm)| DutyCycle { period_us, up_ppm });
-    let keeps = prop_oneof![
+    let surviving = prop_oneof![
         (0..9_u32).prop_map(|writes| SurvivingWrites { writes, torn: true }),
         (1..9_u32).prop_map(|writes| SurvivingWrites {
             writes,
@@ -41,26 +40,23 @@ pub(super) fn rare_fault() -> impl Strategy<Value = Fault> {
         Just(ClockFault::Reset),
     ];
     prop_oneof![
-        (who(), who()).prop_map(|(from, to)| Fault::Clog { from, to }),
-        (who(), who()).prop_map(|(from, to)| Fault::Unclog { from, to }),
-        (who(), who(), rhythm).prop_map(|(from, to, rhythm)| Fault::Flap {
+        (selector(), selector()).prop_map(|(from, to)| Fault::Clog { from, to }),
+        (selector(), selector()).prop_map(|(from, to)| Fault::Unclog { from, to }),
+        (selector(), selector(), duty_cycle).prop_map(|(from, to, duty_cycle)| Fault::Flap {
             from,
             to,
-            duty_cycle: rhythm
+            duty_cycle
         }),
-        who().prop_map(|who| Fault::Shape(Topology::Bridge(who))),
+        selector().prop_map(|target| Fault::Shape(Topology::Bridge(target))),
         Just(Fault::Shape(Topology::Ring)),
         Just(Fault::Shape(Topology::Chain)),
         (message(), time()).prop_map(|(id, us)| Fault::Delay(id, us)),
         message().prop_map(Fault::Deliver),
-        (who(), keeps).prop_map(|(who, keeps)| Fault::Crash {
-            who,
-            surviving: keeps
-        }),
-        (who(), 0..9_000_u64).prop_map(|(who, us)| Fault::Slow { who, us }),
-        who().prop_map(Fault::Backup),
-        who().prop_map(Fault::RollBack),
-        (who(), disk).prop_map(|(who, fault)| Fault::Disk { who, fault }),
-        (who(), clock).prop_map(|(who, fault)| Fault::Clock { who, fault }),
+        (selector(), surviving).prop_map(|(target, surviving)| Fault::Crash { target, surviving }),
+        (selector(), 0..9_000_u64).prop_map(|(target, us)| Fault::Slow { target, us }),
+        selector().prop_map(Fault::Backup),
+        selector().prop_map(Fault::RollBack),
+        (selector(), disk).prop_map(|(target, fault)| Fault::Disk { target, fault }),
+        (selector(), clock).prop_map(|(target, fault)| Fault::Clock { target, fault }),
     ]
 }

@@ -119,8 +119,8 @@ fn clock_jumps(waiting: &[(ServerId, u64)], target_us: impl Fn(u64) -> u64) -> C
             std::cmp::Ordering::Greater => ClockFault::Ahead(by_us),
             std::cmp::Ordering::Less => ClockFault::Back(by_us),
         };
-        let who = Selector::Server(id);
-        Some(Action::Fault(Fault::Clock { who, fault }))
+        let target = Selector::Server(id);
+        Some(Action::Fault(Fault::Clock { target, fault }))
     };
     ControlEffect::Act(waiting.iter().zip(0..).filter_map(jump).collect())
 }

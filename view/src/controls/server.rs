@@ -124,7 +124,7 @@ fn data_loss_controls(host: &Host, target: &Selector) -> Vec<Control> {
     let crash = |writes, torn| {
         let surviving = SurvivingWrites { writes, torn };
         Action::Fault(Fault::Crash {
-            who: target(),
+            target: target(),
             surviving,
         })
     };
@@ -146,7 +146,7 @@ fn data_loss_controls(host: &Host, target: &Selector) -> Vec<Control> {
 }
 
 fn disk_fault(target: Selector, fault: DiskFault) -> Action {
-    Action::Fault(Fault::Disk { who: target, fault })
+    Action::Fault(Fault::Disk { target, fault })
 }
 
 /// Returns the selected server, or all servers for any other kind of selector.
@@ -228,7 +228,7 @@ pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
     let delays = [0, 1, 2, 5, 10, 20, 50, 100].map(|ms| ProcessingDelay(ms * MS));
     let delay = |ProcessingDelay(us)| {
         ControlEffect::from(Action::Fault(Fault::Slow {
-            who: target.clone(),
+            target: target.clone(),
             us,
         }))
     };
@@ -335,7 +335,7 @@ pub(super) fn clocks(world: &World, target: &Selector) -> Vec<Control> {
     let rate = rates().next().unwrap_or(1_000);
     let fault = |fault| {
         let target = target.clone();
-        ControlEffect::from(Action::Fault(Fault::Clock { who: target, fault }))
+        ControlEffect::from(Action::Fault(Fault::Clock { target, fault }))
     };
     let presets = [0, 25, 50, 80, 90, 99, 100, 101, 110, 120, 150, 200, 400];
     let presets = presets.map(|percent| as_percent(percent * 10));

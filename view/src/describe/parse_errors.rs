@@ -1,7 +1,7 @@
 //! Messages for errors in the scenario language.
 
 use raftworks_sim::DelayDistribution;
-use raftworks_sim::scenario::{Expected, Limit, ParseError, Thing};
+use raftworks_sim::scenario::{Expected, InputLimit, ParseError, SyntaxElement};
 
 use super::refusals::members_error;
 use crate::t;
@@ -20,7 +20,7 @@ pub fn parse_error(error: &ParseError) -> String {
 pub fn parse_problem(error: &ParseError) -> String {
     let found = match &error.found {
         Some(word) => t!("parse-quoted", word),
-        None => describe_thing(Thing::EndOfLine).to_owned(),
+        None => describe_element(SyntaxElement::EndOfLine).to_owned(),
     };
     let problem = t!(
         "parse-problem",
@@ -37,7 +37,7 @@ fn describe_expected(expected: &Expected) -> String {
     match expected {
         Expected::Word(word) => t!("parse-quoted", word),
         Expected::Once(word) => t!("parse-expected-once", word),
-        Expected::Thing(thing) => describe_thing(*thing).to_owned(),
+        Expected::Element(element) => describe_element(*element).to_owned(),
         Expected::Within(kind, limit) => describe_limit(*kind, *limit),
         Expected::NotAfter(end) => t!(
             "parse-expected-before-end",
@@ -47,104 +47,104 @@ fn describe_expected(expected: &Expected) -> String {
     }
 }
 
-fn describe_thing(thing: Thing) -> &'static str {
-    match thing {
-        Thing::EndOfLine => t!("parse-expected-end-of-line"),
-        Thing::ClosingMark => t!("parse-expected-closing-mark"),
-        Thing::Escape => t!("parse-expected-escape"),
-        Thing::Statement => t!("parse-expected-statement"),
-        Thing::Servers => t!("parse-expected-servers"),
-        Thing::NamedServers => t!("parse-expected-named-servers"),
-        Thing::NewName => t!("parse-expected-new-name"),
-        Thing::AnotherGroup => t!("parse-expected-another-group"),
-        Thing::Direction => t!("parse-expected-direction"),
-        Thing::FreshLog => t!("parse-expected-fresh-log"),
-        Thing::ClientNumber => t!("parse-expected-client-number"),
-        Thing::HowManyServers => t!("parse-expected-how-many-servers"),
-        Thing::ElectionQuorum => t!("parse-expected-election-quorum"),
-        Thing::CommitQuorum => t!("parse-expected-commit-quorum"),
-        Thing::MemberKind => t!("parse-expected-member-kind"),
-        Thing::PositiveTime => t!("parse-expected-positive-time"),
-        Thing::HeartbeatTime => t!("parse-expected-heartbeat-time"),
-        Thing::ShortHeartbeat => t!("parse-expected-short-heartbeat"),
-        Thing::LongTimeout => t!("parse-expected-long-timeout"),
-        Thing::Time => t!("parse-expected-time"),
-        Thing::Span => t!("parse-expected-span"),
-        Thing::PositiveSpan => t!("parse-expected-positive-span"),
-        Thing::LaterTime => t!("parse-expected-later-time"),
-        Thing::Percentage => t!("parse-expected-percentage"),
-        Thing::Rate => t!("parse-expected-rate"),
-        Thing::Number => t!("parse-expected-number"),
-        Thing::EventNumber => t!("parse-expected-event-number"),
-        Thing::TermNumber => t!("parse-expected-term-number"),
-        Thing::Index => t!("parse-expected-index"),
-        Thing::EntryIndex => t!("parse-expected-entry-index"),
-        Thing::FirstLost => t!("parse-expected-first-lost"),
-        Thing::Entries => t!("parse-expected-entries"),
-        Thing::Priority => t!("parse-expected-priority"),
-        Thing::Most => t!("parse-expected-most"),
-        Thing::Times => t!("parse-expected-times"),
-        Thing::WhichMessage => t!("parse-expected-which-message"),
-        Thing::Survivors => t!("parse-expected-survivors"),
-        Thing::Bandwidth => t!("parse-expected-bandwidth"),
-        Thing::Capacity => t!("parse-expected-capacity"),
-        Thing::Rule => t!("parse-expected-rule"),
-        Thing::Option => t!("parse-expected-option"),
-        Thing::Own => t!("parse-expected-own"),
-        Thing::OnOrOff => t!("parse-expected-on-or-off"),
-        Thing::Lease => t!("parse-expected-lease"),
-        Thing::Backoff => t!("parse-expected-backoff"),
-        Thing::Limited => t!("parse-expected-limited"),
-        Thing::Application => t!("parse-expected-application"),
-        Thing::Protection => t!("parse-expected-protection"),
-        Thing::LinkChange => t!("parse-expected-link-change"),
-        Thing::MessageKind => t!("parse-expected-message-kind"),
-        Thing::ForgedKind => t!("parse-expected-forged-kind"),
-        Thing::DiskFault => t!("parse-expected-disk-fault"),
-        Thing::ClockFault => t!("parse-expected-clock-fault"),
-        Thing::AboutClient => t!("parse-expected-about-client"),
-        Thing::EveryFirst => t!("parse-expected-every-first"),
-        Thing::ReadsAndCas => t!("parse-expected-reads-and-cas"),
-        Thing::Action => t!("parse-expected-action"),
-        Thing::Order => t!("parse-expected-order"),
-        Thing::Happening => t!("parse-expected-happening"),
-        Thing::Condition => t!("parse-expected-condition"),
-        Thing::ByOrAt => t!("parse-expected-by-or-at"),
-        Thing::Property => t!("parse-expected-property"),
-        Thing::HowOften => t!("parse-expected-how-often"),
-        Thing::RightOrWrong => t!("parse-expected-right-or-wrong"),
-        Thing::WrongChoice => t!("parse-expected-wrong-choice"),
-        Thing::RightChoice => t!("parse-expected-right-choice"),
-        Thing::Because => t!("parse-expected-because"),
-        Thing::Topic => t!("parse-expected-topic"),
-        Thing::TextAbove => t!("parse-expected-text-above"),
-        Thing::LanguageCode => t!("parse-expected-language-code"),
-        Thing::OneTranslation => t!("parse-expected-one-translation"),
+fn describe_element(element: SyntaxElement) -> &'static str {
+    match element {
+        SyntaxElement::EndOfLine => t!("parse-expected-end-of-line"),
+        SyntaxElement::ClosingQuote => t!("parse-expected-closing-mark"),
+        SyntaxElement::Escape => t!("parse-expected-escape"),
+        SyntaxElement::Statement => t!("parse-expected-statement"),
+        SyntaxElement::Servers => t!("parse-expected-servers"),
+        SyntaxElement::NamedServers => t!("parse-expected-named-servers"),
+        SyntaxElement::NewName => t!("parse-expected-new-name"),
+        SyntaxElement::AnotherGroup => t!("parse-expected-another-group"),
+        SyntaxElement::Direction => t!("parse-expected-direction"),
+        SyntaxElement::ServerWithoutLog => t!("parse-expected-fresh-log"),
+        SyntaxElement::ClientNumber => t!("parse-expected-client-number"),
+        SyntaxElement::ServerCount => t!("parse-expected-how-many-servers"),
+        SyntaxElement::ElectionQuorum => t!("parse-expected-election-quorum"),
+        SyntaxElement::CommitQuorum => t!("parse-expected-commit-quorum"),
+        SyntaxElement::MemberKind => t!("parse-expected-member-kind"),
+        SyntaxElement::PositiveTime => t!("parse-expected-positive-time"),
+        SyntaxElement::HeartbeatTime => t!("parse-expected-heartbeat-time"),
+        SyntaxElement::ShortHeartbeat => t!("parse-expected-short-heartbeat"),
+        SyntaxElement::LongTimeout => t!("parse-expected-long-timeout"),
+        SyntaxElement::Time => t!("parse-expected-time"),
+        SyntaxElement::TimeRange => t!("parse-expected-span"),
+        SyntaxElement::PositiveTimeRange => t!("parse-expected-positive-span"),
+        SyntaxElement::LaterTime => t!("parse-expected-later-time"),
+        SyntaxElement::Percentage => t!("parse-expected-percentage"),
+        SyntaxElement::Rate => t!("parse-expected-rate"),
+        SyntaxElement::Number => t!("parse-expected-number"),
+        SyntaxElement::EventNumber => t!("parse-expected-event-number"),
+        SyntaxElement::TermNumber => t!("parse-expected-term-number"),
+        SyntaxElement::Index => t!("parse-expected-index"),
+        SyntaxElement::EntryIndex => t!("parse-expected-entry-index"),
+        SyntaxElement::FirstLostEntry => t!("parse-expected-first-lost"),
+        SyntaxElement::EntryCount => t!("parse-expected-entries"),
+        SyntaxElement::Priority => t!("parse-expected-priority"),
+        SyntaxElement::Maximum => t!("parse-expected-most"),
+        SyntaxElement::OccurrenceCount => t!("parse-expected-times"),
+        SyntaxElement::MessageNumber => t!("parse-expected-which-message"),
+        SyntaxElement::SurvivingWrites => t!("parse-expected-survivors"),
+        SyntaxElement::Bandwidth => t!("parse-expected-bandwidth"),
+        SyntaxElement::Capacity => t!("parse-expected-capacity"),
+        SyntaxElement::Rule => t!("parse-expected-rule"),
+        SyntaxElement::Option => t!("parse-expected-option"),
+        SyntaxElement::ServerOverride => t!("parse-expected-own"),
+        SyntaxElement::OnOrOff => t!("parse-expected-on-or-off"),
+        SyntaxElement::Lease => t!("parse-expected-lease"),
+        SyntaxElement::Backoff => t!("parse-expected-backoff"),
+        SyntaxElement::LimitName => t!("parse-expected-limited"),
+        SyntaxElement::Application => t!("parse-expected-application"),
+        SyntaxElement::Protection => t!("parse-expected-protection"),
+        SyntaxElement::LinkChange => t!("parse-expected-link-change"),
+        SyntaxElement::MessageKind => t!("parse-expected-message-kind"),
+        SyntaxElement::ForgedKind => t!("parse-expected-forged-kind"),
+        SyntaxElement::DiskFault => t!("parse-expected-disk-fault"),
+        SyntaxElement::ClockFault => t!("parse-expected-clock-fault"),
+        SyntaxElement::ClientSetting => t!("parse-expected-about-client"),
+        SyntaxElement::EveryBeforeOutstanding => t!("parse-expected-every-first"),
+        SyntaxElement::ReadsAndCas => t!("parse-expected-reads-and-cas"),
+        SyntaxElement::Action => t!("parse-expected-action"),
+        SyntaxElement::Directive => t!("parse-expected-order"),
+        SyntaxElement::Trigger => t!("parse-expected-happening"),
+        SyntaxElement::Condition => t!("parse-expected-condition"),
+        SyntaxElement::ByOrAt => t!("parse-expected-by-or-at"),
+        SyntaxElement::Property => t!("parse-expected-property"),
+        SyntaxElement::CountBound => t!("parse-expected-how-often"),
+        SyntaxElement::RightOrWrong => t!("parse-expected-right-or-wrong"),
+        SyntaxElement::WrongChoice => t!("parse-expected-wrong-choice"),
+        SyntaxElement::RightChoice => t!("parse-expected-right-choice"),
+        SyntaxElement::Explanation => t!("parse-expected-because"),
+        SyntaxElement::Topic => t!("parse-expected-topic"),
+        SyntaxElement::PrecedingText => t!("parse-expected-text-above"),
+        SyntaxElement::LanguageCode => t!("parse-expected-language-code"),
+        SyntaxElement::UniqueTranslation => t!("parse-expected-one-translation"),
     }
 }
 
-fn describe_limit(kind: Limit, limit: u64) -> String {
+fn describe_limit(kind: InputLimit, limit: u64) -> String {
     match kind {
-        Limit::TextBytes => t!("parse-limit-text-bytes", limit),
-        Limit::Steps => t!("parse-limit-steps", limit),
-        Limit::Expectations => t!("parse-limit-expectations", limit),
-        Limit::Clients => t!("parse-limit-clients", limit),
-        Limit::LogEntries => t!("parse-limit-log-entries", limit),
-        Limit::Words => t!("parse-limit-words", limit),
-        Limit::Key => t!("parse-limit-key", limit),
-        Limit::Value => t!("parse-limit-value", limit),
-        Limit::ExpectedValue => t!("parse-limit-expected-value", limit),
-        Limit::Servers => t!("parse-limit-servers", limit),
-        Limit::Server => t!("parse-limit-server", limit),
-        Limit::Client => t!("parse-limit-client", limit),
-        Limit::Term => t!("parse-limit-term", limit),
-        Limit::Pause => t!("parse-limit-pause", limit),
-        Limit::Operations => t!("parse-limit-operations", limit),
-        Limit::Keys => t!("parse-limit-keys", limit),
-        Limit::Batch => t!("parse-limit-batch", limit),
-        Limit::Window => t!("parse-limit-window", limit),
-        Limit::Snapshots => t!("parse-limit-snapshots", limit),
-        Limit::Chunk => t!("parse-limit-chunk", limit),
+        InputLimit::TextBytes => t!("parse-limit-text-bytes", limit),
+        InputLimit::Steps => t!("parse-limit-steps", limit),
+        InputLimit::Expectations => t!("parse-limit-expectations", limit),
+        InputLimit::Clients => t!("parse-limit-clients", limit),
+        InputLimit::LogEntries => t!("parse-limit-log-entries", limit),
+        InputLimit::TextChars => t!("parse-limit-words", limit),
+        InputLimit::Key => t!("parse-limit-key", limit),
+        InputLimit::Value => t!("parse-limit-value", limit),
+        InputLimit::ExpectedValue => t!("parse-limit-expected-value", limit),
+        InputLimit::Servers => t!("parse-limit-servers", limit),
+        InputLimit::Server => t!("parse-limit-server", limit),
+        InputLimit::Client => t!("parse-limit-client", limit),
+        InputLimit::Term => t!("parse-limit-term", limit),
+        InputLimit::AttackInterval => t!("parse-limit-pause", limit),
+        InputLimit::Operations => t!("parse-limit-operations", limit),
+        InputLimit::Keys => t!("parse-limit-keys", limit),
+        InputLimit::Batch => t!("parse-limit-batch", limit),
+        InputLimit::Window => t!("parse-limit-window", limit),
+        InputLimit::Snapshots => t!("parse-limit-snapshots", limit),
+        InputLimit::Chunk => t!("parse-limit-chunk", limit),
     }
 }
 
@@ -162,11 +162,13 @@ mod tests {
 
     #[test]
     fn every_expected_token_and_limit_is_translated() {
-        let things = Thing::ALL.iter().map(|&thing| Expected::from(thing));
-        let limits = Limit::ALL
+        let elements = SyntaxElement::ALL
+            .iter()
+            .map(|&element| Expected::from(element));
+        let limits = InputLimit::ALL
             .iter()
             .map(|&limit| Expected::from((limit, 7_654)));
-        for expected in things.chain(limits) {
+        for expected in elements.chain(limits) {
             let error = ParseError {
                 line: 12,
                 column: 34,

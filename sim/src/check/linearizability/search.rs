@@ -46,7 +46,7 @@ struct StackFrame {
 /// A resumable linearizability search over the history of one register.
 #[derive(Clone, Debug)]
 pub struct LinearizabilitySearch {
-    steps: Vec<RegisterOp>,
+    ops: Vec<RegisterOp>,
     /// Linked list of events. Element 0 is the head sentinel.
     entries: Vec<ListNode>,
     /// For each operation, whether it has a response, and its bit in the corresponding bit set.
@@ -98,10 +98,10 @@ impl LinearizabilitySearch {
         }
         // At equal times, responses sort before invocations.
         events.sort_unstable();
-        let mut steps: Vec<RegisterOp> = calls.iter().map(|call| call.op).collect();
-        let values = ValueCounts::new(&mut steps, calls);
+        let mut ops: Vec<RegisterOp> = calls.iter().map(|call| call.op).collect();
+        let values = ValueCounts::new(&mut ops, calls);
         let mut search = LinearizabilitySearch {
-            steps,
+            ops,
             entries: Vec::with_capacity(events.len() + 1),
             bits,
             completed_bits: vec![0; (completed_count as usize).div_ceil(64)],
@@ -252,7 +252,7 @@ impl LinearizabilitySearch {
             return;
         };
         let before = self.value;
-        let op = self.steps[entry.operation as usize];
+        let op = self.ops[entry.operation as usize];
         let read_only = matches!(op, RegisterOp::Read(_) | RegisterOp::CasFailed(..));
         let after = op.apply(before);
         let is_pending = entry.response == NONE;
@@ -309,7 +309,7 @@ impl LinearizabilitySearch {
             self.value = frame.value;
             self.mark(entry.operation, false);
             self.remaining += usize::from(entry.response != NONE);
-            let op = self.steps[entry.operation as usize];
+            let op = self.ops[entry.operation as usize];
             self.values.add(op, entry.response != NONE);
             self.relink(frame.entry);
             if !frame.read_only {

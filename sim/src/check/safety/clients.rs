@@ -107,7 +107,7 @@ impl Checker {
     /// Records a successful response and checks I21 to I23.
     pub(crate) fn on_response(&mut self, number: u64, by: ServerId, response: &ResponseBody) {
         let now = self.moment();
-        let errors = self.responses.answered(number, by, response, now);
+        let errors = self.responses.on_response(number, by, response, now);
         if errors.guarantee == Guarantee::None {
             return;
         }

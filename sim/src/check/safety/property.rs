@@ -9,7 +9,7 @@ macro_rules! properties {
         name: $name:literal,
         key: $key:literal,
         source: $source:literal,
-        place: $place:literal,
+        checked_at: $checked_at:literal,
         cost: $cost:literal,
         statement: $statement:literal,
     })*) => {
@@ -48,8 +48,8 @@ macro_rules! properties {
             }
 
             /// Returns the events that trigger the check.
-            pub fn place(self) -> &'static str {
-                match self { $(Property::$variant => $place,)* }
+            pub fn checked_at(self) -> &'static str {
+                match self { $(Property::$variant => $checked_at,)* }
             }
 
             /// Returns the time complexity of one check.
@@ -71,7 +71,7 @@ properties! {
         name: "Election Safety",
         key: "election-safety",
         source: "§5.2",
-        place: "Election win",
+        checked_at: "Election win",
         cost: "O(1)",
         statement: "At most one server is ever elected leader in a given term.",
     }
@@ -80,7 +80,7 @@ properties! {
         name: "One Vote per Term",
         key: "one-vote-per-term",
         source: "§5.2",
-        place: "Vote sent",
+        checked_at: "Vote sent",
         cost: "O(1)",
         statement: "A server votes for at most one candidate per term, counting its vote for \
                     itself, even across restarts.",
@@ -90,7 +90,7 @@ properties! {
         name: "Vote Durable",
         key: "vote-durable",
         source: "§5.2, Figure 2",
-        place: "Message sent",
+        checked_at: "Message sent",
         cost: "O(1)",
         statement: "A server's term and vote are on disk before it grants a vote or requests \
                     votes.",
@@ -100,7 +100,7 @@ properties! {
         name: "Up-to-Date Vote",
         key: "up-to-date-vote",
         source: "§5.4.1",
-        place: "Vote granted",
+        checked_at: "Vote granted",
         cost: "O(1)",
         statement: "A server grants its vote only if the last term and index in the request are \
                     at least as up to date as its own log.",
@@ -110,7 +110,7 @@ properties! {
         name: "Quorum for Leadership",
         key: "quorum-for-leadership",
         source: "§5.2, dissertation 4.3",
-        place: "Election win",
+        checked_at: "Election win",
         cost: "O(configurations)",
         statement: "A new leader has received votes in its term from a quorum of distinct \
                     voters. During joint consensus, it needs a quorum of both configurations.",
@@ -120,7 +120,7 @@ properties! {
         name: "Term Monotonicity",
         key: "term-monotonicity",
         source: "§5.1, Figure 2",
-        place: "Term change, message sent",
+        checked_at: "Term change, message sent",
         cost: "O(1)",
         statement: "A server's term never decreases while it is running, and equals the \
                     persisted term after a restart. A server persists a term before it sends \
@@ -131,7 +131,7 @@ properties! {
         name: "Leader Append-Only",
         key: "leader-append-only",
         source: "§5.3",
-        place: "Log change",
+        checked_at: "Log change",
         cost: "O(1)",
         statement: "A leader never overwrites or deletes entries in its own log.",
     }
@@ -140,7 +140,7 @@ properties! {
         name: "Log Matching",
         key: "log-matching",
         source: "§5.3",
-        place: "Entry appended",
+        checked_at: "Entry appended",
         cost: "O(1)",
         statement: "If two logs contain an entry with the same index and term, they are \
                     identical up to and including that entry.",
@@ -150,7 +150,7 @@ properties! {
         name: "Commit Justified",
         key: "commit-justified",
         source: "§5.3, §5.4.2",
-        place: "Commit index change",
+        checked_at: "Commit index change",
         cost: "O(1)",
         statement: "When a server advances its commit index, its log up to that index is a \
                     prefix of the ghost log.",
@@ -160,7 +160,7 @@ properties! {
         name: "Ghost Commit Consistent",
         key: "ghost-commit-consistent",
         source: "§5.4",
-        place: "Entry persisted",
+        checked_at: "Entry persisted",
         cost: "O(1)",
         statement: "Two different entries are never ghost-committed at the same index.",
     }
@@ -169,7 +169,7 @@ properties! {
         name: "Leader Completeness",
         key: "leader-completeness",
         source: "§5.4",
-        place: "Election win, late commit",
+        checked_at: "Election win, late commit",
         cost: "O(1); O(later elections) for a late commit",
         statement: "A leader's log contains every entry that was committed in an earlier term, \
                     including entries that a deposed leader commits after the election.",
@@ -179,7 +179,7 @@ properties! {
         name: "No Truncation of Committed Data",
         key: "no-truncation-of-committed-data",
         source: "§5.3, §5.4",
-        place: "Log truncation",
+        checked_at: "Log truncation",
         cost: "O(1) per deleted entry",
         statement: "A server never deletes an entry at or below its commit index, or an entry \
                     that was ghost-committed in its current term or earlier.",
@@ -189,7 +189,7 @@ properties! {
         name: "State Machine Safety",
         key: "state-machine-safety",
         source: "§5.4.3",
-        place: "Entry applied",
+        checked_at: "Entry applied",
         cost: "O(1)",
         statement: "All servers apply the same entry at a given index and reach the same state, \
                     including client sessions and the configuration.",
@@ -199,7 +199,7 @@ properties! {
         name: "Order of Indices",
         key: "order-of-indices",
         source: "§5.3, Figure 2",
-        place: "End of event",
+        checked_at: "End of event",
         cost: "O(1)",
         statement: "lastApplied ≤ commitIndex ≤ last log index. Entries are applied in order, \
                     and neither lastApplied nor commitIndex decreases while the server is \
@@ -210,7 +210,7 @@ properties! {
         name: "Ack Durable and Truthful",
         key: "ack-durable-and-truthful",
         source: "§5.3, dissertation 10.2.1",
-        place: "Message sent",
+        checked_at: "Message sent",
         cost: "O(1)",
         statement: "When a follower acknowledges an index, the log on its disk matches the log \
                     of that term's leader up to that index.",
@@ -220,7 +220,7 @@ properties! {
         name: "Match Index Truthful",
         key: "match-index-truthful",
         source: "§5.3, Figure 2",
-        place: "Leader state change",
+        checked_at: "Leader state change",
         cost: "O(1) per follower",
         statement: "A leader's matchIndex for a follower never decreases and never exceeds what \
                     the follower acknowledged in that term. In addition, matchIndex < nextIndex \
@@ -231,7 +231,7 @@ properties! {
         name: "Appends Come from Leaders",
         key: "appends-come-from-leaders",
         source: "§5.3",
-        place: "Message sent",
+        checked_at: "Message sent",
         cost: "O(entries)",
         statement: "Only the elected leader of a term sends AppendEntries in that term, and the \
                     entries come from its own log.",
@@ -241,7 +241,7 @@ properties! {
         name: "Configuration Preconditions",
         key: "configuration-preconditions",
         source: "§6, dissertation chapter 4",
-        place: "Configuration change",
+        checked_at: "Configuration change",
         cost: "O(1)",
         statement: "A leader changes the configuration only after the previous change and an \
                     entry from its own term are committed. Without joint consensus, a change \
@@ -253,7 +253,7 @@ properties! {
         name: "Overlap Hazard",
         key: "overlap-hazard",
         source: "§6, dissertation 4.1",
-        place: "Configuration appended",
+        checked_at: "Configuration appended",
         cost: "O(1) per pair",
         statement: "Any two configurations in use at the same time have overlapping quorums. \
                     This is only a warning.",
@@ -263,7 +263,7 @@ properties! {
         name: "Snapshot Consistency",
         key: "snapshot-consistency",
         source: "§7, dissertation chapter 5",
-        place: "Snapshot taken or installed",
+        checked_at: "Snapshot taken or installed",
         cost: "O(1)",
         statement: "A snapshot matches the committed log at its last index: same term, \
                     configuration and state. Installing it never lowers lastApplied or \
@@ -274,7 +274,7 @@ properties! {
         name: "Exactly-Once",
         key: "exactly-once",
         source: "§8, dissertation 6.3",
-        place: "Entry applied",
+        checked_at: "Entry applied",
         cost: "O(1)",
         statement: "Each client command changes the state at most once, and a retry returns the \
                     original response.",
@@ -284,7 +284,7 @@ properties! {
         name: "Real-Time Order of Writes",
         key: "real-time-order-of-writes",
         source: "§8",
-        place: "Client response",
+        checked_at: "Client response",
         cost: "O(1)",
         statement: "If one write completes before another begins, the first write has the lower \
                     log index.",
@@ -294,7 +294,7 @@ properties! {
         name: "Linearizability",
         key: "linearizability",
         source: "§8, dissertation chapter 6",
-        place: "Client response",
+        checked_at: "Client response",
         cost: "O(1) amortized, plus a search if a response disagrees with the log",
         statement: "Every client operation appears to take effect atomically at some point \
                     between its request and its response.",
@@ -304,7 +304,7 @@ properties! {
         name: "No Panic, No Storm, No Zeno",
         key: "no-panic-no-storm-no-zeno",
         source: "-",
-        place: "End of event",
+        checked_at: "End of event",
         cost: "O(1)",
         statement: "No server panics, no link exceeds its message limit, and virtual time keeps \
                     advancing.",

@@ -208,7 +208,7 @@ impl ResponseChecker {
     }
 
     /// Records a response and checks it against the log.
-    pub(super) fn answered(
+    pub(super) fn on_response(
         &mut self,
         number: u64,
         by: ServerId,

@@ -96,7 +96,9 @@ fn renumber_step(step: &mut ScenarioStep, removed: ServerId) -> bool {
             Directive::Act(action) | Directive::Invite(action) => {
                 self::renumber_action(action, removed)
             }
-            Directive::Name { who: selector, .. } => renumber_selector(selector, removed),
+            Directive::Name {
+                target: selector, ..
+            } => renumber_selector(selector, removed),
             _ => true,
         }
 }

@@ -172,17 +172,17 @@ struct FaultGenerator<'a> {
 
 impl FaultGenerator<'_> {
     fn generate(&self, kind: FaultKind) -> (Action, Option<Action>) {
-        let who = self.random_target(SwarmPurpose::Target);
+        let target = self.random_target(SwarmPurpose::Target);
         match kind {
-            FaultKind::Crash => (Action::Crash(who), Some(Action::Restart(Selector::Down))),
-            FaultKind::Pause => (Action::Pause(who), Some(Action::Resume(Selector::All))),
+            FaultKind::Crash => (Action::Crash(target), Some(Action::Restart(Selector::Down))),
+            FaultKind::Pause => (Action::Pause(target), Some(Action::Resume(Selector::All))),
             // With PreVote, a timeout alone rarely starts a new term.
             FaultKind::TimeOut if self.rng.percent(SwarmPurpose::Detail, self.count, 70) => {
-                (Action::Campaign(who), None)
+                (Action::Campaign(target), None)
             }
-            FaultKind::TimeOut => (Action::TimeOut(who), None),
+            FaultKind::TimeOut => (Action::TimeOut(target), None),
             FaultKind::Cut => {
-                let (from, to) = (who, self.random_target(SwarmPurpose::SecondTarget));
+                let (from, to) = (target, self.random_target(SwarmPurpose::SecondTarget));
                 let undo = Action::Restore {
                     from: from.clone(),
                     to: to.clone(),
@@ -191,14 +191,20 @@ impl FaultGenerator<'_> {
             }
             FaultKind::Partition => (self.partition(), Some(Action::Heal)),
             FaultKind::Isolate => {
-                let groups = vec![vec![who], vec![Selector::Rest]];
+                let groups = vec![vec![target], vec![Selector::Rest]];
                 (Action::Partition(groups), Some(Action::Heal))
             }
-            FaultKind::Transfer => (Action::Transfer { to: who, by: None }, None),
-            FaultKind::Snapshot => (Action::Snapshot(who), None),
-            FaultKind::Read => (self.read(who), None),
+            FaultKind::Transfer => (
+                Action::Transfer {
+                    to: target,
+                    by: None,
+                },
+                None,
+            ),
+            FaultKind::Snapshot => (Action::Snapshot(target), None),
+            FaultKind::Read => (self.read(target), None),
             FaultKind::Switch => (self.switch(), None),
-            FaultKind::Write => (self.write(who), None),
+            FaultKind::Write => (self.write(target), None),
             FaultKind::MembershipChange => {
                 let change = self.member_change();
                 (Action::Change { change, by: None }, None)
@@ -214,7 +220,7 @@ impl FaultGenerator<'_> {
                     FaultKind::GroupSlow => {
                         self.uncommon_fault(FaultKind::Slow, self.failure_domain())
                     }
-                    other => self.uncommon_fault(other, who),
+                    other => self.uncommon_fault(other, target),
                 };
                 (Action::Fault(fault), undo)
             }
@@ -273,10 +279,10 @@ impl FaultGenerator<'_> {
         let down_us = self.number(SwarmPurpose::Duration, 1_000, 2 * gap_us);
         let ids = (1..=self.cluster.servers).map(ServerId);
         let restart = |id: ServerId| {
-            let (who, at_us) = (Selector::Server(id), (id.0 - 1) * gap_us);
+            let (target, at_us) = (Selector::Server(id), (id.0 - 1) * gap_us);
             [
-                (at_us, Action::Crash(who.clone())),
-                (at_us + down_us, Action::Restart(who)),
+                (at_us, Action::Crash(target.clone())),
+                (at_us + down_us, Action::Restart(target)),
             ]
         };
         ids.flat_map(restart).collect()
@@ -290,11 +296,11 @@ impl FaultGenerator<'_> {
 
     /// Generates one of the less common faults and its repair. All of them are within Raft's fault
     /// model.
-    fn uncommon_fault(&self, kind: FaultKind, who: Selector) -> (Fault, Option<Action>) {
+    fn uncommon_fault(&self, kind: FaultKind, target: Selector) -> (Fault, Option<Action>) {
         let peer = self.random_target(SwarmPurpose::SecondTarget);
         match kind {
             FaultKind::Clog => {
-                let (from, to) = (who, peer);
+                let (from, to) = (target, peer);
                 let undo = Fault::Unclog {
                     from: from.clone(),
                     to: to.clone(),
@@ -306,7 +312,7 @@ impl FaultGenerator<'_> {
                     period_us: self.number(SwarmPurpose::Detail, 20_000, 1_000_000),
                     up_ppm: self.number(SwarmPurpose::Detail, 100_000, 900_000) as u32,
                 };
-                let (from, to) = (who, peer);
+                let (from, to) = (target, peer);
                 (
                     Fault::Flap {
                         from,
@@ -318,7 +324,7 @@ impl FaultGenerator<'_> {
             }
             FaultKind::Shape => {
                 let shape = match self.number(SwarmPurpose::Detail, 0, 2) {
-                    0 => Topology::Bridge(who),
+                    0 => Topology::Bridge(target),
                     1 => Topology::Ring,
                     _ => Topology::Chain,
                 };
@@ -335,31 +341,31 @@ impl FaultGenerator<'_> {
                     ..surviving
                 };
                 let undo = Action::Restart(Selector::Down);
-                (Fault::Crash { who, surviving }, Some(undo))
+                (Fault::Crash { target, surviving }, Some(undo))
             }
             FaultKind::Slow => {
                 let us = self.number(SwarmPurpose::Detail, 500, 5_000);
                 let undo = Fault::Slow {
-                    who: Selector::All,
+                    target: Selector::All,
                     us: 0,
                 };
-                (Fault::Slow { who, us }, Some(Action::Fault(undo)))
+                (Fault::Slow { target, us }, Some(Action::Fault(undo)))
             }
             FaultKind::Disk => {
                 let fault = self.disk_fault();
                 let undo = Fault::Disk {
-                    who: Selector::All,
+                    target: Selector::All,
                     fault: DiskFault::Healthy,
                 };
-                (Fault::Disk { who, fault }, Some(Action::Fault(undo)))
+                (Fault::Disk { target, fault }, Some(Action::Fault(undo)))
             }
             _ => {
                 let fault = self.clock_fault();
                 let undo = Fault::Clock {
-                    who: Selector::All,
+                    target: Selector::All,
                     fault: ClockFault::Reset,
                 };
-                (Fault::Clock { who, fault }, Some(Action::Fault(undo)))
+                (Fault::Clock { target, fault }, Some(Action::Fault(undo)))
             }
         }
     }
@@ -422,16 +428,16 @@ impl FaultGenerator<'_> {
         ["x", "y", "z"][self.number(SwarmPurpose::SecondTarget, 0, 2) as usize].to_owned()
     }
 
-    fn write(&self, who: Selector) -> Action {
+    fn write(&self, target: Selector) -> Action {
         let has_target = self.rng.percent(SwarmPurpose::Detail, self.count, 50);
         Action::Write {
             key: self.key(),
             value: self.count.to_string(),
-            to: has_target.then_some(who),
+            to: has_target.then_some(target),
         }
     }
 
-    fn read(&self, who: Selector) -> Action {
+    fn read(&self, target: Selector) -> Action {
         let modes = [ReadMode::Index, ReadMode::Index, ReadMode::Lease];
         Action::Read {
             key: self.key(),
@@ -439,7 +445,7 @@ impl FaultGenerator<'_> {
             to: self
                 .rng
                 .percent(SwarmPurpose::Detail, self.count, 50)
-                .then_some(who),
+                .then_some(target),
         }
     }
 

@@ -191,8 +191,8 @@ fn clocks(rng: SwarmRng, cluster: &ClusterSettings) -> Vec<(u64, Action)> {
     let ids = (1..=cluster.servers).map(ServerId);
     let clock = |id| {
         let rate = random.choose(&[1_000 - skew, 1_000 + skew]);
-        let (who, fault) = (Selector::Server(id), ClockFault::Rate(rate));
-        (1_000, Action::Fault(Fault::Clock { who, fault }))
+        let (target, fault) = (Selector::Server(id), ClockFault::Rate(rate));
+        (1_000, Action::Fault(Fault::Clock { target, fault }))
     };
     ids.map(clock).collect()
 }
@@ -276,16 +276,16 @@ impl Scene {
         self.at(us, write);
     }
 
-    fn campaign(&mut self, us: u64, who: &Selector) {
-        self.at(us, Action::Campaign(who.clone()));
-        self.write(us, who);
+    fn campaign(&mut self, us: u64, target: &Selector) {
+        self.at(us, Action::Campaign(target.clone()));
+        self.write(us, target);
     }
 
     /// Makes `who` start an election while messages to the current leader are delayed.
-    fn campaign_unnoticed(&mut self, us: u64, who: &Selector) {
+    fn campaign_unnoticed(&mut self, us: u64, target: &Selector) {
         let before_us = self.random.between(0, 10_000);
         self.delay_messages_to_leader(us - before_us, 20_000);
-        self.campaign(us, who);
+        self.campaign(us, target);
     }
 
     fn transfer_leadership(&mut self, us: u64, to: &Selector) {

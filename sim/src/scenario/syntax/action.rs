@@ -16,7 +16,7 @@ use crate::client::{ClientId, ReadMode};
 use crate::net::link::LinkChange;
 use crate::net::message::{Address, MessageId};
 use crate::replay::run::RunAction;
-use crate::scenario::expected_input::{Limit, Thing};
+use crate::scenario::expected_input::{InputLimit, SyntaxElement};
 use crate::scenario::keywords::{
     FAULT_VERBS, LINK_CLAUSES, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS, keyword_for,
 };
@@ -28,7 +28,7 @@ use crate::world::settings::MAX_SERVERS;
 pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let verb = line.peek_word().unwrap_or_default();
     if !VERBS.contains(&verb) {
-        return Err(line.expected_one_of(Thing::Action, &VERBS));
+        return Err(line.expected_one_of(SyntaxElement::Action, &VERBS));
     }
     line.skip();
     Ok(match verb {
@@ -107,21 +107,21 @@ fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
         }
     }
     if groups.len() < 2 {
-        return Err(line.expected(Thing::AnotherGroup));
+        return Err(line.expected(SyntaxElement::AnotherGroup));
     }
     Ok(groups)
 }
 
 fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let key = value_text(line, Limit::Key)?;
+    let key = value_text(line, InputLimit::Key)?;
     line.require_symbol("=")?;
-    let value = value_text(line, Limit::Value)?;
+    let value = value_text(line, InputLimit::Value)?;
     let to = optional_target(line, "to")?;
     Ok(Action::Write { key, value, to })
 }
 
 fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let key = value_text(line, Limit::Key)?;
+    let key = value_text(line, InputLimit::Key)?;
     let next = line.peek_word();
     line.suggest(READ_MODES.map(|(word, _)| word));
     let mode = READ_MODES.iter().find(|(word, _)| next == Some(word));
@@ -134,14 +134,14 @@ fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
 }
 
 fn compare_and_set(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let key = value_text(line, Limit::Key)?;
+    let key = value_text(line, InputLimit::Key)?;
     // Only the bare keyword means "no value". In quotes, it is an ordinary string.
     let expected = if line.take_word(NOTHING) {
         None
     } else {
-        Some(value_text(line, Limit::ExpectedValue)?)
+        Some(value_text(line, InputLimit::ExpectedValue)?)
     };
-    let value = value_text(line, Limit::Value)?;
+    let value = value_text(line, InputLimit::Value)?;
     let to = optional_target(line, "to")?;
     Ok(Action::CompareAndSet {
         key,
@@ -170,7 +170,7 @@ pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Me
     Ok(match verb {
         "add" => {
             const KINDS: [(&str, u8); 3] = [("voter", 0), ("learner", 1), ("witness", 2)];
-            match line.require_one_of(Thing::MemberKind, &KINDS)? {
+            match line.require_one_of(SyntaxElement::MemberKind, &KINDS)? {
                 0 => MemberChange::AddVoter(single_selector(line)?),
                 1 => MemberChange::AddLearner(single_selector(line)?),
                 _ => MemberChange::AddWitness(single_selector(line)?),
@@ -187,9 +187,9 @@ pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Me
 }
 
 pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
-    let kind = line.require_one_of(Thing::MessageKind, &MESSAGE_KEYWORDS)?;
+    let kind = line.require_one_of(SyntaxElement::MessageKind, &MESSAGE_KEYWORDS)?;
     let is_valid = |n: &u32| *n > 0;
-    let number = line.require(Thing::WhichMessage, |word| {
+    let number = line.require(SyntaxElement::MessageNumber, |word| {
         word.parse().ok().filter(is_valid)
     })?;
     line.require_word("from")?;
@@ -200,7 +200,7 @@ pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
     let term = if between_servers {
         line.require_word("in")?;
         line.require_word("term")?;
-        self::number(line, Thing::TermNumber)?
+        self::number(line, SyntaxElement::TermNumber)?
     } else {
         0
     };
@@ -215,7 +215,7 @@ pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
 
 fn address(line: &mut TokenCursor<'_>) -> Parsed<Address> {
     if line.take_word("client") {
-        let client = line.require(Thing::ClientNumber, |word| word.parse().ok())?;
+        let client = line.require(SyntaxElement::ClientNumber, |word| word.parse().ok())?;
         return Ok(Address::Client(ClientId(client)));
     }
     Ok(Address::Server(server(line)?))
@@ -226,7 +226,7 @@ pub(super) fn endpoints(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selecto
     let from = selector(line)?;
     let both = line.take_symbol("<->");
     if !both && !line.take_symbol("->") {
-        return Err(line.expected(Thing::Direction));
+        return Err(line.expected(SyntaxElement::Direction));
     }
     Ok((from, selector(line)?, both))
 }
@@ -240,16 +240,16 @@ pub(super) fn one_way(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector)
 pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
     let mut change = LinkChange::default();
     loop {
-        match line.require_one_of(Thing::LinkChange, &LINK_CLAUSES)? {
+        match line.require_one_of(SyntaxElement::LinkChange, &LINK_CLAUSES)? {
             0 => change.latency = Some(delay_distribution(line)?),
             1 => change.loss_ppm = Some(percentage(line)?),
             2 => change.duplicate_ppm = Some(percentage(line)?),
             3 => change.corrupt_ppm = Some(percentage(line)?),
             4 => change.jitter_us = Some(time(line)?.0),
             5 => change.stragglers = Some((percentage(line)?, delay_distribution(line)?)),
-            6 => change.bandwidth = Some(positive_or_off(line, Thing::Bandwidth)?),
+            6 => change.bandwidth = Some(positive_or_off(line, SyntaxElement::Bandwidth)?),
             _ => {
-                let max = positive_or_off(line, Thing::Capacity)?;
+                let max = positive_or_off(line, SyntaxElement::Capacity)?;
                 change.capacity = Some(u32::try_from(max).unwrap_or(u32::MAX));
             }
         }
@@ -289,7 +289,7 @@ fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
     }
     for (word, has) in [("with", true), ("without", false)] {
         if line.take_word(word) {
-            let index = Index(number(line, Thing::EntryIndex)?);
+            let index = Index(number(line, SyntaxElement::EntryIndex)?);
             return Ok(if has {
                 Selector::With(index)
             } else {
@@ -308,7 +308,7 @@ fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
         }
         is_name(word).then(|| Selector::Named(word.to_owned()))
     };
-    let selector = line.require(Thing::Servers, parse)?;
+    let selector = line.require(SyntaxElement::Servers, parse)?;
     match selector {
         Selector::Server(id) => line.record_reference(ReferenceKind::Server(id)),
         Selector::Named(_) => line.record_reference(ReferenceKind::Name),
@@ -326,7 +326,7 @@ fn parse_server_id(word: &str) -> Option<ServerId> {
 }
 
 pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
-    let id = line.require((Limit::Server, MAX_SERVERS), parse_server_id)?;
+    let id = line.require((InputLimit::Server, MAX_SERVERS), parse_server_id)?;
     line.record_reference(ReferenceKind::Server(id));
     Ok(id)
 }
@@ -334,12 +334,12 @@ pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
 impl Display for Action {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Action::Crash(who) => write!(f, "crash {who}"),
-            Action::Restart(who) => write!(f, "restart {who}"),
-            Action::Pause(who) => write!(f, "pause {who}"),
-            Action::Resume(who) => write!(f, "resume {who}"),
-            Action::TimeOut(who) => write!(f, "timeout {who}"),
-            Action::Campaign(who) => write!(f, "campaign {who}"),
+            Action::Crash(target) => write!(f, "crash {target}"),
+            Action::Restart(target) => write!(f, "restart {target}"),
+            Action::Pause(target) => write!(f, "pause {target}"),
+            Action::Resume(target) => write!(f, "resume {target}"),
+            Action::TimeOut(target) => write!(f, "timeout {target}"),
+            Action::Campaign(target) => write!(f, "campaign {target}"),
             Action::Cut { from, to } => write!(f, "cut {from} -> {to}"),
             Action::Restore { from, to } => write!(f, "restore {from} -> {to}"),
             Action::SetLink { from, to, change } => write!(f, "set {from} -> {to} {change}"),
@@ -353,8 +353,8 @@ impl Display for Action {
                     if index > 0 {
                         f.write_str(" |")?;
                     }
-                    for who in group {
-                        write!(f, " {who}")?;
+                    for target in group {
+                        write!(f, " {target}")?;
                     }
                 }
                 Ok(())
@@ -402,9 +402,9 @@ impl Display for Action {
                 change.fmt(f)?;
                 write_target(f, " by ", by.as_ref())
             }
-            Action::Snapshot(who) => write!(f, "snapshot {who}"),
-            Action::Wipe(who) => write!(f, "wipe {who}"),
-            Action::Readmit(who) => write!(f, "readmit {who}"),
+            Action::Snapshot(target) => write!(f, "snapshot {target}"),
+            Action::Wipe(target) => write!(f, "wipe {target}"),
+            Action::Readmit(target) => write!(f, "readmit {target}"),
             Action::ForceMembers { members, on } => write!(f, "force members {members} on {on}"),
             Action::Switch(setting) => write!(f, "switch {setting}"),
             Action::Drop(id) => write!(f, "drop {id}"),
@@ -428,8 +428,8 @@ impl Action {
 }
 
 /// Writes `word` and the selector, if there is one.
-fn write_target(f: &mut Formatter<'_>, word: &str, who: Option<&Selector>) -> fmt::Result {
-    who.map_or(Ok(()), |who| write!(f, "{word}{who}"))
+fn write_target(f: &mut Formatter<'_>, word: &str, target: Option<&Selector>) -> fmt::Result {
+    target.map_or(Ok(()), |target| write!(f, "{word}{target}"))
 }
 
 impl Display for MemberChange {
@@ -537,12 +537,12 @@ impl Display for RunAction {
 impl Display for SkipReason {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            SkipReason::NoMatch(who) => {
-                write!(f, "\u{201c}{who}\u{201d} matches no server at this time")
+            SkipReason::NoMatch(target) => {
+                write!(f, "\u{201c}{target}\u{201d} matches no server at this time")
             }
-            SkipReason::Ambiguous(who) => write!(
+            SkipReason::Ambiguous(target) => write!(
                 f,
-                "\u{201c}{who}\u{201d} means several servers now, and members change one by one"
+                "\u{201c}{target}\u{201d} means several servers now, and members change one by one"
             ),
             SkipReason::NoSuchServer(id) => write!(f, "there is no server {id}"),
             SkipReason::NoSuchMessage(id) => write!(f, "there is no message {id} on its way"),

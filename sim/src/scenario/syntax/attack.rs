@@ -8,7 +8,7 @@ use super::Parsed;
 use super::action::{member_change, one_way, selector};
 use super::value::{MaybeQuoted, number, value_text};
 use crate::net::message::MessageKind;
-use crate::scenario::expected_input::{Limit, Thing};
+use crate::scenario::expected_input::{InputLimit, SyntaxElement};
 use crate::scenario::keywords::{MESSAGE_KEYWORDS, kind_keyword};
 use crate::scenario::lexer::{Token, TokenCursor};
 use crate::security::attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
@@ -75,7 +75,7 @@ fn message_filter(line: &mut TokenCursor<'_>) -> Parsed<MessageFilter> {
         .into_iter()
         .filter(|&(_, kind)| between_servers(kind))
         .collect();
-    let kind = line.require_one_of(Thing::MessageKind, &kinds)?;
+    let kind = line.require_one_of(SyntaxElement::MessageKind, &kinds)?;
     filter_endpoints(kind, line)
 }
 
@@ -90,18 +90,18 @@ fn filter_endpoints(kind: MessageKind, line: &mut TokenCursor<'_>) -> Parsed<Mes
 /// Parses a filter for a forgeable kind of message, followed by the forged contents.
 fn forgery(line: &mut TokenCursor<'_>) -> Parsed<(MessageFilter, Forgery)> {
     let kinds = FORGEABLE_KINDS.map(|kind| (kind_keyword(kind), kind));
-    let kind = line.require_one_of(Thing::ForgedKind, &kinds)?;
+    let kind = line.require_one_of(SyntaxElement::ForgedKind, &kinds)?;
     let message = filter_endpoints(kind, line)?;
     let mut forgery = Forgery::default();
     if line.take_word("in") {
         line.require_word("term")?;
-        forgery.term = Some(Term(number(line, Thing::TermNumber)?));
+        forgery.term = Some(Term(number(line, SyntaxElement::TermNumber)?));
     }
     if kind == MessageKind::AppendEntries {
         if line.take_word("entry") {
-            let key = value_text(line, Limit::Key)?;
+            let key = value_text(line, InputLimit::Key)?;
             line.require_symbol("=")?;
-            forgery.entry = Some((key, value_text(line, Limit::Value)?));
+            forgery.entry = Some((key, value_text(line, InputLimit::Value)?));
         }
         forgery.committed = line.take_word("committed");
     }
@@ -119,7 +119,7 @@ impl Display for Attack {
             Attack::ForgeChange(change) => write!(f, "forge {change}"),
             Attack::Hold(message) => write!(f, "hold {message}"),
             Attack::Release(message) => write!(f, "release {message}"),
-            Attack::StealKeys(who) => write!(f, "steal-keys {who}"),
+            Attack::StealKeys(target) => write!(f, "steal-keys {target}"),
             Attack::RenewKeys => f.write_str("renew-keys"),
         }
     }

@@ -8,7 +8,7 @@ use super::{Parsed, checked};
 use crate::client::workload::{ClientSettings, MAX_KEYS};
 use crate::rng::MILLION;
 use crate::scenario::error::nearest;
-use crate::scenario::expected_input::{Limit, Thing};
+use crate::scenario::expected_input::{InputLimit, SyntaxElement};
 use crate::scenario::keywords::{CLIENT_CLAUSES, KEY_DISTRIBUTIONS, READ_MODES, keyword_for};
 use crate::scenario::lexer::TokenCursor;
 
@@ -27,7 +27,7 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
         let contradicts = (word == "every" && is_closed_loop)
             || (word == "pause" && client.open_loop_limit.is_some());
         if contradicts || !unused.contains(&word) {
-            let mut error = line.expected_one_of(Thing::AboutClient, &unused);
+            let mut error = line.expected_one_of(SyntaxElement::ClientSetting, &unused);
             // The word may also be a misspelled argument of `reads` or `keys`.
             let modes = READ_MODES.iter().map(|&(mode, _)| mode);
             let words: Vec<&str> = modes
@@ -44,7 +44,7 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
                 is_closed_loop = true;
             }
             "every" => {
-                client.think_time = checked(line, Thing::PositiveTime, |line| {
+                client.think_time = checked(line, SyntaxElement::PositiveTime, |line| {
                     Ok(Some(span(line)?).filter(|span| span.min_us > 0))
                 })?;
                 client.open_loop_limit = client.open_loop_limit.or(Some(DEFAULT_OUTSTANDING));
@@ -60,14 +60,14 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
             "cas" => client.cas_ppm = percentage(line)?,
             "retry" => {
                 client.retry =
-                    line.require_one_of(Thing::OnOrOff, &[("on", true), ("off", false)])?;
+                    line.require_one_of(SyntaxElement::OnOrOff, &[("on", true), ("off", false)])?;
             }
             "duplicate" => client.duplicate_ppm = percentage(line)?,
             _ => client.abandon_ppm = percentage(line)?,
         }
     }
     if client.reads_ppm + client.cas_ppm > MILLION {
-        return Err(line.expected(Thing::ReadsAndCas));
+        return Err(line.expected(SyntaxElement::ReadsAndCas));
     }
     line.suggest(unused);
     Ok(client)
@@ -84,15 +84,15 @@ fn take_one_of<T: Copy>(line: &mut TokenCursor<'_>, words: &[(&'static str, T)])
 
 fn outstanding(line: &mut TokenCursor<'_>, client: &ClientSettings) -> Parsed<u32> {
     if client.open_loop_limit.is_none() {
-        return Err(line.expected(Thing::EveryFirst));
+        return Err(line.expected(SyntaxElement::EveryBeforeOutstanding));
     }
-    let expected = (Limit::Operations, u64::from(MAX_OUTSTANDING));
+    let expected = (InputLimit::Operations, u64::from(MAX_OUTSTANDING));
     let is_valid = |n: &u32| (1..=MAX_OUTSTANDING).contains(n);
     line.require(expected, |word| word.parse().ok().filter(is_valid))
 }
 
 fn keys(line: &mut TokenCursor<'_>, client: &mut ClientSettings) -> Parsed<()> {
-    let expected = (Limit::Keys, MAX_KEYS);
+    let expected = (InputLimit::Keys, MAX_KEYS);
     let is_valid = |n: &u64| (1..=MAX_KEYS).contains(n);
     client.keys = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
     client.key_distribution =

@@ -11,7 +11,7 @@ use super::value::{DisplayMicros, MaybeQuoted, number, time, value_text};
 use super::{Parsed, checked, terms};
 use crate::check::safety::{PROPERTIES, Property};
 use crate::scenario::error::{ParseError, nearest};
-use crate::scenario::expected_input::{Limit, Thing};
+use crate::scenario::expected_input::{InputLimit, SyntaxElement};
 use crate::scenario::keywords::{CONDITIONS, COUNTS, keyword_for};
 use crate::scenario::lexer::{Token, TokenCursor};
 use crate::scenario::validate::ReferenceKind;
@@ -58,7 +58,7 @@ fn condition_with_deadline(line: &mut TokenCursor<'_>) -> Parsed<(Condition, Tim
     } else if line.take_word("at") {
         TimeConstraint::At(deadline(line)?)
     } else {
-        return Err(line.expected(Thing::ByOrAt));
+        return Err(line.expected(SyntaxElement::ByOrAt));
     };
     Ok((condition, timing))
 }
@@ -97,14 +97,14 @@ fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
     }
     Err(ParseError {
         suggestion: nearest(&found, &words),
-        ..line.expected(Thing::Property)
+        ..line.expected(SyntaxElement::Property)
     })
 }
 
 /// Parses an event count, such as `exactly 2 elections by 3`.
 fn event_count(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
-    let bound = line.require_one_of(Thing::HowOften, &COUNTS)?;
-    let times = line.require(Thing::Times, |word| word.parse().ok())?;
+    let bound = line.require_one_of(SyntaxElement::CountBound, &COUNTS)?;
+    let times = line.require(SyntaxElement::OccurrenceCount, |word| word.parse().ok())?;
     let counted = trigger(line, true)?;
     Ok(Condition::EventCount {
         bound,
@@ -124,7 +124,7 @@ fn window(line: &mut TokenCursor<'_>) -> Parsed<(Time, Time)> {
     line.require_word("from")?;
     let from = time(line)?;
     line.require_word("to")?;
-    let to = checked(line, Thing::LaterTime, |line| {
+    let to = checked(line, SyntaxElement::LaterTime, |line| {
         Ok(Some(time(line)?).filter(|to| *to >= from))
     })?;
     line.record_reference(ReferenceKind::Deadline(to));
@@ -135,21 +135,21 @@ fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
     if line.peek_word() == Some("answer") && !matches!(line.peek_second(), Some(Token::Symbol("=")))
     {
         line.skip();
-        let key = value_text(line, Limit::Key)?;
+        let key = value_text(line, InputLimit::Key)?;
         line.require_symbol("=")?;
-        let value = value_text(line, Limit::Value)?;
+        let value = value_text(line, InputLimit::Value)?;
         return Ok(Condition::Answer { key, value });
     }
     if matches!(line.peek_second(), Some(Token::Symbol("="))) {
-        let key = value_text(line, Limit::Key)?;
+        let key = value_text(line, InputLimit::Key)?;
         line.require_symbol("=")?;
-        let value = value_text(line, Limit::Value)?;
+        let value = value_text(line, InputLimit::Value)?;
         let at = server_scope(line)?;
         return Ok(Condition::Value { key, value, at });
     }
     let word = line.peek_word().unwrap_or_default();
     if !CONDITIONS.contains(&word) {
-        return Err(line.expected_one_of(Thing::Condition, &CONDITIONS));
+        return Err(line.expected_one_of(SyntaxElement::Condition, &CONDITIONS));
     }
     line.skip();
     Ok(match word {
@@ -158,7 +158,7 @@ fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
             Some(_) => selector(line)?,
         }),
         "commit" => Condition::Committed {
-            index: Index(number(line, Thing::Index)?),
+            index: Index(number(line, SyntaxElement::Index)?),
             at: server_scope(line)?,
         },
         "log" => {
@@ -169,7 +169,7 @@ fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
         }
         "voters" => Condition::Voters(servers(line)?),
         "joint" => Condition::Joint,
-        "term" => Condition::Term(Term(number(line, Thing::TermNumber)?)),
+        "term" => Condition::Term(Term(number(line, SyntaxElement::TermNumber)?)),
         _ => Condition::Converged,
     })
 }
@@ -187,7 +187,7 @@ fn server_scope(line: &mut TokenCursor<'_>) -> Parsed<ServerScope> {
         return Ok(ServerScope::Any(selector(line)?));
     }
     if line.take_word("exactly") {
-        let count = line.require(Thing::HowManyServers, |word| word.parse().ok())?;
+        let count = line.require(SyntaxElement::ServerCount, |word| word.parse().ok())?;
         line.require_word("of")?;
         return Ok(ServerScope::Exactly(count, selector(line)?));
     }
@@ -217,7 +217,7 @@ impl Display for Condition {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Condition::Leader(Selector::All) => f.write_str("leader"),
-            Condition::Leader(who) => write!(f, "leader {who}"),
+            Condition::Leader(target) => write!(f, "leader {target}"),
             Condition::Committed { index, at } => write!(f, "commit {index}{at}"),
             Condition::Value { key, value, at } => {
                 write!(f, "{}={}{at}", MaybeQuoted(key), MaybeQuoted(value))
@@ -258,9 +258,9 @@ impl Display for ServerScope {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             ServerScope::Any(Selector::All) => Ok(()),
-            ServerScope::Any(who) => write!(f, " on any {who}"),
-            ServerScope::Every(who) => write!(f, " on {who}"),
-            ServerScope::Exactly(count, who) => write!(f, " on exactly {count} of {who}"),
+            ServerScope::Any(target) => write!(f, " on any {target}"),
+            ServerScope::Every(target) => write!(f, " on {target}"),
+            ServerScope::Exactly(count, target) => write!(f, " on exactly {count} of {target}"),
             ServerScope::Majority => f.write_str(" on majority"),
         }
     }

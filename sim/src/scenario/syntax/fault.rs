@@ -8,29 +8,29 @@ use super::action::{message, one_way, selector};
 use super::value::{DisplayMicros, Percent, delay_distribution, number, percentage, time};
 use super::{Parsed, checked};
 use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
-use crate::scenario::expected_input::Thing;
+use crate::scenario::expected_input::SyntaxElement;
 use crate::scenario::keywords::{CLOCK_FAULTS, DISK_FAULTS};
 use crate::scenario::lexer::TokenCursor;
 use crate::world::action::Action;
 
 /// Parses the arguments of `crash`.
 pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let who = selector(line)?;
+    let target = selector(line)?;
     let mut surviving = SurvivingWrites {
         writes: 0,
         torn: false,
     };
     if line.take_word("keeping") {
-        surviving.writes = line.require(Thing::Survivors, |word| match word {
+        surviving.writes = line.require(SyntaxElement::SurvivingWrites, |word| match word {
             "all" => Some(u32::MAX),
             word => word.parse().ok(),
         })?;
     }
     surviving.torn = line.take_word("torn");
     if surviving.writes == 0 && !surviving.torn {
-        return Ok(Action::Crash(who));
+        return Ok(Action::Crash(target));
     }
-    Ok(Action::Fault(Fault::Crash { who, surviving }))
+    Ok(Action::Fault(Fault::Crash { target, surviving }))
 }
 
 /// Parses the arguments of the fault named by `verb`, other than `crash`.
@@ -55,29 +55,29 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
         }
         "deliver" => Fault::Deliver(message(line)?),
         "slow" => {
-            let who = selector(line)?;
+            let target = selector(line)?;
             let us = if line.take_word("off") {
                 0
             } else {
                 positive_time_us(line)?
             };
-            Fault::Slow { who, us }
+            Fault::Slow { target, us }
         }
         "backup" => Fault::Backup(selector(line)?),
         "rollback" => Fault::RollBack(selector(line)?),
         "disk" => Fault::Disk {
-            who: selector(line)?,
+            target: selector(line)?,
             fault: disk(line)?,
         },
         _ => Fault::Clock {
-            who: selector(line)?,
+            target: selector(line)?,
             fault: clock(line)?,
         },
     })
 }
 
 pub(super) fn positive_time_us(line: &mut TokenCursor<'_>) -> Parsed<u64> {
-    checked(line, Thing::PositiveTime, |line| {
+    checked(line, SyntaxElement::PositiveTime, |line| {
         Ok(Some(time(line)?.0).filter(|us| *us > 0))
     })
 }
@@ -96,21 +96,23 @@ fn flap(line: &mut TokenCursor<'_>) -> Parsed<Fault> {
 }
 
 fn disk(line: &mut TokenCursor<'_>) -> Parsed<DiskFault> {
-    Ok(match line.require_one_of(Thing::DiskFault, &DISK_FAULTS)? {
-        0 => DiskFault::Latency(delay_distribution(line)?),
-        1 => DiskFault::Stuck,
-        2 => DiskFault::Full,
-        3 => DiskFault::Failing,
-        4 => DiskFault::Lying,
-        5 => DiskFault::Corrupt,
-        6 => DiskFault::Truncate(Index(number(line, Thing::FirstLost)?.max(1))),
-        _ => DiskFault::Healthy,
-    })
+    Ok(
+        match line.require_one_of(SyntaxElement::DiskFault, &DISK_FAULTS)? {
+            0 => DiskFault::Latency(delay_distribution(line)?),
+            1 => DiskFault::Stuck,
+            2 => DiskFault::Full,
+            3 => DiskFault::Failing,
+            4 => DiskFault::Lying,
+            5 => DiskFault::Corrupt,
+            6 => DiskFault::Truncate(Index(number(line, SyntaxElement::FirstLostEntry)?.max(1))),
+            _ => DiskFault::Healthy,
+        },
+    )
 }
 
 fn clock(line: &mut TokenCursor<'_>) -> Parsed<ClockFault> {
     Ok(
-        match line.require_one_of(Thing::ClockFault, &CLOCK_FAULTS)? {
+        match line.require_one_of(SyntaxElement::ClockFault, &CLOCK_FAULTS)? {
             0 => ClockFault::Rate(rate(line)?),
             1 => ClockFault::Ahead(positive_time_us(line)?),
             2 => ClockFault::Back(positive_time_us(line)?),
@@ -123,7 +125,7 @@ fn clock(line: &mut TokenCursor<'_>) -> Parsed<ClockFault> {
 /// thousand.
 fn rate(line: &mut TokenCursor<'_>) -> Parsed<u32> {
     const MAX_PERMILLE: u32 = 10_000;
-    line.require(Thing::Rate, |word| {
+    line.require(SyntaxElement::Rate, |word| {
         let (whole, tenth) = match word.strip_suffix('%')?.split_once('.') {
             Some((whole, tenth)) if tenth.len() == 1 => (whole, tenth),
             Some(_) => return None,
@@ -154,18 +156,18 @@ impl Display for Fault {
                 );
                 write!(f, "flap {from} -> {to} every {period} up {up}")
             }
-            Fault::Shape(Topology::Bridge(who)) => write!(f, "bridge {who}"),
+            Fault::Shape(Topology::Bridge(target)) => write!(f, "bridge {target}"),
             Fault::Shape(Topology::Ring) => f.write_str("ring"),
             Fault::Shape(Topology::Chain) => f.write_str("chain"),
             Fault::Delay(id, us) => write!(f, "delay {id} by {}", DisplayMicros(*us)),
             Fault::Deliver(id) => write!(f, "deliver {id}"),
-            Fault::Crash { who, surviving } => write!(f, "crash {who}{surviving}"),
-            Fault::Slow { who, us: 0 } => write!(f, "slow {who} off"),
-            Fault::Slow { who, us } => write!(f, "slow {who} {}", DisplayMicros(*us)),
-            Fault::Backup(who) => write!(f, "backup {who}"),
-            Fault::RollBack(who) => write!(f, "rollback {who}"),
-            Fault::Disk { who, fault } => write!(f, "disk {who} {fault}"),
-            Fault::Clock { who, fault } => write!(f, "clock {who} {fault}"),
+            Fault::Crash { target, surviving } => write!(f, "crash {target}{surviving}"),
+            Fault::Slow { target, us: 0 } => write!(f, "slow {target} off"),
+            Fault::Slow { target, us } => write!(f, "slow {target} {}", DisplayMicros(*us)),
+            Fault::Backup(target) => write!(f, "backup {target}"),
+            Fault::RollBack(target) => write!(f, "rollback {target}"),
+            Fault::Disk { target, fault } => write!(f, "disk {target} {fault}"),
+            Fault::Clock { target, fault } => write!(f, "clock {target} {fault}"),
         }
     }
 }

@@ -24,7 +24,7 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::{ServerId, Term};
 
 use super::error::ParseError;
-use super::expected_input::{Expected, Limit, Thing};
+use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
 use super::lexer::TokenCursor;
 use super::validate::{Reference, ReferenceKind, validate};
@@ -185,7 +185,7 @@ pub fn parse_action(text: &str) -> Parsed<Action> {
 pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
     check_size(text)?;
     let mut line = TokenCursor::new(1, text)?;
-    let number = line.require(Thing::EventNumber, |word| word.parse().ok())?;
+    let number = line.require(SyntaxElement::EventNumber, |word| word.parse().ok())?;
     line.require_word("at")?;
     let time = time(&mut line)?;
     let action = action(&mut line)?;
@@ -205,7 +205,7 @@ fn check_size(text: &str) -> Parsed<()> {
         line: 1,
         column: 1,
         found: Some(text.len().to_string()),
-        expected: Expected::Within(Limit::TextBytes, MAX_TEXT_BYTES as u64),
+        expected: Expected::Within(InputLimit::TextBytes, MAX_TEXT_BYTES as u64),
         suggestion: None,
     })
 }
@@ -229,16 +229,16 @@ fn check_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed<
 fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let word = line.peek_word().unwrap_or_default();
     if !STATEMENTS.contains(&word) {
-        return Err(line.expected_one_of(Thing::Statement, &STATEMENTS));
+        return Err(line.expected_one_of(SyntaxElement::Statement, &STATEMENTS));
     }
     match word {
         "at" | "when" | "then" => {
-            check_limit(Limit::Steps, scenario.steps.len(), MAX_STEPS, line)?;
+            check_limit(InputLimit::Steps, scenario.steps.len(), MAX_STEPS, line)?;
             scenario.steps.push(step(line)?);
         }
         "expect" => {
             let count = scenario.expectations.len();
-            check_limit(Limit::Expectations, count, MAX_EXPECTATIONS, line)?;
+            check_limit(InputLimit::Expectations, count, MAX_EXPECTATIONS, line)?;
             line.skip();
             scenario.expectations.push(expectation(line)?);
         }
@@ -251,7 +251,7 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
     Ok(())
 }
 
-fn check_limit(limit: Limit, count: usize, max: usize, line: &TokenCursor<'_>) -> Parsed<()> {
+fn check_limit(limit: InputLimit, count: usize, max: usize, line: &TokenCursor<'_>) -> Parsed<()> {
     if count < max {
         return Ok(());
     }
@@ -263,10 +263,10 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
     match word {
         "title" => scenario.title = quoted_text(line)?,
         "about" => scenario.description = quoted_text(line)?,
-        "seed" => scenario.seed = line.require(Thing::Number, |word| word.parse().ok())?,
+        "seed" => scenario.seed = line.require(SyntaxElement::Number, |word| word.parse().ok())?,
         "until" => scenario.until = time(line)?,
         "servers" => {
-            let expected = (Limit::Servers, MAX_SERVERS);
+            let expected = (InputLimit::Servers, MAX_SERVERS);
             let is_valid = |n: &u64| (1..=MAX_SERVERS).contains(n);
             cluster.servers = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
         }
@@ -284,10 +284,15 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
         "disk" => cluster.disk = delay_distribution(line)?,
         "application" => {
             let names = crate::net::APPLICATIONS.map(|name| (name, name));
-            cluster.application = Some(line.require_one_of(Thing::Application, &names)?);
+            cluster.application = Some(line.require_one_of(SyntaxElement::Application, &names)?);
         }
         "client" => {
-            check_limit(Limit::Clients, cluster.clients.len(), MAX_CLIENTS, line)?;
+            check_limit(
+                InputLimit::Clients,
+                cluster.clients.len(),
+                MAX_CLIENTS,
+                line,
+            )?;
             cluster.clients.push(client(line)?);
         }
         "log" => initial_log(cluster, line)?,
@@ -323,13 +328,13 @@ fn checked<'a, T>(
 
 fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let seen: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
-    let server = checked(line, Thing::FreshLog, |line| {
+    let server = checked(line, SyntaxElement::ServerWithoutLog, |line| {
         Ok(Some(server(line)?).filter(|id| !seen.contains(id)))
     })?;
     line.require_symbol(":")?;
     let terms = terms(line)?;
     let term = if line.take_word("term") {
-        Some(Term(number(line, Thing::TermNumber)?))
+        Some(Term(number(line, SyntaxElement::TermNumber)?))
     } else {
         None
     };
@@ -361,9 +366,9 @@ fn terms(line: &mut TokenCursor<'_>) -> Parsed<Vec<Term>> {
     while let Some(word) = line.peek_word()
         && !matches!(word, "term" | "by" | "at" | "from")
     {
-        check_limit(Limit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
+        check_limit(InputLimit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
         let min_term = terms.last().map_or(1, |term| term.0);
-        let term = line.require((Limit::Term, min_term), |word| {
+        let term = line.require((InputLimit::Term, min_term), |word| {
             word.parse()
                 .ok()
                 .filter(|&n: &u64| (min_term..1 << 32).contains(&n))

@@ -7,7 +7,7 @@ use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
 use super::action::server;
 use super::value::{DisplayMicros, Percent, number, percentage, span, time};
 use super::{Parsed, checked};
-use crate::scenario::expected_input::{Expected, Limit, Thing};
+use crate::scenario::expected_input::{Expected, InputLimit, SyntaxElement};
 use crate::scenario::keywords::{LIMITS, OPTIONS, OVERRIDES, keyword_for};
 use crate::scenario::lexer::TokenCursor;
 use crate::scenario::validate::ReferenceKind;
@@ -53,15 +53,15 @@ pub(super) fn servers(line: &mut TokenCursor<'_>) -> Parsed<Vec<ServerId>> {
 
 /// Parses the election and commit quorum sizes.
 pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
-    let mut size = |expected: Thing| {
+    let mut size = |expected: SyntaxElement| {
         line.require(expected, |word| {
             let is_valid = |n: &usize| (1..=MAX_SERVERS as usize).contains(n);
             word.parse().ok().filter(is_valid)
         })
     };
     Ok(Quorums {
-        election: size(Thing::ElectionQuorum)?,
-        commit: size(Thing::CommitQuorum)?,
+        election: size(SyntaxElement::ElectionQuorum)?,
+        commit: size(SyntaxElement::CommitQuorum)?,
     })
 }
 
@@ -70,7 +70,7 @@ pub(super) fn server_override(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let server = server(line)?;
     let name = line.peek_word().unwrap_or_default();
     if !OVERRIDES.contains(&name) {
-        return Err(line.expected_one_of(Thing::Own, &OVERRIDES));
+        return Err(line.expected_one_of(SyntaxElement::ServerOverride, &OVERRIDES));
     }
     line.skip();
     let server_override = match name {
@@ -92,7 +92,7 @@ pub(super) fn server_override(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         "rule" => {
             let rules: Vec<(&str, CoreRule)> =
                 CoreRule::ALL.iter().map(|&r| (r.name(), r)).collect();
-            let rule = line.require_one_of(Thing::Rule, &rules)?;
+            let rule = line.require_one_of(SyntaxElement::Rule, &rules)?;
             ServerOverride::Rule(rule, on_or_off(line)?)
         }
         _ => ServerOverride::Campaign(on_or_off(line)?),
@@ -102,7 +102,7 @@ pub(super) fn server_override(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
 
 /// Parses a positive heartbeat interval and returns it in microseconds.
 pub(super) fn heartbeat(line: &mut TokenCursor<'_>) -> Parsed<u64> {
-    checked(line, Thing::HeartbeatTime, |line| {
+    checked(line, SyntaxElement::HeartbeatTime, |line| {
         Ok(Some(time(line)?.0).filter(|&us| us > 0))
     })
 }
@@ -129,14 +129,14 @@ pub(super) fn runtime_setting(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
 /// Parses the name of a rule.
 pub(super) fn rule(line: &mut TokenCursor<'_>) -> Parsed<Rule> {
     let rules: Vec<(&str, Rule)> = Rule::all().iter().map(|&r| (r.name(), r)).collect();
-    line.require_one_of(Thing::Rule, &rules)
+    line.require_one_of(SyntaxElement::Rule, &rules)
 }
 
 /// Parses an option and its value.
 pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let name = line.peek_word().unwrap_or_default();
     if !OPTIONS.contains(&name) {
-        return Err(line.expected_one_of(Thing::Option, &OPTIONS));
+        return Err(line.expected_one_of(SyntaxElement::Option, &OPTIONS));
     }
     line.skip();
     Ok(match name {
@@ -147,49 +147,53 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         "catch-up" => Setting::CatchUp(on_or_off(line)?),
         "lease" => lease(line)?,
         "backoff" => Setting::Backoff(backoff(line)?),
-        "batch" => Setting::Batch(count(line, Limit::Batch, 10_000)?),
+        "batch" => Setting::Batch(count(line, InputLimit::Batch, 10_000)?),
         "window" => {
-            let messages = count(line, Limit::Window, 1_000)?;
+            let messages = count(line, InputLimit::Window, 1_000)?;
             Setting::Window(messages as u32)
         }
         "snapshots" if line.take_word("off") => Setting::Snapshots(None),
         "snapshots" => {
-            let every = count(line, Limit::Snapshots, 100_000)?;
+            let every = count(line, InputLimit::Snapshots, 100_000)?;
             Setting::Snapshots(Some(every))
         }
-        "trailing" => Setting::Trailing(number(line, Thing::Entries)?),
-        "chunk" => Setting::Chunk(count(line, Limit::Chunk, 65_536)?),
-        "read-timeout" => Setting::ReadTimeout(checked(line, Thing::PositiveTime, |line| {
-            Ok(Some(time(line)?.0).filter(|us| *us > 0))
-        })?),
+        "trailing" => Setting::Trailing(number(line, SyntaxElement::EntryCount)?),
+        "chunk" => Setting::Chunk(count(line, InputLimit::Chunk, 65_536)?),
+        "read-timeout" => {
+            Setting::ReadTimeout(checked(line, SyntaxElement::PositiveTime, |line| {
+                Ok(Some(time(line)?.0).filter(|us| *us > 0))
+            })?)
+        }
         "apply" => Setting::Apply(time(line)?.0),
         "load" => Setting::Load(time(line)?.0),
         "limit" => {
-            let limit = line.require_one_of(Thing::Limited, &LIMITS)?;
+            let limit = line.require_one_of(SyntaxElement::LimitName, &LIMITS)?;
             let is_valid = |n: &u64| (1..1 << 32).contains(n);
-            let max = line.require(Thing::Most, |word| word.parse().ok().filter(is_valid))?;
+            let max = line.require(SyntaxElement::Maximum, |word| {
+                word.parse().ok().filter(is_valid)
+            })?;
             Setting::Limit(limit, max)
         }
         "protection" => {
             let words = PROTECTIONS.map(|it| (it.name(), it));
-            Setting::Protection(line.require_one_of(Thing::Protection, &words)?)
+            Setting::Protection(line.require_one_of(SyntaxElement::Protection, &words)?)
         }
-        _ => Setting::Priority(server(line)?, number(line, Thing::Priority)?),
+        _ => Setting::Priority(server(line)?, number(line, SyntaxElement::Priority)?),
     })
 }
 
 fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
-    line.require_one_of(Thing::OnOrOff, &[("on", true), ("off", false)])
+    line.require_one_of(SyntaxElement::OnOrOff, &[("on", true), ("off", false)])
 }
 
-fn count(line: &mut TokenCursor<'_>, limit: Limit, max: u64) -> Parsed<u64> {
+fn count(line: &mut TokenCursor<'_>, limit: InputLimit, max: u64) -> Parsed<u64> {
     let is_valid = |n: &u64| (1..=max).contains(n);
     line.require((limit, max), |word| word.parse().ok().filter(is_valid))
 }
 
 fn lease(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let words = [("drift", true), ("off", false)];
-    if line.require_one_of(Thing::Lease, &words)? {
+    if line.require_one_of(SyntaxElement::Lease, &words)? {
         return Ok(Setting::Lease(Some(percentage(line)?)));
     }
     Ok(Setting::Lease(None))
@@ -202,11 +206,11 @@ fn backoff(line: &mut TokenCursor<'_>) -> Parsed<Backoff> {
         ("candidates", 2),
         ("both", 3),
     ];
-    let kind = line.require_one_of(Thing::Backoff, &WORDS)?;
+    let kind = line.require_one_of(SyntaxElement::Backoff, &WORDS)?;
     if kind < 2 {
         return Ok([Backoff::Redraw, Backoff::Exponential][usize::from(kind)]);
     }
-    let range = checked(line, Thing::PositiveSpan, |line| {
+    let range = checked(line, SyntaxElement::PositiveTimeRange, |line| {
         Ok(Some(span(line)?).filter(|range| range.min_us > 0))
     })?;
     let (min_us, max_us) = (range.min_us, range.max_us);

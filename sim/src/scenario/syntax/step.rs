@@ -10,7 +10,7 @@ use super::action::{action, selector};
 use super::fault::positive_time_us;
 use super::value::{DisplayMicros, Quoted, is_name, number, quoted_text, time};
 use crate::client::ClientId;
-use crate::scenario::expected_input::Thing;
+use crate::scenario::expected_input::SyntaxElement;
 use crate::scenario::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS, VERBS, keyword_for};
 use crate::scenario::lexer::TokenCursor;
 use crate::scenario::validate::ReferenceKind;
@@ -64,14 +64,14 @@ pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigg
             line.skip();
             *kind
         }
-        None => line.require_one_of(Thing::Happening, &TRIGGERS)?,
+        None => line.require_one_of(SyntaxElement::Trigger, &TRIGGERS)?,
     };
     if let TriggerKind::Commit(index) | TriggerKind::Apply(index) = &mut kind
         && line
             .peek_word()
             .is_some_and(|word| word.parse::<u64>().is_ok())
     {
-        *index = Index(number(line, Thing::Index)?);
+        *index = Index(number(line, SyntaxElement::Index)?);
     }
     if let TriggerKind::Reply(reply) = &mut kind {
         line.suggest(REPLIES.map(|(word, _)| word));
@@ -99,7 +99,7 @@ pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigg
 
 /// Parses a client ID. Client 0 is the user.
 fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientId> {
-    let number = line.require(Thing::ClientNumber, |word| word.parse().ok())?;
+    let number = line.require(SyntaxElement::ClientNumber, |word| word.parse().ok())?;
     line.record_reference(ReferenceKind::Client(ClientId(number)));
     Ok(ClientId(number))
 }
@@ -131,18 +131,18 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
         }
         Some("name") => {
             line.skip();
-            let who = selector(line)?;
+            let target = selector(line)?;
             line.require_word("as")?;
-            let name = line.require(Thing::NewName, |word| {
+            let name = line.require(SyntaxElement::NewName, |word| {
                 is_name(word).then(|| word.to_owned())
             })?;
             line.record_reference(ReferenceKind::NewName);
-            Ok(Directive::Name { who, name })
+            Ok(Directive::Name { target, name })
         }
         Some(verb) if VERBS.contains(&verb) => Ok(Directive::Act(action(line)?)),
         _ => {
             let known = [&DIRECTIVES[..], &VERBS[..]].concat();
-            Err(line.expected_one_of(Thing::Order, &known))
+            Err(line.expected_one_of(SyntaxElement::Directive, &known))
         }
     }
 }
@@ -152,7 +152,7 @@ fn about(line: &mut TokenCursor<'_>) -> Parsed<Option<CaptionTopic>> {
     if !line.take_word("about") {
         return Ok(None);
     }
-    line.require_one_of(Thing::Topic, &TOPICS).map(Some)
+    line.require_one_of(SyntaxElement::Topic, &TOPICS).map(Some)
 }
 
 /// Parses a question, its choices and the explanation of the correct one.
@@ -167,21 +167,22 @@ fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
             break;
         }
         let is_correct = match correct {
-            None => {
-                line.require_one_of(Thing::RightOrWrong, &[("right", true), ("wrong", false)])?
-            }
+            None => line.require_one_of(
+                SyntaxElement::RightOrWrong,
+                &[("right", true), ("wrong", false)],
+            )?,
             Some(_) if enough => {
                 line.suggest(["because"]);
-                line.require_one_of(Thing::Because, &[("wrong", false)])?
+                line.require_one_of(SyntaxElement::Explanation, &[("wrong", false)])?
             }
-            Some(_) => line.require_one_of(Thing::WrongChoice, &[("wrong", false)])?,
+            Some(_) => line.require_one_of(SyntaxElement::WrongChoice, &[("wrong", false)])?,
         };
         if is_correct {
             correct = Some(choices.len());
         }
         choices.push(quoted_text(line)?);
     }
-    let correct = correct.ok_or_else(|| line.expected(Thing::RightChoice))?;
+    let correct = correct.ok_or_else(|| line.expected(SyntaxElement::RightChoice))?;
     line.require_word("because")?;
     Ok(QuizQuestion {
         text,
@@ -245,11 +246,11 @@ impl Display for ScenarioStep {
             Directive::Say { text, about, bet } => {
                 write!(f, "say {}", Quoted(text))?;
                 write_topic(f, *about)?;
-                bet.iter().try_for_each(|who| write!(f, " bet {who}"))
+                bet.iter().try_for_each(|target| write!(f, " bet {target}"))
             }
             Directive::Ask(question) => question.fmt(f),
             Directive::Remember(text) => write!(f, "remember {}", Quoted(text)),
-            Directive::Name { who, name } => write!(f, "name {who} as {name}"),
+            Directive::Name { target, name } => write!(f, "name {target} as {name}"),
         }
     }
 }

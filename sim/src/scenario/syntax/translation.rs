@@ -2,7 +2,7 @@
 
 use super::Parsed;
 use super::value::quoted_text;
-use crate::scenario::expected_input::Thing;
+use crate::scenario::expected_input::SyntaxElement;
 use crate::scenario::lexer::TokenCursor;
 use crate::scenario::{Scenario, Translation};
 
@@ -31,14 +31,14 @@ pub(super) fn translation(
     source_texts: Option<&[String]>,
 ) -> Parsed<()> {
     if source_texts.is_some_and(<[String]>::is_empty) {
-        return Err(line.expected(Thing::TextAbove));
+        return Err(line.expected(SyntaxElement::PrecedingText));
     }
     line.require_word("in")?;
     let is_valid = |word: &str| {
         let letters = word.chars().all(|c| c.is_ascii_lowercase());
         letters && (2..=MAX_CODE_CHARS).contains(&word.len())
     };
-    let language = line.require(Thing::LanguageCode, |word| {
+    let language = line.require(SyntaxElement::LanguageCode, |word| {
         is_valid(word).then(|| word.to_owned())
     })?;
     let Some(source_texts) = source_texts else {
@@ -53,7 +53,7 @@ pub(super) fn translation(
         let text = quoted_text(line)?;
         match scenario.translation(&language, source) {
             Some(existing) if existing == text => {}
-            Some(_) => return Err(at.expected(Thing::OneTranslation)),
+            Some(_) => return Err(at.expected(SyntaxElement::UniqueTranslation)),
             None => scenario.translations.push(Translation {
                 language: language.clone(),
                 source: source.clone(),

@@ -7,7 +7,7 @@ use raftworks_core::Time;
 
 use super::{Parsed, checked};
 use crate::node::command;
-use crate::scenario::expected_input::{Limit, Thing};
+use crate::scenario::expected_input::{InputLimit, SyntaxElement};
 use crate::scenario::keywords::{RESERVED, SELECTORS};
 use crate::scenario::lexer::{Token, TokenCursor};
 use crate::world::settings::{DelayDistribution, DistributionShape};
@@ -19,7 +19,7 @@ const MILLION: u64 = 1_000_000;
 /// Parts per million in one percent.
 const PERCENT_PPM: u64 = MILLION / 100;
 
-pub(super) fn number(line: &mut TokenCursor<'_>, expected: Thing) -> Parsed<u64> {
+pub(super) fn number(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
     line.require(expected, |word| {
         word.parse().ok().filter(|&n: &u64| n < 1 << 40)
     })
@@ -38,7 +38,7 @@ pub(super) fn is_name(word: &str) -> bool {
 
 /// Parses quoted user-facing text, such as a caption.
 pub(super) fn quoted_text(line: &mut TokenCursor<'_>) -> Parsed<String> {
-    let expected = (Limit::Words, MAX_TEXT_CHARS);
+    let expected = (InputLimit::TextChars, MAX_TEXT_CHARS);
     checked(line, expected, |line| {
         let text = line.require_text(expected)?;
         Ok(Some(text).filter(|text| text.chars().count() as u64 <= MAX_TEXT_CHARS))
@@ -46,7 +46,7 @@ pub(super) fn quoted_text(line: &mut TokenCursor<'_>) -> Parsed<String> {
 }
 
 /// Parses a key or value, given as a word or a quoted string.
-pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: Limit) -> Parsed<String> {
+pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: InputLimit) -> Parsed<String> {
     let max_bytes = command::MAX_TEXT_BYTES;
     let text = match line.peek() {
         Some(Token::Word(text)) => Some((*text).to_owned()),
@@ -63,12 +63,12 @@ pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: Limit) -> Parsed<Str
 }
 
 pub(super) fn time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
-    let us = line.require(Thing::Time, time_us)?;
+    let us = line.require(SyntaxElement::Time, time_us)?;
     Ok(Time(us))
 }
 
 pub(super) fn span(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
-    line.require(Thing::Span, |word| {
+    line.require(SyntaxElement::TimeRange, |word| {
         let Some((low, high)) = word.split_once("..") else {
             return time_us(word).map(DelayDistribution::exactly);
         };
@@ -94,7 +94,7 @@ pub(super) fn delay_distribution(line: &mut TokenCursor<'_>) -> Parsed<DelayDist
 }
 
 /// Parses a positive integer, or `off` as 0.
-pub(super) fn positive_or_off(line: &mut TokenCursor<'_>, expected: Thing) -> Parsed<u64> {
+pub(super) fn positive_or_off(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
     line.require(expected, |word| match word {
         "off" => Some(0),
         word => word.parse().ok().filter(|n: &u64| (1..1 << 32).contains(n)),
@@ -103,7 +103,7 @@ pub(super) fn positive_or_off(line: &mut TokenCursor<'_>, expected: Thing) -> Pa
 
 /// Parses a percentage and returns it in parts per million.
 pub(super) fn percentage(line: &mut TokenCursor<'_>) -> Parsed<u32> {
-    line.require(Thing::Percentage, |word| {
+    line.require(SyntaxElement::Percentage, |word| {
         let ppm = scaled(word.strip_suffix('%')?, PERCENT_PPM)?;
         u32::try_from(ppm).ok().filter(|_| ppm <= MILLION)
     })

@@ -90,7 +90,7 @@ pub fn remedy(action: &Action) -> String {
         Action::Heal => t!("status-reconnect").to_owned(),
         Action::Fault(Fault::Unclog { .. }) => t!("status-release").to_owned(),
         Action::Fault(Fault::Disk {
-            who: target,
+            target,
             fault: DiskFault::Healthy,
         }) => match target {
             Selector::Server(id) => t!("status-repair-disk", server = id),
