@@ -30,6 +30,7 @@ mod selecting;
 mod settings;
 mod shrink;
 mod steps;
+mod support;
 mod swarm;
 mod telling;
 mod why;

@@ -5,33 +5,11 @@ mod bounds;
 mod links;
 mod servers;
 
-use std::sync::Arc;
-
-use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Address, EventKind, InFlightMessage, Index, LossReason, Run, Scenario, ServerId, SkipReason,
-    Term, Time,
+    Address, EventKind, InFlightMessage, Index, LossReason, Run, ServerId, SkipReason, Term, Time,
 };
 
-fn run_to(text: &str, time_us: u64) -> Run {
-    let scenario = Arc::new(Scenario::parse(text).expect(text));
-    let seed = scenario.seed;
-    let mut run = Run::new(scenario, seed);
-    run.seek_time(Time(time_us));
-    run
-}
-
-/// Performs an action at the current time. Returns the reason if it was skipped.
-fn act(run: &mut Run, command: &str) -> Option<SkipReason> {
-    let at = run.world().now();
-    let event = run
-        .act(at, parse_action(command).expect(command))
-        .expect("an event");
-    match &event.kind {
-        EventKind::Acted { skipped, .. } => skipped.clone(),
-        other => panic!("{command} became {other:?}"),
-    }
-}
+use crate::support::{act, run_to, step_until};
 
 /// Performs an action and asserts that it was not skipped.
 fn assert_applied(run: &mut Run, command: &str) {
@@ -53,16 +31,6 @@ fn leader_and_follower(run: &Run) -> (ServerId, ServerId) {
         leader,
         ServerId(leader.0 % run.world().hosts().len() as u64 + 1),
     )
-}
-
-fn step_until(run: &mut Run, description: &str, condition: impl Fn(&Run) -> bool) {
-    for _ in 0..20_000 {
-        if condition(run) {
-            return;
-        }
-        run.step_forward();
-    }
-    panic!("{description} never happened");
 }
 
 fn last_index(run: &Run, id: ServerId) -> Index {

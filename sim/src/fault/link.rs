@@ -237,7 +237,7 @@ impl World {
 
     fn hold_on_clogged_link(&mut self, slot: u32) {
         let now = self.now;
-        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let buffered = self.is_buffered(slot);
         if let Some(message) = self.queue.get_mut(slot)
             && message.held_at.is_none()
             && !message.was_queued

@@ -17,6 +17,11 @@ impl World {
         require_change(act(self, slot))
     }
 
+    /// Returns whether the message in `slot` has arrived and is waiting in a server's backlog.
+    pub(super) fn is_buffered(&self, slot: u32) -> bool {
+        self.hosts.iter().any(|host| host.backlog.contains(&slot))
+    }
+
     pub(crate) fn drop_message(&mut self, slot: u32) -> bool {
         for host in &mut self.hosts {
             host.backlog.retain(|&other| other != slot);
@@ -35,7 +40,7 @@ impl World {
 
     pub(crate) fn hold_message(&mut self, slot: u32) -> bool {
         let now = self.now;
-        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let buffered = self.is_buffered(slot);
         match self.queue.get_mut(slot) {
             Some(message) if message.held_at.is_none() && !buffered => {
                 message.held_at = Some(now);
@@ -82,7 +87,7 @@ impl World {
     }
 
     pub(super) fn delay_message(&mut self, slot: u32, us: u64) -> bool {
-        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let buffered = self.is_buffered(slot);
         let Some(message) = self.queue.get_mut(slot).filter(|_| !buffered) else {
             return false;
         };
@@ -96,7 +101,7 @@ impl World {
 
     pub(super) fn deliver_message(&mut self, slot: u32) -> bool {
         let now = self.now;
-        let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+        let buffered = self.is_buffered(slot);
         let Some(message) = self.queue.get_mut(slot).filter(|_| !buffered) else {
             return false;
         };

@@ -253,7 +253,7 @@ impl World {
             if !for_quorum && !cut {
                 continue;
             }
-            let buffered = self.hosts.iter().any(|host| host.backlog.contains(&slot));
+            let buffered = self.is_buffered(slot);
             if let Some(message) = self.queue.get_mut(slot) {
                 if cut && message.outcome == DeliveryOutcome::Arrives && !buffered {
                     message.outcome = DeliveryOutcome::Cut;

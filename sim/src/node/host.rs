@@ -99,6 +99,11 @@ impl Host {
         self.up
     }
 
+    /// Returns whether the host is up and not paused.
+    pub fn is_running(&self) -> bool {
+        self.is_up() && !self.is_paused()
+    }
+
     /// Returns whether the host is paused.
     pub fn is_paused(&self) -> bool {
         self.paused

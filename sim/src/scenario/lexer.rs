@@ -281,6 +281,15 @@ impl<'a> TokenCursor<'a> {
         }
     }
 
+    /// Consumes one of the keywords in `words`, if present, and returns its value.
+    pub(super) fn take_one_of<T: Copy>(&mut self, words: &[(&'static str, T)]) -> Option<T> {
+        self.suggest(words.iter().map(|&(word, _)| word));
+        let next = self.peek_word()?;
+        let (_, value) = words.iter().find(|(word, _)| *word == next)?;
+        self.skip();
+        Some(*value)
+    }
+
     /// Consumes one of the keywords in `words` and returns its value, or fails with `expected`.
     pub(super) fn require_one_of<T: Copy>(
         &mut self,

@@ -415,6 +415,19 @@ pub enum ServerScope {
     Majority,
 }
 
+impl ScenarioStep {
+    /// Creates a generated step that performs `action` at `time`.
+    pub(crate) fn at(time: Time, action: Action) -> ScenarioStep {
+        ScenarioStep {
+            line: 0,
+            then: false,
+            when: Schedule::At(time),
+            delay_us: 0,
+            directive: Directive::Act(action),
+        }
+    }
+}
+
 impl Directive {
     /// Returns the action that this directive performs or prompts the user to perform.
     pub fn action(&self) -> Option<&Action> {

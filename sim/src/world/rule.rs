@@ -119,7 +119,7 @@ impl Rules {
     }
 
     /// Returns whether `rule` has always been enabled.
-    pub fn always_enabled(self, rule: Rule) -> bool {
+    fn always_enabled(self, rule: Rule) -> bool {
         match rule {
             Rule::Raft(rule) => !self.core.ever_contained(rule),
             _ => self.ever_disabled & bit(rule) == 0,

@@ -4,7 +4,8 @@
 use raftworks_core::{ElectionReason, Note, ServerId, Term, VoteRefusal};
 
 use super::{
-    CausalFact, ExplanationStep, event_step, lane_of, last_action, last_before, last_downtime, step,
+    CausalFact, ExplanationStep, client_lane, event_step, lane_of, last_action, last_before,
+    last_downtime, step,
 };
 use crate::check::safety::{Property, Violation};
 use crate::replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag};
@@ -129,7 +130,7 @@ fn direct_cause(run: &Run, event: &Event) -> Option<u64> {
     event.cause.or_else(|| match &event.kind {
         // A retry is caused by the client's previous attempt.
         EventKind::ClientActed { client } => {
-            let lane = run.world().hosts().len() + client.0 as usize;
+            let lane = client_lane(run, *client);
             let is_request = |summary: &EventSummary| {
                 summary.tag == EventTag::Client && summary.lane() == Some(lane)
             };

@@ -3,7 +3,7 @@
 use raftworks_core::{Index, ReadStatus, ServerId};
 
 use super::quorum::{explain_entry, explain_no_progress, obstacle};
-use super::{CausalFact, ExplanationStep, event_step, last_before, step};
+use super::{CausalFact, ExplanationStep, client_lane, event_step, last_before, step};
 use crate::client::{Client, ClientId, Invocation, ReadMode, ResponseBody};
 use crate::net::message::{Address, MessageKind};
 use crate::node::host::Host;
@@ -88,7 +88,7 @@ pub(super) fn explain_waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
     else {
         return Vec::new();
     };
-    let lane = world.hosts().len() + id.0 as usize;
+    let lane = client_lane(run, id);
     let sent = last_before(run, run.moment(), |summary| {
         let by_action = summary.tag == EventTag::Acted
             && summary.flags.intersects(EventFlags::USER)
@@ -109,9 +109,7 @@ pub(super) fn explain_waiting(run: &Run, id: ClientId) -> Vec<ExplanationStep> {
         location,
         Some(RequestLocation::InLog { .. } | RequestLocation::InFlight)
     );
-    let is_running = world
-        .host(server)
-        .is_some_and(|host| host.is_up() && !host.is_paused());
+    let is_running = world.host(server).is_some_and(Host::is_running);
     match location {
         Some(RequestLocation::InLog { server, index }) => {
             steps.push(step(None, CausalFact::InLog { server, index }));
@@ -196,7 +194,7 @@ pub(super) fn explain_stale_read(run: &Run, id: ClientId) -> Vec<ExplanationStep
     else {
         return Vec::new();
     };
-    let lane = world.hosts().len() + id.0 as usize;
+    let lane = client_lane(run, id);
     let response = last_before(run, run.moment(), |summary| {
         summary.flags.intersects(EventFlags::REPLY) && summary.lane() == Some(lane)
     });

@@ -404,6 +404,11 @@ fn lane_of(server: ServerId) -> usize {
     (server.0 as usize).saturating_sub(1)
 }
 
+/// Returns the lane of a client. Client lanes follow those of the servers.
+fn client_lane(run: &Run, client: ClientId) -> usize {
+    run.world().hosts().len() + client.0 as usize
+}
+
 fn step(event: Option<u64>, fact: CausalFact) -> ExplanationStep {
     ExplanationStep { event, fact }
 }

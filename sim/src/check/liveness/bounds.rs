@@ -18,7 +18,7 @@ use crate::world::settings::{ApplyLatency, ClusterSettings, DelayDistribution};
 /// Accepted probability that a correct cluster misses the limit, in parts per 10^18.
 const FALSE_ALARM_PROBABILITY: u128 = 1_000_000_000;
 const PROBABILITY_SCALE: u128 = 1_000_000_000_000_000_000;
-const MILLION: u64 = 1_000_000;
+const MILLION: u64 = crate::rng::MILLION as u64;
 
 /// Maximum factor by which exponential backoff multiplies a timeout.
 const MAX_BACKOFF_FACTOR: u64 = 64;

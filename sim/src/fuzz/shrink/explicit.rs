@@ -3,13 +3,11 @@
 
 use std::sync::Arc;
 
-use raftworks_core::Time;
-
 use super::passes::PassResult;
 use super::target::FailurePoint;
 use crate::net::link::LinkChange;
 use crate::net::message::DeliveryOutcome;
-use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use crate::scenario::{Directive, Scenario, ScenarioStep};
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::EventKind;
@@ -94,21 +92,11 @@ fn random_faults_as_steps(best: &Scenario, failure: &FailurePoint) -> Option<Vec
                 _ => continue,
             };
             // A step can refer to a message as soon as it is in flight.
-            steps.push(step_at(world.now().after_us(1), action));
+            steps.push(ScenarioStep::at(world.now().after_us(1), action));
             if steps.len() > MAX_EXPLICIT_STEPS {
                 return None;
             }
         }
     }
     Some(steps)
-}
-
-fn step_at(time: Time, action: Action) -> ScenarioStep {
-    ScenarioStep {
-        line: 0,
-        then: false,
-        when: Schedule::At(time),
-        delay_us: 0,
-        directive: Directive::Act(action),
-    }
 }

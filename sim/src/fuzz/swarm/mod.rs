@@ -38,7 +38,7 @@ use crate::check::coverage::Coverage;
 use crate::check::liveness::{LivenessChecker, LivenessVerdict};
 use crate::check::safety::{Property, Violation};
 use crate::replay::digest::Digest;
-use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use crate::scenario::{Scenario, ScenarioStep};
 use crate::security::equivocation::EquivocationProof;
 use crate::world::World;
 use crate::world::abort::AbortReason;
@@ -136,19 +136,12 @@ pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
         until: Time(2 * chaos_us),
         cluster,
         links,
-        steps: steps.into_iter().map(step).collect(),
+        steps: steps
+            .into_iter()
+            .map(|(time_us, action)| ScenarioStep::at(Time(time_us), action))
+            .collect(),
         expectations: Vec::new(),
         translations: Vec::new(),
-    }
-}
-
-fn step((time_us, action): (u64, Action)) -> ScenarioStep {
-    ScenarioStep {
-        line: 0,
-        then: false,
-        when: Schedule::At(Time(time_us)),
-        delay_us: 0,
-        directive: Directive::Act(action),
     }
 }
 

@@ -122,13 +122,7 @@ fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
 
 fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, InputLimit::Key)?;
-    let next = line.peek_word();
-    line.suggest(READ_MODES.map(|(word, _)| word));
-    let mode = READ_MODES.iter().find(|(word, _)| next == Some(word));
-    let mode = mode.map_or(ReadMode::Index, |(_, mode)| *mode);
-    if READ_MODES.iter().any(|(word, _)| next == Some(word)) {
-        line.skip();
-    }
+    let mode = line.take_one_of(&READ_MODES).unwrap_or(ReadMode::Index);
     let to = optional_target(line, "to")?;
     Ok(Action::Read { key, mode, to })
 }

@@ -55,7 +55,7 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
             "keys" => keys(line, &mut client)?,
             "reads" => {
                 client.reads_ppm = percentage(line)?;
-                client.read_mode = take_one_of(line, &READ_MODES).unwrap_or(client.read_mode);
+                client.read_mode = line.take_one_of(&READ_MODES).unwrap_or(client.read_mode);
             }
             "cas" => client.cas_ppm = percentage(line)?,
             "retry" => {
@@ -73,15 +73,6 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
     Ok(client)
 }
 
-/// Consumes one of the keywords in `words`, if present, and returns its value.
-fn take_one_of<T: Copy>(line: &mut TokenCursor<'_>, words: &[(&'static str, T)]) -> Option<T> {
-    line.suggest(words.iter().map(|&(word, _)| word));
-    let next = line.peek_word()?;
-    let (_, value) = words.iter().find(|(word, _)| *word == next)?;
-    line.skip();
-    Some(*value)
-}
-
 fn outstanding(line: &mut TokenCursor<'_>, client: &ClientSettings) -> Parsed<u32> {
     if client.open_loop_limit.is_none() {
         return Err(line.expected(SyntaxElement::EveryBeforeOutstanding));
@@ -95,8 +86,9 @@ fn keys(line: &mut TokenCursor<'_>, client: &mut ClientSettings) -> Parsed<()> {
     let expected = (InputLimit::Keys, MAX_KEYS);
     let is_valid = |n: &u64| (1..=MAX_KEYS).contains(n);
     client.keys = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
-    client.key_distribution =
-        take_one_of(line, &KEY_DISTRIBUTIONS).unwrap_or(client.key_distribution);
+    client.key_distribution = line
+        .take_one_of(&KEY_DISTRIBUTIONS)
+        .unwrap_or(client.key_distribution);
     Ok(())
 }
 

@@ -4,9 +4,11 @@ use std::fmt::{self, Display, Formatter};
 
 use raftworks_core::Index;
 
+use super::Parsed;
 use super::action::{message, one_way, selector};
-use super::value::{DisplayMicros, Percent, delay_distribution, number, percentage, time};
-use super::{Parsed, checked};
+use super::value::{
+    DisplayMicros, Percent, delay_distribution, number, percentage, positive_time_us,
+};
 use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 use crate::scenario::expected_input::SyntaxElement;
 use crate::scenario::keywords::{CLOCK_FAULTS, DISK_FAULTS};
@@ -73,12 +75,6 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
             target: selector(line)?,
             fault: clock(line)?,
         },
-    })
-}
-
-pub(super) fn positive_time_us(line: &mut TokenCursor<'_>) -> Parsed<u64> {
-    checked(line, SyntaxElement::PositiveTime, |line| {
-        Ok(Some(time(line)?.0).filter(|us| *us > 0))
     })
 }
 

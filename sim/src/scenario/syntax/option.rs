@@ -5,7 +5,7 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
 
 use super::action::server;
-use super::value::{DisplayMicros, Percent, number, percentage, span, time};
+use super::value::{DisplayMicros, Percent, number, percentage, positive_time_us, span, time};
 use super::{Parsed, checked};
 use crate::scenario::expected_input::{Expected, InputLimit, SyntaxElement};
 use crate::scenario::keywords::{LIMITS, OPTIONS, OVERRIDES, keyword_for};
@@ -159,11 +159,7 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         }
         "trailing" => Setting::Trailing(number(line, SyntaxElement::EntryCount)?),
         "chunk" => Setting::Chunk(count(line, InputLimit::Chunk, 65_536)?),
-        "read-timeout" => {
-            Setting::ReadTimeout(checked(line, SyntaxElement::PositiveTime, |line| {
-                Ok(Some(time(line)?.0).filter(|us| *us > 0))
-            })?)
-        }
+        "read-timeout" => Setting::ReadTimeout(positive_time_us(line)?),
         "apply" => Setting::Apply(time(line)?.0),
         "load" => Setting::Load(time(line)?.0),
         "limit" => {

@@ -7,8 +7,7 @@ use raftworks_core::Index;
 
 use super::Parsed;
 use super::action::{action, selector};
-use super::fault::positive_time_us;
-use super::value::{DisplayMicros, Quoted, is_name, number, quoted_text, time};
+use super::value::{DisplayMicros, Quoted, is_name, number, positive_time_us, quoted_text, time};
 use crate::client::ClientId;
 use crate::scenario::expected_input::SyntaxElement;
 use crate::scenario::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS, VERBS, keyword_for};

@@ -7,6 +7,7 @@ use raftworks_core::Time;
 
 use super::{Parsed, checked};
 use crate::node::command;
+use crate::rng::MILLION;
 use crate::scenario::expected_input::{InputLimit, SyntaxElement};
 use crate::scenario::keywords::{RESERVED, SELECTORS};
 use crate::scenario::lexer::{Token, TokenCursor};
@@ -15,9 +16,9 @@ use crate::world::settings::{DelayDistribution, DistributionShape};
 const MAX_TEXT_CHARS: u64 = 500;
 const MAX_NAME_CHARS: usize = 32;
 const MAX_TIME_US: u64 = 3_600_000_000;
-const MILLION: u64 = 1_000_000;
+const SECOND_US: u64 = 1_000_000;
 /// Parts per million in one percent.
-const PERCENT_PPM: u64 = MILLION / 100;
+const PERCENT_PPM: u64 = MILLION as u64 / 100;
 
 pub(super) fn number(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
     line.require(expected, |word| {
@@ -67,6 +68,12 @@ pub(super) fn time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
     Ok(Time(us))
 }
 
+pub(super) fn positive_time_us(line: &mut TokenCursor<'_>) -> Parsed<u64> {
+    checked(line, SyntaxElement::PositiveTime, |line| {
+        Ok(Some(time(line)?.0).filter(|us| *us > 0))
+    })
+}
+
 pub(super) fn span(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
     line.require(SyntaxElement::TimeRange, |word| {
         let Some((low, high)) = word.split_once("..") else {
@@ -105,7 +112,7 @@ pub(super) fn positive_or_off(line: &mut TokenCursor<'_>, expected: SyntaxElemen
 pub(super) fn percentage(line: &mut TokenCursor<'_>) -> Parsed<u32> {
     line.require(SyntaxElement::Percentage, |word| {
         let ppm = scaled(word.strip_suffix('%')?, PERCENT_PPM)?;
-        u32::try_from(ppm).ok().filter(|_| ppm <= MILLION)
+        u32::try_from(ppm).ok().filter(|&ppm| ppm <= MILLION)
     })
 }
 
@@ -122,8 +129,8 @@ fn time_us(word: &str) -> Option<u64> {
     let unit_us: u64 = match unit {
         "us" | "\u{b5}s" => 1,
         "ms" => 1_000,
-        "s" => MILLION,
-        "min" => 60 * MILLION,
+        "s" => SECOND_US,
+        "min" => 60 * SECOND_US,
         _ => return None,
     };
     scaled(number, unit_us).filter(|us| *us <= MAX_TIME_US)

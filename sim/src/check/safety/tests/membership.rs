@@ -32,12 +32,6 @@ fn cluster_with_leader() -> Checker {
     checker
 }
 
-fn elect(checker: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
-    cast_vote(checker, leader, leader, term);
-    cast_vote(checker, voter, leader, term);
-    checker.on_elected(leader, Term(term));
-}
-
 fn propose(checker: &mut Checker, leader: ServerId, term: u64, next: &Entry<Command>) {
     let first = next.index;
     checker.on_log_changed(leader, Term(term), true, first, std::slice::from_ref(next));

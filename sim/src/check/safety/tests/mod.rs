@@ -106,10 +106,15 @@ fn cast_vote(checker: &mut Checker, voter: ServerId, candidate: ServerId, term: 
 }
 
 /// Elects `leader` with its own vote and that of `voter`.
-fn win_election(checker: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
+fn elect(checker: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
     cast_vote(checker, leader, leader, term);
     cast_vote(checker, voter, leader, term);
     checker.on_elected(leader, Term(term));
+}
+
+/// Elects `leader` and lets the checker observe it in its new role.
+fn win_election(checker: &mut Checker, leader: ServerId, voter: ServerId, term: u64) {
+    elect(checker, leader, voter, term);
     let view = observed_state(checker, leader, term, Role::Leader);
     observe(checker, leader, view);
 }
