@@ -22,7 +22,7 @@ impl Fuzzer {
     fn run_seed(&self, seed: u64, disabled: Option<Rule>) -> Option<ShrinkTarget> {
         let mut scenario = (self.scenario)(seed);
         if let Some(rule) = disabled {
-            scenario.cluster.options.rules.switch(rule, false);
+            scenario.cluster.options.rules.set_enabled(rule, false);
         }
         ShrinkTarget::from_swarm_result(&swarm::run_scenario(Arc::new(scenario), seed))
     }
