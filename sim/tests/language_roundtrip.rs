@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use raftworks_sim::scenario::{format, parse_action, parse_run_action};
-use raftworks_sim::{RunAction, Scenario};
+use raftworks_sim::{
+    Action, Attack, EventKind, Fault, Property, Run, RunAction, Scenario, ServerOverride, Setting,
+    Violation,
+};
 
 use crate::generate::{action, scenario, time};
 
@@ -36,6 +39,76 @@ fn scramble_layout(text: &str, spaces: &[&str]) -> String {
         }
     }
     out
+}
+
+/// Returns whether `action` can make a correct Raft implementation violate any safety property.
+///
+/// A replayed message is only a late duplicate, and a forged request for a membership change is
+/// handled like a genuine one, so Raft must tolerate both.
+fn breaks_fault_model(action: &Action) -> bool {
+    match action {
+        Action::Wipe(_)
+        | Action::ForceMembers { .. }
+        | Action::Attack(Attack::Redirect { .. } | Attack::Alter { .. } | Attack::Forge { .. }) => {
+            true
+        }
+        Action::Fault(fault) => fault.is_outside_fault_model(),
+        _ => false,
+    }
+}
+
+/// Returns whether leases were enabled while servers could disagree on how long a lease lasts.
+fn has_unsafe_leases(scenario: &Scenario, actions: &[Action]) -> bool {
+    let options = &scenario.cluster.options;
+    let mut has_leases = options.lease_drift_ppm.is_some();
+    let affects_leases = |value: &ServerOverride| {
+        matches!(
+            value,
+            ServerOverride::ElectionTimeout(_) | ServerOverride::Stickiness(_)
+        )
+    };
+    let mut has_skew = options
+        .overrides
+        .iter()
+        .any(|(_, value)| affects_leases(value));
+    for action in actions {
+        match action {
+            Action::Switch(Setting::Lease(Some(_))) => has_leases = true,
+            Action::Switch(Setting::Override(_, value)) => has_skew |= affects_leases(value),
+            Action::Fault(Fault::Clock { .. }) => has_skew = true,
+            _ => {}
+        }
+    }
+    has_leases && has_skew
+}
+
+/// Returns the violations that no departure from Raft's assumptions explains. Only actions that
+/// took effect count, and unsafe leases excuse only a violation of linearizability.
+fn unexcused_violations<'a>(scenario: &Scenario, run: &'a Run) -> Vec<&'a Violation> {
+    let violations = run.world().violations();
+    if violations.is_empty() || !run.world().ever_disabled_rules().is_empty() {
+        return Vec::new();
+    }
+    let actions: Vec<Action> = (0..run.moment())
+        .filter_map(|number| match run.event_at(number)?.kind {
+            EventKind::Acted {
+                action,
+                skipped: None,
+                ..
+            } => Some(action),
+            _ => None,
+        })
+        .collect();
+    if actions.iter().any(breaks_fault_model) {
+        return Vec::new();
+    }
+    let allows_stale_reads = has_unsafe_leases(scenario, &actions);
+    violations
+        .iter()
+        .filter(|violation| {
+            !(allows_stale_reads && violation.property == Property::Linearizability)
+        })
+        .collect()
 }
 
 proptest! {
@@ -97,16 +170,32 @@ proptest! {
         let _ = parse_action(&words.join(" "));
     }
 
-    /// Even a nonsensical scenario must not violate a property.
+    /// Even a nonsensical scenario must not violate a property while Raft's assumptions hold.
     #[test]
     fn any_scenario_runs(scenario in scenario()) {
         let scenario = Arc::new(scenario);
-        let mut run = raftworks_sim::Run::new(Arc::clone(&scenario), scenario.seed);
+        let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
         run.seek(300);
-        let violations = run.world().violations();
-        // Violations are allowed if the scenario disables a rule or otherwise departs from Raft's
-        // assumptions.
-        let sound = violations.is_empty() || !run.world().ever_disabled_rules().is_empty();
-        prop_assert!(sound, "{:?}\n{}", violations, scenario);
+        let violations = unexcused_violations(&scenario, &run);
+        prop_assert!(violations.is_empty(), "{:?}\n{}", violations, scenario);
+    }
+}
+
+#[test]
+fn forged_entry_excuses_violations() {
+    let text =
+        "servers 3\nuntil 2s\nat 1s forge append from leader to follower entry x=1 committed";
+    let scenario = Arc::new(Scenario::parse(text).expect(text));
+    let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
+    run.seek_time(scenario.until);
+    assert!(!run.world().violations().is_empty());
+    assert!(unexcused_violations(&scenario, &run).is_empty());
+}
+
+#[test]
+fn tolerated_faults_are_within_the_fault_model() {
+    for text in ["crash 1", "pause 1", "clock 3 rate 0%", "heal"] {
+        let action = parse_action(text).expect(text);
+        assert!(!breaks_fault_model(&action), "{text}");
     }
 }
