@@ -183,8 +183,7 @@ proptest! {
 
 #[test]
 fn forged_entry_excuses_violations() {
-    let text =
-        "servers 3\nuntil 2s\nat 1s forge append from leader to follower entry x=1 committed";
+    let text = "servers 3\nuntil 2s\nat 1s every 40ms forge append from leader to follower entry x=1 committed";
     let scenario = Arc::new(Scenario::parse(text).expect(text));
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
     run.seek_time(scenario.until);
