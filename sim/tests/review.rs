@@ -132,21 +132,20 @@ fn check_trace(observations: &[Observation]) -> Vec<InvariantResult> {
 
 /// Returns each violated invariant with the line of its first violation.
 fn violated(observations: &[Observation]) -> Vec<(Invariant, u64)> {
-    let judgements = check_trace(observations).into_iter();
-    let violated = judgements.filter_map(|judgement| match judgement.verdict {
+    let results = check_trace(observations).into_iter();
+    let violated = results.filter_map(|result| match result.verdict {
         InvariantStatus::Violated {
             violations: breaches,
-        } => Some((judgement.invariant, breaches[0].line)),
+        } => Some((result.invariant, breaches[0].line)),
         _ => None,
     });
     violated.collect()
 }
 
 fn held(observations: &[Observation]) -> Vec<Invariant> {
-    let judgements = check_trace(observations).into_iter();
-    let held =
-        judgements.filter(|judgement| matches!(judgement.verdict, InvariantStatus::Held { .. }));
-    held.map(|judgement| judgement.invariant).collect()
+    let results = check_trace(observations).into_iter();
+    let held = results.filter(|result| matches!(result.verdict, InvariantStatus::Held { .. }));
+    held.map(|result| result.invariant).collect()
 }
 
 #[test]
@@ -366,9 +365,11 @@ fn unverifiable_majority_is_inconclusive() {
     };
     for (observations, expected) in [(untimed, MissingData::Order), (unwatched, has(1, "c"))] {
         assert_eq!(violated(&observations), []);
-        let judgements = check_trace(&observations).into_iter();
-        let mut inconclusive = judgements.filter_map(|judgement| judgement.inconclusive);
-        let only = inconclusive.next().expect("it cannot be told");
+        let results = check_trace(&observations).into_iter();
+        let mut inconclusive = results.filter_map(|result| result.inconclusive);
+        let only = inconclusive
+            .next()
+            .expect("one result should be inconclusive");
         assert_eq!((only.count, only.missing), (1, expected));
         assert_eq!(inconclusive.next(), None);
     }
@@ -471,8 +472,8 @@ fn run_and_check(scenario: Scenario, seed: u64) -> (Run, Vec<InvariantResult>) {
 #[test]
 fn both_checkers_detect_inconsistent_logs() {
     let text = "servers 2\nlog 1: 1 2\nlog 2: 2 2\nuntil 1s\n";
-    let (run, judgements) = run_and_check(Scenario::parse(text).expect("a scenario"), 1);
-    let matching = judgements
+    let (run, results) = run_and_check(Scenario::parse(text).expect("a scenario"), 1);
+    let matching = results
         .iter()
         .find(|j| j.invariant == Invariant::LogMatching)
         .expect("it");
@@ -495,11 +496,11 @@ fn fuzzed_runs_pass_the_trace_checker() {
     let mut all: Vec<Invariant> = Vec::new();
     for seed in 0..25 {
         let scenario = swarm::scenario(seed, &swarm::SwarmProfile::default());
-        for judgement in run_and_check(scenario, seed).1 {
-            match judgement.verdict {
-                InvariantStatus::Violated { .. } => panic!("seed {seed}: {judgement}"),
-                InvariantStatus::Held { .. } if !all.contains(&judgement.invariant) => {
-                    all.push(judgement.invariant);
+        for result in run_and_check(scenario, seed).1 {
+            match result.verdict {
+                InvariantStatus::Violated { .. } => panic!("seed {seed}: {result}"),
+                InvariantStatus::Held { .. } if !all.contains(&result.invariant) => {
+                    all.push(result.invariant);
                 }
                 _ => {}
             }

@@ -65,35 +65,35 @@ fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, disconnects: bool, c
 #[test]
 fn snapshot_basic_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Reliable, false, false)
+        run_snapshot_rounds(net, NetworkMode::Reliable, false, false);
     });
 }
 
 #[test]
 fn snapshot_install_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Reliable, true, false)
+        run_snapshot_rounds(net, NetworkMode::Reliable, true, false);
     });
 }
 
 #[test]
 fn snapshot_install_unreliable_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Unreliable, true, false)
+        run_snapshot_rounds(net, NetworkMode::Unreliable, true, false);
     });
 }
 
 #[test]
 fn snapshot_install_crash_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Reliable, false, true)
+        run_snapshot_rounds(net, NetworkMode::Reliable, false, true);
     });
 }
 
 #[test]
 fn snapshot_install_un_crash_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Unreliable, false, true)
+        run_snapshot_rounds(net, NetworkMode::Unreliable, false, true);
     });
 }
 

@@ -349,7 +349,7 @@ mod tests {
             assert_eq!(found.replay(&run).world().digest(), found.digest);
             assert_eq!(found.actions, Vec::new());
         } else {
-            panic!("nothing happens, and servers vote twice");
+            panic!("the search should find a violation without any action");
         }
     }
 

@@ -176,7 +176,7 @@ impl World {
         };
         match message.outcome {
             DeliveryOutcome::Arrives if receiver_down => {
-                self.record_loss(slot, LossReason::ReceiverDown)
+                self.record_loss(slot, LossReason::ReceiverDown);
             }
             DeliveryOutcome::Arrives => match self.rejection_reason(slot) {
                 Some(reason) => self.record_loss(slot, reason),

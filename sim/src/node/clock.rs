@@ -126,7 +126,7 @@ mod tests {
             clock.set_rate(Time(1_000), rate);
             for local in (1_050..1_300).chain([5_000_000]) {
                 let Some(virtual_time) = clock.virtual_time(Time(local)) else {
-                    panic!("rate {rate} gets there");
+                    panic!("a clock at rate {rate} should reach the deadline");
                 };
                 assert!(
                     clock.local_time(virtual_time) >= Time(local),

@@ -293,5 +293,5 @@ pub(crate) fn initial_members(settings: &ClusterSettings) -> Members {
         Some(members) => members.build(),
         None => all_servers(),
     };
-    members.expect("scenarios are checked: members make a configuration")
+    members.expect("the members of a validated scenario form a configuration")
 }

@@ -267,7 +267,7 @@ impl SimNode {
     ) -> SimNode {
         let server = Server::new(config, initial, saved, seed, now);
         let mut server: Server<Command, NoteBuffer> =
-            server.expect("scenarios are checked, and a disk only holds what a server wrote");
+            server.expect("the settings are validated and the disk holds only what a server wrote");
         // Notes from startup, such as the first timer reset, belong to no event.
         *server.observer_mut() = NoteBuffer::new(server.id());
         SimNode { server }

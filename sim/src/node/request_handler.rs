@@ -192,7 +192,7 @@ impl World {
         let server = host.id;
         match refusal {
             None => {
-                self.respond_with_value(host_index, pending.client, pending.sequence, &pending.key)
+                self.respond_with_value(host_index, pending.client, pending.sequence, &pending.key);
             }
             Some(refusal) => {
                 self.refuse_read(server, pending.client, pending.sequence, refusal);

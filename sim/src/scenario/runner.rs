@@ -168,10 +168,10 @@ impl World {
                 self.show_caption(Arc::clone(&question.text), |caption| {
                     caption.about = question.topic;
                     caption.question = Some(question);
-                })
+                });
             }
             Some(Directive::Remember(text)) => {
-                self.show_caption(text, |caption| caption.remember = true)
+                self.show_caption(text, |caption| caption.remember = true);
             }
             Some(Directive::Name { .. }) | None => {}
         }

@@ -59,7 +59,7 @@ const FINGERPRINT_SCENARIO: &str = "servers 3\nseed 5\nloss 3%\nduplicate 3%\ncl
 ///
 /// Only if the built-in scenario fails to parse, which the tests rule out.
 pub fn engine_digest() -> Digest {
-    let scenario = Scenario::parse(FINGERPRINT_SCENARIO).expect("a constant that the tests read");
+    let scenario = Scenario::parse(FINGERPRINT_SCENARIO).expect("the built-in scenario is valid");
     let until = scenario.until;
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed);

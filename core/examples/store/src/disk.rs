@@ -192,8 +192,9 @@ mod tests {
     #[test]
     fn passes_the_storage_conformance_check() {
         let folder = std::env::temp_dir().join(format!("store-{}", std::process::id()));
-        let (mut disk, _) = Disk::open(&folder).expect("a new folder");
-        check(&mut disk, |_| StoreCommand::Begin).expect("a good storage");
-        fs::remove_dir_all(folder).expect("a folder of ours");
+        let (mut disk, _) = Disk::open(&folder).expect("failed to open the storage");
+        check(&mut disk, |_| StoreCommand::Begin)
+            .expect("the storage should pass the conformance check");
+        fs::remove_dir_all(folder).expect("failed to remove the test directory");
     }
 }

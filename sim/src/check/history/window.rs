@@ -80,7 +80,9 @@ mod tests {
         assert_eq!(window.get(window.end()), None);
         assert!(window.iter().copied().eq(window.start()..window.end()));
         let before = window.clone();
-        *window.get_mut(window.start()).expect("it is kept") = 1;
+        *window
+            .get_mut(window.start())
+            .expect("the index is in the window") = 1;
         assert_eq!(before.get(before.start()), Some(&before.start()));
         assert_eq!(window.get(window.start()), Some(&1));
     }

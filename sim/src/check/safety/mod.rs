@@ -121,7 +121,9 @@ impl Checker {
     pub(crate) fn end_event(&mut self, abort_reason: Option<&AbortReason>) {
         self.results
             .check(Property::RunsOn, abort_reason.is_none(), || {
-                ViolationDetail::Aborted(*abort_reason.expect("it is not none"))
+                ViolationDetail::Aborted(
+                    *abort_reason.expect("the check fails only after an abort"),
+                )
             });
     }
 

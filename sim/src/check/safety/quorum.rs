@@ -177,7 +177,7 @@ impl ConfigurationHistory {
 
     pub(super) fn latest(&self) -> &QuorumConfig {
         let last = self.0.last();
-        last.expect("one is always kept")
+        last.expect("at least one configuration is retained")
     }
 
     /// Returns the configuration in effect at `index`.

@@ -54,7 +54,7 @@ impl Checker {
                         passed += 3;
                     }
                     Some(check) => {
-                        report_progress_violations(&mut self.results, server, observed, check)
+                        report_progress_violations(&mut self.results, server, observed, check);
                     }
                     None => {}
                 }

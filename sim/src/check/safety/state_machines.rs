@@ -59,7 +59,7 @@ impl Checker {
             None if lacks_state || self.applied.len() as u64 + 1 != index.0 => {}
             None => self.record_first_application(entry, current),
             Some(first) => {
-                self.check_repeat_application(server, entry, current, first, lacks_state)
+                self.check_repeat_application(server, entry, current, first, lacks_state);
             }
         }
     }

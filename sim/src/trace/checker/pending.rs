@@ -60,11 +60,11 @@ impl TraceChecker {
             self.line = check.line;
             match result {
                 QuorumResult::Confirmed if self.now_us.is_none() => {
-                    self.record_inconclusive(invariant, MissingData::Order)
+                    self.record_inconclusive(invariant, MissingData::Order);
                 }
                 QuorumResult::Confirmed => *self.checks.entry(invariant).or_default() += 1,
                 QuorumResult::Impossible(evidence) => {
-                    self.record_check(invariant, false, || evidence)
+                    self.record_check(invariant, false, || evidence);
                 }
                 QuorumResult::Unknown(missing) => self.record_inconclusive(invariant, missing),
             }
