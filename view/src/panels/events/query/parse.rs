@@ -184,9 +184,7 @@ fn values_of(key: FilterKey) -> Vec<&'static str> {
 
 /// Returns the text before the last word of `line`, and the completions that can replace that word.
 pub fn complete(line: &str) -> (&str, Vec<String>) {
-    let start = line
-        .rfind(char::is_whitespace)
-        .map_or(0, |offset| offset + 1);
+    let start = line.trim_end_matches(|c: char| !c.is_whitespace()).len();
     let (before, word) = line.split_at(start);
     let minus = if word.starts_with('-') { "-" } else { "" };
     let bare = &word[minus.len()..];

@@ -303,3 +303,13 @@ fn suggested_filters_parse() {
         parse_query(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
     }
 }
+
+#[test]
+fn completion_splits_at_multi_byte_whitespace() {
+    for space in ['\u{a0}', '\u{3000}'] {
+        let line = format!("term:1{space}ki");
+        let (before, completions) = complete(&line);
+        assert_eq!(before, format!("term:1{space}"));
+        assert!(completions.contains(&"kind:".to_owned()), "{completions:?}");
+    }
+}
