@@ -8,6 +8,9 @@ use form_urlencoded::Serializer;
 use super::{Branch, BranchTree, Fork, MAX_BRANCHES, SavedRun};
 use crate::app::share_link::{ShareLink, decode, encode, pairs, value};
 
+/// Largest branch ID that is accepted on restore. Leaves room for the IDs of later branches.
+const MAX_SAVED_ID: u32 = u32::MAX / 2;
+
 impl BranchTree<SavedRun> {
     /// Serializes all branches. `current_run` is the state of the current branch.
     pub fn save(&self, current_run: &SavedRun) -> String {
@@ -62,11 +65,14 @@ impl BranchTree<SavedRun> {
             });
         }
         let current_run = branches.iter().filter(|branch| branch.stored.is_none());
-        let next = branches.iter().map(|branch| branch.id).max()? + 1;
+        let last_id = branches.iter().map(|branch| branch.id).max()?;
+        if last_id > MAX_SAVED_ID {
+            return None;
+        }
         (current_run.count() == 1).then_some(BranchTree {
             branches,
             current,
-            next_id: next,
+            next_id: last_id + 1,
         })
     }
 }
@@ -107,13 +113,15 @@ mod tests {
         }
         assert!(
             BranchTree::restore(&text, &stored(three, 0)).is_none(),
-            "another run"
+            "restored onto a different run"
         );
         for invalid in [
             "",
             "2",
             "9\nbranch=1",
             &text.replace("branch=0", "branch=2"),
+            &text.replace("branch=0", "branch=4294967294"),
+            &text.replace("branch=0", "branch=4294967295"),
         ] {
             assert!(BranchTree::restore(invalid, &active).is_none(), "{invalid}");
         }
