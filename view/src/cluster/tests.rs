@@ -399,3 +399,10 @@ fn sequence_animation_moves_only_the_playhead() {
     .to_svg(None);
     assert!(!still.contains("@keyframes") && still.contains("var(--t1)"));
 }
+
+#[test]
+fn theme_is_escaped() {
+    let still = record_cluster("servers 3\n", 1_000, 1_000);
+    let svg = still.to_svg(Some("\"><script>"));
+    assert!(svg.contains("data-theme=\"&quot;&gt;&lt;script&gt;\""));
+}

@@ -383,10 +383,12 @@ impl Animation {
     }
 
     /// Renders a standalone SVG document with an embedded style sheet. `theme` sets its
-    /// `data-theme` attribute and is not escaped.
+    /// `data-theme` attribute.
     pub fn to_svg(&self, theme: Option<&str>) -> String {
         let ((width, height), mut text) = (self.size, String::new());
-        let theme = theme.map_or(String::new(), |theme| format!(" data-theme=\"{theme}\""));
+        let theme = theme.map_or(String::new(), |theme| {
+            format!(" data-theme=\"{}\"", escape::xml(theme))
+        });
         let _ = write!(
             text,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"cluster film\" role=\"img\"{theme}><title>"
