@@ -477,8 +477,12 @@ mod tests {
         let reversed = "v=2&scenario=welcome&do=5+at+5ms+heal&do=4+at+4ms+heal";
         assert!(error_message(reversed).contains("in the order of their events"));
         assert!(error_message("v=2&text=servers+many").contains("line 1, column 9"));
-        let many = "&do=1+at+1s+heal".repeat(1_000);
-        assert!(error_message(&format!("v=2&scenario=welcome{many}")).len() > 10);
+        let actions = (1..=MAX_ACTIONS + 1).map(|event| format!("do={event}+at+1s+heal"));
+        let actions = actions.collect::<Vec<_>>().join("&");
+        assert_eq!(
+            error_message(&format!("v=2&scenario=welcome&{actions}")),
+            LinkError::TooManyActions.to_string()
+        );
     }
 
     #[test]
