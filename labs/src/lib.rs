@@ -156,6 +156,12 @@ fn restore<P: LabParameters>(query: &Pairs, world: &World) -> Result<Option<UiCh
     Ok(P::from_query(query, world)?.map(P::into_change))
 }
 
+/// Converts numbers to server IDs.
+#[cfg(test)]
+fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<raftworks_sim::ServerId> {
+    ids.into_iter().map(raftworks_sim::ServerId).collect()
+}
+
 /// Parses a scenario and runs it until `until_us`.
 #[cfg(test)]
 fn run_of(text: &str, until_us: u64) -> raftworks_sim::Run {

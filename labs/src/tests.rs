@@ -111,7 +111,7 @@ fn lab_parameters_round_trip_through_a_url() {
             vec![
                 UiChange::SwitchTab(Tab::Lab("threats")),
                 LabParameters::into_change(AttackCase {
-                    threat: Threat::VotesTwice,
+                    threat: Threat::DoubleVote,
                     protection: Protection::Signatures,
                 }),
             ],

@@ -14,7 +14,7 @@ use super::case::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
 use super::set_timeouts;
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::{CsvWriter, format_number};
-use crate::experiment::statistics::{Sample, median_delay_us};
+use crate::experiment::statistics::{SECONDS_PER_YEAR, Sample, median_delay_us};
 use crate::experiment::{Experiment, ExperimentReport, TrialSource};
 use crate::t;
 
@@ -27,7 +27,7 @@ pub const HEARTBEAT_RANGE_US: RangeInclusive<u64> = 1_000..=10_000_000;
 /// The supported cluster sizes.
 pub const SERVER_RANGE: RangeInclusive<u64> = 3..=25;
 
-const YEAR_US: f64 = 365.25 * 24.0 * 3_600.0 * 1e6;
+const YEAR_US: f64 = SECONDS_PER_YEAR * 1e6;
 /// The candidate widths of the timeout range, as multiples of the time that a vote takes.
 const RANGE_WIDTHS: [u64; 5] = [4, 8, 12, 16, 24];
 /// The message loss that is assumed even for a lossless cluster.

@@ -190,14 +190,8 @@ impl BenchmarkReport {
 fn describe_ratio(ratio: &Ratio) -> String {
     match ratio.value {
         _ if !ratio.is_significant() => t!("performance-same").to_owned(),
-        ..1.0 => t!(
-            "performance-less",
-            format_change = format_change(ratio.value)
-        ),
-        _ => t!(
-            "performance-more",
-            format_change = format_change(ratio.value)
-        ),
+        ..1.0 => t!("performance-less", percent = format_change(ratio.value)),
+        _ => t!("performance-more", percent = format_change(ratio.value)),
     }
 }
 

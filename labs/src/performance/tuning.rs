@@ -195,7 +195,7 @@ impl TuningReport {
             } else {
                 t!(
                     "performance-better",
-                    format_change = format_change(best / baseline)
+                    percent = format_change(best / baseline)
                 )
             },
             details: t!("performance-how-tried").to_owned(),

@@ -1,6 +1,6 @@
 //! Recommends adding or removing voters when that would improve a cluster's availability.
 
-use raftworks_sim::{Members, Quorums as Sizes, ServerId};
+use raftworks_sim::{Members, Quorums, ServerId};
 
 use crate::quorum::tolerance::QuorumSystem;
 
@@ -39,7 +39,7 @@ pub fn recommend_voters(
     // Witnesses and custom quorum sizes are deliberate choices, so leave them alone.
     let is_plain = members.witnesses().is_empty();
     if !is_plain
-        || members.quorums() != Sizes::majority(current.len())
+        || members.quorums() != Quorums::majority(current.len())
         || current.len() > MAX_ANALYZED_VOTERS
     {
         return None;

@@ -32,7 +32,7 @@ pub fn reduce(app: &AppState, change: &UiChange) -> AppState {
         UiChange::SwitchTab(_) => question = QuorumQuestion::default(),
         // The hypothetical failures have just been injected.
         UiChange::ActionApplied if matches!(question, QuorumQuestion::Failures(_)) => {
-            question = QuorumQuestion::default()
+            question = QuorumQuestion::default();
         }
         // The click belongs to the partition that is being drawn.
         UiChange::Select(Selection::Server(_)) if app.partition_side.is_some() => return next,

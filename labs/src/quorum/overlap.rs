@@ -71,10 +71,7 @@ pub fn disjoint_excluding_unreachable(
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
-        ids.into_iter().map(ServerId).collect()
-    }
+    use crate::ids;
 
     #[test]
     fn election_quorums_must_overlap_all_other_quorums() {

@@ -6,8 +6,8 @@
 use std::fmt;
 
 use raftworks_sim::{
-    Configuration, ConfigurationError, Leave, MemberChange, MemberSettings, Members,
-    Quorums as Sizes, Selector, ServerId,
+    Configuration, ConfigurationError, Leave, MemberChange, MemberSettings, Members, Quorums,
+    Selector, ServerId,
 };
 
 use crate::quorum::tolerance::{QuorumSystem, TooManyVoters};
@@ -148,7 +148,7 @@ pub fn plan(
 }
 
 fn settings_of(members: &Members) -> MemberSettings {
-    let majority = Sizes::majority(members.voters().len());
+    let majority = Quorums::majority(members.voters().len());
     MemberSettings {
         voters: members.voters().to_vec(),
         learners: members.learners().to_vec(),
@@ -255,10 +255,7 @@ impl Planner {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
-        ids.into_iter().map(ServerId).collect()
-    }
+    use crate::ids;
 
     /// Formats each step of a plan as its change, fault tolerance and warning.
     fn steps(
@@ -333,7 +330,7 @@ mod tests {
     #[test]
     fn unsafe_single_server_change_needs_joint_consensus() {
         let members = Members::new(ids(1..=5)).unwrap();
-        let sizes = Sizes {
+        let sizes = Quorums {
             election: 4,
             commit: 2,
         };

@@ -314,13 +314,10 @@ fn singletons(set: VoterMask) -> impl Iterator<Item = VoterMask> {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::{Leave, Members, Quorums as Sizes};
+    use raftworks_sim::{Leave, Members, Quorums};
 
     use super::*;
-
-    fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
-        ids.into_iter().map(ServerId).collect()
-    }
+    use crate::ids;
 
     fn members(voters: impl IntoIterator<Item = u64>) -> Members {
         Members::new(ids(voters)).unwrap()
@@ -393,7 +390,7 @@ mod tests {
         assert_eq!(quorums.minimal_quorums(), [[1, 2], [1, 3], [2, 3]].map(ids));
         let small = members(1..=2).with_witnesses(ids([2])).unwrap();
         let small = small
-            .with_quorums(Sizes {
+            .with_quorums(Quorums {
                 election: 2,
                 commit: 1,
             })
@@ -420,7 +417,7 @@ mod tests {
 
     #[test]
     fn election_quorum_limits_fault_tolerance() {
-        let sizes = Sizes {
+        let sizes = Quorums {
             election: 4,
             commit: 2,
         };

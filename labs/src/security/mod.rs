@@ -45,7 +45,7 @@ pub enum Attacker {
 
 /// Defines `Threat` from a table of variants, scenario names, attackers and expected outcomes.
 macro_rules! threats {
-    ($($(#[$doc:meta])* $Threat:ident: $name:literal, $who:ident, $expected:expr;)*) => {
+    ($($(#[$doc:meta])* $Threat:ident: $name:literal, $attacker:ident, $expected:expr;)*) => {
         /// A built-in attack.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Threat { $($(#[$doc])* $Threat,)* }
@@ -62,7 +62,7 @@ macro_rules! threats {
 
             /// Returns the kind of attacker that carries out the attack.
             pub const fn attacker(self) -> Attacker {
-                match self { $(Threat::$Threat => Attacker::$who,)* }
+                match self { $(Threat::$Threat => Attacker::$attacker,)* }
             }
 
             /// Returns the outcome that Raft and the cryptography predict at each protection level,
@@ -85,49 +85,49 @@ use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 
 threats! {
     /// Eavesdrops on the commands that clients write.
-    Reads: "eavesdrop", Network, [Read, Read, Read, Stopped, Stopped];
+    Eavesdrop: "eavesdrop", Network, [Read, Read, Read, Stopped, Stopped];
     /// Cuts the links between servers.
-    Cuts: "cut-links", Network, [NoLeader; 5];
+    CutLinks: "cut-links", Network, [NoLeader; 5];
     /// Forges a message with a higher term.
-    LaterTerm: "forge-term", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    ForgeTerm: "forge-term", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Forges votes.
-    Votes: "forge-votes", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    ForgeVotes: "forge-votes", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Forges a log entry.
-    Entries: "forge-entry", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    ForgeEntry: "forge-entry", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Raises the commit index in a message.
-    Commit: "alter-commit", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    AlterCommit: "alter-commit", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Replays the last heartbeat of a crashed leader.
-    Heartbeat: "replay-heartbeat", Network, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
+    ReplayHeartbeat: "replay-heartbeat", Network, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
     /// Delays heartbeats and releases them after the leader has crashed.
-    Held: "delay-heartbeats", Network, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
+    DelayHeartbeats: "delay-heartbeats", Network, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
     /// Redirects a vote to another candidate.
-    Redirected: "redirect-vote", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    RedirectVote: "redirect-vote", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Reflects a server's messages back to it.
-    Reflected: "reflect", Network, [Harmless, Stopped, Stopped, Stopped, Stopped];
+    Reflect: "reflect", Network, [Harmless, Stopped, Stopped, Stopped, Stopped];
     /// Floods a server with more messages than it can process.
     Flood: "flood", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Adds attacker-controlled voters to the cluster (a Sybil attack).
-    Phantoms: "sybil", Network, [Broken, Broken, Broken, Broken, Stopped];
+    Sybil: "sybil", Network, [Broken, Broken, Broken, Broken, Stopped];
     /// Impersonates a removed server, using its old keys.
-    Removed: "stale-keys", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    StaleKeys: "stale-keys", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Votes for two candidates in the same term.
-    VotesTwice: "double-vote", Insider, [Broken, Broken, Broken, Broken, Caught];
+    DoubleVote: "double-vote", Insider, [Broken, Broken, Broken, Broken, Caught];
     /// Acknowledges entries that it has not stored.
     FalseAcknowledgement: "false-ack", Insider, [Broken; 5];
     /// Equivocates as leader, by sending different entries to different followers.
-    TwoStories: "equivocate", Insider, [Broken, Broken, Broken, Broken, Caught];
+    Equivocate: "equivocate", Insider, [Broken, Broken, Broken, Broken, Caught];
     /// Votes for candidates whose logs are behind its own.
-    IgnoresLogs: "ignore-logs", Insider, [Broken; 5];
+    IgnoreLogs: "ignore-logs", Insider, [Broken; 5];
     /// Repeatedly increments the term.
-    InflatesTerms: "inflate-terms", Insider, [NoLeader; 5];
+    InflateTerms: "inflate-terms", Insider, [NoLeader; 5];
     /// Floods the other servers with more messages than they can process.
-    Floods: "insider-flood", Insider, [NoLeader; 5];
+    InsiderFlood: "insider-flood", Insider, [NoLeader; 5];
     /// Floods servers that enforce a per-peer rate limit.
-    FloodsLimited: "limited-flood", Insider, [Stopped; 5];
+    RateLimitedFlood: "limited-flood", Insider, [Stopped; 5];
     /// Stops sending messages.
     Silent: "silent", Insider, [Harmless; 5];
     /// Rolls its disk back to an old copy.
-    OldDisk: "disk-rollback", Insider, [Broken, Broken, Broken, Broken, Caught];
+    DiskRollback: "disk-rollback", Insider, [Broken, Broken, Broken, Broken, Caught];
 }
 
 /// The effect of an attack, ordered from most to least severe.
@@ -186,7 +186,7 @@ impl Threat {
     /// protection, if there is one.
     pub const fn with_mitigation(self) -> Option<Threat> {
         match self {
-            Threat::Floods => Some(Threat::FloodsLimited),
+            Threat::InsiderFlood => Some(Threat::RateLimitedFlood),
             _ => None,
         }
     }
@@ -346,7 +346,7 @@ mod tests {
 
     #[test]
     fn tampered_evidence_is_rejected() {
-        let scenario = Threat::VotesTwice.scenario(Protection::Signatures).unwrap();
+        let scenario = Threat::DoubleVote.scenario(Protection::Signatures).unwrap();
         let (world, verifier) = run_with_crypto(&scenario, scenario.seed);
         let evidence = verifier.evidence(&world.proofs()[0]).unwrap();
         let [first, second] = evidence.verify().unwrap();

@@ -97,9 +97,9 @@ impl Threat {
         needs_leader: bool,
         attack: &Scenario,
     ) -> Result<Vec<(&'static str, ServerId)>, UnmetPrecondition> {
-        let min_running = if self == Threat::Commit { 4 } else { 3 };
+        let min_running = if self == Threat::AlterCommit { 4 } else { 3 };
         let voters = world.resolve(&Selector::Voters);
-        if self == Threat::Phantoms {
+        if self == Threat::Sybil {
             let first_three = voters == [1, 2, 3].map(ServerId);
             return match world.hosts().len() {
                 7.. if first_three && world.leader().is_some() => Ok(Vec::new()),
@@ -198,8 +198,8 @@ mod tests {
                         Ok(scenario) => scenario,
                         Err(missing) => {
                             let known = [
-                                (Threat::Commit, UnmetPrecondition::Servers(4)),
-                                (Threat::Phantoms, UnmetPrecondition::SpareServers),
+                                (Threat::AlterCommit, UnmetPrecondition::Servers(4)),
+                                (Threat::Sybil, UnmetPrecondition::SpareServers),
                             ];
                             assert!(known.contains(&(threat, missing)), "{threat:?} {missing:?}");
                             continue;
@@ -217,8 +217,8 @@ mod tests {
                         )
                     };
                     // On fast links, there are few messages in flight to delay.
-                    let is_equivalent =
-                        is_mild(outcome) && (is_mild(expected) || threat == Threat::Held);
+                    let is_equivalent = is_mild(outcome)
+                        && (is_mild(expected) || threat == Threat::DelayHeartbeats);
                     if outcome != expected && !is_equivalent {
                         let name = threat.name();
                         failures.push(format!("{servers} {name} {protection:?}: {outcome:?}"));

@@ -26,7 +26,7 @@ impl Default for AttackCase {
     /// authenticated.
     fn default() -> AttackCase {
         AttackCase {
-            threat: Threat::Heartbeat,
+            threat: Threat::ReplayHeartbeat,
             protection: Protection::Mac,
         }
     }
@@ -34,17 +34,17 @@ impl Default for AttackCase {
 
 /// The most instructive attacks.
 pub const FEATURED_THREATS: [Threat; 12] = [
-    Threat::Reads,
-    Threat::Cuts,
-    Threat::Entries,
-    Threat::LaterTerm,
-    Threat::Heartbeat,
-    Threat::Held,
-    Threat::Phantoms,
-    Threat::VotesTwice,
-    Threat::TwoStories,
+    Threat::Eavesdrop,
+    Threat::CutLinks,
+    Threat::ForgeEntry,
+    Threat::ForgeTerm,
+    Threat::ReplayHeartbeat,
+    Threat::DelayHeartbeats,
+    Threat::Sybil,
+    Threat::DoubleVote,
+    Threat::Equivocate,
     Threat::FalseAcknowledgement,
-    Threat::Floods,
+    Threat::InsiderFlood,
     Threat::Silent,
 ];
 
@@ -159,20 +159,22 @@ fn outcome_reason(threat: Threat, protection: Protection, result: &AttackResult)
     let insider = threat.attacker() == Attacker::Insider;
     let signed = protection == Protection::Signatures;
     match result.outcome {
-        AttackOutcome::Stopped if threat == Threat::Phantoms => t!("security-not-signed"),
-        _ if threat == Threat::Phantoms => t!("security-nobody-signs"),
+        AttackOutcome::Stopped if threat == Threat::Sybil => t!("security-not-signed"),
+        _ if threat == Threat::Sybil => t!("security-nobody-signs"),
         AttackOutcome::Harmless => t!("security-tolerated"),
         AttackOutcome::Stopped => match result.rejected {
             [0, 0, 0, 0] => t!("security-hidden"),
             [0, 0, 0, _] => t!("security-too-many"),
             [0, 0, ..] => t!("security-too-old"),
             [0, ..] => t!("security-repeated"),
-            _ if threat == Threat::Removed => t!("security-renewed"),
+            _ if threat == Threat::StaleKeys => t!("security-renewed"),
             _ => t!("security-forged"),
         },
         AttackOutcome::Caught => t!("security-insider-signs"),
         AttackOutcome::Broken if insider && signed => t!("security-no-proof"),
-        AttackOutcome::NoLeader if insider || threat == Threat::Cuts => t!("security-no-key-helps"),
+        AttackOutcome::NoLeader if insider || threat == Threat::CutLinks => {
+            t!("security-no-key-helps")
+        }
         AttackOutcome::Broken if insider => t!("security-insider-may"),
         AttackOutcome::Read if protection == Protection::Off => t!("security-unhidden"),
         _ if protection == Protection::Off => t!("security-nothing-protects"),
@@ -190,20 +192,20 @@ mod tests {
     #[test]
     fn replay_protection_stops_a_replayed_heartbeat() {
         let of = |protection| {
-            let scenario = Threat::Heartbeat.scenario(protection).unwrap();
+            let scenario = Threat::ReplayHeartbeat.scenario(protection).unwrap();
             run_attack(&scenario, scenario.seed)
         };
         let results = PROTECTIONS.map(of);
-        let mac = view(Threat::Heartbeat, Protection::Mac, &results).unwrap();
+        let mac = view(Threat::ReplayHeartbeat, Protection::Mac, &results).unwrap();
         assert_eq!(mac.headline, "A dead leader’s last heartbeat.");
         assert_eq!(mac.reason, t!("security-genuine"));
         let with_anti_replay = AttackCase {
-            threat: Threat::Heartbeat,
+            threat: Threat::ReplayHeartbeat,
             protection: Protection::AntiReplay,
         };
         let mitigation = Some((with_anti_replay, "Add replay protection"));
         assert_eq!(mac.mitigation, mitigation);
-        let anti_replay = view(Threat::Heartbeat, Protection::AntiReplay, &results).unwrap();
+        let anti_replay = view(Threat::ReplayHeartbeat, Protection::AntiReplay, &results).unwrap();
         assert_eq!(
             (anti_replay.reason, anti_replay.mitigation),
             (t!("security-repeated"), None)

@@ -327,8 +327,8 @@ consequence-again-usual = Ein Kandidat ohne Mehrheit wartet ein weiteres Wahl-Ti
 consequence-again = Ein Kandidat ohne Mehrheit versucht es frühestens nach { $duration } wieder; hin und zurück dauert es bis zu { $round_trip }.
 consequence-again-soon = Ein Kandidat ohne Mehrheit versucht es nach { $duration } wieder; hin und zurück dauert es bis zu { $round_trip }: zu früh, die Stimmen reisen noch.
 consequence-asks = Höchstens etwa { $rate } Anfragen pro Sekunde.
-consequence-reach = Server { $leader } führt und erreicht { $reaches } Wähler in beiden Richtungen, sich selbst eingerechnet; { $needs } braucht es: genug zum Committen.
-consequence-reach-few = Server { $leader } führt und erreicht { $reaches } Wähler in beiden Richtungen, sich selbst eingerechnet; { $needs } braucht es: zu wenige zum Committen.
+consequence-reach = Server { $leader } führt und erreicht { $reachable } Wähler in beiden Richtungen, sich selbst eingerechnet; { $quorum } braucht es: genug zum Committen.
+consequence-reach-few = Server { $leader } führt und erreicht { $reachable } Wähler in beiden Richtungen, sich selbst eingerechnet; { $quorum } braucht es: zu wenige zum Committen.
 consequence-drifts = Uhren unterscheiden sich um { $drift }, Leases erlauben { $bound }: eine Lease kann ihren Leader überdauern, und Leseanfragen können Veraltetes liefern.
 
 ## Raft options

@@ -327,8 +327,8 @@ consequence-again-usual = A candidate without a majority waits another election 
 consequence-again = A candidate without a majority tries again after { $duration } at the soonest; a round trip takes up to { $round_trip }.
 consequence-again-soon = A candidate without a majority tries again after { $duration }; a round trip takes up to { $round_trip }: too soon, the votes are still travelling.
 consequence-asks = About { $rate } requests a second at most.
-consequence-reach = Server { $leader } leads and reaches { $reaches } voters both ways, itself included; { $needs } are needed: enough to commit.
-consequence-reach-few = Server { $leader } leads and reaches { $reaches } voters both ways, itself included; { $needs } are needed: too few to commit.
+consequence-reach = Server { $leader } leads and reaches { $reachable } voters both ways, itself included; { $quorum } are needed: enough to commit.
+consequence-reach-few = Server { $leader } leads and reaches { $reachable } voters both ways, itself included; { $quorum } are needed: too few to commit.
 consequence-drifts = Clocks differ by { $drift }, leases allow for { $bound }: a lease may outlive its leader, and reads may be stale.
 
 ## Raft options

@@ -319,7 +319,7 @@ impl AppState {
             UiChange::Select(selection) => next.select(selection),
             UiChange::ActionApplied => next.is_menu_dismissed = true,
             UiChange::SetConfirmation(ref confirmation) => {
-                next.confirmation.clone_from(confirmation)
+                next.confirmation.clone_from(confirmation);
             }
             UiChange::ShowControls(selection) => {
                 next.selection = selection;

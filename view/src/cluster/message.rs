@@ -24,8 +24,6 @@ pub(super) struct MessageMarker {
     reply: bool,
     /// Symbol drawn inside the circle.
     symbol: Cow<'static, str>,
-    /// Whether the message is routine, such as a heartbeat or an acknowledgement.
-    small: bool,
     /// Whether the message is a client request or response.
     client: bool,
     /// Whether the message will be lost.
@@ -191,7 +189,6 @@ fn carries_entries(in_flight: &InFlightMessage) -> bool {
 
 /// Builds the view of a message, unselected and without a note.
 fn message(in_flight: &InFlightMessage, servers: usize) -> MessageMarker {
-    let (glyph, small) = symbol(&in_flight.packet);
     let client = matches!(
         in_flight.id.kind,
         MessageKind::Request | MessageKind::Response
@@ -200,8 +197,7 @@ fn message(in_flight: &InFlightMessage, servers: usize) -> MessageMarker {
     MessageMarker {
         id: in_flight.id,
         reply: in_flight.id.kind.is_reply(),
-        symbol: glyph,
-        small,
+        symbol: symbol(&in_flight.packet),
         client,
         will_be_lost,
         held: in_flight.held_at.is_some(),
@@ -213,41 +209,39 @@ fn message(in_flight: &InFlightMessage, servers: usize) -> MessageMarker {
     }
 }
 
-/// Returns the symbol for a packet, and whether the packet is routine.
-fn symbol(packet: &Packet) -> (Cow<'static, str>, bool) {
+/// Returns the symbol for a packet.
+fn symbol(packet: &Packet) -> Cow<'static, str> {
     match packet {
         Packet::Raft(message) => match &message.body {
-            Body::RequestVote { .. } => ("?".into(), false),
-            Body::RequestVoteReply { granted: true } => ("+".into(), false),
-            Body::AppendEntries { entries, .. } if entries.is_empty() => ("".into(), true),
-            Body::AppendEntries { entries, .. } => (entries.len().to_string().into(), false),
-            Body::AppendEntriesAccepted { .. }
-            | Body::RequestPreVoteReply { granted: true, .. } => ("+".into(), true),
+            Body::RequestVote { .. } => "?".into(),
+            Body::AppendEntries { entries, .. } if entries.is_empty() => "".into(),
+            Body::AppendEntries { entries, .. } => entries.len().to_string().into(),
+            Body::RequestVoteReply { granted: true }
+            | Body::AppendEntriesAccepted { .. }
+            | Body::InstallSnapshotReply { .. }
+            | Body::RequestPreVoteReply { granted: true, .. } => "+".into(),
             Body::RequestVoteReply { granted: false }
             | Body::RequestPreVoteReply { granted: false, .. }
             | Body::ReadIndexReply { index: None, .. }
-            | Body::AppendEntriesRejected { .. } => ("−".into(), false),
-            Body::RequestPreVote { .. } => ("¿".into(), false),
-            Body::InstallSnapshot { .. } => ("S".into(), false),
-            Body::InstallSnapshotReply { installed, .. } => ("+".into(), !installed),
-            Body::TimeoutNow => ("!".into(), false),
-            Body::ReadIndex { .. } | Body::ReadIndexReply { .. } => ("R".into(), false),
+            | Body::AppendEntriesRejected { .. } => "−".into(),
+            Body::RequestPreVote { .. } => "¿".into(),
+            Body::InstallSnapshot { .. } => "S".into(),
+            Body::TimeoutNow => "!".into(),
+            Body::ReadIndex { .. } | Body::ReadIndexReply { .. } => "R".into(),
         },
         Packet::Request(request) => match request.invocation {
             Invocation::Command(ref command) => match command.kind() {
-                CommandKind::Set { .. } => ("W".into(), false),
-                CommandKind::CompareAndSet { .. } => ("C".into(), false),
-                CommandKind::Get => ("R".into(), false),
+                CommandKind::Set { .. } => "W".into(),
+                CommandKind::CompareAndSet { .. } => "C".into(),
+                CommandKind::Get => "R".into(),
             },
-            Invocation::Read { .. } => ("R".into(), false),
+            Invocation::Read { .. } => "R".into(),
         },
         Packet::Response(response) => match response.body {
-            ResponseBody::Done { .. } | ResponseBody::Value { .. } => ("✓".into(), false),
-            ResponseBody::NotLeader { .. } => ("→".into(), false),
-            ResponseBody::Overwritten | ResponseBody::Busy | ResponseBody::Failed => {
-                ("−".into(), false)
-            }
+            ResponseBody::Done { .. } | ResponseBody::Value { .. } => "✓".into(),
+            ResponseBody::NotLeader { .. } => "→".into(),
+            ResponseBody::Overwritten | ResponseBody::Busy | ResponseBody::Failed => "−".into(),
         },
-        Packet::Key { .. } => ("K".into(), false),
+        Packet::Key { .. } => "K".into(),
     }
 }

@@ -19,7 +19,7 @@ const MILLION: u32 = 1_000_000;
 pub(super) fn groups(run: &Run, id: u32) -> Vec<ControlGroup> {
     if id == 0 {
         let controls = vec![
-            Control::button(ControlId::SendAgain, Action::SendAgain { to: None }),
+            Control::button(ControlId::Resend, Action::SendAgain { to: None }),
             Control::button(ControlId::Abandon, Action::Abandon),
         ];
         return vec![group(None, true, controls)];
@@ -129,12 +129,12 @@ impl WorkloadClient {
             let presets = [1, 2, 4, 8, 16, 32, 64];
             let open = |max_outstanding| {
                 self.restart_with("outstanding", |client| {
-                    client.open_loop_limit = Some(max_outstanding)
+                    client.open_loop_limit = Some(max_outstanding);
                 })
             };
             let max_outstanding = max_outstanding.to_string();
             controls.push(Control::slider(
-                ControlId::ClientOpen,
+                ControlId::ClientOutstanding,
                 max_outstanding,
                 &presets,
                 open,
@@ -190,7 +190,7 @@ impl WorkloadClient {
                 keys,
             ),
             self.select(
-                ControlId::ClientSpread,
+                ControlId::ClientKeyDistribution,
                 &distributions,
                 current.key_distribution,
                 |client, distribution| client.key_distribution = distribution,
@@ -224,7 +224,7 @@ impl WorkloadClient {
                 |client, ppm| client.duplicate_ppm = ppm,
             ),
             self.percent_slider(
-                ControlId::ClientGivesUp,
+                ControlId::ClientAbandonRate,
                 "abandon",
                 (current.abandon_ppm, MILLION),
                 |client, ppm| client.abandon_ppm = ppm,

@@ -41,10 +41,10 @@ fn partitions(world: &World) -> Vec<Control> {
     let majority = Action::Partition(vec![vec![Majority], vec![Rest]]);
     vec![
         leader_button(ControlId::IsolateLeader, server::isolate(Leader)),
-        leader_button(ControlId::LeaderMute, cut(Leader, All)),
-        leader_button(ControlId::LeaderDeaf, cut(All, Leader)),
-        leader_button(ControlId::LeaderFlaps, flaps),
-        Control::button(ControlId::Majority, majority),
+        leader_button(ControlId::CutLeaderOutbound, cut(Leader, All)),
+        leader_button(ControlId::CutLeaderInbound, cut(All, Leader)),
+        leader_button(ControlId::FlapLeaderLinks, flaps),
+        Control::button(ControlId::PartitionMajority, majority),
         shape(ControlId::Bridge, Topology::Bridge(Newest)),
         shape(ControlId::Ring, Topology::Ring),
         shape(ControlId::Chain, Topology::Chain),
@@ -93,8 +93,8 @@ fn timers(world: &World) -> Vec<Control> {
     let together = clock_jumps(&waiting, |_| first_us);
     let apart = clock_jumps(&waiting, |index| last_us * (index + 1) / count);
     vec![
-        Control::button(ControlId::TimersTogether, together),
-        Control::button(ControlId::TimersApart, apart),
+        Control::button(ControlId::SynchronizeTimers, together),
+        Control::button(ControlId::StaggerTimers, apart),
         Control::button(ControlId::AllStartElection, Action::Campaign(Selector::All)),
     ]
 }

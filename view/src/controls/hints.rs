@@ -245,13 +245,13 @@ fn option_hint(consequence: &Consequence) -> String {
         }
         Consequence::LeaderReach {
             leader,
-            reachable: reaches,
-            quorum: needs,
+            reachable,
+            quorum,
         } => {
             if is_warning {
-                t!("consequence-reach-few", leader, reaches, needs)
+                t!("consequence-reach-few", leader, reachable, quorum)
             } else {
-                t!("consequence-reach", leader, reaches, needs)
+                t!("consequence-reach", leader, reachable, quorum)
             }
         }
         _ => String::new(),

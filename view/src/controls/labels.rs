@@ -16,7 +16,7 @@ pub struct ControlText {
     /// Short description, used as a tooltip.
     pub title: &'static str,
     /// Additional search keywords.
-    pub also: &'static str,
+    pub keywords: &'static str,
 }
 
 /// Looks up a [`ControlText`] by message id.
@@ -25,7 +25,7 @@ macro_rules! control_text {
         ControlText {
             label: t!($id),
             title: t!(concat!($id, ".title")),
-            also: t!(concat!($id, ".also")),
+            keywords: t!(concat!($id, ".also")),
         }
     };
 }
@@ -34,7 +34,7 @@ macro_rules! control_text {
 pub fn control_text(id: ControlId) -> ControlText {
     match id {
         ControlId::Crash => control_text!("control-crash"),
-        ControlId::CrashKeeping => control_text!("control-crash-keeping"),
+        ControlId::CrashPartialWrites => control_text!("control-crash-keeping"),
         ControlId::CrashTorn => control_text!("control-crash-torn"),
         ControlId::Restart => control_text!("control-restart"),
         ControlId::Pause => control_text!("control-pause"),
@@ -50,18 +50,18 @@ pub fn control_text(id: ControlId) -> ControlText {
         ControlId::Wipe => control_text!("control-wipe"),
         ControlId::Readmit => control_text!("control-readmit"),
         ControlId::ForceMembers => control_text!("control-force-members"),
-        ControlId::MayLead => control_text!("control-may-lead"),
-        ControlId::OwnTimeout => control_text!("control-own-timeout"),
+        ControlId::Electable => control_text!("control-may-lead"),
+        ControlId::ElectionTimeout => control_text!("control-own-timeout"),
         ControlId::Backup => control_text!("control-backup"),
         ControlId::RollBack => control_text!("control-roll-back"),
         ControlId::DiskState => control_text!("control-disk-state"),
-        ControlId::DiskTakes => control_text!("control-disk-takes"),
-        ControlId::DiskLoses => control_text!("control-disk-loses"),
-        ControlId::Slow => control_text!("control-slow"),
+        ControlId::DiskLatency => control_text!("control-disk-takes"),
+        ControlId::LoseEntries => control_text!("control-disk-loses"),
+        ControlId::ProcessingDelay => control_text!("control-slow"),
         ControlId::ClockRate => control_text!("control-clock-rate"),
         ControlId::ClockAhead => control_text!("control-clock-ahead"),
         ControlId::ClockBack => control_text!("control-clock-back"),
-        ControlId::ClockRight => control_text!("control-clock-right"),
+        ControlId::ResetClock => control_text!("control-clock-right"),
         ControlId::Priority => control_text!("control-priority"),
         ControlId::Drop => control_text!("control-drop"),
         ControlId::Duplicate => control_text!("control-duplicate"),
@@ -78,41 +78,41 @@ pub fn control_text(id: ControlId) -> ControlText {
         ControlId::Latency => control_text!("control-latency"),
         ControlId::Jitter => control_text!("control-jitter"),
         ControlId::Loss => control_text!("control-loss"),
-        ControlId::Repeat => control_text!("control-repeat"),
+        ControlId::Duplication => control_text!("control-repeat"),
         ControlId::Corrupt => control_text!("control-corrupt"),
         ControlId::Stragglers => control_text!("control-stragglers"),
         ControlId::Bandwidth => control_text!("control-bandwidth"),
         ControlId::Capacity => control_text!("control-capacity"),
-        ControlId::PlainLink => control_text!("control-plain-link"),
+        ControlId::ResetLink => control_text!("control-plain-link"),
         ControlId::IsolateLeader => control_text!("control-isolate-leader"),
-        ControlId::Majority => control_text!("control-majority"),
-        ControlId::LeaderMute => control_text!("control-leader-mute"),
-        ControlId::LeaderDeaf => control_text!("control-leader-deaf"),
-        ControlId::LeaderFlaps => control_text!("control-leader-flaps"),
+        ControlId::PartitionMajority => control_text!("control-majority"),
+        ControlId::CutLeaderOutbound => control_text!("control-leader-mute"),
+        ControlId::CutLeaderInbound => control_text!("control-leader-deaf"),
+        ControlId::FlapLeaderLinks => control_text!("control-leader-flaps"),
         ControlId::Bridge => control_text!("control-bridge"),
         ControlId::Ring => control_text!("control-ring"),
         ControlId::Chain => control_text!("control-chain"),
         ControlId::HealAll => control_text!("control-heal-all"),
-        ControlId::TimersTogether => control_text!("control-timers-together"),
-        ControlId::TimersApart => control_text!("control-timers-apart"),
+        ControlId::SynchronizeTimers => control_text!("control-timers-together"),
+        ControlId::StaggerTimers => control_text!("control-timers-apart"),
         ControlId::AllStartElection => control_text!("control-all-start-election"),
-        ControlId::SendAgain => control_text!("control-send-again"),
+        ControlId::Resend => control_text!("control-send-again"),
         ControlId::Abandon => control_text!("control-abandon"),
         ControlId::Servers => control_text!("control-servers"),
         ControlId::AddClient => control_text!("control-add-client"),
         ControlId::RemoveClient => control_text!("control-remove-client"),
         ControlId::ClientLoop => control_text!("control-client-loop"),
         ControlId::ClientPause => control_text!("control-client-pause"),
-        ControlId::ClientOpen => control_text!("control-client-open"),
+        ControlId::ClientOutstanding => control_text!("control-client-open"),
         ControlId::ClientTimeout => control_text!("control-client-timeout"),
         ControlId::ClientKeys => control_text!("control-client-keys"),
-        ControlId::ClientSpread => control_text!("control-client-spread"),
+        ControlId::ClientKeyDistribution => control_text!("control-client-spread"),
         ControlId::ClientReads => control_text!("control-client-reads"),
         ControlId::ClientReadMode => control_text!("control-client-read-mode"),
         ControlId::ClientCas => control_text!("control-client-cas"),
         ControlId::ClientRetry => control_text!("control-client-retry"),
         ControlId::ClientDuplicate => control_text!("control-client-duplicate"),
-        ControlId::ClientGivesUp => control_text!("control-client-gives-up"),
+        ControlId::ClientAbandonRate => control_text!("control-client-gives-up"),
     }
 }
 
@@ -187,7 +187,7 @@ pub struct OptionText {
     /// Description of the option's purpose. Empty for rules.
     pub purpose: &'static str,
     /// Additional search keywords.
-    pub also: &'static str,
+    pub keywords: &'static str,
 }
 
 /// Looks up an [`OptionText`] by message id.
@@ -196,7 +196,7 @@ macro_rules! option_text {
         OptionText {
             label: t!($id),
             purpose: t!(concat!($id, ".purpose")),
-            also: t!(concat!($id, ".also")),
+            keywords: t!(concat!($id, ".also")),
         }
     };
 }
@@ -257,7 +257,7 @@ fn rule_option(rule: Rule) -> OptionText {
     OptionText {
         label: text.sentence,
         purpose: "",
-        also: text.keywords,
+        keywords: text.keywords,
     }
 }
 

@@ -208,7 +208,7 @@ pub(super) fn settings(world: &World, selected: &Links<'_>) -> Vec<Control> {
     controls.extend([
         Control::field(ControlId::Flap, cycle, flap)
             .with_consequence(flaps.map(|(cycle, _)| Consequence::flaps(world, cycle))),
-        Control::button(ControlId::PlainLink, selected.change(defaults())),
+        Control::button(ControlId::ResetLink, selected.change(defaults())),
     ]);
     controls
 }
@@ -240,7 +240,7 @@ fn probabilities(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [
             .with_consequence(Consequence::loss(world, worst.loss_ppm, false)),
         selected
             .slider(
-                ControlId::Repeat,
+                ControlId::Duplication,
                 |s| Percent(s.duplicate_ppm),
                 &probabilities,
                 duplicate,

@@ -215,7 +215,7 @@ impl Control {
             key: id.key().to_owned(),
             label: text.label.to_owned(),
             title: text.title,
-            keywords: text.also,
+            keywords: text.keywords,
             input,
             enabled: true,
             consequence: None,

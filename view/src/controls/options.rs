@@ -107,7 +107,7 @@ fn view(world: &World, setting: Setting) -> OptionView {
             key,
             label,
             title: "",
-            keywords: text.also,
+            keywords: text.keywords,
             input: input(world, setting, current),
             enabled: true,
             consequence: Consequence::setting(world, &setting),

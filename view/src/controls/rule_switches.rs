@@ -52,7 +52,7 @@ pub fn modified_badge(world: &World) -> Option<String> {
 
 /// Returns the badge text that counts the rules that are disabled now (`off`) or, if there are
 /// none, those that were disabled earlier (`ever_off`). Returns `None` if both are empty.
-pub fn modified_label(off: &[Rule], ever_off: &[Rule]) -> Option<String> {
+fn modified_label(off: &[Rule], ever_off: &[Rule]) -> Option<String> {
     let count_text = |rules: &[Rule]| match rules {
         [] => None,
         _ => Some(t!("page-rules", count = rules.len())),

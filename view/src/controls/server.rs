@@ -131,7 +131,11 @@ fn data_loss_controls(host: &Host, target: &Selector) -> Vec<Control> {
     let mut controls = Vec::new();
     if host.is_up() {
         controls.push(Control::button(ControlId::CrashTorn, crash(0, true)));
-        controls.push(Control::field(ControlId::CrashKeeping, 1, crash(1, false)));
+        controls.push(Control::field(
+            ControlId::CrashPartialWrites,
+            1,
+            crash(1, false),
+        ));
     }
     let backup = Action::Fault(Fault::Backup(target()));
     controls.push(Control::button(ControlId::Backup, backup));
@@ -141,7 +145,7 @@ fn data_loss_controls(host: &Host, target: &Selector) -> Vec<Control> {
     }
     let last = Index(host.node().log().last().index.0.max(1));
     let truncate = disk_fault(target(), DiskFault::Truncate(last));
-    controls.push(Control::field(ControlId::DiskLoses, last, truncate));
+    controls.push(Control::field(ControlId::LoseEntries, last, truncate));
     controls
 }
 
@@ -184,7 +188,7 @@ fn tuning_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control
         .map(|factor| DelayDistribution::between(default.min_us * factor, default.max_us * factor));
     let set_timeout = |timeout| set_override(ServerOverride::ElectionTimeout(timeout));
     controls.push(Control::slider(
-        ControlId::OwnTimeout,
+        ControlId::ElectionTimeout,
         current.to_string(),
         &timeouts,
         set_timeout,
@@ -194,7 +198,7 @@ fn tuning_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control
         set_override(ServerOverride::Campaign(!config.campaigns)),
     );
     controls.push(Control::new(
-        ControlId::MayLead,
+        ControlId::Electable,
         ControlInput::Checkbox { on, toggle },
     ));
     controls
@@ -235,13 +239,13 @@ pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
     vec![
         condition(&hosts, target),
         Control::slider(
-            ControlId::DiskTakes,
+            ControlId::DiskLatency,
             common_value(latencies()),
             &presets,
             set_latency,
         )
         .with_consequence(Consequence::disk_latency(world, longest)),
-        Control::slider(ControlId::Slow, current_delay, &delays, delay)
+        Control::slider(ControlId::ProcessingDelay, current_delay, &delays, delay)
             .with_consequence(Consequence::ProcessingDelay { us: slow }),
     ]
 }
@@ -352,7 +356,7 @@ pub(super) fn clocks(world: &World, target: &Selector) -> Vec<Control> {
     ];
     if hosts.iter().any(|host| !host.clock().is_accurate()) {
         let reset = fault(ClockFault::Reset);
-        controls.push(Control::button(ControlId::ClockRight, reset));
+        controls.push(Control::button(ControlId::ResetClock, reset));
     }
     controls
 }

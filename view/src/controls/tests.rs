@@ -197,12 +197,12 @@ fn control_shows_the_chosen_value() {
         (LINK, LinkScope::Forward, ControlId::Jitter, "5ms"),
         (LINK, LinkScope::Forward, ControlId::Capacity, "5"),
         (LINK, LinkScope::Forward, ControlId::Corrupt, "10%"),
-        (LINK, LinkScope::Forward, ControlId::Repeat, "100%"),
+        (LINK, LinkScope::Forward, ControlId::Duplication, "100%"),
         (all, LinkScope::Forward, ControlId::Latency, "64ms..96ms"),
         (all, LinkScope::Forward, ControlId::DiskState, "stuck"),
-        (one, LinkScope::Forward, ControlId::DiskTakes, "20ms~80ms"),
+        (one, LinkScope::Forward, ControlId::DiskLatency, "20ms~80ms"),
         (one, LinkScope::Forward, ControlId::DiskState, "rotten"),
-        (one, LinkScope::Forward, ControlId::Slow, "5ms"),
+        (one, LinkScope::Forward, ControlId::ProcessingDelay, "5ms"),
         (one, LinkScope::Forward, ControlId::ClockRate, "99%"),
         (one, LinkScope::Forward, ControlId::Priority, "3"),
     ] {
@@ -274,12 +274,12 @@ fn election_timers_can_be_synchronized_and_staggered() {
         times.sort_unstable();
         times
     };
-    let together = deadlines(ControlId::TimersTogether);
+    let together = deadlines(ControlId::SynchronizeTimers);
     assert!(
         together.len() == 5 && together[0] == together[4],
         "{together:?}"
     );
-    let apart = deadlines(ControlId::TimersApart);
+    let apart = deadlines(ControlId::StaggerTimers);
     let gaps = apart.windows(2).map(|pair| pair[1] - pair[0]);
     assert!(gaps.min().unwrap() > 20_000, "{apart:?}");
 }
@@ -293,9 +293,9 @@ fn setup_controls_change_the_scenario() {
         (None, ControlId::AddClient, ""),
         (Some(2), ControlId::ClientLoop, "open"),
         (Some(2), ControlId::ClientPause, "77ms"),
-        (Some(2), ControlId::ClientOpen, "16"),
+        (Some(2), ControlId::ClientOutstanding, "16"),
         (Some(2), ControlId::ClientKeys, "10"),
-        (Some(2), ControlId::ClientSpread, "zipf"),
+        (Some(2), ControlId::ClientKeyDistribution, "zipf"),
         (Some(2), ControlId::ClientReads, "50%"),
         (Some(2), ControlId::ClientReadMode, "stale"),
         (Some(2), ControlId::ClientRetry, ""),
@@ -366,13 +366,13 @@ fn link_controls_have_hints_and_warnings() {
 #[test]
 fn server_controls_have_hints_and_warnings() {
     let slow = "disk 1 takes 100ms..200ms";
-    let (hint, _) = consequence_after(slow, SERVER, ControlId::DiskTakes);
+    let (hint, _) = consequence_after(slow, SERVER, ControlId::DiskLatency);
     assert!(matches!(hint, Consequence::DiskLatency { us: 200_000, .. }));
     assert!(hint.is_warning());
     let warns = |lines, id| consequence_after(lines, SERVER, id).0.is_warning();
-    assert!(!warns("", ControlId::DiskTakes));
+    assert!(!warns("", ControlId::DiskLatency));
     assert!(warns("disk 1 stuck", ControlId::DiskState));
-    assert!(warns("slow 1 20ms", ControlId::Slow));
+    assert!(warns("slow 1 20ms", ControlId::ProcessingDelay));
     let (hint, text) = consequence_after("clock 1 rate 200%", SERVER, ControlId::ClockRate);
     let Consequence::Clock { timeout_us, .. } = hint else {
         panic!("{hint:?}")

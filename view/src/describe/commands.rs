@@ -47,17 +47,7 @@ pub fn action_label(action: &Action) -> String {
         Action::Heal => command_name!("command-reconnect"),
         Action::Write { key, value, .. } => return describe::write_label(key, value),
         Action::Read { key, .. } => return describe::read_label(key),
-        other => return fallback_label(&other.to_string()),
+        other => return describe::capitalize(&other.to_string()),
     };
     label.name.to_owned()
-}
-
-/// Turns an action's text in the scenario language into a label by capitalizing it.
-pub fn fallback_label(text: &str) -> String {
-    let mut text = text.to_owned();
-    // Keywords of the scenario language are ASCII.
-    if let Some(first) = text.get_mut(..1) {
-        first.make_ascii_uppercase();
-    }
-    text
 }

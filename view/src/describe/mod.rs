@@ -26,7 +26,7 @@ mod rules;
 mod sentence;
 mod violations;
 
-pub use commands::{CommandName, action_label, fallback_label, read_label, write_label};
+pub use commands::{CommandName, action_label, read_label, write_label};
 pub use events::{
     address, client_name, event_sentence, initial_sentence, last_event_text, servers,
 };
@@ -111,7 +111,7 @@ pub(crate) mod tests {
                 raftworks_sim::PROPERTIES
                     .map(|property| property_text(property).keywords)
                     .to_vec(),
-                controls.map(|&id| control_text(id).also).collect(),
+                controls.map(|&id| control_text(id).keywords).collect(),
             ]
         };
         let (english, german) = (keywords(), in_german(keywords));

@@ -227,14 +227,13 @@ pub fn message(id: MessageId) -> String {
 
 /// Describes the result that a client received for a command.
 pub fn outcome(outcome: &CommandResult) -> String {
-    let or_nothing = |value: &Option<std::sync::Arc<str>>| match value {
-        Some(value) => value.to_string(),
-        None => t!("verdict-nothing").to_owned(),
-    };
     match outcome {
         CommandResult::Done => t!("verdict-done").to_owned(),
-        CommandResult::Value { value } => or_nothing(value),
-        CommandResult::Mismatch { current } => t!("verdict-not-set", value = or_nothing(current)),
+        CommandResult::Value { value } => value_or_nothing(value.as_deref()).to_owned(),
+        CommandResult::Mismatch { current } => t!(
+            "verdict-not-set",
+            value = value_or_nothing(current.as_deref())
+        ),
         CommandResult::Expired => t!("verdict-done-long-ago").to_owned(),
     }
 }

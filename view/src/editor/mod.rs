@@ -95,7 +95,7 @@ pub fn error_range_utf16(text: &str, error: &ParseError) -> (u32, u32) {
 }
 
 /// Returns the text before `cursor`, which is an offset in UTF-16 code units.
-pub fn text_before(text: &str, cursor: u32) -> &str {
+fn text_before(text: &str, cursor: u32) -> &str {
     let mut units = 0;
     let after = text.char_indices().find(|(_, c)| {
         let reached = units >= cursor;

@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use raftworks_sim::{Action, EventKind, Run, Term, World};
 
-use crate::cluster::CaptionTopic;
 use crate::describe::Sentence;
 use crate::i18n::localize;
 use crate::markup::term_colours::term_class;
@@ -49,8 +48,6 @@ pub struct Narration {
     pub paper: String,
     /// The number of the last event, if any.
     pub event: Option<u64>,
-    /// The aspect that the cluster view should emphasize.
-    pub emphasis: Option<CaptionTopic>,
     /// A button label and an action that would repair the cluster.
     pub remedy: Option<(String, Action)>,
     /// CSS class for the color of the leader's term, used for inline icons.
@@ -85,7 +82,6 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         details: Vec::new(),
         paper: paper.join(" \u{b7} "),
         event: last.map(|event| event.number),
-        emphasis: None,
         remedy: None,
         term_class: term_class(term),
     };

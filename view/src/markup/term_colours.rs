@@ -5,12 +5,17 @@ use raftworks_sim::Term;
 /// Number of term colours. Colours repeat, so views always print the term number as well.
 const TERM_COLOURS: u64 = 8;
 
+/// Returns the colour of `term`. Term 0 has colour 0; later terms cycle through 1 to 8.
+pub(crate) fn colour_index(term: Term) -> u8 {
+    match term.0 {
+        0 => 0,
+        n => ((n - 1) % TERM_COLOURS + 1) as u8,
+    }
+}
+
 /// Returns the CSS class that gives an element the colour of `term`.
 pub fn term_class(term: Term) -> String {
-    match term.0 {
-        0 => "t0".to_owned(),
-        n => format!("t{}", (n - 1) % TERM_COLOURS + 1),
-    }
+    format!("t{}", colour_index(term))
 }
 
 #[cfg(test)]

@@ -81,7 +81,7 @@ pub enum RunMetric {
 }
 
 /// All metrics, in display order.
-pub const METRICS: [RunMetric; 5] = [
+const METRICS: [RunMetric; 5] = [
     RunMetric::Leader,
     RunMetric::Availability,
     RunMetric::Latency,

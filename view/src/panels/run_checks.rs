@@ -312,15 +312,19 @@ pub fn linearization_text(view: &KeyLinearization) -> String {
 
 /// Describes the outcome of the recovery check.
 pub fn recovery_text(view: &RecoveryView) -> String {
-    let core = servers(&view.healed);
+    let healed = servers(&view.healed);
     match &view.outcome {
-        RecoveryOutcome::Recovered => t!("verdict-recovered", core),
+        RecoveryOutcome::Recovered => t!("verdict-recovered", healed),
         RecoveryOutcome::Failed(failure) => {
-            t!("verdict-missing", core, missing = liveness_failure(failure))
+            t!(
+                "verdict-missing",
+                healed,
+                missing = liveness_failure(failure)
+            )
         }
-        RecoveryOutcome::NotGuaranteed => t!("verdict-not-promised", core),
+        RecoveryOutcome::NotGuaranteed => t!("verdict-not-promised", healed),
         RecoveryOutcome::NoQuorum => t!("verdict-no-core").to_owned(),
-        RecoveryOutcome::Unknown => t!("verdict-unknown-recovery", core),
+        RecoveryOutcome::Unknown => t!("verdict-unknown-recovery", healed),
     }
 }
 

@@ -221,7 +221,7 @@ fn message_text(in_flight: &InFlightMessage) -> String {
         Address::Server(server) => format!("S{server}"),
         Address::Client(client) => lane(client.0 as usize, 0),
     };
-    let fate = match (in_flight.held_at, in_flight.clogged, in_flight.outcome) {
+    let outcome = match (in_flight.held_at, in_flight.clogged, in_flight.outcome) {
         (Some(_), ..) => t!("panel-held"),
         (_, true, _) => t!("panel-clogged"),
         (_, _, DeliveryOutcome::Arrives) => t!("panel-arrives"),
@@ -230,14 +230,14 @@ fn message_text(in_flight: &InFlightMessage) -> String {
         (_, _, DeliveryOutcome::Corrupt) => t!("panel-corrupt"),
         (_, _, DeliveryOutcome::Evicted) => t!("panel-crowded"),
     };
-    let ends = endpoint(id.from) + "→" + &endpoint(id.to);
-    let carries = contents_text(&in_flight.packet);
+    let endpoints = endpoint(id.from) + "→" + &endpoint(id.to);
+    let contents = contents_text(&in_flight.packet);
     t!(
         "panel-coming-message",
         message = message_name(id.kind),
-        ends,
-        carries,
-        fate
+        endpoints,
+        contents,
+        outcome
     )
 }
 

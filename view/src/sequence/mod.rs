@@ -24,9 +24,10 @@ mod tests;
 
 use display_list::{DisplayList, Paint, ShapeStyle};
 pub use plot::{EventGeometry, Plot};
-use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
+use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, Term};
 use viewport::ViewWindow;
 
+use crate::markup::term_colours;
 use crate::selection::hover::HoverTarget;
 
 /// All event categories.
@@ -171,12 +172,9 @@ fn draw_playhead(list: &mut DisplayList, plot: &Plot<'_>, now: DiagramPlayhead) 
     }
 }
 
-/// Returns the colour of a term. Terms from 1 up cycle through eight colours.
+/// Returns the colour of a term.
 fn term_paint(term: u64) -> Paint {
-    match term {
-        0 => Paint::Term(0),
-        n => Paint::Term(((n - 1) % 8 + 1) as u8),
-    }
+    Paint::Term(term_colours::colour_index(Term(term)))
 }
 
 /// Returns the event's category, or `None` if it cannot be hidden. `heartbeat` is called for

@@ -99,7 +99,7 @@ impl<'a> Plot<'a> {
     }
 
     /// Converts an x coordinate to an axis position, in the window's unit.
-    pub fn position_at(&self, x: f64) -> f64 {
+    fn position_at(&self, x: f64) -> f64 {
         self.window.from + x / self.width.max(1.0) * self.window.span
     }
 

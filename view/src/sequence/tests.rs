@@ -73,7 +73,9 @@ fn messages_are_arrows_from_sender_to_receiver() {
         let x = plot.x_of(event.time.0 as f64);
         assert!((to.0 - x).abs() < 1e-6);
         let (x, y) = (f64::midpoint(from.0, to.0), f64::midpoint(from.1, to.1));
-        let near = plot.nearest(x, y, 3.0).expect("it is where it is drawn");
+        let near = plot
+            .nearest(x, y, 3.0)
+            .expect("hit testing finds the drawn message");
         let near = plot.event_index.summaries().get(near as usize).unwrap();
         assert!(near.message().is_some());
     }
@@ -208,7 +210,7 @@ fn future_is_dimmed_and_in_flight_messages_are_drawn() {
         Highlight::default(),
     );
     let overlay = rewound.batches().iter().find(|(style, _)| style.level == 7);
-    let (_, overlay) = overlay.expect("a veil");
+    let (_, overlay) = overlay.expect("an overlay");
     let playhead_x = plot(&run, window, &DiagramFilter::default()).playhead_x(playhead_of(&run));
     assert!(matches!(overlay[0], DiagramShape::Rect([x, ..]) if (x - playhead_x).abs() < 1e-6));
     let mut fresh = run_of(FAULTS, 0);

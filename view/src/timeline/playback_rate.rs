@@ -7,7 +7,7 @@ use crate::i18n::{decimal, speed};
 use crate::t;
 
 /// Minimum playback speed, five orders of magnitude below [`MAX_SPEED`].
-pub const MIN_SPEED: f64 = 0.001;
+const MIN_SPEED: f64 = 0.001;
 /// Maximum playback speed.
 pub const MAX_SPEED: f64 = 100.0;
 /// Default playback speed, at which an election takes a few seconds.

@@ -101,7 +101,7 @@ fn draw_label(drawing: &mut Drawing, class: &str, x: f64, text: &str) {
 
 /// Chooses the event labels that fit without overlapping, preferring the more important ones.
 /// Returns them with their x coordinates, from left to right.
-pub fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> {
+fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> {
     let mut order: Vec<Milestone> = milestones.to_vec();
     order.sort_by_key(|milestone| std::cmp::Reverse(milestone.kind));
     let mut placed: Vec<(Milestone, f64, f64)> = Vec::new();

@@ -209,7 +209,7 @@ mod tests {
     fn replayed(lines: &[String]) -> Box<ReplayedTrace> {
         match read(&lines.join("\n")) {
             Ok(LoadedTrace::Raftworks(loaded)) => loaded,
-            _ => panic!("a trace of ours"),
+            _ => panic!("expected a native trace"),
         }
     }
 

@@ -224,21 +224,14 @@ mod tests {
     use std::rc::Rc;
 
     use super::*;
-    use crate::i18n::Language;
+    use crate::describe::tests::in_german;
     use crate::trace::reader::{LoadedTrace, read};
 
     fn trace(text: &str) -> Rc<Trace> {
         match read(text) {
             Ok(LoadedTrace::External(trace)) => trace,
-            _ => panic!("a trace of another program"),
+            _ => panic!("expected an external trace"),
         }
-    }
-
-    fn in_german<R>(f: impl FnOnce() -> R) -> R {
-        i18n::set_language(Language::German);
-        let result = f();
-        i18n::set_language(Language::English);
-        result
     }
 
     const TWO_LEADERS: &str = r#"{"server": "b", "started": true, "role": "follower", "term": 1, "log": {"from": 1, "terms": [1, 1]}, "commit_index": 1}

@@ -267,7 +267,7 @@ mod tests {
 
     #[test]
     fn violation_waits_for_the_caption_to_be_read() {
-        let text = raftworks_labs::security::view::Threat::VotesTwice.text();
+        let text = raftworks_labs::security::view::Threat::DoubleVote.text();
         let player = Player::new();
         player.open_text(text).unwrap();
         player.set_playback_rate(PlaybackRate::Reading);

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::{
-    ClientId, CommandKind, Effect as Seen, EventKind, Index, Invocation, Run, Selector, ServerId,
-    Time, World,
+    ClientId, CommandKind, Effect, EventKind, Index, Invocation, Run, Selector, ServerId, Time,
+    World,
 };
 use serde::Serialize;
 
@@ -138,15 +138,15 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
         let acted = matches!(event.kind, EventKind::Acted { .. });
         for effect in effects {
             match effect {
-                Seen::Invoked {
+                Effect::Invoked {
                     client,
                     sequence,
                     to,
                 } => self.submit_request(client, sequence, to),
-                Seen::Applied { server, last, .. } | Seen::Restored { server, last } => {
+                Effect::Applied { server, last, .. } | Effect::Restored { server, last } => {
                     self.raft.advance(self.run.world(), server, last);
                 }
-                Seen::Completed {
+                Effect::Completed {
                     client, sequence, ..
                 } => self.raft.on_response(client, sequence, now),
                 _ => {}

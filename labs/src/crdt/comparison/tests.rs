@@ -75,7 +75,7 @@ fn account_is_overdrawn_only_with_crdts() {
         assert_eq!(
             crdt.conflicts,
             [1],
-            "the second one got money that was gone"
+            "the second withdrawal overdraws the account"
         );
         let overdrawn = |history: &SystemHistory| {
             let mut shown = history.values.iter();

@@ -35,7 +35,7 @@ type Dot = (ServerId, u64);
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 struct CausalContext {
     up_to: BTreeMap<ServerId, u64>,
-    more: BTreeSet<Dot>,
+    dot_cloud: BTreeSet<Dot>,
 }
 
 impl CausalContext {
@@ -44,29 +44,33 @@ impl CausalContext {
     }
 
     fn contains(&self, dot: &Dot) -> bool {
-        dot.1 <= self.last(dot.0) || self.more.contains(dot)
+        dot.1 <= self.last(dot.0) || self.dot_cloud.contains(dot)
     }
 
     /// Returns whether this context contains every dot in `other`.
     fn includes(&self, other: &CausalContext) -> bool {
         let mut up_to = other.up_to.iter();
         up_to.all(|(replica, count)| *count <= self.last(*replica))
-            && other.more.iter().all(|dot| self.contains(dot))
+            && other.dot_cloud.iter().all(|dot| self.contains(dot))
     }
 
     fn merge(&mut self, other: &CausalContext) {
-        self.more.extend(&other.more);
+        self.dot_cloud.extend(&other.dot_cloud);
         let replicas = other.up_to.keys();
         let replicas: BTreeSet<ServerId> = replicas
             .copied()
-            .chain(other.more.iter().map(|dot| dot.0))
+            .chain(other.dot_cloud.iter().map(|dot| dot.0))
             .collect();
         for replica in replicas {
             let mut last = self.last(replica).max(other.last(replica));
             // Fold contiguous dots into the version vector, in ascending order so that each one can
             // close the gap before the next.
-            while let Some(&dot) = self.more.range((replica, 0)..=(replica, last + 1)).next() {
-                self.more.remove(&dot);
+            while let Some(&dot) = self
+                .dot_cloud
+                .range((replica, 0)..=(replica, last + 1))
+                .next()
+            {
+                self.dot_cloud.remove(&dot);
                 last = last.max(dot.1);
             }
             if last > 0 {
@@ -82,11 +86,11 @@ impl CausalContext {
 /// are all kept.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct AddWinsMap<K, V> {
-    held: BTreeMap<K, BTreeMap<Dot, V>>,
+    entries: BTreeMap<K, BTreeMap<Dot, V>>,
     /// Reverse index from dot to key, which makes merging a small delta cheap.
     #[serde(skip)]
     keys: BTreeMap<Dot, K>,
-    heard: CausalContext,
+    context: CausalContext,
 }
 
 /// A set in which an add wins over a concurrent remove.
@@ -95,9 +99,9 @@ pub type AddWinsSet<T> = AddWinsMap<T, ()>;
 impl<K, V> Default for AddWinsMap<K, V> {
     fn default() -> Self {
         AddWinsMap {
-            held: BTreeMap::new(),
+            entries: BTreeMap::new(),
             keys: BTreeMap::new(),
-            heard: CausalContext::default(),
+            context: CausalContext::default(),
         }
     }
 }
@@ -105,7 +109,7 @@ impl<K, V> Default for AddWinsMap<K, V> {
 impl<K: Ord + Clone, V: Clone + PartialEq> AddWinsMap<K, V> {
     /// Sets `key` to `value`, replacing all values that this replica has seen. Returns the delta.
     pub fn set(&mut self, replica: ServerId, key: K, value: V) -> Self {
-        let dot = (replica, self.heard.last(replica) + 1);
+        let dot = (replica, self.context.last(replica) + 1);
         self.replace(key, Some((dot, value)))
     }
 
@@ -115,15 +119,15 @@ impl<K: Ord + Clone, V: Clone + PartialEq> AddWinsMap<K, V> {
     }
 
     fn replace(&mut self, key: K, new: Option<(Dot, V)>) -> Self {
-        let old = self.held.get(&key).into_iter().flat_map(BTreeMap::keys);
+        let old = self.entries.get(&key).into_iter().flat_map(BTreeMap::keys);
         let mut delta = Self::default();
-        delta.heard.more = old
+        delta.context.dot_cloud = old
             .copied()
             .chain(new.as_ref().map(|(dot, _)| *dot))
             .collect();
         if let Some(new) = new {
             delta.keys.insert(new.0, key.clone());
-            delta.held.insert(key, BTreeMap::from([new]));
+            delta.entries.insert(key, BTreeMap::from([new]));
         }
         self.merge(&delta);
         delta
@@ -131,18 +135,18 @@ impl<K: Ord + Clone, V: Clone + PartialEq> AddWinsMap<K, V> {
 
     /// Returns the values of `key`. There is more than one after concurrent writes.
     pub fn get(&self, key: &K) -> impl Iterator<Item = &V> {
-        self.held.get(key).into_iter().flat_map(BTreeMap::values)
+        self.entries.get(key).into_iter().flat_map(BTreeMap::values)
     }
 
     /// Returns the keys in ascending order.
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> {
-        self.held.keys()
+        self.entries.keys()
     }
 
     /// Returns the dots stored here that `other` has seen and removed.
     fn removed_in(&self, other: &Self) -> Vec<Dot> {
-        if other.heard.up_to.is_empty() {
-            let seen = other.heard.more.iter();
+        if other.context.up_to.is_empty() {
+            let seen = other.context.dot_cloud.iter();
             let removed =
                 seen.filter(|dot| self.keys.contains_key(dot) && !other.keys.contains_key(dot));
             return removed.copied().collect();
@@ -151,7 +155,7 @@ impl<K: Ord + Clone, V: Clone + PartialEq> AddWinsMap<K, V> {
         let mut theirs = other.keys.keys().peekable();
         let is_removed = |dot: &&Dot| {
             while theirs.next_if(|their| their < dot).is_some() {}
-            theirs.peek() != Some(dot) && other.heard.contains(dot)
+            theirs.peek() != Some(dot) && other.context.contains(dot)
         };
         self.keys.keys().filter(is_removed).copied().collect()
     }
@@ -159,8 +163,8 @@ impl<K: Ord + Clone, V: Clone + PartialEq> AddWinsMap<K, V> {
     /// Returns the number of dots and version vector entries that are stored.
     #[cfg(test)]
     pub(super) fn metadata_len(&self) -> usize {
-        let held = self.held.values().map(BTreeMap::len);
-        self.heard.up_to.len() + self.heard.more.len() + held.sum::<usize>()
+        let counts = self.entries.values().map(BTreeMap::len);
+        self.context.up_to.len() + self.context.dot_cloud.len() + counts.sum::<usize>()
     }
 }
 
@@ -170,46 +174,46 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Merge for AddWinsMap<K, V> {
             let Some(key) = self.keys.remove(&dot) else {
                 continue;
             };
-            if let Some(held) = self.held.get_mut(&key) {
-                held.remove(&dot);
-                if held.is_empty() {
-                    self.held.remove(&key);
+            if let Some(values) = self.entries.get_mut(&key) {
+                values.remove(&dot);
+                if values.is_empty() {
+                    self.entries.remove(&key);
                 }
             }
         }
         for (dot, key) in &other.keys {
-            if self.heard.contains(dot) {
+            if self.context.contains(dot) {
                 continue;
             }
-            if let Some(value) = other.held.get(key).and_then(|held| held.get(dot)) {
-                let held = self.held.entry(key.clone()).or_default();
-                held.insert(*dot, value.clone());
+            if let Some(value) = other.entries.get(key).and_then(|values| values.get(dot)) {
+                let values = self.entries.entry(key.clone()).or_default();
+                values.insert(*dot, value.clone());
                 self.keys.insert(*dot, key.clone());
             }
         }
-        self.heard.merge(&other.heard);
+        self.context.merge(&other.context);
     }
 
     /// Returns one part per dot, whether it is still stored or was removed.
     fn parts(&self) -> Vec<Self> {
-        let up_to = self.heard.up_to.iter();
+        let up_to = self.context.up_to.iter();
         let dots = up_to.flat_map(|(&replica, &last)| (1..=last).map(move |n| (replica, n)));
         let part = |dot: Dot| {
             let mut part = Self::default();
-            part.heard.more.insert(dot);
+            part.context.dot_cloud.insert(dot);
             if let Some(key) = self.keys.get(&dot) {
-                let value = self.held[key][&dot].clone();
-                part.held.insert(key.clone(), [(dot, value)].into());
+                let value = self.entries[key][&dot].clone();
+                part.entries.insert(key.clone(), [(dot, value)].into());
                 part.keys.insert(dot, key.clone());
             }
             part
         };
-        dots.chain(self.heard.more.iter().copied())
+        dots.chain(self.context.dot_cloud.iter().copied())
             .map(part)
             .collect()
     }
 
     fn knows(&self, other: &Self) -> bool {
-        self.heard.includes(&other.heard) && self.removed_in(other).is_empty()
+        self.context.includes(&other.context) && self.removed_in(other).is_empty()
     }
 }

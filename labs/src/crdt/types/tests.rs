@@ -101,38 +101,38 @@ fn assert_merge_laws<S: Merge + Debug>([a, b, c]: &[S; 3]) {
 proptest! {
     #[test]
     fn counters_obey_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut GCounter, who, what| it.add(who, what.into()));
-        check_crdt(&moves, |it: &mut PnCounter, who, what| it.add(who, i64::from(what) - 100));
+        check_crdt(&moves, |it: &mut GCounter, replica, input| it.add(replica, input.into()));
+        check_crdt(&moves, |it: &mut PnCounter, replica, input| it.add(replica, i64::from(input) - 100));
     }
 
     #[test]
     fn bounded_counter_obeys_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut BoundedCounter, who, what| {
-            let count = what.into();
-            let next = ServerId(who.0 % 3 + 1);
-            let changed = match what % 3 {
-                0 => Some(it.add(who, count)),
-                1 => it.take(who, count),
-                _ => it.rebalance(who, next),
+        check_crdt(&moves, |it: &mut BoundedCounter, replica, input| {
+            let count = input.into();
+            let next = ServerId(replica.0 % 3 + 1);
+            let changed = match input % 3 {
+                0 => Some(it.add(replica, count)),
+                1 => it.take(replica, count),
+                _ => it.rebalance(replica, next),
             };
             let all = (1..=3).map(|id| it.share(ServerId(id))).sum::<u64>();
-            assert!(it.share(who) <= it.value() && it.value() <= all, "{it:?}");
+            assert!(it.share(replica) <= it.value() && it.value() <= all, "{it:?}");
             changed.unwrap_or_default()
         });
     }
 
     #[test]
     fn lww_register_obeys_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut LwwRegister<u8>, who, what| it.write(who, Time(what.into()), what));
+        check_crdt(&moves, |it: &mut LwwRegister<u8>, replica, input| it.write(replica, Time(input.into()), input));
     }
 
     #[test]
     fn sets_and_maps_obey_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut AddWinsSet<u8>, who, what| match what % 2 {
-            0 => it.set(who, what % 8, ()),
-            _ => it.remove(what % 8 - 1),
+        check_crdt(&moves, |it: &mut AddWinsSet<u8>, replica, input| match input % 2 {
+            0 => it.set(replica, input % 8, ()),
+            _ => it.remove(input % 8 - 1),
         });
-        check_crdt(&moves, |it: &mut AddWinsMap<u8, u8>, who, what| it.set(who, what % 4, what));
+        check_crdt(&moves, |it: &mut AddWinsMap<u8, u8>, replica, input| it.set(replica, input % 4, input));
     }
 }
 
@@ -163,7 +163,7 @@ fn lagging_peer_receives_the_full_state() {
     assert_eq!(exchange(&mut both, 0, 1), 0, "it was acknowledged");
     assert_eq!(exchange(&mut both, 1, 0), 0, "nothing is sent back");
     both[0].1.restart();
-    assert_eq!(exchange(&mut both, 0, 1), 2, "it forgot what they have");
+    assert_eq!(exchange(&mut both, 0, 1), 2, "it forgot input they have");
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn bank_demo_narrates_each_stage() {
     assert_eq!(
         cells(&before.rows[2]),
         ["100\u{a0}€"; 2],
-        "nobody has asked yet"
+        "no request has been made yet"
     );
     let partitioned = at(&comparison, 2_300);
     assert_eq!(
@@ -50,7 +50,7 @@ fn bank_demo_narrates_each_stage() {
     assert_eq!(
         diverged.systems.each_ref().map(violations),
         [0, 3],
-        "one side paid what was gone"
+        "one side overdraws the account"
     );
     let after = at(&comparison, 5_900);
     assert_eq!(after.rows[0].cells[0].text, "waited, then refused");

@@ -54,7 +54,7 @@ impl QuorumQuestion {
     pub(crate) fn on_click(&mut self, selection: Selection) {
         match (self, selection) {
             (QuorumQuestion::Failures(what_if), Selection::Server(id)) => {
-                toggle_server(&mut what_if.servers, id)
+                toggle_server(&mut what_if.servers, id);
             }
             (QuorumQuestion::Failures(what_if), Selection::Link(a, b)) => {
                 let (forward, backward) = ((a, b), (b, a));
@@ -71,7 +71,7 @@ impl QuorumQuestion {
                 what_if.links.extend(next);
             }
             (QuorumQuestion::Members { target, .. }, Selection::Server(id)) => {
-                toggle_server(target, id)
+                toggle_server(target, id);
             }
             _ => {}
         }

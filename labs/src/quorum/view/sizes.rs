@@ -1,6 +1,6 @@
 //! Quorum size view: shows whether given election and commit quorum sizes are safe.
 
-use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums as Sizes};
+use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums};
 use raftworks_view::app::commands::UiCommand;
 
 use super::{LabButton, LabDetails, QuorumLabView, show_disjoint_quorums};
@@ -11,9 +11,9 @@ use crate::t;
 
 /// Builds the view for `sizes`: two disjoint quorums if the sizes are unsafe, and otherwise their
 /// fault tolerance.
-pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> QuorumLabView {
+pub(super) fn view(configuration: &Configuration, sizes: Quorums) -> QuorumLabView {
     let voters = configuration.voters();
-    let sizes = Sizes {
+    let sizes = Quorums {
         election: sizes.election.clamp(1, voters.len().max(1)),
         commit: sizes.commit.clamp(1, voters.len().max(1)),
     };

@@ -5,11 +5,7 @@ use raftworks_view::app::state::UiChange;
 use raftworks_view::selection;
 
 use super::*;
-use crate::run_of;
-
-fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<ServerId> {
-    ids.into_iter().map(ServerId).collect()
-}
+use crate::{ids, run_of};
 
 fn view_for(run: &Run, question: &QuorumQuestion) -> QuorumLabView {
     quorum_lab_view(run.world(), question, &QuorumCache::default())

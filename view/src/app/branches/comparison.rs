@@ -42,7 +42,7 @@ pub fn branches(tree: &BranchTree<SavedRun>, run: &Run) -> Vec<BranchView> {
 }
 
 /// Returns a branch's display name, or the localized word for "original" if it is unnamed.
-pub fn branch_name<R>(branch: &Branch<R>) -> String {
+fn branch_name<R>(branch: &Branch<R>) -> String {
     if branch.name.is_empty() {
         t!("branch-original").to_owned()
     } else {

@@ -186,7 +186,7 @@ fn label_with_server(name: &str, id: ServerId) -> String {
 
 impl ScenarioFile {
     /// Returns the category under which the command palette lists this scenario.
-    pub fn command_category(&self) -> CommandCategory {
+    fn command_category(&self) -> CommandCategory {
         match self.category {
             ScenarioCategory::Course => CommandCategory::Chapter,
             _ => CommandCategory::Scenario,

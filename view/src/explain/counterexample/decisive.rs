@@ -17,16 +17,25 @@ pub(super) fn find_decisive_event(run: &Run, violation: &Violation) -> Option<(R
     let disabled = run.latest().ever_disabled_rules().into_iter();
     let mut disabled = disabled.filter(|&rule| prevents(run, rule, 0, violation));
     let rule = disabled.next()?;
-    let (mut early_enough, mut too_late) = (0, violation.event + 1);
+    let event = bisect(violation.event + 1, |moment| {
+        prevents(run, rule, moment, violation)
+    });
+    Some((rule, event))
+}
+
+/// Returns the last event index before `end` for which `is_early_enough` holds. The predicate must
+/// hold at 0, and must not hold again once it has failed.
+pub(super) fn bisect(end: u64, is_early_enough: impl Fn(u64) -> bool) -> u64 {
+    let (mut early_enough, mut too_late) = (0, end);
     while too_late - early_enough > 1 {
-        let middle = early_enough + (too_late - early_enough) / 2;
-        if prevents(run, rule, middle, violation) {
+        let middle = u64::midpoint(early_enough, too_late);
+        if is_early_enough(middle) {
             early_enough = middle;
         } else {
             too_late = middle;
         }
     }
-    Some((rule, early_enough))
+    early_enough
 }
 
 /// Returns whether the violated property holds if `rule` is enabled from event index `moment`

@@ -376,7 +376,7 @@ fn failure_text(violation: &ViolationDetail) -> (String, &'static str) {
 }
 
 /// Turns a phrase into a sentence by capitalizing it and appending a period.
-pub fn to_sentence(phrase: &str) -> String {
+fn to_sentence(phrase: &str) -> String {
     let mut chars = phrase.chars();
     let first = chars.next().into_iter().flat_map(char::to_uppercase);
     first.chain(chars).chain(['.']).collect()

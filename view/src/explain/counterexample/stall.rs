@@ -9,6 +9,7 @@ use std::sync::Arc;
 use raftworks_sim::scenario::ExpectationChecker;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, World};
 
+use super::decisive::bisect;
 use crate::scenarios::rule_examples::example;
 
 /// Returns the disabled rule that stalls the run, and the last event at which re-enabling it would
@@ -36,16 +37,8 @@ pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
     if makes_progress(run, rule, end) || !makes_progress(run, rule, 0) {
         return None;
     }
-    let (mut early_enough, mut too_late) = (0, end);
-    while too_late - early_enough > 1 {
-        let middle = early_enough + (too_late - early_enough) / 2;
-        if makes_progress(run, rule, middle) {
-            early_enough = middle;
-        } else {
-            too_late = middle;
-        }
-    }
-    Some((rule, early_enough))
+    let event = bisect(end, |moment| makes_progress(run, rule, moment));
+    Some((rule, event))
 }
 
 /// Returns whether all of the scenario's expectations are met if `rule` is enabled from event index

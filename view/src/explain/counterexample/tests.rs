@@ -26,7 +26,7 @@ fn every_rule_example_has_a_counterexample_in_every_language() {
         for language in LANGUAGES {
             i18n::set_language(language);
             let counterexample =
-                find_counterexample(&run).unwrap_or_else(|| panic!("{name}: no story"));
+                find_counterexample(&run).unwrap_or_else(|| panic!("{name}: no counterexample"));
             let count = counterexample.steps.len();
             assert!((2..=7).contains(&count), "{name}: {count} steps");
             assert!(

@@ -204,7 +204,7 @@ impl HistoryDiagram {
             + self
                 .lines
                 .iter()
-                .map(|lines| LANE_HEADER_HEIGHT + *lines as f64 * LINE_HEIGHT + LANE_PADDING)
+                .map(|&lines| lane_height(lines))
                 .sum::<f64>()
     }
 
@@ -212,7 +212,7 @@ impl HistoryDiagram {
     pub fn lanes(&self) -> impl Iterator<Item = (u32, f64, f64)> + '_ {
         let mut top = AXIS_HEIGHT;
         self.lines.iter().zip(0_u32..).map(move |(lines, client)| {
-            let height = LANE_HEADER_HEIGHT + *lines as f64 * LINE_HEIGHT + LANE_PADDING;
+            let height = lane_height(*lines);
             top += height;
             (client, top - height, height)
         })
@@ -233,7 +233,7 @@ impl HistoryDiagram {
         (x, y): (f64, f64),
         tolerance: f64,
     ) -> Option<&OperationBar> {
-        let x_of = |us: u64| (us as f64 - window.from) / window.span * width;
+        let x_of = |us: u64| time_to_x(us, window, width);
         let near = |bar: &&OperationBar| {
             let right = bar.to_us.map_or(width, x_of);
             let inside = x_of(bar.from_us) - tolerance <= x && x <= right + tolerance;
@@ -256,7 +256,7 @@ impl HistoryDiagram {
         now_us: u64,
     ) -> DisplayList {
         let mut list = DisplayList::new(width, height);
-        let x_of = |us: u64| (us as f64 - window.from) / window.span * width;
+        let x_of = |us: u64| time_to_x(us, window, width);
         draw_axis(&mut list, window, height);
         for (client, top, lane_height) in self.lanes() {
             if highlight.client == Some(client) {
@@ -344,7 +344,7 @@ impl HistoryDiagram {
         }
         match bar.status {
             BarStatus::Succeeded | BarStatus::NoEffect => {
-                list.rect(stroke, [left, y, right - left, BAR_HEIGHT])
+                list.rect(stroke, [left, y, right - left, BAR_HEIGHT]);
             }
             BarStatus::Pending | BarStatus::Unknown => {
                 // An abandoned operation may still take effect, so extend its bar with dashes.
@@ -490,6 +490,16 @@ fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
         effect,
         end
     )
+}
+
+/// Returns the height of a lane with `lines` lines, in pixels.
+fn lane_height(lines: usize) -> f64 {
+    LANE_HEADER_HEIGHT + lines as f64 * LINE_HEIGHT + LANE_PADDING
+}
+
+/// Returns the x coordinate of a time in a chart that is `width` pixels wide.
+fn time_to_x(time_us: u64, window: &ViewWindow, width: f64) -> f64 {
+    (time_us as f64 - window.from) / window.span * width
 }
 
 #[cfg(test)]

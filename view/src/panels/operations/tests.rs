@@ -32,7 +32,7 @@ fn bars_match_the_history_and_contain_their_linearization_points() {
         } else {
             assert!(
                 record.returned().is_none(),
-                "whatever was answered took effect: {bar:?}"
+                "a completed operation has a linearization point: {bar:?}"
             );
         }
     }

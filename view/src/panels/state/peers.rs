@@ -174,7 +174,7 @@ mod tests {
         assert_eq!(
             failure_detection_rows(&quiet),
             [],
-            "nobody led before the first election"
+            "there is no leader before the first election"
         );
         let crash = "servers 3\nat 1s crash leader\n";
         let (all, campaigning) = suspicions(&run_of(crash, 3_000_000));
