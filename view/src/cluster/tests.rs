@@ -402,7 +402,7 @@ fn sequence_animation_moves_only_the_playhead() {
 
 #[test]
 fn theme_is_escaped() {
-    let still = record_cluster("servers 3\n", 1_000, 1_000);
+    let still = record_cluster("servers 5\nclient pause 20ms\n", 1_003_000, 1_003_000);
     let svg = still.to_svg(Some("\"><script>"));
     assert!(svg.contains("data-theme=\"&quot;&gt;&lt;script&gt;\""));
 }
