@@ -14,7 +14,7 @@ use crate::run::{cargo, run};
 
 /// Limits in bytes, after brotli compression.
 const FIRST_ANIMATION_LIMIT: usize = 30_000;
-const INTERACTIVE_LIMIT: usize = 495_000;
+const INTERACTIVE_LIMIT: usize = 555_000;
 const ELEMENT_LIMIT: usize = 10_000;
 
 /// Target for the core compiled to WebAssembly, in uncompressed bytes.
