@@ -19,84 +19,94 @@ use web_sys::Element;
 wasm_bindgen_test_configure!(run_in_browser);
 
 /// Mounts the playground with a paused scenario, and waits for the first render.
-async fn page(player: &Player) -> (Element, yew::AppHandle<app::App>) {
-    let document = platform::document().expect("a document");
-    let root = document.create_element("div").expect("an element");
-    let body = document.body().expect("a body");
-    body.append_child(&root).expect("a child");
+async fn mount_playground(player: &Player) -> (Element, yew::AppHandle<app::App>) {
+    let document = platform::document().expect("document should exist");
+    let root = document
+        .create_element("div")
+        .expect("div should be created");
+    let body = document.body().expect("body should exist");
+    body.append_child(&root).expect("root should be appended");
     player.open_scenario("clean-election");
-    let shown = Page {
-        room: Room::Explore,
-        ..Page::default()
+    let state = AppState {
+        tab: Tab::Explore,
+        ..AppState::default()
     };
-    let handle = mount(root.clone(), player.clone(), shown);
+    let handle = mount(root.clone(), player.clone(), state);
     player.start();
-    frames().await;
+    wait_for_render().await;
     (root, handle)
 }
 
 /// Waits three frames, so that pending changes and their follow-up renders are drawn.
-async fn frames() {
+async fn wait_for_render() {
     for _ in 0..3 {
-        let frame = Promise::new(&mut |done, _| {
-            let window = platform::window().expect("a window");
-            window.request_animation_frame(&done).expect("a frame");
+        let frame = Promise::new(&mut |resolve, _| {
+            let window = platform::window().expect("window should exist");
+            window
+                .request_animation_frame(&resolve)
+                .expect("frame should be requested");
         });
-        JsFuture::from(frame).await.expect("a frame");
+        JsFuture::from(frame).await.expect("frame should fire");
     }
 }
 
 /// Evaluates JavaScript and returns the result as JSON.
-fn says(script: &str) -> String {
-    let value = eval(script).expect("a script that runs");
-    JSON::stringify(&value).expect("a value").into()
+fn eval_json(script: &str) -> String {
+    let value = eval(script).expect("script should not throw");
+    JSON::stringify(&value)
+        .expect("result should be serializable")
+        .into()
 }
 
 #[wasm_bindgen_test]
-async fn what_scripts_do_is_seen() {
+async fn js_api_calls_update_the_dom() {
     let player = Player::new();
-    let (root, handle) = page(&player).await;
-    js_api::publish(&player);
-    let leaders = || {
+    let (root, handle) = mount_playground(&player).await;
+    js_api::install(&player);
+    let leader_count = || {
         let found = root.query_selector_all(".cluster .server path.body");
-        found.expect("a selector").length()
+        found.expect("selector should be valid").length()
     };
-    assert_eq!(leaders(), 0);
+    assert_eq!(leader_count(), 0);
     assert_eq!(
-        says(
+        eval_json(
             "raftworks.step(3); raftworks.seekTime(600000); raftworks.step(-1); raftworks.state().servers.filter(s => s.role === 'leader').length"
         ),
         "1"
     );
-    frames().await;
-    assert_eq!(leaders(), 1);
-    assert_eq!(says("raftworks.act('crash leader')"), "null");
-    frames().await;
-    assert_eq!(leaders(), 0);
+    wait_for_render().await;
+    assert_eq!(leader_count(), 1);
+    assert_eq!(eval_json("raftworks.act('crash leader')"), "null");
+    wait_for_render().await;
+    assert_eq!(leader_count(), 0);
     handle.destroy();
     root.remove();
 }
 
 #[wasm_bindgen_test]
-async fn nothing_is_called_when_nothing_moves_or_nobody_is_there() {
+async fn no_frame_callbacks_when_paused_or_unsubscribed() {
     let player = Player::new();
-    let (root, handle) = page(&player).await;
+    let (root, handle) = mount_playground(&player).await;
     let calls = Rc::new(Cell::new(0));
     let subscription = {
         let calls = Rc::clone(&calls);
         player.on_frame(Rc::new(move |_, _| calls.set(calls.get() + 1)))
     };
-    let called = async || {
+    let is_called = async || {
         let before = calls.get();
-        frames().await;
+        wait_for_render().await;
         calls.get() > before
     };
-    called().await;
-    assert!(!called().await, "paused: no frame is asked for");
+    // Let any pending frame finish.
+    is_called().await;
+    assert!(!is_called().await, "no frame should be drawn while paused");
     player.play();
-    assert!(called().await, "playing: frames are drawn");
+    assert!(is_called().await, "frames should be drawn while playing");
     drop(subscription);
-    assert!(!called().await, "a subscription ends when dropped");
+    assert!(
+        !is_called().await,
+        "a dropped subscription should not be called"
+    );
     player.pause();
     handle.destroy();
     root.remove();
