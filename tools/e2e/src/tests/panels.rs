@@ -266,6 +266,16 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     browser.click("[data-action=zoom-all]")?;
     browser.wait_for_render()?;
+    // `pointercancel` ends the gesture, so a later `pointerup` does not count as a click.
+    browser.run(&format!(
+        "for (const type of ['pointerdown', 'pointercancel', 'pointerup']) document.querySelector('{CANVAS}').dispatchEvent(new PointerEvent(type, {{ bubbles: true, clientX: {x} - 150, clientY: {y} }}))"
+    ))?;
+    browser.wait_for_render()?;
+    check_eq(
+        "the current event after a canceled gesture",
+        &browser.state()?["event"],
+        &event,
+    )?;
     browser.drag(&[(x - 150.0, y)])?;
     browser.wait(
         "the playhead to move",

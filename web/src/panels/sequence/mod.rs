@@ -64,6 +64,7 @@ pub(crate) enum DiagramMsg {
     PointerDown(PointerEvent),
     PointerMove(PointerEvent),
     PointerUp(PointerEvent),
+    /// The pointer left the diagram, or the browser canceled its gesture.
     PointerLeave,
     /// Exports the visible range as SVG.
     SaveSvg,
@@ -159,6 +160,7 @@ impl Component for SequenceDiagram {
             DiagramMsg::PointerMove(event) => render = self.on_pointer_move(ctx, &event),
             DiagramMsg::PointerUp(event) => render = self.on_pointer_up(ctx, &event),
             DiagramMsg::PointerLeave => {
+                self.drag = None;
                 self.surface.hover.set(None);
                 hover::set_hovered(None);
                 render = self.hovered.take().is_some();
