@@ -112,10 +112,8 @@ fn to_json(trace: &ImportResult) -> Value {
 
 fn property_to_json(result: &InvariantResult) -> Value {
     let (verdict, checks, violations) = match &result.verdict {
-        InvariantStatus::Held { checks: looks } => ("passed", *looks, &[][..]),
-        InvariantStatus::Violated {
-            violations: breaches,
-        } => ("violated", 0, breaches.as_slice()),
+        InvariantStatus::Held { checks } => ("passed", *checks, &[][..]),
+        InvariantStatus::Violated { violations } => ("violated", 0, violations.as_slice()),
         InvariantStatus::NotChecked => ("not-checked", 0, &[][..]),
     };
     let violations: Vec<Value> = violations

@@ -70,10 +70,7 @@ pub fn start() {
 
 /// Mounts the application in `root`.
 pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::AppHandle<App> {
-    let props = AppProps {
-        player,
-        page: state,
-    };
+    let props = AppProps { player, state };
     yew::Renderer::<App>::with_root_and_props(root, props).render()
 }
 

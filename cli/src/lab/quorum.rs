@@ -8,7 +8,7 @@ use raftworks_labs::quorum::overlap::{
     DisjointPair, disjoint_excluding_unreachable, disjoint_for_sizes,
 };
 use raftworks_labs::quorum::tolerance::QuorumSystem;
-use raftworks_sim::{Configuration, Leave, Members, Quorums as Sizes, ServerId};
+use raftworks_sim::{Configuration, Leave, Members, Quorums, ServerId};
 use serde::Serialize;
 
 use super::{conclude, count, format_set, join, overlap, parse_probability, plan, raw_ids};
@@ -151,10 +151,10 @@ fn find_disjoint_quorums(arguments: &QuorumArguments) -> Result<Option<DisjointP
 }
 
 /// Returns the election and commit quorum sizes, if they were given.
-fn sizes(arguments: &QuorumArguments) -> Result<Option<Sizes>, String> {
+fn sizes(arguments: &QuorumArguments) -> Result<Option<Quorums>, String> {
     match arguments.quorums[..] {
         [] => Ok(None),
-        [election, commit] => Ok(Some(Sizes { election, commit })),
+        [election, commit] => Ok(Some(Quorums { election, commit })),
         _ => Err("--quorum-sizes: expected two sizes, such as 4,2".to_owned()),
     }
 }

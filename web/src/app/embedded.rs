@@ -43,13 +43,13 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let has_playground = !link.starts_with('#');
     let has_controls = embedding.controls != EmbedControls::None;
     let is_interactive = embedding.controls == EmbedControls::Full;
-    let has_picture = embedding.views.contains(&EmbedView::Cluster);
+    let has_cluster_view = embedding.views.contains(&EmbedView::Cluster);
     let outcome = is_interactive.then(|| html! { <BetOutcome player={player.clone()} /> });
     let class = classes!(
         "player",
         "embed",
         (!has_controls).then_some("is-watched"),
-        (!has_picture).then_some("no-picture"),
+        (!has_cluster_view).then_some("no-picture"),
     );
     html! {
         <div class="room-for-it">
@@ -59,7 +59,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                 } else {
                     <CaptionPane ui={ui.clone()} after={outcome}>
                         if is_interactive {
-                            <Prompt player={player.clone()} {has_picture} />
+                            <Prompt player={player.clone()} {has_cluster_view} />
                         }
                     </CaptionPane>
                     <div class="views">{ for embedding.views.iter().map(|it| view(ui, *it, lazy, is_interactive)) }</div>
@@ -79,7 +79,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
 /// Renders one view. All views except the cluster view are in the lazily loaded module.
 fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactive: bool) -> Html {
     let with_change = |change| UiContext {
-        page: Rc::new(ui.page.with_change(&change)),
+        state: Rc::new(ui.state.with_change(&change)),
         ..ui.clone()
     };
     match (view, lazy) {

@@ -5,7 +5,7 @@
 //! no storage.
 
 use form_urlencoded::{Serializer, parse};
-use raftworks_view::app::share_link::{LANGUAGE_PARAMETER, language as asked_for};
+use raftworks_view::app::share_link::{self, LANGUAGE_PARAMETER};
 use raftworks_view::i18n::{self, Language};
 use raftworks_view::t;
 
@@ -16,7 +16,9 @@ use crate::player::Player;
 /// Returns the language in the query, else the first supported one in `preferred`, else English.
 pub(crate) fn initial_language(query: &str, preferred: &[String]) -> Language {
     let from_browser = || preferred.iter().find_map(|code| Language::from_tag(code));
-    asked_for(query).or_else(from_browser).unwrap_or_default()
+    share_link::language(query)
+        .or_else(from_browser)
+        .unwrap_or_default()
 }
 
 /// Returns `query` with its language parameter set to `language`.
@@ -119,6 +121,6 @@ mod tests {
         assert_eq!(query_with_language("", Language::German), "lang=de");
         let query = query_with_language("lang=de&seed=7&x=a+b", Language::English);
         assert_eq!(query, "seed=7&x=a+b&lang=en");
-        assert_eq!(asked_for(&query), Some(Language::English));
+        assert_eq!(share_link::language(&query), Some(Language::English));
     }
 }

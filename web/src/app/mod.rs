@@ -44,7 +44,7 @@ use crate::components::status_bar::StatusBar;
 use crate::components::timeline::Timeline;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
-use crate::player::{Player, UpdateRate as ViewPace};
+use crate::player::{Player, UpdateRate};
 use crate::tabs::counterexample::use_failure;
 use crate::tabs::explore::Explore;
 use crate::tabs::lazy::{LazyModule, use_lazy};
@@ -66,7 +66,7 @@ pub struct AppProps {
     /// Shared player handle.
     pub player: Player,
     /// Initial UI state.
-    pub page: AppState,
+    pub state: AppState,
 }
 
 /// Wrapper that lets Yew's `use_reducer` hold the UI state.
@@ -84,26 +84,26 @@ impl Reducible for StateStore {
 /// Root component of both the playground and the embedded player.
 #[component]
 pub fn App(props: &AppProps) -> Html {
-    let store = use_reducer_eq(|| StateStore(Rc::new(props.page.clone())));
-    let active_tab = use_memo((), |()| Cell::new(props.page.tab));
+    let store = use_reducer_eq(|| StateStore(Rc::new(props.state.clone())));
+    let active_tab = use_memo((), |()| Cell::new(props.state.tab));
     active_tab.set(store.0.tab);
     let run = {
-        let (player, dispatcher, page) = (
+        let (player, dispatcher, state) = (
             props.player.clone(),
             store.dispatcher(),
             Rc::clone(&store.0),
         );
-        use_callback(page, move |command: UiCommand, page| {
-            execute_command(&player, page, &active_tab, &dispatcher, command);
+        use_callback(state, move |command: UiCommand, state| {
+            execute_command(&player, state, &active_tab, &dispatcher, command);
         })
     };
     let ui = UiContext {
         player: props.player.clone(),
-        page: Rc::clone(&store.0),
+        state: Rc::clone(&store.0),
         run,
     };
     let status = html! { <StatusBar ..ui.clone() /> };
-    let content = match &ui.page.embedding {
+    let content = match &ui.state.embedding {
         None => html! { <Playground ..ui /> },
         Some(embedding) => {
             html! { <EmbeddedPlayer ui={ui.clone()} embedding={embedding.clone()} /> }
@@ -116,19 +116,19 @@ pub fn App(props: &AppProps) -> Html {
 /// asynchronously.
 fn execute_command(
     player: &Player,
-    page: &AppState,
+    state: &AppState,
     active_tab: &Rc<Cell<Tab>>,
     dispatcher: &UseReducerDispatcher<StateStore>,
     command: UiCommand,
 ) {
-    if page.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
+    if state.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
         // A pending preflight warning only applies to the state in which it was raised.
         dispatcher.dispatch(UiChange::SetConfirmation(None));
     }
     match command {
         UiCommand::Act(actions) => {
-            let is_sandbox = matches!(page.tab, Tab::Explore | Tab::Labs);
-            let needs_preflight = is_sandbox && !page.is_presenting && !page.is_embed();
+            let is_sandbox = matches!(state.tab, Tab::Explore | Tab::Labs);
+            let needs_preflight = is_sandbox && !state.is_presenting && !state.is_embed();
             let warning = needs_preflight
                 .then(|| player.with(|run, _| preflight(run, &actions)))
                 .flatten();
@@ -142,7 +142,7 @@ fn execute_command(
             let was_invited = player.with(|run, _| run.world().invitation().is_some());
             player.act_all(actions);
             // Also resume in the labs, where the next step waits for this one to complete.
-            if was_invited || page.tab.belongs_to(Tab::Labs) {
+            if was_invited || state.tab.belongs_to(Tab::Labs) {
                 player.play();
             }
             dispatcher.dispatch(UiChange::ActionApplied);
@@ -152,15 +152,15 @@ fn execute_command(
             player.play();
             dispatcher.dispatch(UiChange::ActionApplied);
         }
-        UiCommand::Playback(command) => execute_playback_command(player, page, command),
+        UiCommand::Playback(command) => execute_playback_command(player, state, command),
         UiCommand::Ui(change) => {
             if let UiChange::SwitchTab(tab) = change {
-                if page.tab == crdt::TAB && tab != page.tab {
+                if state.tab == crdt::TAB && tab != state.tab {
                     // Return to the user's own cluster.
                     player.leave_application();
                     player.set_playback_rate(PlaybackRate::Reading);
                 }
-                if page.tab == Tab::Learn && tab.belongs_to(Tab::Labs) {
+                if state.tab == Tab::Learn && tab.belongs_to(Tab::Labs) {
                     // Keep the chapter's script from crashing servers while a lab analyzes the
                     // cluster.
                     player.pause();
@@ -202,9 +202,9 @@ fn execute_command(
     }
 }
 
-fn execute_playback_command(player: &Player, page: &AppState, command: PlaybackCommand) {
+fn execute_playback_command(player: &Player, state: &AppState, command: PlaybackCommand) {
     // In narrated views, stepping moves by caption instead of by event.
-    let is_narrated = matches!(page.tab, Tab::Learn | crdt::TAB) || page.is_presenting;
+    let is_narrated = matches!(state.tab, Tab::Learn | crdt::TAB) || state.is_presenting;
     let faster = |faster| {
         let speed = next_speed(player.playhead().speed, faster);
         player.set_playback_rate(PlaybackRate::Fixed(speed));
@@ -238,70 +238,71 @@ fn save_image(player: &Player, subject: ImageSubject, format: ImageFormat) {
 /// Layout of the full playground.
 #[component]
 fn Playground(ui: &UiContext) -> Html {
-    let (page, player) = (&ui.page, &ui.player);
+    let (state, player) = (&ui.state, &ui.player);
     use_shortcuts(ui);
     use_menu_dismissal();
     use_hover_highlighting(player);
     use_application_tab(ui);
     let dropped = use_dropped_file(ui);
-    let is_not_ring = page.main_view != MainView::Ring;
-    let has_violations = use_view_model(player, ViewPace::Throttled, (), |(), run, _| {
+    let is_not_ring = state.main_view != MainView::Ring;
+    let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         !run.latest().violations().is_empty()
     });
-    let is_lazy_tab = !matches!(page.tab, Tab::Learn | Tab::Explore);
-    let needs_lazy = is_not_ring || page.dialog.is_some() || is_lazy_tab;
+    let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore);
+    let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab;
     let lazy = use_lazy(ui, needs_lazy || *has_violations);
     use_url_sync(ui);
     let failure = use_failure(ui, lazy);
     let lab = use_lab(ui, lazy);
-    let marked = lab.as_ref().map(|lab| {
+    let highlights = lab.as_ref().map(|lab| {
         let what_if = Some(lab.overlay.clone());
         Rc::new(DisplayOptions {
             what_if,
             ..DisplayOptions::default()
         })
     });
-    let marked = marked.or_else(|| failure.highlights.clone());
+    let highlights = highlights.or_else(|| failure.highlights.clone());
     let main_view = match lazy.filter(|_| is_not_ring) {
         Some(lazy) => (lazy.main_view)(ui),
-        None => html! { <ClusterPane ui={ui.clone()} {marked} /> },
+        None => html! { <ClusterPane ui={ui.clone()} {highlights} /> },
     };
     let class = classes!(
         "player",
-        page.tab.key(),
-        page.is_presenting.then_some("lecture"),
-        page.is_sheet_open.then_some("sheet-up")
+        state.tab.key(),
+        state.is_presenting.then_some("lecture"),
+        state.is_sheet_open.then_some("sheet-up")
     );
-    let shows_panels = page.tab == Tab::Explore || page.panel != Panel::default();
-    let is_lab = !shows_panels && lazy.is_some() && (page.tab.is_standalone_lab() || lab.is_some());
+    let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
+    let is_lab =
+        !shows_panels && lazy.is_some() && (state.tab.is_standalone_lab() || lab.is_some());
     // State classes that the styles of several components depend on.
     let page_class = classes!(
         "page",
-        page.is_presenting.then_some("is-lecture"),
+        state.is_presenting.then_some("is-lecture"),
         is_lab.then_some("is-lab"),
-        page.partition_side.is_some().then_some("is-cutting"),
-        failure.is_displayed(page.tab).then_some("is-broken"),
+        state.partition_side.is_some().then_some("is-cutting"),
+        failure.is_displayed(state.tab).then_some("is-broken"),
     );
     html! {
         <div class={page_class}>
-            if !page.is_presenting {
+            if !state.is_presenting {
                 { header(ui) }
             }
             <div class="room-for-it">
                 <main {class}>
-                    if let Some(lazy) = lazy.filter(|_| page.tab.is_standalone_lab() && !shows_panels) {
+                    if let Some(lazy) = lazy.filter(|_| state.tab.is_standalone_lab() && !shows_panels) {
                         { (lazy.standalone_lab)(ui) }
-                    } else if page.tab == Tab::Learn && !shows_panels {
+                    } else if state.tab == Tab::Learn && !shows_panels {
                         <Learn ui={ui.clone()} />
-                    } else if let Some(lazy) = lazy.filter(|_| page.tab == Tab::BreakIt && !shows_panels) {
+                    } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
                         { (lazy.break_it)(ui, failure.counterexample.clone()) }
                     } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
                         { (lazy.quorum_lab)(ui, lab) }
                     } else {
-                        <CaptionPane ui={ui.clone()} instead={failure.caption_override(player, lazy)} />
+                        <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
                         <Explore ..ui.clone() />
                     }
-                    if !page.tab.is_standalone_lab() || shows_panels || lazy.is_none() {
+                    if !state.tab.is_standalone_lab() || shows_panels || lazy.is_none() {
                         { main_view }
                     }
                     <MobileActionBar ..ui.clone() />
@@ -320,12 +321,12 @@ fn Playground(ui: &UiContext) -> Html {
 /// source.
 #[hook]
 fn use_application_tab(ui: &UiContext) {
-    let has_app = use_view_model(&ui.player, ViewPace::Throttled, (), |(), run, _| {
+    let has_app = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
         run.scenario().cluster.application.is_some()
     });
     let ui = ui.clone();
     use_effect_with(*has_app, move |has_app| {
-        if *has_app && ui.page.tab != crdt::TAB {
+        if *has_app && ui.state.tab != crdt::TAB {
             ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(crdt::TAB)));
         }
     });
@@ -334,13 +335,13 @@ fn use_application_tab(ui: &UiContext) {
 /// Returns the quorum lab's view model while that lab is open and no panel covers it.
 #[hook]
 fn use_lab(ui: &UiContext, lazy: Option<LazyModule>) -> Option<Rc<QuorumLabView>> {
-    let page = &ui.page;
-    let is_open = page.tab == Tab::Labs && page.panel == Panel::default();
+    let state = &ui.state;
+    let is_open = state.tab == Tab::Labs && state.panel == Panel::default();
     let cache = use_memo((), |()| QuorumCache::default());
-    let key = (lazy.filter(|_| is_open), QuorumQuestion::of(page), cache);
+    let key = (lazy.filter(|_| is_open), QuorumQuestion::of(state), cache);
     let view = use_view_model(
         &ui.player,
-        ViewPace::Throttled,
+        UpdateRate::Throttled,
         key,
         |(lazy, question, cache), run, _| {
             lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), question, cache)))

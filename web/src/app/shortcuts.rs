@@ -64,7 +64,7 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     if target_handles_key(event) {
         return false;
     }
-    if (ui.page.dialog.is_some() || platform::is_typing_ahead()) && key != "Escape" {
+    if (ui.state.dialog.is_some() || platform::is_typing_ahead()) && key != "Escape" {
         // The dialog is still loading. Buffer the key for its input field.
         return !control && platform::push_type_ahead(&key);
     }
@@ -75,7 +75,7 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     } else {
         shortcut_name(&key, event.shift_key())
     };
-    let selection = ui.page.selection;
+    let selection = ui.state.selection;
     let mut commands = ui
         .player
         .with(|run, _| context_commands(run.world(), selection));
@@ -121,7 +121,7 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
 /// targets. Returns whether it did.
 fn perform_invited_action(ui: &UiContext) -> bool {
     let invitation = ui.player.with(|run, _| run.world().invitation());
-    let invitation = invitation.filter(|_| ui.page.tab == Tab::Learn);
+    let invitation = invitation.filter(|_| ui.state.tab == Tab::Learn);
     let action = invitation.and_then(|invitation| match invitation.servers[..] {
         [] => Some(invitation.action),
         [server] => Some(invitation.action.with_target(server)),

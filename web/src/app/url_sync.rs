@@ -70,9 +70,9 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
     let last_url = use_mut_ref(LastUrl::default);
     let timer = use_mut_ref(TaskTimer::default);
     let url_state = use_mut_ref(UrlState::default);
-    let lab_query = ui.page.lab_query().to_owned();
+    let lab_query = ui.state.lab_query().to_owned();
     *url_state.borrow_mut() = UrlState {
-        page: Rc::clone(&ui.page),
+        state: Rc::clone(&ui.state),
         lab_query: lab_query.clone(),
     };
     {
@@ -93,7 +93,7 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
                 match open(&player, &fragment) {
                     Ok(()) => {
                         let (tab, lab_query) = tab_and_lab_query(&fragment);
-                        let was_presenting = url_state.borrow().page.is_presenting;
+                        let was_presenting = url_state.borrow().state.is_presenting;
                         if share_link::is_presentation(&fragment) != was_presenting {
                             run.emit(UiCommand::Ui(UiChange::TogglePresentation));
                         }
@@ -115,8 +115,8 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
             move || drop(listeners)
         });
     }
-    let is_parsed = ui.page.pending_lab_query.is_none();
-    let shown = (ui.page.tab, ui.page.is_presenting);
+    let is_parsed = ui.state.pending_lab_query.is_none();
+    let shown = (ui.state.tab, ui.state.is_presenting);
     let key = (ui.player.clone(), shown, lab_query, is_parsed);
     use_effect_with(key, move |(player, ..)| {
         let shown = player.clone();
@@ -139,24 +139,26 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
 /// The UI state that is encoded in the URL.
 #[derive(Default)]
 struct UrlState {
-    page: Rc<AppState>,
+    state: Rc<AppState>,
     lab_query: String,
 }
 
 fn write_url(
     player: &Player,
-    UrlState { page, lab_query }: &UrlState,
+    UrlState { state, lab_query }: &UrlState,
     last_url: &Rc<RefCell<LastUrl>>,
 ) {
     // Do not overwrite the URL before the lab has parsed its query, or while a replay is still
     // heading for the position that it names.
-    if page.pending_lab_query.is_some() || player.replay_progress().is_some() {
+    if state.pending_lab_query.is_some() || player.replay_progress().is_some() {
         return;
     }
     let link = player.link();
-    let moment = link.split_once('#').map_or("", |(_, moment)| moment);
-    let mut fragment = share_link::with_tab(page.tab, lab_query, moment);
-    if page.is_presenting {
+    let run_fragment = link
+        .split_once('#')
+        .map_or("", |(_, run_fragment)| run_fragment);
+    let mut fragment = share_link::with_tab(state.tab, lab_query, run_fragment);
+    if state.is_presenting {
         fragment.push_str(share_link::PRESENTATION_SUFFIX);
     }
     let mut last_url = last_url.borrow_mut();
@@ -164,17 +166,17 @@ fn write_url(
         return;
     }
     let actions = player.with(|run, _| run.actions().len());
-    let step = (
+    let key = (
         player.generation(),
         actions,
-        page.tab,
-        discriminant(&QuorumQuestion::of(page)),
-        AttackCase::of(page),
+        state.tab,
+        discriminant(&QuorumQuestion::of(state)),
+        AttackCase::of(state),
     );
-    let is_new = last_url.history_key.is_some_and(|before| before != step);
+    let is_new = last_url.history_key.is_some_and(|last| last != key);
     platform::set_fragment(&fragment, is_new);
     *last_url = LastUrl {
-        history_key: Some(step),
+        history_key: Some(key),
         fragment,
     };
 }

@@ -27,7 +27,7 @@ pub struct CaptionPaneProps {
     pub ui: UiContext,
     /// Content that replaces the caption and its question.
     #[prop_or_default]
-    pub instead: Option<Html>,
+    pub replacement: Option<Html>,
     /// Content between the caption and its question.
     #[prop_or_default]
     pub after: Option<Html>,
@@ -40,8 +40,8 @@ pub struct CaptionPaneProps {
 #[component]
 pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
-    let audience = match ui.page.tab {
-        _ if ui.page.is_embed() => Audience::Guest,
+    let audience = match ui.state.tab {
+        _ if ui.state.is_embed() => Audience::Guest,
         Tab::Learn => Audience::Learner,
         _ => Audience::Explorer,
     };
@@ -71,14 +71,15 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     );
     let question = use_question(player);
     let (narration, header, key, (notice, abort_reason)) = &*view;
-    let is_sandbox = ui.page.tab == Tab::Explore && !ui.page.is_presenting && !ui.page.is_embed();
+    let is_sandbox =
+        ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
     html! {
         <section class="words" aria-label={t!("player-words")}>
-            if !ui.page.is_presenting {
+            if !ui.state.is_presenting {
                 { title_bar(ui, header, *key) }
             }
-            if let Some(instead) = &props.instead {
-                { instead.clone() }
+            if let Some(replacement) = &props.replacement {
+                { replacement.clone() }
             } else {
                 { caption(narration) }
                 if let Some((label, action)) = narration.remedy.clone().filter(|_| is_sandbox) {
@@ -113,7 +114,7 @@ pub fn notices(player: &Player, notice: Option<&str>, abort_reason: Option<&str>
 /// Renders the scenario title, which opens a menu, and the chapter number, seed or modification
 /// mark.
 fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> Html {
-    let is_tutorial = ui.page.tab == Tab::Learn;
+    let is_tutorial = ui.state.tab == Tab::Learn;
     let chapter = key.and_then(scenarios::chapter).filter(|_| is_tutorial);
     let subtitle = match (&header.modified, chapter) {
         (Some(mark), _) => mark.clone(),

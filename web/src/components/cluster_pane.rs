@@ -27,7 +27,7 @@ pub struct ClusterPaneProps {
     pub ui: UiContext,
     /// Highlights for a property violation or a what-if analysis.
     #[prop_or_default]
-    pub marked: Option<Rc<DisplayOptions>>,
+    pub highlights: Option<Rc<DisplayOptions>>,
     /// Additional overlays.
     #[prop_or_default]
     pub children: Html,
@@ -36,22 +36,22 @@ pub struct ClusterPaneProps {
 /// The cluster view with its overlays.
 #[component]
 pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
-    let (ui, page) = (&props.ui, &props.ui.page);
-    let is_guided = matches!(page.tab, Tab::Learn | Tab::Labs);
-    let is_sandbox = !is_guided && !page.is_presenting && !page.is_embed();
-    let looks = DisplayOptions {
-        selection: page.selection,
-        partition_side: page.partition_side.clone().unwrap_or_default(),
+    let (ui, state) = (&props.ui, &props.ui.state);
+    let is_guided = matches!(state.tab, Tab::Learn | Tab::Labs);
+    let is_sandbox = !is_guided && !state.is_presenting && !state.is_embed();
+    let options = DisplayOptions {
+        selection: state.selection,
+        partition_side: state.partition_side.clone().unwrap_or_default(),
         has_user_client: is_sandbox,
-        is_presentation: page.is_presenting,
+        is_presentation: state.is_presenting,
         has_corner_buttons: is_sandbox,
-        ..props.marked.as_deref().cloned().unwrap_or_default()
+        ..props.highlights.as_deref().cloned().unwrap_or_default()
     };
-    let looks = use_memo(looks, DisplayOptions::clone);
+    let options = use_memo(options, DisplayOptions::clone);
     let commands = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        page.selection,
+        state.selection,
         |selection, run, _| context_commands(run.world(), *selection),
     );
     let cluster_commands = [
@@ -62,8 +62,8 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
         command_name!("command-options"),
     ];
     html! {
-        <ClusterSvg player={ui.player.clone()} {looks} select={ui.select_callback()}>
-            if !page.is_presenting && !page.is_embed() {
+        <ClusterSvg player={ui.player.clone()} {options} select={ui.select_callback()}>
+            if !state.is_presenting && !state.is_embed() {
                 <PropertyChip ..ui.clone() />
             }
             if is_sandbox {
@@ -71,18 +71,18 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
                 { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &select_global_commands(&cluster_commands)) }
                 { view_switcher(ui) }
             }
-            if let Some(warning) = &page.confirmation {
-                <PreflightPrompt key="gate" ui={ui.clone()} gate={Rc::clone(warning)} />
-            } else if page.partition_side.is_some() {
+            if let Some(warning) = &state.confirmation {
+                <PreflightPrompt key="gate" ui={ui.clone()} warning={Rc::clone(warning)} />
+            } else if state.partition_side.is_some() {
                 { partition_overlay(ui) }
-            } else if !commands.is_empty() && page.shows_context_menu() {
+            } else if !commands.is_empty() && state.shows_context_menu() {
                 <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-verbs")}>
                     { for commands.iter().map(|command| item(ui, command)) }
                     <hr />
-                    { item(ui, &more_controls_item(page.selection)) }
+                    { item(ui, &more_controls_item(state.selection)) }
                 </div>
             }
-            if page.tab == Tab::Learn && !page.is_presenting {
+            if state.tab == Tab::Learn && !state.is_presenting {
                 <InvitationButtons player={ui.player.clone()} />
             }
             { props.children.clone() }
@@ -94,13 +94,13 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
 #[derive(Properties, PartialEq)]
 struct PreflightPromptProps {
     ui: UiContext,
-    gate: Rc<PreflightWarning>,
+    warning: Rc<PreflightWarning>,
 }
 
 /// Warns about a risky action, and offers a safe alternative or going ahead anyway.
 #[component]
 fn PreflightPrompt(props: &PreflightPromptProps) -> Html {
-    let (ui, warning) = (&props.ui, &props.gate);
+    let (ui, warning) = (&props.ui, &props.warning);
     let dialog_ref = use_node_ref();
     {
         let dialog_ref = dialog_ref.clone();
@@ -203,7 +203,7 @@ pub fn WriteButton(ui: &UiContext) -> Html {
 /// Renders the switch between the ring layout and the sequence diagram.
 pub fn view_switcher(ui: &UiContext) -> Html {
     let button = |view: MainView, name: &'static str| {
-        let pressed = ui.page.main_view == view;
+        let pressed = ui.state.main_view == view;
         html! {
             <button type="button" key={name} data-projection={name} aria-pressed={pressed.to_string()}
                 onclick={ui.change_on_click(UiChange::SetMainView(view))}>{ name }</button>
@@ -220,7 +220,7 @@ pub fn view_switcher(ui: &UiContext) -> Html {
 /// Renders the overlay for defining a partition: the servers on one side, and buttons to apply or
 /// cancel.
 fn partition_overlay(ui: &UiContext) -> Html {
-    let side = ui.page.partition_side.clone().unwrap_or_default();
+    let side = ui.state.partition_side.clone().unwrap_or_default();
     let group = side.iter().map(|&id| raftworks_sim::Selector::Server(id));
     let action = raftworks_sim::Action::Partition(vec![
         group.collect(),

@@ -63,7 +63,7 @@ pub struct ClusterSvgProps {
     /// Shared player handle.
     pub player: Player,
     /// Display options and highlights.
-    pub looks: Rc<DisplayOptions>,
+    pub options: Rc<DisplayOptions>,
     /// Called when the user selects something.
     pub select: Callback<Selection>,
     /// Overlays. An element with a `data-at` attribute is positioned next to the server that it
@@ -127,7 +127,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
     {
         // Runs after every render, because the overlays may have changed.
         let (surface, player) = (Rc::clone(&surface), props.player.clone());
-        let options = Rc::clone(&props.looks);
+        let options = Rc::clone(&props.options);
         use_effect(move || {
             *surface.options.borrow_mut() = options;
             player.redraw_now();
@@ -298,25 +298,25 @@ impl ClusterSurface {
         frame: AnimationFrame,
         selector: &str,
     ) {
-        let Some(place) = self.container.cast::<Element>() else {
+        let Some(container) = self.container.cast::<Element>() else {
             return;
         };
-        let Ok(overlays) = place.query_selector_all(selector) else {
+        let Ok(overlays) = container.query_selector_all(selector) else {
             return;
         };
         let selection = self.options.borrow().selection;
-        for item in (0..overlays.length()).filter_map(|place| overlays.item(place)) {
+        for item in (0..overlays.length()).filter_map(|index| overlays.item(index)) {
             let Ok(element) = item.dyn_into::<HtmlElement>() else {
                 continue;
             };
             let at = element.get_attribute("data-at");
             if at.as_deref() == Some("you") {
                 // Next to the user's client icon, which scales with the viewport.
-                let beside = layout.client_half_size() + 12.0 * layout.scale;
+                let offset_x = layout.client_half_size() + 12.0 * layout.scale;
                 position_overlay(
                     &element,
                     layout,
-                    layout.client(0).offset(beside, -16.0),
+                    layout.client(0).offset(offset_x, -16.0),
                     LabelSide::Right,
                 );
                 set_attribute(&element, "data-placed", "");

@@ -14,7 +14,7 @@ use crate::platform;
 /// Renders the page header.
 pub fn header(ui: &UiContext) -> Html {
     let tabs = HEADER_TABS.into_iter().map(|tab| {
-        let is_active = ui.page.tab.belongs_to(tab);
+        let is_active = ui.state.tab.belongs_to(tab);
         html! {
             <button type="button" key={tab.key()} class="room" data-room={tab.key()}
                 aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(tab))}>{ app::labels::tab(tab) }</button>

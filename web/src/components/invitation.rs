@@ -65,7 +65,7 @@ pub struct PromptProps {
     /// Shared player handle.
     pub player: Player,
     /// Whether the cluster view is shown. It has the button for an action on a single server.
-    pub has_picture: bool,
+    pub has_cluster_view: bool,
 }
 
 /// The text and buttons below a caption that asks the user to bet or to perform an action.
@@ -90,7 +90,9 @@ pub fn Prompt(props: &PromptProps) -> Html {
     }
     let action = invitation.as_ref().and_then(|it| match it.servers[..] {
         [] => Some(it.action.clone()),
-        [server] if !props.has_picture && !can_bet => Some(it.action.clone().with_target(server)),
+        [server] if !props.has_cluster_view && !can_bet => {
+            Some(it.action.clone().with_target(server))
+        }
         _ => None,
     });
     let skip = {

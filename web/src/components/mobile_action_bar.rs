@@ -15,17 +15,17 @@ use crate::player::UpdateRate;
 /// panels.
 #[component]
 pub fn MobileActionBar(ui: &UiContext) -> Html {
-    let page = &ui.page;
+    let state = &ui.state;
     let commands = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        page.selection,
+        state.selection,
         |selection, run, _| context_commands(run.world(), *selection),
     );
-    if page.is_presenting || page.tab != Tab::Explore {
+    if state.is_presenting || state.tab != Tab::Explore {
         return Html::default();
     }
-    if page.selection == Selection::Nothing || commands.is_empty() {
+    if state.selection == Selection::Nothing || commands.is_empty() {
         return html! {
             <div class="thumb">
                 <WriteButton ..ui.clone() />
@@ -36,7 +36,7 @@ pub fn MobileActionBar(ui: &UiContext) -> Html {
     html! {
         <div class="thumb" role="group" aria-label={t!("player-verbs")}>
             { for commands.iter().take(3).map(|command| item(ui, command)) }
-            { item(ui, &more_controls_item(page.selection)) }
+            { item(ui, &more_controls_item(state.selection)) }
         </div>
     }
 }

@@ -39,7 +39,7 @@ pub struct UiContext {
     /// Shared player handle.
     pub player: Player,
     /// Current UI state.
-    pub page: Rc<AppState>,
+    pub state: Rc<AppState>,
     /// Executes a command.
     pub run: Callback<UiCommand>,
 }

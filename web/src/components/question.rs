@@ -34,32 +34,34 @@ pub(crate) fn use_question(player: &Player) -> Html {
             Some((question, state, choices, explanation))
         },
     );
-    let place = use_node_ref();
+    let container = use_node_ref();
     // Focus the next button to press, unless the user is working elsewhere.
     let focus_key = view.as_ref().as_ref();
     let focus_key =
         focus_key.map(|(question, (chosen, ..), ..)| (Arc::clone(question), chosen.is_some()));
     {
-        let place = place.clone();
+        let container = container.clone();
         use_effect_with(focus_key, move |focus_key| {
-            let place = place.cast::<HtmlElement>().filter(|_| focus_key.is_some());
-            if let Some(place) = place
-                && !platform::has_focus_elsewhere(&place)
-                && let Ok(Some(next)) = place.query_selector("button:not(:disabled)")
+            let container = container
+                .cast::<HtmlElement>()
+                .filter(|_| focus_key.is_some());
+            if let Some(container) = container
+                && !platform::has_focus_elsewhere(&container)
+                && let Ok(Some(next)) = container.query_selector("button:not(:disabled)")
             {
                 platform::focus(&next);
             }
         });
     }
     let Some((question, (chosen, continues), texts, explanation)) = &*view else {
-        return html! { <div ref={place} class="question-place" /> };
+        return html! { <div ref={container} class="question-place" /> };
     };
     let choices = texts.iter().enumerate();
     html! {
-        <div ref={place} class="question-place">
+        <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-label={t!("editor-prediction")}>
                 <div class="choices">
-                    { for choices.map(|(place, text)| choice(player, question, place, text, *chosen)) }
+                    { for choices.map(|(index, text)| choice(player, question, index, text, *chosen)) }
                 </div>
                 <div role="status" class="verdict">
                     if let Some(chosen) = chosen {

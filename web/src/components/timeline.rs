@@ -96,25 +96,25 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     }
 }
 
-/// Moves the playhead marker `needle` on every frame, along an axis that is `width` units wide and
-/// ends at `whole_us`.
+/// Moves the playhead `marker` on every frame, along an axis that is `width` units wide and
+/// ends at `end_us`.
 #[hook]
-pub fn use_playhead_marker(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) {
-    let needle = needle.clone();
+pub fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
+    let marker = marker.clone();
     use_effect_with(
-        (player.clone(), player.clip().start_us, whole_us, width),
-        move |(player, start_us, whole_us, width)| {
-            let (start_us, whole_us, width) = (*start_us, *whole_us, *width);
-            let length_us = whole_us.saturating_sub(start_us).max(1) as f64;
+        (player.clone(), player.clip().start_us, end_us, width),
+        move |(player, start_us, end_us, width)| {
+            let (start_us, end_us, width) = (*start_us, *end_us, *width);
+            let length_us = end_us.saturating_sub(start_us).max(1) as f64;
             let last = Cell::new(-1.0);
             let sink = move |_: &Run, now_us: u64| {
                 let x = now_us.saturating_sub(start_us) as f64 / length_us * width;
                 let x = x.clamp(1.0, (width - 1.0).max(1.0));
                 if (last.replace(x) - x).abs() > 0.04
-                    && let Some(needle) = needle.cast::<Element>()
+                    && let Some(marker) = marker.cast::<Element>()
                 {
                     let _ =
-                        needle.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
+                        marker.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
                 }
             };
             let subscription = player.on_frame(Rc::new(sink));
@@ -134,7 +134,7 @@ type PointerHandler = Callback<PointerEvent>;
 pub fn use_scrubbing(
     player: &Player,
     bar: &NodeRef,
-    whole_us: u64,
+    end_us: u64,
     label_at: &Callback<(f64, f64, f64), Option<u64>>,
 ) -> (PointerHandler, PointerHandler, PointerHandler) {
     let dragging = use_mut_ref(|| false);
@@ -151,7 +151,7 @@ pub fn use_scrubbing(
         }
     };
     let start_us = player.clip().start_us;
-    let length_us = whole_us.saturating_sub(start_us) as f64;
+    let length_us = end_us.saturating_sub(start_us) as f64;
     let seek = {
         let (player, pointer_position) = (player.clone(), pointer_position.clone());
         move |event: &PointerEvent| {

@@ -75,7 +75,7 @@ pub(crate) struct EditorProps {
     /// Edits from an earlier opening of the dialog.
     pub draft: Draft,
     /// Handle for importing and exporting traces.
-    pub tracing: TraceIo,
+    pub trace_io: TraceIo,
     /// Opens another dialog.
     pub open: Callback<Dialog>,
 }
@@ -371,7 +371,7 @@ fn export_buttons(state: &EditorState, props: &EditorProps) -> Html {
     };
     let open_trace = props.open.reform(|()| Dialog::Traces);
     let as_trace = {
-        let (trace_io, open) = (props.tracing.clone(), open_trace.clone());
+        let (trace_io, open) = (props.trace_io.clone(), open_trace.clone());
         Callback::from(move |()| {
             trace_io.queue(TraceTask::Save);
             open.emit(());

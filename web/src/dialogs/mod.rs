@@ -54,7 +54,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             }
         });
     }
-    let shown = ui.page.dialog;
+    let shown = ui.state.dialog;
     // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
     let closing = use_mut_ref(|| false);
     {
@@ -113,12 +113,12 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Palette) => html! { <CommandPalette ..ui.clone() /> },
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
         Some(Dialog::Edit) => {
-            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} tracing={(*trace_io).clone()} {open} /> }
+            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} trace_io={(*trace_io).clone()} {open} /> }
         }
         Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
         Some(Dialog::Help) => help(),
         Some(Dialog::Traces) => {
-            html! { <TraceDialog player={player.clone()} tracing={(*trace_io).clone()} close={close.clone()} /> }
+            html! { <TraceDialog player={player.clone()} trace_io={(*trace_io).clone()} close={close.clone()} /> }
         }
         None => Html::default(),
     };

@@ -20,7 +20,7 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     let chosen = use_state_eq(|| 0_usize);
     let commands = use_memo((), |()| {
         ui.player
-            .with(|run, _| all_commands(run, ui.page.selection, raftworks_labs::commands))
+            .with(|run, _| all_commands(run, ui.state.selection, raftworks_labs::commands))
     });
     let matches = matching_commands(&commands, &query);
     let last = matches.len().saturating_sub(1);

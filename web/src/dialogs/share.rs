@@ -17,8 +17,8 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     // Embeds have no tabs, so their snippets use the link without one.
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
-        Some((base, fragment)) if ui.page.tab.belongs_to(Tab::Labs) => {
-            let fragment = with_tab(ui.page.tab, ui.page.lab_query(), fragment);
+        Some((base, fragment)) if ui.state.tab.belongs_to(Tab::Labs) => {
+            let fragment = with_tab(ui.state.tab, ui.state.lab_query(), fragment);
             [base, "#", &fragment].concat()
         }
         _ => (*bare).clone(),
@@ -46,7 +46,7 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
         }
     });
     let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
-    let from_start = decode(fragment).map(|link| from_start(ui.page.tab, link));
+    let from_start = decode(fragment).map(|link| from_start(ui.state.tab, link));
     let from_start = [url, "#", &from_start.unwrap_or_default()].concat();
     let dir = url.rsplit_once('/').map_or("", |(dir, _)| dir);
     let (dir, fragment) = (escape::html(dir), escape::html(fragment));

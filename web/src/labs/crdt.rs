@@ -14,7 +14,7 @@ use raftworks_labs::crdt::view::{
 };
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::timeline::playback_rate::{PlaybackRate as Speed, application_speed};
+use raftworks_view::timeline::playback_rate::{PlaybackRate, application_speed};
 use raftworks_view::{i18n, t};
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
@@ -100,7 +100,7 @@ fn CrdtLab(ui: &UiContext) -> Html {
             Some(view(&result, Time(playhead.time_us)))
         },
     );
-    let is_embed = ui.page.is_embed();
+    let is_embed = ui.state.is_embed();
     let speed = player.with(|run, _| {
         ExampleApp::from_scenario(run.scenario()).map(|_| application_speed(run.scenario()))
     });
@@ -108,7 +108,7 @@ fn CrdtLab(ui: &UiContext) -> Html {
         (player.clone(), speed),
         move |(player, speed)| match speed {
             _ if is_embed => {}
-            Some(speed) => player.set_playback_rate(Speed::Fixed(*speed)),
+            Some(speed) => player.set_playback_rate(PlaybackRate::Fixed(*speed)),
             None => start_application(player, APP_ORDER[0]),
         },
     );
@@ -200,7 +200,7 @@ fn button_class(is_primary: bool) -> &'static str {
 
 /// Renders a table that compares the results with and without Raft.
 fn table(rows: &[ComparisonRow]) -> Html {
-    let cell = |fact: &ComparisonCell| html! { <td class={fact.is_violation.then_some("is-bad")}>{ &fact.text }</td> };
+    let cell = |cell: &ComparisonCell| html! { <td class={cell.is_violation.then_some("is-bad")}>{ &cell.text }</td> };
     let row = |(index, row): (usize, &ComparisonRow)| {
         html! { <tr key={index}><th scope="row">{ &row.name }</th>{ for row.cells.iter().map(cell) }</tr> }
     };

@@ -46,7 +46,7 @@ where
 {
     // The cluster is hidden while the lab is open.
     use_effect_with(ui.player.clone(), Player::pause);
-    let parameters = L::Parameters::of(&ui.page);
+    let parameters = L::Parameters::of(&ui.state);
     let lab = use_view_model(
         &ui.player,
         UpdateRate::Throttled,

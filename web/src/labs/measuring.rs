@@ -30,7 +30,7 @@ use crate::platform::value_unless_focused;
 /// Renders the measuring lab that is open.
 pub(super) fn page(ui: &UiContext) -> Html {
     let ui = ui.clone();
-    match ui.page.tab {
+    match ui.state.tab {
         PerformanceParameters::TAB => html! { <ExperimentPage<PerformanceLab> ..ui /> },
         ElectionParameters::TAB => html! { <ExperimentPage<ElectionLab> ..ui /> },
         TimeoutParameters::TAB => html! { <ExperimentPage<TimeoutLab> ..ui /> },
@@ -280,7 +280,7 @@ impl LabControls for TimeoutLab {
 
     fn form(&self, ui: &UiContext, _: Option<&TimeoutReport>) -> Html {
         let input = |field: ConditionField| {
-            let parameters = TimeoutParameters::of(&ui.page);
+            let parameters = TimeoutParameters::of(&ui.state);
             let value = match parameters.text(field) {
                 "" => value_unless_focused(field.name(), &self.value(field)),
                 text => value_unless_focused(field.name(), text),

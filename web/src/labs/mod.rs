@@ -24,7 +24,7 @@ use crate::player::UpdateRate;
 
 /// Renders the open lab, which must be one that replaces the cluster view.
 pub(crate) fn page(ui: &UiContext) -> Html {
-    match ui.page.tab {
+    match ui.state.tab {
         raftworks_labs::crdt::TAB => crdt::render(ui),
         AttackCase::TAB => security::render(ui),
         _ => measuring::page(ui),
@@ -44,7 +44,7 @@ fn question_menu(ui: &UiContext, question: &'static str) -> Html {
 fn LabNotice(ui: &UiContext) -> Html {
     let player = &ui.player;
     let key = (
-        ui.page.pending_lab_query.clone(),
+        ui.state.pending_lab_query.clone(),
         player.clone(),
         ui.run.clone(),
     );

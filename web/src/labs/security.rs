@@ -76,7 +76,7 @@ impl TrialRunner {
 
 #[component]
 fn ThreatLab(ui: &UiContext) -> Html {
-    let case = AttackCase::of(&ui.page);
+    let case = AttackCase::of(&ui.state);
     let shows_all = use_state_eq(|| false);
     let results = use_state(|| Rc::new(RESULT_CACHE.with_borrow(Clone::clone)));
     let runner = use_memo((), |()| TrialRunner::default());
@@ -172,8 +172,8 @@ fn ThreatLab(ui: &UiContext) -> Html {
 /// Plays the attack on the user's cluster, starting at the playhead.
 fn play_on_own_cluster(ui: &UiContext, AttackCase { threat, protection }: AttackCase) {
     let now_us = ui.player.playhead().time_us;
-    let here = |run: &Run, _| threat.adapt_to(run, Time(now_us), protection);
-    match ui.player.with(here) {
+    let adapt = |run: &Run, _| threat.adapt_to(run, Time(now_us), protection);
+    match ui.player.with(adapt) {
         Ok(scenario) => play_from(ui, &scenario, Some(now_us)),
         Err(it) => ui.player.notify(move || describe_precondition(it)),
     }

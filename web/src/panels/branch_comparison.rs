@@ -49,7 +49,7 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
         other.and_then(|other| player.mirror(other))
     });
     use_mirror_sync(player, &mirror);
-    let Some(there) = &*mirror else {
+    let Some(mirror) = &*mirror else {
         return html! {
             <section class="compare" data-part="compare" aria-label={t!("branch-compare")}>
                 <div class="compare-views"><p>{ t!("branch-compare-hint") }</p></div>
@@ -75,7 +75,7 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
                 <div class="compare-stages">
                     <div class="compare-side" data-part="compare-here">
                         <h2>{ comparison::current_label(&name) }</h2>
-                        <ClusterSvg player={player.clone()} looks={options.clone()} select={props.select.clone()} />
+                        <ClusterSvg player={player.clone()} options={options.clone()} select={props.select.clone()} />
                     </div>
                     <div class="compare-side" data-part="compare-there">
                         <h2><label>{ t!("branch-with") }<select data-part="compare-with" {onchange}>
@@ -83,10 +83,10 @@ pub(crate) fn BranchComparison(props: &BranchComparisonProps) -> Html {
                                 <option key={branch.id} value={branch.id.to_string()} selected={other == Some(branch.id)}>{ &branch.name }</option>
                             }) }
                         </select></label></h2>
-                        <ClusterSvg player={there.clone()} looks={options} select={props.select.clone()} />
+                        <ClusterSvg player={mirror.clone()} {options} select={props.select.clone()} />
                     </div>
                 </div>
-                <Differences player={player.clone()} other={there.clone()} />
+                <Differences player={player.clone()} other={mirror.clone()} />
             </div>
             { variant_buttons(player) }
         </section>
@@ -145,7 +145,7 @@ fn Differences(props: &DifferencesProps) -> Html {
         &props.player,
         UpdateRate::Throttled,
         props.other.clone(),
-        |other, run, _| other.with(|there, _| compare(run, there)),
+        |other, run, _| other.with(|other_run, _| compare(run, other_run)),
     );
     let CompareView {
         first_divergence: first,

@@ -27,7 +27,7 @@ pub(crate) struct ControlProps {
     /// Whether a change reruns the scenario from the start on a new branch, instead of applying
     /// now.
     #[prop_or_default]
-    pub beside: bool,
+    pub reruns: bool,
 }
 
 /// Renders either the initially expanded control groups or the collapsed ones, depending on `open`.
@@ -107,7 +107,7 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
         });
     }
     let act = {
-        let (ui, control, reruns) = (props.ui.clone(), control.clone(), props.beside);
+        let (ui, control, reruns) = (props.ui.clone(), control.clone(), props.reruns);
         let (error, dragged) = (error.setter(), dragged.setter());
         Callback::from(move |value: String| {
             let result = apply_value(&ui, &control, &value, reruns);

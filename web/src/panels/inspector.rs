@@ -16,11 +16,11 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
     let view = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        ui.page.selection,
+        ui.state.selection,
         |selection, run, playhead| inspector::inspector(run.world(), playhead.time_us, *selection),
     );
     let scope = use_state_eq(LinkScope::default);
-    let key = (ui.page.selection, *scope);
+    let key = (ui.state.selection, *scope);
     let groups = use_view_model(
         &ui.player,
         UpdateRate::Throttled,

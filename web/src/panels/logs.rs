@@ -81,8 +81,8 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
         &props.player,
         UpdateRate::Throttled,
         hovered.or(*cursor),
-        |place, run, _| {
-            let (row, index) = (*place)?;
+        |position, run, _| {
+            let (row, index) = (*position)?;
             let id = run.world().hosts().get(row)?.id();
             entry_replication(run, id, index)
         },
@@ -90,8 +90,8 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let onscroll = {
         let top = top.clone();
         Callback::from(move |event: Event| {
-            if let Some(place) = event.target_dyn_into::<Element>() {
-                top.set((f64::from(place.scroll_top()) / ROW_PX) as usize);
+            if let Some(container) = event.target_dyn_into::<Element>() {
+                top.set((f64::from(container.scroll_top()) / ROW_PX) as usize);
             }
         })
     };
@@ -100,8 +100,8 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let to_cell = |state: &UseStateHandle<Option<CellPosition>>, cells: &'static str| {
         let state = state.setter();
         Callback::from(move |event: MouseEvent| {
-            if let Some(place) = cell_at(&event, cells) {
-                state.set(Some(place));
+            if let Some(position) = cell_at(&event, cells) {
+                state.set(Some(position));
             }
         })
     };
@@ -119,7 +119,7 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
                 {onkeydown} {onmouseleave}>
                 <table>
                     <thead>{ header_row(&view) }</thead>
-                    <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(|(place, row)| draw_row(props, place, row, *cursor)) }</tbody>
+                    <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(|(number, row)| draw_row(props, number, row, *cursor)) }</tbody>
                 </table>
             </div>
             { legend_entries(|class| class == NEXT_INDEX_LEGEND) }

@@ -5,9 +5,7 @@ use std::rc::Rc;
 
 use raftworks_view::markup::number::tenths;
 use raftworks_view::panels::metrics;
-use raftworks_view::panels::metrics::{
-    HEIGHT, MetricChart, MetricsCollector as Counts, MetricsView,
-};
+use raftworks_view::panels::metrics::{HEIGHT, MetricChart, MetricsCollector, MetricsView};
 use raftworks_view::t;
 use raftworks_view::timeline::{WIDTH, end_us};
 use yew::prelude::*;
@@ -21,7 +19,7 @@ use crate::player::UpdateRate;
 #[component]
 pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
     let player = &props.player;
-    let collector = use_memo((), |()| RefCell::new(Counts::default()));
+    let collector = use_memo((), |()| RefCell::new(MetricsCollector::default()));
     let key = (player.clone(), collector);
     let view: Rc<MetricsView> = use_view_model(
         player,

@@ -51,10 +51,10 @@ const LOG_COLUMNS: u64 = 9;
 
 /// Renders the open panel.
 pub(crate) fn panel(ui: &UiContext) -> Html {
-    let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select_callback());
-    match ui.page.panel {
+    let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
+    match ui.state.panel {
         Panel::Logs => {
-            html! { <Logs {player} {selection} {select} columns={LOG_COLUMNS} compresses={ui.page.is_embed()} /> }
+            html! { <Logs {player} {selection} {select} columns={LOG_COLUMNS} compresses={ui.state.is_embed()} /> }
         }
         Panel::Events => html! { <EventList {player} {selection} {select} /> },
         Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
@@ -72,8 +72,8 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
 
 /// Renders a replacement for the cluster view: the sequence diagram or the branch comparison.
 pub(crate) fn main_view(ui: &UiContext) -> Html {
-    let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select_callback());
-    let content = match ui.page.main_view {
+    let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
+    let content = match ui.state.main_view {
         MainView::Compare => html! { <BranchComparison {player} {selection} {select} /> },
         MainView::Ring | MainView::Sequence => {
             html! { <SequenceDiagram {player} {selection} {select} /> }

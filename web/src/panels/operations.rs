@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use raftworks_sim::Run;
 use raftworks_view::panels::operations::{
-    HistoryDiagram as View, HistoryHighlight, describe_operation, seek_target,
+    HistoryDiagram, HistoryHighlight, describe_operation, seek_target,
 };
 use raftworks_view::selection::Selection;
 use raftworks_view::sequence::viewport::ViewWindow;
@@ -36,7 +36,7 @@ struct OperationsSurface {
     size: Cell<(f64, f64)>,
     window: Cell<ViewWindow>,
     highlight: Cell<HistoryHighlight>,
-    view: RefCell<View>,
+    view: RefCell<HistoryDiagram>,
     palette: RefCell<PaletteCache>,
 }
 
@@ -84,7 +84,7 @@ impl OperationsSurface {
             self.window.set(window);
         }
         let (from, to) = (window.from.max(0.0), (window.from + window.span).max(0.0));
-        let view = View::new(run, from as u64, to as u64, width);
+        let view = HistoryDiagram::new(run, from as u64, to as u64, width);
         let height = view.height().max(min_height);
         if let Some(body) = self.body.cast::<web_sys::HtmlElement>() {
             let css_height = format!("{}px", view.height() as u64);

@@ -30,7 +30,7 @@ pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
                     <h3>{ controls::labels::option_group(*group) }</h3>
                     { for options.iter().enumerate().map(|(index, option)| html! {
                         <div class="setting" key={option.control.key.clone()}>
-                            <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*reruns} />
+                            <ControlRow ui={ui.clone()} control={option.control.clone()} reruns={*reruns} />
                             // Show the description only for the first of several options with the
                             // same purpose.
                             if index == 0 || options[index - 1].purpose != option.purpose {

@@ -46,7 +46,7 @@ pub(crate) fn RequestForm(ui: &UiContext) -> Html {
     let fields = [(); 3].map(|()| NodeRef::default());
     let fields = use_memo((), |()| fields);
     let [key, expected, value] = &*fields;
-    let to = match ui.page.selection {
+    let to = match ui.state.selection {
         Selection::Server(id) => Some(id),
         Selection::Client(0) => None,
         _ => return Html::default(),

@@ -203,13 +203,13 @@ mod tests {
             }
             now_ms += 16.0;
             player.frame(now_ms);
-            let said = player.with(|run, _| {
+            let text = player.with(|run, _| {
                 let caption = run.world().caption();
                 caption.map_or(String::new(), |caption| caption.text.to_string())
             });
             match display_times.last_mut() {
-                Some((last, ms)) if *last == said => *ms += 16.0,
-                _ => display_times.push((said, 16.0)),
+                Some((last, ms)) if *last == text => *ms += 16.0,
+                _ => display_times.push((text, 16.0)),
             }
         }
         display_times

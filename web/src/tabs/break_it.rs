@@ -41,12 +41,12 @@ const PLAYBACK_SECS: f64 = 6.0;
 struct BreakItProps {
     ui: UiContext,
     /// The counterexample, while playback is paused.
-    account: Option<Rc<Counterexample>>,
+    counterexample: Option<Rc<Counterexample>>,
 }
 
 /// Renders the tab.
-pub(crate) fn render(ui: &UiContext, account: Option<Rc<Counterexample>>) -> Html {
-    html! { <BreakIt ui={ui.clone()} {account} /> }
+pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>) -> Html {
+    html! { <BreakIt ui={ui.clone()} {counterexample} /> }
 }
 
 /// Shows the list of rules, or the consequences of the one that is disabled.
@@ -66,28 +66,28 @@ fn BreakIt(props: &BreakItProps) -> Html {
     );
     let (disabled, generation) = *view;
     // The re-enabled rule, and the player generation for which that is valid.
-    let put_back = use_state(|| None::<(Rule, u64)>);
-    let restored_rule = put_back.filter(|(_, run)| *run == generation);
-    let take = ui.run.reform(UiCommand::DisableRule);
+    let restored = use_state(|| None::<(Rule, u64)>);
+    let restored_rule = restored.filter(|(_, run)| *run == generation);
+    let disable = ui.run.reform(UiCommand::DisableRule);
     match (disabled, restored_rule) {
-        (None, None) => html! { <RuleList ui={ui.clone()} {take} /> },
+        (None, None) => html! { <RuleList ui={ui.clone()} {disable} /> },
         (None, Some((rule, _))) => {
             let disable_again = {
                 let player = player.clone();
                 Callback::from(move |_: MouseEvent| {
                     return_to_original(&player);
-                    take.emit(rule);
+                    disable.emit(rule);
                 })
             };
             let player = player.clone();
             let show_all = Callback::from(move |_: MouseEvent| return_to_original(&player));
-            html! { <CaptionPane ui={ui.clone()} instead={rule_restored_caption(ui, rule, disable_again, show_all)} /> }
+            html! { <CaptionPane ui={ui.clone()} replacement={rule_restored_caption(ui, rule, disable_again, show_all)} /> }
         }
         (Some(rule), _) => {
-            let (account, player) = (props.account.clone(), player.clone());
-            let put_back =
-                Callback::from(move |rule| put_back.set(Some((rule, player.generation()))));
-            html! { <DisabledRule key={rule.name()} ui={ui.clone()} {rule} {account} {put_back} /> }
+            let (counterexample, player) = (props.counterexample.clone(), player.clone());
+            let on_restore =
+                Callback::from(move |rule| restored.set(Some((rule, player.generation()))));
+            html! { <DisabledRule key={rule.name()} ui={ui.clone()} {rule} {counterexample} {on_restore} /> }
         }
     }
 }
@@ -207,7 +207,7 @@ fn play_counterexample(player: &Player, text: &str, rule: Rule) {
 #[derive(Properties, PartialEq)]
 struct RuleListProps {
     ui: UiContext,
-    take: Callback<Rule>,
+    disable: Callback<Rule>,
 }
 
 /// Lists the rules by group, with a search field that matches their names and descriptions.
@@ -228,7 +228,7 @@ fn RuleList(props: &RuleListProps) -> Html {
     };
     let needle = i18n::fold_case(query.trim());
     let row = |rule: Rule| {
-        let (name, disable) = (rule.name(), props.take.clone());
+        let (name, disable) = (rule.name(), props.disable.clone());
         let text = describe::rule_text(rule);
         let haystack = i18n::fold_case(&[text.sentence, text.keywords, name].join(" "));
         if !haystack.contains(&needle) {
@@ -254,7 +254,7 @@ fn RuleList(props: &RuleListProps) -> Html {
         })
     });
     let groups: Vec<Html> = groups.collect();
-    let instead = html! {
+    let replacement = html! {
         <div class="sentence">
             <h1 class="say">{ t!("break-it-invitation") }</h1>
             <p class="more">{ t!("break-it-what-happens") }</p>
@@ -262,7 +262,7 @@ fn RuleList(props: &RuleListProps) -> Html {
     };
     html! {
         <>
-            <CaptionPane ui={ui.clone()} {instead} />
+            <CaptionPane ui={ui.clone()} {replacement} />
             <section class="facts rules" data-part="rules">
                 <label class="find-rule">{ icon(Icon::Search) }<input type="search" placeholder={t!("break-it-find")} aria-label={t!("break-it-find")} value={(*query).clone()} {oninput} /></label>
                 if groups.is_empty() {
@@ -279,9 +279,9 @@ fn RuleList(props: &RuleListProps) -> Html {
 struct DisabledRuleProps {
     ui: UiContext,
     rule: Rule,
-    account: Option<Rc<Counterexample>>,
+    counterexample: Option<Rc<Counterexample>>,
     /// Called when the scenario is rerun with the rule enabled again.
-    put_back: Callback<Rule>,
+    on_restore: Callback<Rule>,
 }
 
 /// State of the search for another counterexample.
@@ -336,7 +336,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         &texts[0]
     };
     let restore = {
-        let (player, restore) = (player.clone(), props.put_back.clone());
+        let (player, restore) = (player.clone(), props.on_restore.clone());
         Callback::from(move |_: MouseEvent| {
             if original_branch(&player).is_some() {
                 rerun_with_rule(&player, rule);
@@ -360,7 +360,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         let (player, search, update) = (player.clone(), search.clone(), update.clone());
         let attempt = attempt.clone();
         Callback::from(move |(worker, response): (usize, WorkerResponse)| {
-            let progress_message = match response {
+            let progress = match response {
                 WorkerResponse::Counterexample(progress) => progress,
                 WorkerResponse::Trials(_) | WorkerResponse::Failed => {
                     CounterexampleProgress::NotFound
@@ -369,7 +369,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
             let mut state = search.borrow_mut();
             let found = state
                 .as_mut()
-                .and_then(|search| search.on_progress(worker, progress_message));
+                .and_then(|search| search.on_progress(worker, progress));
             if let Some(text) = found {
                 // The first search starts automatically, so its result must not interrupt the user.
                 let is_requested = *attempt.borrow() > 1;
@@ -420,7 +420,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
             }
         });
     }
-    let caption = match &props.account {
+    let caption = match &props.counterexample {
         Some(counterexample) => render_counterexample(player, counterexample),
         None => html! {
             <div class="sentence"><h1 class="say">{ title }</h1><p class="more">{ &texts[1] }</p></div>
@@ -443,7 +443,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
     let is_found = matches!(&*state, Some(CounterexampleSearch::Found(_)));
     let can_search = !matches!(&*state, Some(CounterexampleSearch::Running { .. }))
         && property_violated_without(rule).is_some();
-    let instead = html! {
+    let replacement = html! {
         <>
             { caption }
             <div class="do">
@@ -456,5 +456,5 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
             { progress }
         </>
     };
-    html! { <CaptionPane ui={ui.clone()} {instead} /> }
+    html! { <CaptionPane ui={ui.clone()} {replacement} /> }
 }

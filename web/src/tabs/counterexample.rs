@@ -117,7 +117,7 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
     else {
         return FailureDisplay::default();
     };
-    if ui.page.tab == Tab::Learn {
+    if ui.state.tab == Tab::Learn {
         return FailureDisplay::default();
     }
     let steps = counterexample.steps.iter().map(|step| StepMarker {

@@ -28,14 +28,14 @@ const MAX_QUESTIONS: usize = 2;
 pub fn Explore(ui: &UiContext) -> Html {
     use_language(&ui.player);
     let lazy = use_lazy(ui, true);
-    let page = &ui.page;
-    let is_tab = TABBED_PANELS.contains(&page.panel);
+    let state = &ui.state;
+    let is_tab = TABBED_PANELS.contains(&state.panel);
     let column = use_node_ref();
     {
         // Scroll to the top when the panel changes or the selection is cleared.
-        let (column, has_no_selection) = (column.clone(), page.selection == Selection::Nothing);
+        let (column, has_no_selection) = (column.clone(), state.selection == Selection::Nothing);
         use_effect_with(
-            (page.panel, has_no_selection),
+            (state.panel, has_no_selection),
             move |(_, has_no_selection)| {
                 if let Some(column) = column
                     .cast::<web_sys::Element>()
@@ -51,18 +51,18 @@ pub fn Explore(ui: &UiContext) -> Html {
         None => html! { <p class="quiet" role="status">{ t!("page-loading") }</p> },
     };
     html! {
-        <section ref={column} class="facts" data-panel={page.panel.key()}>
+        <section ref={column} class="facts" data-panel={state.panel.key()}>
             <button type="button" class="lower" data-does="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
             if is_tab {
                 { panel_tabs(ui) }
             } else {
                 <div class="panel-title">
-                    <h2>{ app::labels::panel(page.panel, page.selection) }</h2>
+                    <h2>{ app::labels::panel(state.panel, state.selection) }</h2>
                     <button type="button" data-does="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
                 </div>
             }
             <div class="panel-body">{ body }</div>
-            if is_tab || page.panel == Panel::Controls {
+            if is_tab || state.panel == Panel::Controls {
                 <SelectionSummary ..ui.clone() />
             }
         </section>
@@ -70,7 +70,7 @@ pub fn Explore(ui: &UiContext) -> Html {
 }
 
 fn panel_tabs(ui: &UiContext) -> Html {
-    let chosen = ui.page.panel;
+    let chosen = ui.state.panel;
     html! {
         <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
             { for TABBED_PANELS.into_iter().map(|panel| html! {
@@ -85,12 +85,12 @@ fn panel_tabs(ui: &UiContext) -> Html {
 #[component]
 fn SelectionSummary(ui: &UiContext) -> Html {
     let lazy = use_lazy(ui, true);
-    let selection = ui.page.selection;
+    let selection = ui.state.selection;
     let reporter = use_memo((), |()| ActionReporter::default());
     let view = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        (selection, ui.page.question, lazy, reporter),
+        (selection, ui.state.question, lazy, reporter),
         |(selection, open_question, lazy, reporter), run, playhead| {
             let lazy = (*lazy)?;
             let mut questions = (lazy.questions)(run, *selection);
@@ -138,7 +138,7 @@ fn fields(card: &InfoCard) -> Html {
 
 fn question_item(ui: &UiContext, question: CausalQuery) -> Html {
     let label = t!("why-asked", question = why::question_text(question));
-    let is_open = ui.page.question == Some(question);
+    let is_open = ui.state.question == Some(question);
     let next = if is_open { None } else { Some(question) };
     html! {
         <div class="why" key={label.clone()} data-question={label.clone()}>

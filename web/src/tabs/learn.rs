@@ -138,7 +138,7 @@ pub fn Learn(props: &LearnProps) -> Html {
     let outcome = html! { <BetOutcome player={player.clone()} /> };
     html! {
             <CaptionPane ui={ui.clone()} after={outcome}>
-                <Prompt player={player.clone()} has_picture=true />
+                <Prompt player={player.clone()} has_cluster_view=true />
                 if state.is_taken_over {
                     <p class="more dare">{ t!("player-you-took-over") }</p>
                     <div class="do">

@@ -20,7 +20,7 @@ const RESULT_SELECTOR: &str =
 pub(crate) struct TraceDialogProps {
     pub player: Player,
     /// Import and export state, which outlives the dialog.
-    pub tracing: TraceIo,
+    pub trace_io: TraceIo,
     /// Closes the dialog.
     pub close: Callback<()>,
 }
@@ -30,7 +30,7 @@ pub(crate) struct TraceDialogProps {
 pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
     use_language(&props.player);
     let update = use_force_update();
-    use_effect_with(props.tracing.clone(), move |trace_io| {
+    use_effect_with(props.trace_io.clone(), move |trace_io| {
         let again = update.clone();
         trace_io.set_listener(Some(Callback::from(move |()| again.force_update())));
         // Catch up on changes between the first render and this subscription.
@@ -39,11 +39,11 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
         move || trace_io.set_listener(None)
     });
     {
-        let trace_io = props.tracing.clone();
+        let trace_io = props.trace_io.clone();
         use_effect(move || trace_io.start_queued());
     }
     let is_shown = matches!(
-        props.tracing.state(),
+        props.trace_io.state(),
         TraceIoState::Replayed(_) | TraceIoState::External(_)
     );
     use_effect_with(is_shown, |is_shown| {
@@ -58,7 +58,7 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
         }
     });
     let field = use_node_ref();
-    let state = props.tracing.state();
+    let state = props.trace_io.state();
     let shown = match &state {
         TraceIoState::Replayed(summary) => Some(replay_result(props, summary)),
         TraceIoState::External(trace) => Some(html! { <TraceViewer trace={trace.clone()} /> }),
@@ -69,13 +69,13 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
             if let Some(shown) = shown {
                 { shown }
                 <div class="actions">{ button(t!("trace-another"), "another-trace", t!("trace-another-title"), {
-                    let trace_io = props.tracing.clone();
+                    let trace_io = props.trace_io.clone();
                     Callback::from(move |()| trace_io.close())
                 }) }</div>
             } else {
                 { form(props, &state, &field) }
             }
-            <div role="status" data-part="trace-status">{ status(&state, &props.tracing) }</div>
+            <div role="status" data-part="trace-status">{ status(&state, &props.trace_io) }</div>
             <div class="error-place" role="alert">
                 if let TraceIoState::Failed(error) = &state {
                     <p class="notice" data-part="trace-error">{ trace::labels::file_error(error) }</p>
@@ -89,11 +89,11 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
 fn form(props: &TraceDialogProps, state: &TraceIoState, field: &NodeRef) -> Html {
     let idle = !matches!(state, TraceIoState::Reading(..) | TraceIoState::Writing(..));
     let save = {
-        let trace_io = props.tracing.clone();
+        let trace_io = props.trace_io.clone();
         Callback::from(move |()| trace_io.queue(TraceTask::Save))
     };
     let read = {
-        let (trace_io, field) = (props.tracing.clone(), field.clone());
+        let (trace_io, field) = (props.trace_io.clone(), field.clone());
         Callback::from(move |()| {
             if let Some(field) = field.cast::<HtmlTextAreaElement>() {
                 trace_io.queue(TraceTask::Read(TraceInput::Text(field.value())));
@@ -148,7 +148,7 @@ fn replay_result(props: &TraceDialogProps, summary: &ReplaySummary) -> Html {
         let (player, close, trace_io) = (
             props.player.clone(),
             props.close.clone(),
-            props.tracing.clone(),
+            props.trace_io.clone(),
         );
         Callback::from(move |line: u64| {
             if let TraceIoState::Replayed(summary) = trace_io.state() {
@@ -169,7 +169,7 @@ fn replay_result(props: &TraceDialogProps, summary: &ReplaySummary) -> Html {
             }
             { invariant_list(&summary.results, &seek) }
             if let Some(trace) = &summary.trace {
-                <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><TraceViewer trace={trace.clone()} claimed=false /></details>
+                <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><TraceViewer trace={trace.clone()} shows_invariants=false /></details>
             }
         </div>
     }
@@ -227,7 +227,7 @@ fn invariant_row(result: &InvariantResult, seek: &Callback<u64>) -> Html {
 
 /// Returns a handler that imports the selected file.
 fn on_file_selected(props: &TraceDialogProps) -> Callback<Event> {
-    let trace_io = props.tracing.clone();
+    let trace_io = props.trace_io.clone();
     Callback::from(move |event: Event| {
         let input = event.target_dyn_into::<HtmlInputElement>();
         let file = input.as_ref().and_then(|input| input.files()?.get(0));

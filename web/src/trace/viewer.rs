@@ -38,7 +38,7 @@ pub(crate) struct TraceViewerProps {
     pub trace: Rc<Trace>,
     /// Whether to list the invariants and their verdicts.
     #[prop_or(true)]
-    pub claimed: bool,
+    pub shows_invariants: bool,
 }
 
 /// The trace viewer component.
@@ -108,7 +108,7 @@ pub(crate) fn TraceViewer(props: &TraceViewerProps) -> Html {
                         { line_list(&list, &shown, &seek) }
                     </div>
                 </div>
-                if props.claimed { { invariant_list(&trace.results, &to_line) } }
+                if props.shows_invariants { { invariant_list(&trace.results, &to_line) } }
             </div>
         </section>
     }
@@ -122,10 +122,10 @@ fn step_controls(trace: &Rc<Trace>, view: &TraceStateView, seek: &Callback<usize
         let value = input.and_then(|input| input.value().parse::<usize>().ok());
         value.unwrap_or(position)
     });
-    let to = |there: Option<usize>, sign: &str, name: &'static str, title: &'static str| {
-        let target = there.unwrap_or(position);
+    let to = |destination: Option<usize>, sign: &str, name: &'static str, title: &'static str| {
+        let target = destination.unwrap_or(position);
         button_if(
-            there.is_some(),
+            destination.is_some(),
             sign,
             name,
             title,
