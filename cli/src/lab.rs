@@ -65,9 +65,3 @@ fn join(items: &[impl Display], separator: &str) -> String {
 fn format_set(servers: &[u64]) -> String {
     format!("{{{}}}", join(servers, ", "))
 }
-
-/// Formats a count with a noun that has a regular plural.
-fn count(number: u64, noun: &str) -> String {
-    let ending = if number == 1 { "" } else { "s" };
-    format!("{number} {noun}{ending}")
-}

@@ -390,7 +390,7 @@ fn healed_quorum_that_does_not_recover_fails() {
 fn explains_a_missing_leader() {
     let text = "servers 3\nuntil 3s\nat 1s crash 2\nat 1s crash 3\nat 2s write x=1\n\
                 expect leader by 900ms\nexpect always leader from 2500ms to 3s\n";
-    let path = file("nobody-leads.raft", text.replace("option", "").as_bytes());
+    let path = file("nobody-leads.raft", text.as_bytes());
     let output = stdout(&raftworks(&["run", &path]));
     assert!(output.contains("cause: "), "{output}");
 }

@@ -19,12 +19,12 @@ use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, Bottlen
 use raftworks_sim::{Action, Scenario};
 use serde_json::Value;
 
-use super::count;
 use super::printer::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
     print_report, rounded, sample_headings, sample_record, sample_row,
 };
 use super::runner::{CacheArgument, MetricArgument, run_experiment};
+use crate::check::counted;
 use crate::diagnostic::{parse_error, with_help};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::input::{self, io_error};
@@ -191,7 +191,10 @@ impl PrintableReport for BenchmarkReport {
         let bottleneck = self.bottlenecks.iter().take(1).flatten();
         let (name, _) = experiment::messages::metric_labels(*metric);
         TextReport {
-            title: format!("{name}, {}", count(seeds.end - seeds.start, "run")),
+            title: format!(
+                "{name}, {}",
+                counted((seeds.end - seeds.start) as usize, "run")
+            ),
             rows,
             notes: bottleneck
                 .map(|it| format!("Bottleneck: {}", performance::messages::bottleneck(it)))

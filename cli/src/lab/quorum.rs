@@ -11,7 +11,8 @@ use raftworks_labs::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Configuration, Leave, Members, Quorums, ServerId};
 use serde::Serialize;
 
-use super::{conclude, count, format_set, join, overlap, parse_probability, plan, raw_ids};
+use super::{conclude, format_set, join, overlap, parse_probability, plan, raw_ids};
+use crate::check::counted;
 
 /// Arguments of `raftworks plan quorum`.
 #[derive(Args)]
@@ -262,17 +263,14 @@ fn text(report: &QuorumReport) -> String {
         |availability: f64| messages::format_duration((1.0 - availability) * SECONDS_PER_YEAR);
     let mut lines = vec![format!(
         "Fault tolerance: {} (best case: {})",
-        count(report.fault_tolerance as u64, "server"),
+        counted(report.fault_tolerance, "server"),
         report.best_case_fault_tolerance
     )];
     lines.extend(
         report
             .remaining_fault_tolerance
             .map(|remaining| match remaining {
-                Some(more) => format!(
-                    "Remaining fault tolerance: {}",
-                    count(more as u64, "server")
-                ),
+                Some(more) => format!("Remaining fault tolerance: {}", counted(more, "server")),
                 None => "Remaining fault tolerance: none, the quorum is already lost".to_owned(),
             }),
     );

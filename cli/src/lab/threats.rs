@@ -17,8 +17,8 @@ use raftworks_sim::{PROTECTIONS, Property, Protection, Run, Scenario, Time};
 use raftworks_view::describe;
 use serde_json::{Value, json};
 
-use super::count;
 use super::table::{cell, cells, table};
+use crate::check::counted;
 use crate::diagnostic::with_help;
 use crate::exit::{SUCCESS, print, print_data, verdict, warning};
 use crate::{input, moment};
@@ -257,7 +257,7 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
             (None, Some(property)) => format!("{} is violated.", property.name()),
             (None, None) => match result.rejected.iter().sum::<u64>() {
                 0 => String::new(),
-                rejected => format!("{} rejected.", count(rejected, "message")),
+                rejected => format!("{} rejected.", counted(rejected as usize, "message")),
             },
         };
         let (level, outcome) = (

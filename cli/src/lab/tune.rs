@@ -9,13 +9,13 @@ use raftworks_labs::performance::tuning::{Tuning, TuningReport};
 use serde_json::{Value, json};
 
 use super::bench::{override_error, parse_sweep, read_measurable};
-use super::count;
 use super::printer::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
     print_report,
 };
 use super::runner::{CacheArgument, MetricArgument, run_experiment};
 use super::table::cells;
+use crate::check::counted;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 
 /// Arguments of `raftworks tune`.
@@ -64,7 +64,7 @@ impl PrintableReport for TuningReport {
             None => "No setting gave a significant improvement of 5% or more.".to_owned(),
         };
         let (name, _) = messages::metric_labels(self.metric);
-        let runs = count(self.samples[0].run_count() as u64, "run");
+        let runs = counted(self.samples[0].run_count(), "run");
         TextReport {
             title: format!("{name}, {runs} per setting"),
             rows,

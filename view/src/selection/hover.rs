@@ -15,7 +15,7 @@ use raftworks_sim::{
 use super::{Selection, lane_of};
 
 /// Returns the lane of a server or client. Servers come first, then clients.
-pub(crate) fn lane_of_address(address: Address, servers: usize) -> usize {
+pub fn lane_of_address(address: Address, servers: usize) -> usize {
     match address {
         Address::Server(id) => lane_of(id),
         Address::Client(id) => servers + id.0 as usize,

@@ -158,10 +158,7 @@ fn PropertyChip(ui: &UiContext) -> Html {
         },
         Some((name, event)) => {
             let player = ui.player.clone();
-            let onclick = Callback::from(move |_: MouseEvent| {
-                player.pause();
-                player.seek(event + 1);
-            });
+            let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
             html! {
                 <button type="button" class="on tr chip is-bad" data-part="violation" {onclick}>
                     { icon(Icon::Cross) }{ t!("player-is-violated", property = name) }

@@ -48,7 +48,7 @@ fn set_parameters<E: 'static, P: LabParameters>(
         .reform(move |event| UiCommand::Ui(from_event(event).into_change()))
 }
 
-fn input_value(event: &Event) -> String {
+fn target_value(event: &Event) -> String {
     let input = event.target_dyn_into::<HtmlInputElement>();
     input.map_or(String::new(), |input| input.value())
 }
@@ -97,7 +97,7 @@ impl LabControls for PerformanceLab {
         });
         let on_overrides = set_parameters(ui, move |event: Event| PerformanceParameters {
             goal,
-            overrides: input_value(&event),
+            overrides: target_value(&event),
             tunes: false,
         });
         let option =
@@ -220,7 +220,7 @@ fn timing_slider(ui: &UiContext, slider: TimingSlider, parameters: ElectionParam
         .iter()
         .position(|us| *us >= slider.value_us(timing));
     let oninput = set_parameters(ui, move |event: InputEvent| {
-        let position = input_value(&event).parse::<usize>().ok();
+        let position = target_value(&event).parse::<usize>().ok();
         let us = position.and_then(|position| steps_us.get(position));
         ElectionParameters {
             timing: us.map_or(timing, |us| slider.set(timing, *us)),
@@ -286,7 +286,7 @@ impl LabControls for TimeoutLab {
                 text => value_unless_focused(field.name(), text),
             };
             let onchange = set_parameters(ui, move |event: Event| {
-                parameters.clone().with(field, &input_value(&event))
+                parameters.clone().with(field, &target_value(&event))
             });
             html! {
                 <label key={field.name()}>

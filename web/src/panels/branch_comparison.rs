@@ -162,8 +162,7 @@ fn Differences(props: &DifferencesProps) -> Html {
         let (player, first) = (props.player.clone(), *first);
         Callback::from(move |()| {
             if let Some(first) = first {
-                player.pause();
-                player.seek(first + 1);
+                player.pause_after_event(first);
             }
         })
     };

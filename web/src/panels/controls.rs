@@ -171,7 +171,7 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> 
             let done = results.iter().any(Result::is_ok);
             let error = results.into_iter().find_map(Result::err);
             match error {
-                Some(error) if !done => Err(error.localize()),
+                Some(error) if !done => Err(describe::skip_reason(&error)),
                 _ => Ok(()),
             }
         }
@@ -227,7 +227,7 @@ fn field(control: &Control, initial: &str, act: &Callback<String>) -> Html {
     let id = element_id(control);
     let onclick = {
         let (act, id) = (act.clone(), id.clone());
-        Callback::from(move |()| act.emit(input_value(&id)))
+        Callback::from(move |()| act.emit(input_value_by_id(&id)))
     };
     html! {
         <div class="dial give">
@@ -239,7 +239,7 @@ fn field(control: &Control, initial: &str, act: &Callback<String>) -> Html {
     }
 }
 
-fn input_value(id: &str) -> String {
+fn input_value_by_id(id: &str) -> String {
     use wasm_bindgen::JsCast;
     let element = platform::document().and_then(|document| document.get_element_by_id(id));
     let input = element.and_then(|element: Element| element.dyn_into::<HtmlInputElement>().ok());

@@ -62,8 +62,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
     let seek = {
         let (player, select) = (player.clone(), props.select.clone());
         use_callback((), move |to: (u64, Selection), ()| {
-            player.pause();
-            player.seek(to.0 + 1);
+            player.pause_after_event(to.0);
             // On a phone, the selection's sheet would cover the list.
             if to.1 != Selection::Nothing && !crate::platform::is_narrow() {
                 select.emit(to.1);

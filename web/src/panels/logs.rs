@@ -316,10 +316,7 @@ fn key_handler(
 fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> Html {
     let seek_button = |since: &(u64, String)| {
         let (player, number) = (player.clone(), since.0);
-        let onclick = Callback::from(move |_: MouseEvent| {
-            player.pause();
-            player.seek(number + 1);
-        });
+        let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(number));
         html! { <button type="button" class="moment" {onclick}>{ &since.1 }</button> }
     };
     let replica = |replica: &EntryReplica| {

@@ -2,7 +2,7 @@
 
 use raftworks_sim::{Action, MemberChange, ServerId};
 use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
-use raftworks_view::{panels, t};
+use raftworks_view::{describe, panels, t};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -30,7 +30,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
         Callback::from(move |change: Result<MemberChange, String>| {
             let done = change.and_then(|change| {
                 let outcome = player.try_action(Action::Change { change, by: None });
-                outcome.map_err(|error| error.localize())
+                outcome.map_err(|reason| describe::skip_reason(&reason))
             });
             result.set(Some(done));
         })

@@ -34,10 +34,7 @@ fn property_row(player: &Player, view: &PropertyView) -> Html {
     };
     let seek_button = view.first_violation.as_ref().map(|(event, detail)| {
         let (player, event) = (player.clone(), *event);
-        let onclick = Callback::from(move |_: MouseEvent| {
-            player.pause();
-            player.seek(event + 1);
-        });
+        let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
         html! { <button type="button" class="moment" {onclick}>{ detail }</button> }
     });
     html! {

@@ -75,10 +75,7 @@ fn linearizability_result(player: &Player, view: &LinearizabilityView) -> Html {
 /// Renders a button that seeks to just after an event.
 fn seek_button(player: &Player, event: u64) -> Html {
     let player = player.clone();
-    let onclick = Callback::from(move |_: MouseEvent| {
-        player.pause();
-        player.seek(event + 1);
-    });
+    let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
     html! { <button type="button" class="moment" {onclick}>{ run_checks::event_link_label(event) }</button> }
 }
 

@@ -29,13 +29,13 @@ impl Player {
             self.0.changed.set(true);
             self.notify_listeners(0.0);
         }
-        self.draw();
+        self.redraw_now();
     }
 
     /// Records a discrete change and requests a frame to notify the listeners.
     pub(super) fn mark_changed(&self) {
         self.0.changed.set(true);
-        self.request_frame();
+        self.request_redraw();
     }
 
     /// Notifies all listeners immediately, regardless of their update rate. Call this after a
@@ -50,7 +50,8 @@ impl Player {
         self.mark_changed();
     }
 
-    pub(super) fn request_frame(&self) {
+    /// Requests a redraw on the next frame, even if the run has not changed.
+    pub fn request_redraw(&self) {
         if !self.0.visible.get() {
             return;
         }
@@ -64,7 +65,7 @@ impl Player {
         self.0.visible.set(visible);
         self.0.last_frame_ms.set(None);
         if visible {
-            self.request_frame();
+            self.request_redraw();
         } else if let Some(frames) = &*self.0.frames.borrow() {
             frames.cancel();
         }
@@ -89,10 +90,10 @@ impl Player {
             self.finish_clip();
         }
         self.notify_listeners(time_ms);
-        self.draw();
+        self.redraw_now();
         let waiting = self.0.throttled_due.get() || !self.0.throttled_queue.borrow().is_empty();
         if self.0.playing.get() || self.0.changed.get() || waiting {
-            self.request_frame();
+            self.request_redraw();
         } else {
             self.0.last_frame_ms.set(None);
         }
@@ -206,8 +207,8 @@ impl Player {
         }
     }
 
-    /// Calls all frame subscribers.
-    fn draw(&self) {
+    /// Calls all frame subscribers immediately, for example to position newly mounted elements.
+    pub fn redraw_now(&self) {
         let sinks: Vec<FrameSink> = {
             let sinks = self.0.sinks.borrow();
             sinks.iter().map(|(_, sink)| Rc::clone(sink)).collect()
@@ -216,16 +217,6 @@ impl Player {
         for sink in sinks {
             sink(&run, self.0.time_us.get() as u64);
         }
-    }
-
-    /// Requests a redraw on the next frame, even if the run has not changed.
-    pub fn request_redraw(&self) {
-        self.request_frame();
-    }
-
-    /// Redraws immediately, for example to position newly mounted elements.
-    pub fn redraw_now(&self) {
-        self.draw();
     }
 
     /// Records this frame's script time. The measurement is deferred to include the rendering that

@@ -256,7 +256,7 @@ impl Player {
     pub fn on_frame(&self, sink: FrameSink) -> Subscription {
         let subscription = self.subscription();
         self.0.sinks.borrow_mut().push((subscription.id, sink));
-        self.request_frame();
+        self.request_redraw();
         subscription
     }
 
@@ -371,6 +371,12 @@ impl Player {
         self.0.run.borrow_mut().seek(moment.min(MAX_EVENTS));
         self.restart_reading_time();
         self.sync_playhead();
+    }
+
+    /// Pauses playback and seeks to the state right after the event with this number.
+    pub fn pause_after_event(&self, event: u64) {
+        self.pause();
+        self.seek(event + 1);
     }
 
     /// Seeks to a simulated time, clamped to the clip, applying all events up to that time.

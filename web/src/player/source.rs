@@ -14,24 +14,6 @@ use super::replay::ReplayTarget;
 use super::{Notice, Player};
 use crate::platform;
 
-/// Reason why a user's action was not performed.
-pub enum ActionError {
-    /// The action could not be parsed.
-    Parse(ParseError),
-    /// The simulator skipped the action, because it would have no effect.
-    Skipped(SkipReason),
-}
-
-impl ActionError {
-    /// Returns a localized error message.
-    pub fn localize(&self) -> String {
-        match self {
-            ActionError::Parse(error) => describe::parse_problem(error),
-            ActionError::Skipped(skipped) => describe::skip_reason(skipped),
-        }
-    }
-}
-
 /// Returns whether the actions derail the scenario's script, by disturbing the cluster in a way
 /// that it did not invite.
 fn takes_over(world: &World, actions: &[Action]) -> bool {
@@ -246,11 +228,10 @@ impl Player {
         self.mark_changed();
     }
 
-    /// Performs an action at the playhead. Returns an error if the simulator skips it.
-    pub fn try_action(&self, action: Action) -> Result<(), ActionError> {
+    /// Performs an action at the playhead. Returns the reason if the simulator skips it.
+    pub fn try_action(&self, action: Action) -> Result<(), SkipReason> {
         self.act(action);
-        self.last_skip_reason()
-            .map_or(Ok(()), |reason| Err(ActionError::Skipped(reason)))
+        self.last_skip_reason().map_or(Ok(()), Err)
     }
 
     /// Returns the key of the current scenario, if it is a built-in one.

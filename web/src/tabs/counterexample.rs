@@ -108,8 +108,7 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
         let player = player.clone();
         use_effect_with(failure, move |failure| {
             if let Some((_, event)) = failure.filter(|_| player.playhead().playing) {
-                player.pause();
-                player.seek(event + 1);
+                player.pause_after_event(event);
             }
         });
     }
@@ -147,10 +146,7 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
         &raftworks_view::explain::counterexample::CounterexampleStep,
     )| {
         let (player, event) = (player.clone(), step.event);
-        let onclick = Callback::from(move |_: MouseEvent| {
-            player.pause();
-            player.seek(event + 1);
-        });
+        let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
         html! {
             <li key={index} class={step.objection.is_some().then_some("guilty")}>
                 <button type="button" data-step={event.to_string()} {onclick}>

@@ -178,10 +178,7 @@ pub fn Explanation(props: &ExplanationProps) -> Html {
                 let sentence = step.sentence();
                 let seek_button = step.event.map(|(number, time)| {
                     let player = player.clone();
-                    let onclick = Callback::from(move |_: MouseEvent| {
-                        player.pause();
-                        player.seek(number + 1);
-                    });
+                    let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(number));
                     html! { <button type="button" class="moment" title={t!("why-go")} {onclick}>{ i18n::time(time) }</button> }
                 });
                 html! {

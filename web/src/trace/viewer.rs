@@ -276,7 +276,7 @@ fn server_icon(row: &TraceServerRow, role: Option<Role>, term: &str) -> Html {
     html! {
         <svg viewBox="-18 -18 36 36" width="36" height="36" aria-hidden="true">
             <g {class}>
-                { role_shape(role.unwrap_or(Role::Follower), true, SERVER_RADIUS_PX) }
+                { role_shape(role.unwrap_or(Role::Follower), SERVER_RADIUS_PX) }
                 <text class="term" y="3">{ term }</text>
                 <text class="role-letter" y="11.5">{ role.map_or("?", describe::role_letter) }</text>
             </g>
@@ -372,9 +372,9 @@ fn key_handler(
     })
 }
 
-/// Renders the outline for a role: a hexagon for a running leader, and otherwise a circle.
-fn role_shape(role: Role, up: bool, r: f64) -> Html {
-    if role == Role::Leader && up {
+/// Renders the outline for a role: a hexagon for a leader, and otherwise a circle.
+fn role_shape(role: Role, r: f64) -> Html {
+    if role == Role::Leader {
         let corners = [
             (0.0, -1.0),
             (0.866, -0.5),
@@ -390,7 +390,7 @@ fn role_shape(role: Role, up: bool, r: f64) -> Html {
     }
     let class = classes!(
         "body",
-        (matches!(role, Role::Candidate | Role::PreCandidate) && up).then_some("candidate")
+        matches!(role, Role::Candidate | Role::PreCandidate).then_some("candidate")
     );
     html! { <circle {class} r={tenths(r).to_string()} /> }
 }

@@ -9,10 +9,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_sim::trace::{SHIVIZ_HEADER, ShiViz};
-use raftworks_sim::{EventKind, MessageId, Run};
+use raftworks_sim::{EventKind, Run};
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::selection::hover::HoverTarget;
-use raftworks_view::selection::{Selection, lane_of};
+use raftworks_view::selection::Selection;
+use raftworks_view::selection::hover::{HoverTarget, lane_of_address};
 use raftworks_view::sequence::EventCategory;
 use raftworks_view::{describe, sequence, t};
 use surface::{DiagramSurface, highlight_for};
@@ -352,7 +352,7 @@ impl SequenceDiagram {
             ) => {
                 self.surface.last_message.set(Some((
                     *message,
-                    (cause, receiver_lane(*message, self.lanes.0)),
+                    (cause, lane_of_address(message.to, self.lanes.0)),
                 )));
                 let moment = if near_start { cause + 1 } else { number + 1 };
                 (moment, Some(Selection::Message(*message)))
@@ -399,12 +399,4 @@ fn wheel_message(event: WheelEvent) -> DiagramMsg {
         event.prevent_default();
     }
     DiagramMsg::Wheel(event)
-}
-
-/// Returns the lane of a message's receiver.
-fn receiver_lane(id: MessageId, servers: usize) -> usize {
-    match id.to {
-        raftworks_sim::Address::Server(server) => lane_of(server),
-        raftworks_sim::Address::Client(client) => servers + client.0 as usize,
-    }
 }

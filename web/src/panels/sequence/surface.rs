@@ -7,6 +7,7 @@ use std::cell::{Cell, RefCell};
 
 use raftworks_sim::{Address, DeliveryOutcome, MessageId, Run};
 use raftworks_view::describe;
+use raftworks_view::selection::hover::lane_of_address;
 use raftworks_view::selection::{Selection, lane_of};
 use raftworks_view::sequence::display_list::{DisplayList, LabelBackground, Paint, TextLabel};
 use raftworks_view::sequence::viewport::ViewWindow;
@@ -18,7 +19,6 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlCanvasElement;
 use yew::NodeRef;
 
-use super::receiver_lane;
 use crate::panels::canvas;
 use crate::platform;
 use crate::player::Playhead;
@@ -60,7 +60,8 @@ pub(super) fn highlight_for(
         Selection::Link(a, b) => highlight.link = Some((lane_of(a), lane_of(b))),
         Selection::Message(id) => {
             let message = run.world().in_flight_message(id);
-            let in_flight = message.map(|message| (message.sent_in, receiver_lane(id, servers)));
+            let in_flight =
+                message.map(|message| (message.sent_in, lane_of_address(id.to, servers)));
             let remembered = last_message
                 .filter(|(last_message, _)| *last_message == id)
                 .map(|(_, position)| position);
@@ -269,10 +270,7 @@ fn in_flight_arrows(run: &Run, now_us: u64, filter: &DiagramFilter) -> Vec<InFli
         return Vec::new();
     }
     let servers = run.world().hosts().len();
-    let lane = |address: Address| match address {
-        Address::Server(server) => lane_of(server),
-        Address::Client(client) => servers + client.0 as usize,
-    };
+    let lane = |address| lane_of_address(address, servers);
     let messages = run.world().in_flight_messages().filter(|message| {
         let client = matches!(message.id.from, Address::Client(_))
             || matches!(message.id.to, Address::Client(_));
