@@ -349,9 +349,10 @@ pub(super) mod tests {
         assert!(player.with(|run, _| run.world().settings().options.pre_vote));
         assert!(player.scenario_text().contains("pre-vote"));
         let crashed = player.with(|run, _| run.actions().len());
-        assert_eq!(crashed, 1, "what the reader did is done again");
+        assert_eq!(crashed, 1, "the user's actions should be replayed");
         let reparsed = raftworks_sim::Scenario::parse(&player.scenario_text());
-        let same = player.with(|run, _| **run.scenario() == reparsed.expect("it can be shared"));
+        let same = player
+            .with(|run, _| **run.scenario() == reparsed.expect("the run should be shareable"));
         assert!(same, "what is printed means the same");
     }
 

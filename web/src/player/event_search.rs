@@ -292,7 +292,7 @@ mod tests {
         assert_eq!(
             player.with(|run, _| run.moment()),
             first,
-            "there is none before"
+            "there should be no earlier match"
         );
         // A match that has not been simulated yet.
         let end = player.with(|run, _| run.frontier());
@@ -309,7 +309,7 @@ mod tests {
         assert_eq!(
             player.with(|run, _| run.moment()),
             here,
-            "the playhead is back"
+            "the playhead should be restored"
         );
     }
 

@@ -105,7 +105,7 @@ mod tests {
         player.undo();
         assert!(player.with(|run, _| run.world().hosts()[0].is_up()));
         player.seek_time(2_000_000);
-        assert_eq!(digest(&player), untouched, "playing on does not repeat it");
+        assert_eq!(digest(&player), untouched, "resuming should not repeat it");
         player.redo();
         player.seek_time(900_000);
         assert_eq!(digest(&player), after);
@@ -168,7 +168,7 @@ mod tests {
         player.act(parse_action("crash 2").unwrap());
         player.seek_time(1_000_000);
         player.undo();
-        assert_eq!(names(&player), [""], "nothing was done before");
+        assert_eq!(names(&player), [""], "there should be no earlier action");
         player.seek_time(2_200_000);
         player.undo();
         assert_eq!(names(&player), ["", "without crash 1"]);

@@ -86,10 +86,13 @@ fn watch_controls(browser: &Browser<'_>, lab: &str) -> TestResult {
 /// under the pointer.
 fn check_controls_did_not_move(browser: &Browser<'_>) -> TestResult {
     let positions = browser.run("return [...places]")?;
-    let is_one = positions
+    let is_stable = positions
         .as_array()
         .is_some_and(|positions| positions.len() == 1);
-    check(&format!("the controls stood at {positions}"), is_one)
+    check(
+        &format!("the controls keep one position (observed: {positions})"),
+        is_stable,
+    )
 }
 
 fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -100,18 +103,18 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-guess='4']")?;
     let works =
         "return document.querySelector('[data-part=advice]')?.innerText.includes('works 99.999')";
-    browser.wait("what five servers would do", works)?;
+    browser.wait("the availability estimate for five servers", works)?;
     browser.click("[data-does=advice]")?;
     wait_for_caption(browser, "Three steps to go.")?;
     let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('an even number buys nothing')";
-    browser.wait("a warning", warned)?;
+    browser.wait("the warning about an even number of voters", warned)?;
     for (left, action) in [
         ("Two steps to go.", "learners 4 5"),
         ("One step to go.", "add voter 4"),
         ("Five servers decide.", "add voter 5"),
     ] {
         browser.wait(
-            "the next step",
+            "the next step to be enabled",
             "return !document.querySelector('[data-does=next-step]').disabled",
         )?;
         browser.click("[data-does=next-step]")?;
@@ -128,10 +131,12 @@ fn disjoint_quorums(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "Is less than a majority enough?")?;
     wait_for_caption(browser, "Two lead at once.")?;
     let marked = "return document.querySelectorAll('.needed.is-wrong').length === 2";
-    browser.wait("both quorums", marked)?;
+    browser.wait("both quorums to be marked as unsafe", marked)?;
     browser.click("[data-does=watch]")?;
     let violation = "return !!document.querySelector('.player.break-it .modified')";
-    browser.wait("a run without the rule", violation).map(drop)
+    browser
+        .wait("a run with the rule disabled", violation)
+        .map(drop)
 }
 
 fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -145,13 +150,13 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     expect_caption("Two are off. Now each of the others is needed.")?;
     let up = "return raftworks.state().servers.map(server => server.up)";
     check_eq(
-        "nothing happened",
+        "the servers that are up during the preview",
         browser.run(up)?,
         json!([true, true, true, true, true]),
     )?;
     browser.click("[data-does=do-it]")?;
     let down = "return !raftworks.state().servers[2].up && !raftworks.state().servers[4].up";
-    browser.wait("the crashes", down)?;
+    browser.wait("both servers to crash", down)?;
     expect_caption("Two are off. Now each of the others is needed.")?;
     browser.click("[data-key=server-1] .body")?;
     expect_caption("Nobody can lead any more.")?;
@@ -168,10 +173,10 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     watch_controls(browser, "speed")?;
     open_lab(browser, "How fast is it?")?;
     let expect_text = |text: &str| {
-        let expect_text = format!(
+        let script = format!(
             "return document.querySelector('.sentence').innerText.replace(/\\s+/g, ' ').includes('{text}')"
         );
-        browser.wait(text, &expect_text).map(drop)
+        browser.wait(text, &script).map(drop)
     };
     expect_text("Half of the answers come within")?;
     let enter = |settings: &str| {
@@ -182,7 +187,7 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     enter("latncy 2ms")?;
     let error_shown =
         "return document.querySelector('.asks [role=alert]')?.innerText.includes('latency')";
-    browser.wait("what was meant", error_shown)?;
+    browser.wait("the validation error", error_shown)?;
     enter("latency 5ms,1ms")?;
     browser.click("[data-does=find-better]")?;
     expect_text("% better")?;
@@ -190,7 +195,9 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-does=use-them]")?;
     let used =
         "return location.hash.includes('room=explore') && location.hash.includes('latency+1ms')";
-    browser.wait("the better settings", used).map(drop)
+    browser
+        .wait("the best settings to be applied", used)
+        .map(drop)
 }
 
 fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -200,12 +207,15 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // Simulate 1,000 leader crashes with the paper's timeouts, and later with a narrow timeout
     // range.
     let median = "const it = /within ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
-    let wide = browser.wait("all crashes", median)?;
+    let wide = browser.wait("all trials to finish", median)?;
     let wide = wide.as_f64().unwrap_or_default();
-    check(&format!("{wide} ms"), (150.0..200.0).contains(&wide))?;
+    check(
+        &format!("the median failover time is 150 to 200 ms (measured: {wide} ms)"),
+        (150.0..200.0).contains(&wide),
+    )?;
     let curves = |count: u32| {
         let shown = format!("return document.querySelectorAll('.chart .curve').length === {count}");
-        browser.wait("so many curves", &shown).map(drop)
+        browser.wait(&format!("{count} curves"), &shown).map(drop)
     };
     curves(3)?;
     // Keep the current curve for comparison with the next one.
@@ -213,25 +223,27 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     curves(2)?;
     browser.run("const it = document.querySelectorAll('.knob input')[1]; it.value = 1; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
     browser.wait(
-        "an election that takes longer",
+        "a longer median failover time",
         &median.replace(
             "return runs && it &&",
             "return runs && it && it[1] > 220 &&",
         ),
     )?;
     let longer = "return document.querySelector('.sentence .more').innerText.endsWith('% longer than before.')";
-    browser.wait("the difference", longer)?;
+    browser.wait("the comparison with the previous result", longer)?;
     check_controls_did_not_move(browser)?;
     browser.click("[data-does=compare]")?;
     curves(3)?;
     browser.click("[data-menu=save-chart] summary")?;
     browser.click("[data-does=copy-command]")?;
     let command = "return document.querySelector('.again').innerText.endsWith('--election-timeout 150000us..155000us')";
-    browser.wait("the command that repeats it", command)?;
+    browser.wait("the equivalent CLI command", command)?;
     browser.click("[data-does=use-these]")?;
     wait_for_action(browser, "election-timeout 150ms..155ms")?;
     let notice = "return document.body.innerText.includes('uses these timeouts from now on')";
-    browser.wait("what changed", notice).map(drop)
+    browser
+        .wait("the notice about the new timeouts", notice)
+        .map(drop)
 }
 
 /// The lab recommends timeouts for the user's cluster, or for a round-trip time that the user
@@ -246,7 +258,7 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         let script = format!(
             "const it = /timeouts of (\\d+) ms/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); return it && it[1] > {min_ms} && it[1]"
         );
-        browser.wait("an answer", &script)
+        browser.wait("a timeout recommendation", &script)
     };
     shortest(100)?;
     let enter = |text: &str| {
@@ -255,7 +267,7 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     enter("eighty")?;
     let error_shown =
         "return document.querySelector('.asks [role=alert]')?.innerText.includes('a time from')";
-    browser.wait("what was meant", error_shown)?;
+    browser.wait("the validation error", error_shown)?;
     enter("80 ms")?;
     let shortest = shortest(300)?;
     check_controls_did_not_move(browser)?;
@@ -272,7 +284,7 @@ fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let has_verdict = "return document.querySelectorAll('.published tbody tr').length === 13 && document.querySelector('.published abbr')?.title === 'as published'";
     browser.wait("a verdict", has_verdict)?;
     browser.wait(
-        "its curve",
+        "the curve in the chart",
         "return !!document.querySelector('.chart .curve')",
     )?;
     browser.click("[data-does=stop]").map(drop)
@@ -286,28 +298,32 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "How long without a leader?")?;
     browser.run("const it = document.querySelectorAll('.knob input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
     let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /within 9\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
-    browser.wait("all crashes", quick)?;
+    browser.wait("all trials to finish", quick)?;
     let before = browser.run(median)?;
     browser.click("[data-does=share]")?;
     let link = "return document.querySelector('[data-part=link]')?.value";
-    let link = browser.wait("the link", link)?;
+    let link = browser.wait("the share link", link)?;
     browser.navigate("about:blank")?;
     browser.navigate(link.as_str().unwrap_or_default())?;
-    browser.wait("the same experiment", quick)?;
-    check_eq("what came out", browser.run(median)?, before.clone())?;
+    browser.wait("the experiment to be restored from the link", quick)?;
+    check_eq(
+        "the median failover time",
+        browser.run(median)?,
+        before.clone(),
+    )?;
     // Open the slowest failover, starting at the leader's crash.
     browser.run("document.querySelector('.mark:last-child').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))")?;
-    browser.wait("the cluster", "return !!document.querySelector('.explore [data-key=server-1]') && !raftworks.state().servers[0].up && !raftworks.state().playing")?;
+    browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.explore [data-key=server-1]') && !raftworks.state().servers[0].up && !raftworks.state().playing")?;
     browser.wait(
-        "the address",
+        "the URL to name the Explore tab",
         "return location.hash.includes('room=explore')",
     )?;
     browser.run("history.back()")?;
-    browser.wait("the experiment, again", quick)?;
-    check_eq("what came out", browser.run(median)?, before)?;
+    browser.wait("the experiment to be restored from the history", quick)?;
+    check_eq("the median failover time", browser.run(median)?, before)?;
     // An invalid setting in the URL shows a notice and leaves the lab usable.
     browser.run("location.hash = 'v=2&scenario=votes&room=elections&ask=disk+1min'")?;
-    browser.wait("why not", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')").map(drop)
+    browser.wait("the notice about the invalid setting", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')").map(drop)
 }
 
 /// The bank account is overdrawn with CRDTs but not with Raft. Healing the partition early keeps it
@@ -318,7 +334,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
     open_lab(browser, "Do I need Raft?")?;
     browser.wait(
-        "both worlds",
+        "the Raft and CRDT clusters",
         "return document.querySelectorAll('.worlds .purse').length === 6",
     )?;
     let at = |ms: u32| browser.run(&format!("raftworks.pause(); raftworks.seekTime({ms}000)"));
@@ -326,7 +342,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         let cells = format!(
             "const cells = [...document.querySelectorAll('.lab > .two-worlds tbody tr:last-child td')].map(it => it.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
         );
-        browser.wait("what all agree on", &cells).map(drop)
+        browser.wait("the final balances", &cells).map(drop)
     };
     at(4_500)?;
     wait_for_caption(browser, "There were 100 €. Now 80 € are paid out twice.")?;
@@ -350,12 +366,12 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     wait_for_caption(browser, "People like something, at every server.")?;
     browser.click("[data-room=explore]")?;
     let own = "return !raftworks.link().includes('application')";
-    browser.wait("the reader's own cluster", own)?;
+    browser.wait("the user's cluster to be restored", own)?;
     // The user's cluster is also kept when the lab is opened through the URL.
     browser.run(&format!("location.hash = {shared}"))?;
     wait_for_caption(browser, "The servers agree again, and 60 € are missing.")?;
     browser.click("[data-room=explore]")?;
-    browser.wait("the reader's own cluster again", own)?;
+    browser.wait("the user's cluster to be restored again", own)?;
     // The share link and the embed both show the comparison for the same run.
     for page in ["index.html#room=worlds&", "embed.html?autoplay=0#"] {
         browser.navigate("about:blank")?;

@@ -1,5 +1,5 @@
-//! Repository hygiene checks that the compiler does not cover: forbidden words, file length,
-//! layering, determinism and unregistered tests.
+//! Repository hygiene checks that the compiler does not cover: forbidden words, layering,
+//! determinism and unregistered tests.
 
 use std::path::Path;
 use std::process::Command;
@@ -28,7 +28,7 @@ const NONDETERMINISTIC: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant",
 pub(crate) fn check() -> TaskResult {
     let mut list = Command::new("git");
     list.args(["ls-files", "--cached", "--others", "--exclude-standard"]);
-    let files = output(&mut list).ok_or("git could not list the files")?;
+    let files = output(&mut list).ok_or("failed to list files with git")?;
     let existing: Vec<&str> = files
         .lines()
         .filter(|file| Path::new(file).is_file())
@@ -44,7 +44,7 @@ pub(crate) fn check() -> TaskResult {
         println!("tidy: {} files", files.lines().count());
         return Ok(());
     }
-    Err(format!("not tidy:\n  {}", problems.join("\n  ")))
+    Err(format!("tidy check failed:\n  {}", problems.join("\n  ")))
 }
 
 /// Returns whether `file` is a test that is missing from both the adjacent `all.rs` and the crate's
@@ -72,7 +72,10 @@ fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
             .any(|home| line.contains(home))
             && !file.ends_with("tidy.rs")
         {
-            report(number, "a path of somebody's machine".to_owned());
+            report(
+                number,
+                "contains an absolute path to a home directory".to_owned(),
+            );
         }
         if !is_rust {
             continue;
@@ -81,7 +84,7 @@ fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
             .iter()
             .filter(|word| line.contains(word.as_str()))
         {
-            report(number, format!("`{word}` must not stay"));
+            report(number, format!("`{word}` must not be committed"));
         }
         let must_be_deterministic = ["core/src/", "sim/src/"]
             .iter()
@@ -92,7 +95,7 @@ fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
         {
             report(
                 number,
-                format!("`{word}` would make runs differ between machines"),
+                format!("`{word}` is nondeterministic and not allowed in this crate"),
             );
         }
     }
@@ -100,11 +103,14 @@ fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
         if !text.starts_with("//!") {
             report(
                 1,
-                "a file opens with what it owns, in `//!` lines".to_owned(),
+                "missing module documentation (`//!`) at the top of the file".to_owned(),
             );
         }
         if is_unregistered_test(Path::new(file)) {
-            report(1, "these tests never run: name them in all.rs".to_owned());
+            report(
+                1,
+                "test file is not listed in all.rs, so it never runs".to_owned(),
+            );
         }
     }
 }
