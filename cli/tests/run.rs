@@ -182,7 +182,9 @@ fn collect_names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
             }
         }
         serde_json::Value::Array(values) => {
-            values.iter().for_each(|value| collect_names(value, into))
+            for value in values {
+                collect_names(value, into);
+            }
         }
         _ => {}
     }

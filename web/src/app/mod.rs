@@ -197,7 +197,7 @@ fn execute_command(
         UiCommand::CycleLanguage => language::select(player, i18n::language().next()),
         UiCommand::SaveImage(subject, format) => save_image(player, subject, format),
         UiCommand::OpenWriteForm => {
-            dispatcher.dispatch(UiChange::ShowControls(selection::Selection::Client(0)))
+            dispatcher.dispatch(UiChange::ShowControls(selection::Selection::Client(0)));
         }
     }
 }

@@ -110,7 +110,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
                 let reduced_motion = platform::prefers_reduced_motion();
                 let generation = move || player.generation();
                 Rc::new(move |run: &Run, now_us: u64| {
-                    surface.render_frame(run, now_us, generation(), reduced_motion)
+                    surface.render_frame(run, now_us, generation(), reduced_motion);
                 })
             };
             let subscription = player.on_frame(on_frame);

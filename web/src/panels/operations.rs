@@ -197,7 +197,7 @@ impl Component for OperationsPanel {
             }
             OperationsMsg::Pan(fraction) => {
                 player.with(|run, _| {
-                    surface.update_window(run, |window, end| window.pan(fraction, end))
+                    surface.update_window(run, |window, end| window.pan(fraction, end));
                 });
                 true
             }
@@ -208,7 +208,7 @@ impl Component for OperationsPanel {
             OperationsMsg::ToggleFollow => {
                 player.with(|run, _| {
                     surface.update_window(run, |window, _| {
-                        window.follows_playhead = !window.follows_playhead
+                        window.follows_playhead = !window.follows_playhead;
                     });
                 });
                 true
@@ -316,7 +316,7 @@ impl OperationsPanel {
                 *last = x;
                 let player = &ctx.props().player;
                 player.with(|run, _| {
-                    surface.update_window(run, |window, end| window.pan(fraction, end))
+                    surface.update_window(run, |window, end| window.pan(fraction, end));
                 });
             }
             return false;

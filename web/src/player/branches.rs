@@ -353,7 +353,7 @@ pub(super) mod tests {
         let reparsed = raftworks_sim::Scenario::parse(&player.scenario_text());
         let same = player
             .with(|run, _| **run.scenario() == reparsed.expect("the run should be shareable"));
-        assert!(same, "what is printed means the same");
+        assert!(same, "the printed scenario should be equivalent");
     }
 
     #[test]

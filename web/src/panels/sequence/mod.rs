@@ -141,7 +141,7 @@ impl Component for SequenceDiagram {
         let mut render = true;
         match message {
             DiagramMsg::Zoom(factor) => {
-                player.with(|run, playhead| surface.zoom(factor, None, run, playhead))
+                player.with(|run, playhead| surface.zoom(factor, None, run, playhead));
             }
             DiagramMsg::Wheel(event) => render = self.on_wheel(ctx, &event),
             DiagramMsg::Pan(fraction) => player.with(|run, _| surface.pan(fraction, run)),
