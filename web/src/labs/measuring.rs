@@ -30,7 +30,7 @@ use crate::platform::value_unless_focused;
 /// Renders the measuring lab that is open.
 pub(super) fn page(ui: &UiContext) -> Html {
     let ui = ui.clone();
-    match ui.page.tab {
+    match ui.state.tab {
         PerformanceParameters::TAB => html! { <ExperimentPage<PerformanceLab> ..ui /> },
         ElectionParameters::TAB => html! { <ExperimentPage<ElectionLab> ..ui /> },
         TimeoutParameters::TAB => html! { <ExperimentPage<TimeoutLab> ..ui /> },
@@ -48,7 +48,7 @@ fn set_parameters<E: 'static, P: LabParameters>(
         .reform(move |event| UiCommand::Ui(from_event(event).into_change()))
 }
 
-fn input_value(event: &Event) -> String {
+fn target_value(event: &Event) -> String {
     let input = event.target_dyn_into::<HtmlInputElement>();
     input.map_or(String::new(), |input| input.value())
 }
@@ -97,7 +97,7 @@ impl LabControls for PerformanceLab {
         });
         let on_overrides = set_parameters(ui, move |event: Event| PerformanceParameters {
             goal,
-            overrides: input_value(&event),
+            overrides: target_value(&event),
             tunes: false,
         });
         let option =
@@ -220,7 +220,7 @@ fn timing_slider(ui: &UiContext, slider: TimingSlider, parameters: ElectionParam
         .iter()
         .position(|us| *us >= slider.value_us(timing));
     let oninput = set_parameters(ui, move |event: InputEvent| {
-        let position = input_value(&event).parse::<usize>().ok();
+        let position = target_value(&event).parse::<usize>().ok();
         let us = position.and_then(|position| steps_us.get(position));
         ElectionParameters {
             timing: us.map_or(timing, |us| slider.set(timing, *us)),
@@ -280,13 +280,13 @@ impl LabControls for TimeoutLab {
 
     fn form(&self, ui: &UiContext, _: Option<&TimeoutReport>) -> Html {
         let input = |field: ConditionField| {
-            let parameters = TimeoutParameters::of(&ui.page);
+            let parameters = TimeoutParameters::of(&ui.state);
             let value = match parameters.text(field) {
                 "" => value_unless_focused(field.name(), &self.value(field)),
                 text => value_unless_focused(field.name(), text),
             };
             let onchange = set_parameters(ui, move |event: Event| {
-                parameters.clone().with(field, &input_value(&event))
+                parameters.clone().with(field, &target_value(&event))
             });
             html! {
                 <label key={field.name()}>
