@@ -1,4 +1,5 @@
-//! Generates one table of `(name, text)` pairs per scenario folder.
+//! Build script that embeds the `.raft` scenario files in the crate, as one table of `(name, text)`
+//! pairs per folder.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;

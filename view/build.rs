@@ -1,4 +1,5 @@
-//! Checks and embeds the Fluent catalogs in `locales/`.
+//! Build script that validates the translation files (Fluent catalogs) in `locales/` and embeds
+//! them in the crate.
 
 fn main() -> Result<(), String> {
     raftworks_i18n_build::compile()

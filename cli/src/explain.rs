@@ -1,5 +1,5 @@
-//! `raftworks run --explain`: prints a timeline of the scenario's captions, changes in the
-//! cluster's status, and the cause of each prolonged outage.
+//! `raftworks run --explain`: prints a timeline of a run. It lists the scenario's captions (its
+//! narration), changes in the cluster's status, and the cause of each prolonged outage.
 //!
 //! The text comes from [`cluster_status`], so it matches what the playground shows.
 

@@ -1,5 +1,5 @@
-//! `raftworks fuzz`: runs many seeds in parallel. Results are written in chunks, so a campaign
-//! can be split across machines, interrupted, resumed and merged.
+//! `raftworks fuzz`: searches for failures by simulating many random seeds in parallel. Results are
+//! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
 //! `examine` runs one seed, `record` defines the result format, and `work` manages the threads.
 

@@ -1,4 +1,5 @@
-//! The commands that run the labs: `bench`, `tune`, `load-test`, `plan`, `attack` and `crdt`.
+//! The commands that run experiments on Raft clusters or help to plan one: `bench`, `tune`,
+//! `load-test`, `plan`, `attack` and `crdt`.
 //!
 //! The computations are in `raftworks-labs`. These modules parse arguments and format results.
 

@@ -1,4 +1,5 @@
-//! `raftworks link`: prints a playground URL for a point in a run.
+//! `raftworks link`: prints a URL that opens a simulation run in the web playground at a chosen
+//! time.
 
 use std::path::PathBuf;
 use std::sync::Arc;

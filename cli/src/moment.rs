@@ -1,4 +1,5 @@
-//! Resolves a point in a run, given as a time or as the first words of a caption.
+//! Converts a command-line argument to a time in a simulation run. The argument is either a time or
+//! the first words of a caption, a line of narration that the scenario displays.
 
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};

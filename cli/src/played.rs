@@ -1,4 +1,5 @@
-//! The arguments that select a run: a scenario file and a seed, or a playground link.
+//! Shared command-line arguments that select the simulation to run: either a scenario file and a
+//! seed, or a link from the web playground.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

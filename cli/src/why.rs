@@ -1,5 +1,5 @@
-//! Explains a failed expectation when the cause is a missing leader or an unanswered request. The
-//! text is the same as the playground's explanation.
+//! Explains why an `expect` line of a scenario failed, if the cause is a missing leader or an
+//! unanswered client request. The web playground shows the same explanation.
 
 use std::sync::Arc;
 

@@ -1,5 +1,6 @@
-//! Checks every text output against the hostile strings in `view/tests/hostile.json`.
-//! Outputs that a browser reads are also checked in `tools/e2e/src/tests/hostile.rs`.
+//! Tests that every text output of the CLI escapes malicious input, such as HTML injection. The
+//! inputs are in `view/tests/hostile.json`. Outputs that a browser reads are also checked in
+//! `tools/e2e/src/tests/hostile.rs`.
 
 use std::fmt::Write as _;
 use std::process::Command;

@@ -1,5 +1,5 @@
-//! Checks that the verdicts of `plan`, `bench` and `attack` match their exit codes, and that the
-//! attack table in the book matches the simulator.
+//! Tests that the `PASSED` or `FAILED` line of `plan`, `bench` and `attack` matches the exit code,
+//! and that the book's table of attack outcomes matches the simulator.
 
 use raftworks_labs::security;
 use raftworks_labs::security::view::{AttackOutcome, THREATS};

@@ -1,5 +1,5 @@
-//! Every checking command ends with a verdict that matches its exit code, and every error starts
-//! with `error:`.
+//! Tests that every command that checks something ends with a pass or fail line that matches its
+//! exit code, and that every error message starts with `error:`.
 
 use serde_json::Value;
 

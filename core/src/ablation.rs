@@ -1,5 +1,5 @@
-//! Deliberately incorrect behavior for disabled rules, in the cases where disabling a rule takes
-//! more than skipping a check.
+//! Deliberately incorrect code paths that run when a rule of Raft is disabled to show why it is
+//! needed. Most rules are disabled by skipping a check; this module covers those that need more.
 //!
 //! Without the `ablation` feature, every rule is enabled and the compiler removes these branches.
 

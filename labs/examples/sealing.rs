@@ -1,5 +1,6 @@
-//! Benchmark of sealing and opening one message at each protection level. The simulated costs in
-//! `Protection::cost_us` are based on its results.
+//! Benchmarks the cryptography for sending and receiving one message (authentication, encryption or
+//! signing) at each protection level. The simulated costs in `Protection::cost_us` are based on its
+//! results.
 
 use std::time::Instant;
 

@@ -1,5 +1,6 @@
-//! Checks the simulator against the golden digests, on which debug, release and WebAssembly builds
-//! must all agree.
+//! Tests that the simulator is deterministic by comparing each run's digest (a hash of all its
+//! events) with a golden file. Debug, release and WebAssembly builds must all produce the same
+//! digests.
 //!
 //! The digest test of the labs crate covers WebAssembly and can regenerate the golden file. To
 //! check a release build, run `cargo test --release -p raftworks-sim --test digests`.

@@ -1,5 +1,5 @@
-//! Tests for scenario expectations, with passing and failing cases. A failure must report the state
-//! observed when the result was decided.
+//! Tests for expectations, the assertions that a scenario makes about its run. A failed expectation
+//! must report the state of the cluster at the time that it failed.
 
 use std::sync::Arc;
 

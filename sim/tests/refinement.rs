@@ -1,6 +1,6 @@
-//! Refinement tests: every step of the Raft core must be allowed by the specification, both in the
-//! bundled scenarios and in random clusters. Disabling a rule must produce a step that is not
-//! allowed.
+//! Tests that every state change of the Raft core is allowed by a small executable specification of
+//! Raft, both in the bundled scenarios and in random clusters. Disabling a rule of Raft must
+//! produce a change that the specification rejects.
 
 use std::path::PathBuf;
 use std::sync::Arc;

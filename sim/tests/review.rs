@@ -1,4 +1,5 @@
-//! Tests for the trace checker, which verifies Raft's invariants from external observations.
+//! Tests for the trace checker, which checks Raft's invariants against a recorded sequence of
+//! server states, such as one from another Raft implementation.
 //!
 //! Each invariant has legal traces that pass, and at least one trace that violates only that
 //! invariant, at a known line.

@@ -1,5 +1,5 @@
-//! Tests that a disabled rule is detected at the step that the rule guards, before any visible
-//! damage.
+//! Tests that, when a rule of Raft is disabled, the checker flags the first action that breaks the
+//! rule, before that action causes damage such as a lost entry.
 //!
 //! The table lists the property that must fail first for scenarios in `scenarios/rules/`.
 

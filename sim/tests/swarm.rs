@@ -1,5 +1,6 @@
-//! Runs the fuzzer (swarm testing) over a range of seeds. No property may fail, the healed quorum
-//! must recover, and each seed must be reproducible.
+//! Runs the fuzzer over a range of seeds, each of which selects a random cluster and mix of faults
+//! (swarm testing). No safety property may fail, the cluster must recover once a quorum is healthy
+//! again, and each run must be reproducible.
 //!
 //! To run 10,000 seeds, use `SWARM_SEEDS=0..10000 cargo test --release -p raftworks-sim swarm::`.
 

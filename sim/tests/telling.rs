@@ -1,5 +1,5 @@
-//! Tests for the interactive parts of a scenario: captions, bets, invitations to act, and the user
-//! taking over from the script.
+//! Tests for the interactive parts of a scenario: showing captions, asking the user to predict an
+//! outcome or to act on a server, and letting the user take over from the script.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Checks of the Fluent catalogs that the build cannot make.
+//! Tests the translation files for problems that the build script does not detect: unused messages,
+//! and a mismatch between the supported languages and the translations present.
 
 #![cfg(not(target_arch = "wasm32"))]
 

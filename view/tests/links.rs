@@ -1,5 +1,5 @@
-//! Checks that share links of the current version still decode. The golden file covers many kinds
-//! of action.
+//! Tests that share links (URLs that reproduce a run) stay valid. Each link in a golden file, which
+//! covers many kinds of user action, must decode and round-trip.
 
 use raftworks_view::app::share_link::{ScenarioSource, decode, encode};
 

@@ -1,4 +1,5 @@
-//! Checks the two highest-ranked "Why?" questions that are suggested for a selection.
+//! Tests the ranking of the "Why?" questions that the playground suggests when the user selects
+//! something in the cluster. Each case checks the top two suggestions.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Fuzz results: one record per range of seeds, stored as a line of JSON, and their sum.
+//! The result file of `raftworks fuzz`. Each line is a JSON record that summarizes one range of
+//! seeds, and records can be added up into totals.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

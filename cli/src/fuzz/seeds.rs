@@ -1,4 +1,4 @@
-//! Half-open ranges of seeds.
+//! Half-open ranges of random seeds, which select the simulations to run.
 
 use std::fmt;
 

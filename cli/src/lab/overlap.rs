@@ -1,4 +1,5 @@
-//! Report that `raftworks plan quorum` prints when two quorums do not overlap.
+//! Prints the report of `raftworks plan quorum` for an unsafe configuration: two quorums that share
+//! no server, and the safety violation that they allow.
 
 use raftworks_labs::quorum::overlap::{DisjointPair, SafetyRisk};
 use serde_json::json;

@@ -1,4 +1,4 @@
-//! Plain-text tables.
+//! Lays out experiment results as plain-text tables with aligned columns.
 
 use raftworks_view::describe;
 

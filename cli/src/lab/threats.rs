@@ -1,4 +1,5 @@
-//! The `raftworks attack` command, which runs each attack against each level of message protection.
+//! The `raftworks attack` command, which simulates network attacks on a cluster and reports their
+//! outcome at each level of transport security.
 
 use std::fmt::Write as _;
 use std::fs::File;

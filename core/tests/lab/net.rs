@@ -1,5 +1,5 @@
-//! A simulated cluster with the faults used by the MIT 6.5840 tests: disconnections, crashes and
-//! restarts, and delayed, lost or reordered messages.
+//! A simulated cluster for the tests adapted from the MIT 6.5840 Raft lab. It can disconnect, crash
+//! and restart servers, and delay, lose or reorder messages.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};

@@ -1,4 +1,5 @@
-//! Parser and interpreter for transcript commands.
+//! Parses and executes the commands in a transcript, a golden file that lists commands to a test
+//! cluster together with their expected output.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

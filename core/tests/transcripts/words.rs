@@ -1,4 +1,5 @@
-//! Formats entries, configurations, messages and notes for transcripts.
+//! Formats log entries, configurations, messages and server decisions as the text that the
+//! golden-file (transcript) tests compare.
 
 use raftworks_core::{Body, Configuration, Entry, Note, Payload, Position};
 

@@ -1,5 +1,5 @@
-//! The cluster that transcript commands operate on: its hosts, its network and the output recorded
-//! so far.
+//! The in-memory cluster that the golden-file (transcript) tests drive: its servers, its network
+//! and the output recorded so far.
 
 use std::collections::{BTreeMap, BTreeSet};
 

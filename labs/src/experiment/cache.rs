@@ -1,4 +1,5 @@
-//! The cache of trial results, which is also the queue of the trials that are still needed.
+//! Caches the results of an experiment's trials (simulation runs with one seed each), and queues
+//! the trials that have been requested but have no result yet.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Localized texts that the measuring labs share.
+//! Localized metric names, chart titles and durations for the reports of the failover and
+//! performance labs.
 
 use raftworks_view::i18n::decimal;
 

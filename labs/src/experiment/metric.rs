@@ -1,4 +1,5 @@
-//! The metrics that can be measured in any scenario.
+//! Defines the metrics that an experiment can measure in any scenario, such as request latency,
+//! throughput and time without a leader, and computes them from a simulation run.
 
 use std::sync::Arc;
 

@@ -1,4 +1,6 @@
-//! Drives an experiment without blocking: hands out batches, and evaluates as results arrive.
+//! Schedules an experiment's simulation runs without blocking. The caller takes batches of runs,
+//! executes them elsewhere (for example in Web Workers), and passes back the results, from which
+//! the experiment's report is updated.
 
 use std::rc::Rc;
 

@@ -1,4 +1,6 @@
-//! Trials, the series that they form, and the batches in which they are sent to workers.
+//! The units of work in an experiment. A *trial* is one simulation run with one seed, a *series* is
+//! the trials of one scenario over a range of seeds, and a *batch* is a group of trials that is
+//! sent to a worker.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,4 +1,6 @@
-//! One configuration of a failover experiment, and its results.
+//! Sets up the leader-crash experiment of §9.3 of the Raft paper for given election timeouts,
+//! network and disks, and summarizes how long it takes to elect a new leader. Each such setup is
+//! called a *case*.
 
 use std::ops::Range;
 use std::sync::Arc;

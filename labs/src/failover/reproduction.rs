@@ -1,4 +1,6 @@
-//! Repeats a published experiment and compares the results. The playground does so for Figure 16.
+//! Repeats a published leader election experiment in the simulator, and compares the simulated
+//! failover times with the published ones. The playground uses it to reproduce Figure 16 of the
+//! Raft paper.
 
 use std::ops::Range;
 

@@ -1,4 +1,4 @@
-//! Localized result sentences of the performance lab.
+//! Localized sentences that summarize a benchmark: the measured value and the cluster's bottleneck.
 
 use raftworks_view::i18n::decimal;
 

@@ -1,5 +1,11 @@
-//! Formats and parses the quorum lab's URL parameter: `ask=turned 3 1-2`, `ask=voters 1 2 3`,
-//! `ask=leader` or `ask=quorums 2 2`.
+//! Formats and parses the URL parameter that stores the question asked in the quorum lab, so that a
+//! link can restore it.
+//!
+//! - `ask=turned 3 1-2`: what if server 3 and the link from server 1 to 2 fail (or recover, if they
+//!   are down)?
+//! - `ask=voters 1 2 3`: how can the cluster change to these voters?
+//! - `ask=leader`: which server should be leader?
+//! - `ask=quorums 2 2`: are these election and commit quorum sizes safe?
 
 use std::fmt::Display;
 

@@ -1,4 +1,5 @@
-//! Intrusion alerts, and an experiment that measures their true and false positives.
+//! Alerts that warn an operator of a possible attack, such as a message that fails authentication.
+//! An experiment measures how often each alert fires in runs with and without an attacker.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! Adapts a built-in attack to a running cluster, keeping that cluster's servers, membership and
-//! history.
+//! Adapts one of the security lab's scripted attacks to the user's own simulated cluster. The
+//! resulting scenario replays the user's run so far and then carries out the attack.
 
 use raftworks_sim::replay::export::with_actions;
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule, TriggerKind};

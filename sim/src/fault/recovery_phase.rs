@@ -1,4 +1,5 @@
-//! The recovery phase, which permanently heals a quorum so that liveness can be checked.
+//! Starts the recovery phase of a simulation, in which a quorum of servers is freed of faults for
+//! the rest of the run. The liveness check then requires those servers to make progress.
 //!
 //! Healing the whole cluster would hide bugs in which progress depends on a particular server.
 //! Instead, the simulator heals a random set of voters that is just sufficient or slightly larger,

@@ -1,4 +1,5 @@
-//! Forks a run at the playhead and fuzzes each fork with random faults until a property fails.
+//! Searches for an invariant violation that is reachable from the current state of a simulation. It
+//! copies that state many times and injects different random faults into each copy, called a fork.
 //!
 //! Every fork starts from the same cluster state and has its own seed, which generates a fault
 //! schedule as in swarm testing. The faults are injected as user actions, so a failing fork can be

@@ -1,4 +1,5 @@
-//! Clients and processes colocated with a server. They share its side of any partition.
+//! Models clients and other processes that run at the same site as a server, and so are on that
+//! server's side of any network partition.
 //!
 //! A colocated process, such as a CRDT replica that is being compared with Raft, can also query the
 //! network and disk latencies that it would experience. These queries do not affect the run.

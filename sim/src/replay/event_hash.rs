@@ -1,4 +1,5 @@
-//! Hashing of events into the run's digest.
+//! Adds each simulation event to the run's digest, a running hash that is used to verify
+//! determinism.
 //!
 //! The digest covers every part of an event that could differ between two runs, so matching digests
 //! confirm that the runs were identical.

@@ -1,7 +1,7 @@
-//! Details of a failed expectation.
+//! Describes why an `expect` line of a scenario did not hold.
 //!
-//! They are structured data so that front ends can localize them. The `Display` implementations
-//! provide the English text.
+//! The details are structured data so that front ends can localize them. The `Display`
+//! implementations provide the English text.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! Execution of a scenario's script: timed actions, captions and invitations.
+//! Executes the steps of a scenario during a simulation: performs its actions, displays its
+//! narration and prompts the user to act.
 //!
 //! An [`Invitation`] asks the user to perform an action. If the user performs an equivalent one, it
 //! replaces the scripted step. Otherwise the scenario performs the action itself.

@@ -1,4 +1,5 @@
-//! Structured details of violated and inconclusive invariant checks on a trace.
+//! Explanations for the results of checking a trace: the facts that show an invariant violation, or
+//! the missing information that left a check undecided.
 
 use std::fmt;
 

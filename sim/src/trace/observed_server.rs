@@ -1,4 +1,5 @@
-//! Reconstructs a server's state, especially its log, from partial observations.
+//! Reconstructs a server's state, especially its log, from the partial information in the lines of
+//! a trace.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

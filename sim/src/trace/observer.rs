@@ -1,4 +1,5 @@
-//! Produces observations from a simulated cluster by diffing each server's state after every event.
+//! Records how each simulated server's state changes after every event, in the
+//! implementation-neutral form that the trace checker reads.
 
 use std::sync::Arc;
 

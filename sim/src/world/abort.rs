@@ -1,4 +1,5 @@
-//! Reasons for aborting a run that would otherwise never terminate.
+//! Reasons for aborting a simulation that would never finish: virtual time has stopped advancing,
+//! or messages are piling up on a link without bound.
 
 use std::fmt;
 

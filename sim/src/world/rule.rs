@@ -1,5 +1,6 @@
-//! All rules that can be disabled: those of the algorithm, which the core implements, and those of
-//! the host application, which the simulator implements.
+//! The rules of Raft that a user can disable to see what breaks without them. Some belong to the
+//! algorithm and are implemented by the core library. The others belong to the application around
+//! it and are implemented by the simulator.
 //!
 //! The book describes each rule and lists real bugs that broke it.
 

@@ -1,4 +1,5 @@
-//! Resolution of a [`Selector`] to the servers that it currently matches.
+//! Resolves a [`Selector`], a description such as "the leader", to the IDs of the servers that
+//! currently match it.
 
 use std::cmp::Reverse;
 

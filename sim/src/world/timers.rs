@@ -1,4 +1,5 @@
-//! A cache of each host's and client's next wake-up time.
+//! Caches the next wake-up time of each simulated server and client, so that the event loop can
+//! quickly find the earliest.
 //!
 //! Each timer is stored as a single integer, so the scheduler finds the earliest one without
 //! inspecting any server. An ordinary event affects one host or client, and only that timer is

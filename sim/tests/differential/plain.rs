@@ -1,5 +1,5 @@
-//! Direct definitions of quorums, log prefixes and valid configuration changes for the naive
-//! checker.
+//! Simple, unoptimized definitions of quorums, log prefixes and valid configuration changes. The
+//! reference checker that the differential tests compare against is built on them.
 
 use std::collections::BTreeSet;
 

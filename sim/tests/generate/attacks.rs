@@ -1,4 +1,5 @@
-//! Proptest strategy for network attacks.
+//! Proptest strategy that generates network attacks, such as forged Raft messages, for random
+//! scenarios.
 
 use proptest::prelude::*;
 use raftworks_core::Term;

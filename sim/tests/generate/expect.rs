@@ -1,4 +1,5 @@
-//! Proptest strategies for scenario expectations.
+//! Proptest strategies that generate expectations, the assertions that a scenario makes about its
+//! run.
 
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term};

@@ -1,4 +1,5 @@
-//! Browser benchmarks. They print ratios to their targets and never fail for being slow.
+//! Measures the playground's performance in a browser, including startup time, simulation speed and
+//! seek time. Results are printed relative to their targets, and a slow result is not a failure.
 
 use std::path::Path;
 use std::time::Duration;

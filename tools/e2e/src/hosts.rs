@@ -1,4 +1,5 @@
-//! The kinds of web host that the test server imitates, selected by the first path segment.
+//! Hosting setups that the test server can imitate, such as a site with a strict Content Security
+//! Policy or an npm CDN. The first segment of the request path selects one.
 //!
 //! Hosts that serve the player on its own take its files from the packed npm tarball, so the
 //! element's tests run on exactly what is published.

@@ -1,7 +1,8 @@
-//! Screenshots: all views for review, and the two in the README.
+//! Takes screenshots of every view of the playground for manual review, and the two screenshots
+//! shown in the README.
 //!
-//! Each README screenshot is stored with its visible text and control names. A test compares
-//! those with the current playground, so a screenshot cannot go stale unnoticed.
+//! Each README screenshot is stored with its visible text and control names. A test compares those
+//! with the current playground, so a screenshot cannot go stale unnoticed.
 
 use std::path::{Path, PathBuf};
 

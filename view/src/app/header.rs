@@ -1,4 +1,5 @@
-//! View model of the playground's header.
+//! View model of the playground's header: the scenario's title, the seed, and a warning if the run
+//! deviates from standard Raft.
 
 use raftworks_sim::Run;
 

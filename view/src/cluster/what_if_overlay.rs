@@ -1,5 +1,5 @@
-//! The what-if overlay, with which a lab shows hypothetical failures and quorums in the cluster
-//! view.
+//! Draws a hypothetical state over the cluster view, such as failed servers, cut links and the
+//! resulting quorums. It lets the user preview failures without changing the run.
 
 use raftworks_sim::{ServerId, World};
 

@@ -1,4 +1,5 @@
-//! The ids of all controls.
+//! Defines an identifier for each of the playground's buttons, sliders and other controls, with the
+//! key that identifies it in the DOM.
 
 /// Defines [`ControlId`] from a table of variants and their keys in the DOM.
 macro_rules! controls {

@@ -1,4 +1,5 @@
-//! Labels and search keywords of commands.
+//! Localized labels for UI commands, such as writing a key, and the keywords by which the command
+//! palette finds them.
 
 use raftworks_sim::Action;
 

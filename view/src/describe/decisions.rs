@@ -1,4 +1,5 @@
-//! Describes the decisions that a server makes, including those of the dissertation's extensions.
+//! Turns a Raft server's decisions, such as refusing an `AppendEntries` request, into localized
+//! sentences for the user.
 
 use raftworks_sim::{
     AppendRefusal, CommitReason, ElectionReason, Note, ServerId, StepDownReason, TransferEnd,

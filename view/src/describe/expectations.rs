@@ -1,4 +1,5 @@
-//! Messages for unmet scenario expectations and failed liveness checks.
+//! Error messages for a run that fails one of its scenario's assertions (expectations), or in which
+//! the cluster does not recover after the faults stop.
 
 use raftworks_sim::check::liveness::LivenessFailure;
 use raftworks_sim::scenario::{

@@ -1,4 +1,5 @@
-//! Short names for roles, messages, responses, configurations and lanes.
+//! Short localized names for values that appear throughout the UI, such as server roles, message
+//! kinds, client responses and configurations.
 
 use raftworks_sim::{
     Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, FollowerProgress,

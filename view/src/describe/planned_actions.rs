@@ -1,4 +1,5 @@
-//! Describes scheduled actions, whose target servers are not yet known.
+//! Describes user actions and scenario steps that have not happened yet. Their targets may still be
+//! unknown, so the text uses phrases such as "the leader".
 
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, Selector};

@@ -1,4 +1,5 @@
-//! Descriptions of the checked properties.
+//! Localized descriptions of the properties that the simulator checks during a run, such as
+//! Election Safety.
 
 use raftworks_sim::Property;
 

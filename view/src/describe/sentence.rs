@@ -1,4 +1,5 @@
-//! Sentences that cite the Raft paper.
+//! A type for a localized sentence about a run, paired with a restatement in the Raft paper's terms
+//! and the section of the paper that explains it.
 
 /// A sentence about the run, with the passage of the paper that explains it.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,5 +1,5 @@
-//! Checks a scenario's expectations with its own seed and several others, to reveal expectations
-//! that hold only by chance.
+//! Runs a scenario with its own seed and several others, to reveal assertions (expectations) that
+//! hold only by chance.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Feedback on the user's answer to a question or a bet.
+//! Feedback text shown after the user answers a quiz question or predicts an outcome, such as which
+//! server will win an election.
 
 use raftworks_sim::ServerId;
 

@@ -1,4 +1,5 @@
-//! Message lookup: by key at compile time, and by index at run time.
+//! Stores a crate's translated messages and formats them in the current language. A message's key
+//! is resolved to an index at compile time, so lookups at run time need no search.
 
 use std::cmp::Ordering;
 use std::fmt::Display;

@@ -1,4 +1,4 @@
-//! The supported languages, and the current one.
+//! Lists the languages that the UI is translated into, and tracks which one is selected.
 
 use std::cell::Cell;
 

@@ -1,5 +1,6 @@
-//! View models for checks of a whole run, beyond its safety properties: linearizability of the
-//! client history, recovery once faults end (liveness), and coverage.
+//! View models for three checks that apply to a run as a whole: whether the client history is
+//! linearizable, whether the cluster recovers once faults end, and which Raft behavior the run
+//! exercised.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Estimates how long a caption takes to read, and looks ahead to the next one.
+//! Helps playback slow down so that the user can read each caption. It estimates a caption's
+//! reading time, and simulates ahead to find out when the next caption will replace it.
 
 use raftworks_sim::{Run, World};
 

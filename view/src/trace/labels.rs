@@ -1,4 +1,5 @@
-//! Describes the observations in a trace, the results of checking it, and import errors.
+//! User-facing text for the trace viewer, which shows recorded executions of a Raft cluster. It
+//! covers summaries of trace lines, the results of invariant checks, and import errors.
 
 use std::fmt::Display;
 

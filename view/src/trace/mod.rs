@@ -1,4 +1,5 @@
-//! In-memory model of an imported trace, for the trace viewer.
+//! In-memory model of an imported trace (a recorded execution of a Raft cluster), which the trace
+//! viewer lets the user step through.
 //!
 //! A trace is a sequence of observations, each of which reveals part of one server's state. To seek
 //! quickly, the model keeps periodic checkpoints of the accumulated state and replays observations

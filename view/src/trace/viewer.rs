@@ -1,5 +1,6 @@
-//! View models of the trace viewer: the known state of every server after one observation, and the
-//! list of observations.
+//! View models of the trace viewer, which steps through a recorded execution of a Raft cluster.
+//! They list the trace's records and show what is known about each server after the selected
+//! record.
 
 use std::ops::Range;
 

@@ -1,5 +1,5 @@
-//! The caption pane next to the cluster view: scenario title, current caption, questions and
-//! notices.
+//! The pane next to the cluster view that narrates the run. It shows the scenario's title, a
+//! caption that explains what is happening, and any quiz question or notice for the user.
 
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::header;

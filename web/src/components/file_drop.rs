@@ -1,4 +1,4 @@
-//! Opens a file that is dropped anywhere on the page as a trace.
+//! Lets the user import a trace (a recorded run) by dropping its file anywhere on the page.
 
 use gloo_events::EventListenerOptions;
 use raftworks_view::app::commands::UiCommand;

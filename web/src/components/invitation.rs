@@ -1,4 +1,6 @@
-//! Components for a scenario's prompts to bet on a server or to perform an action.
+//! Renders the interactive prompts of a narrated scenario. A *bet* asks the user to predict an
+//! outcome by picking a server, and an *invitation* asks them to perform the scenario's next action
+//! themselves.
 
 use std::rc::Rc;
 

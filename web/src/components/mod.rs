@@ -1,5 +1,5 @@
-//! Components in the initial download: header, caption, cluster view, playback controls and
-//! timeline.
+//! The core Yew components: header, caption, cluster view, playback controls and timeline. Unlike
+//! the lazily loaded panels and dialogs, they are part of the initial download.
 //!
 //! Components receive a [`UiContext`], and change the UI state only by emitting commands through
 //! it.

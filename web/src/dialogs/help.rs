@@ -1,4 +1,4 @@
-//! The help dialog.
+//! The help dialog, which lists the keyboard shortcuts and shows a legend of the symbols.
 
 use raftworks_view::app::commands::global_commands;
 use raftworks_view::t;

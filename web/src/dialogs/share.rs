@@ -1,4 +1,5 @@
-//! The share dialog.
+//! The share dialog, which provides links and embed code that reproduce the current state of the
+//! playground.
 
 use raftworks_view::app::share_link::{decode, from_start, with_tab};
 use raftworks_view::app::state::Tab;

@@ -1,4 +1,6 @@
-//! The page that all measuring labs share: caption, form, buttons and chart.
+//! Page layout for the labs that measure many simulation runs (failover and performance). It runs
+//! the lab's experiment, and shows a caption, a form, buttons and a chart that updates as results
+//! arrive.
 
 use std::rc::Rc;
 

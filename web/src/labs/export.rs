@@ -1,5 +1,5 @@
-//! The Save menu of a measuring lab, which exports the chart, the numbers, the scenario or the
-//! equivalent CLI command.
+//! The Save menu of the failover and performance labs, which exports the chart, the measurements,
+//! the scenario or the equivalent CLI command.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! The forms and buttons of each measuring lab. The rest of their page is in [`super::experiment`].
+//! The input forms and buttons that are specific to each of the failover and performance labs. The
+//! page layout that these labs share is in [`super::experiment`].
 
 use std::rc::Rc;
 

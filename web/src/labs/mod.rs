@@ -1,4 +1,5 @@
-//! The pages of the labs. All of this is in the lazily loaded module.
+//! The user interface of the labs: interactive pages that explore quorums, failover, performance,
+//! CRDTs and security. This code is downloaded on demand.
 
 pub(crate) mod crdt;
 mod experiment;

@@ -1,4 +1,5 @@
-//! Side-by-side comparison of two branches at the same simulated time.
+//! Shows two branches (alternative histories of a run) side by side at the same simulated time, and
+//! lists their differences.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! Menu for switching, renaming and deleting branches of the run.
+//! Menu for switching between, renaming and deleting branches: the alternative histories that arise
+//! when the user rewinds a run and acts differently.
 
 use raftworks_view::app::branches::comparison::{BranchView, branches};
 use raftworks_view::app::state::{MainView, UiChange};

@@ -1,4 +1,5 @@
-//! Form for the Raft options, each shown with its consequence.
+//! Form for changing the simulated cluster's Raft options, with a short explanation of what each
+//! one does.
 
 use raftworks_view::controls::options;
 use raftworks_view::controls::timer_check::timer_warning;

@@ -1,4 +1,5 @@
-//! The properties panel: the status of every checked property, followed by the whole-run checks.
+//! Panel that shows whether each correctness property of Raft has held so far, followed by checks
+//! of the run as a whole, such as linearizability.
 
 use raftworks_view::panels::properties;
 use raftworks_view::panels::properties::PropertyView;

@@ -1,7 +1,7 @@
-//! Branching of runs.
+//! Manages a run's alternative histories, called *branches*. If the user rewinds and then acts, the
+//! player forks a new branch, and the original events remain available on the old one.
 //!
-//! Acting in the past forks a new branch and keeps the old future in the previous one. Rerunning
-//! the same seed with a different setting also creates a branch.
+//! Rerunning the same seed with a different setting also creates a branch.
 
 use std::sync::Arc;
 

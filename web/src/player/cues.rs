@@ -1,6 +1,5 @@
-//! Cues: captions that a tab supplies itself, and that are not events of the run.
-//!
-//! Playback waits for the user to read a cue, as it does for a scenario's captions.
+//! Holds playback until the user has had time to read each *cue*. A cue is a timed caption that
+//! comes from the UI (such as the CRDT lab's commentary) rather than from the scenario.
 
 use super::Player;
 

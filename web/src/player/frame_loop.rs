@@ -1,4 +1,4 @@
-//! The frame loop.
+//! The animation loop that advances the simulation during playback and tells the views to redraw.
 //!
 //! Each frame converts the elapsed wall-clock time to simulated time, runs the events that are due,
 //! notifies change listeners and calls frame subscribers. Another frame is requested only if there

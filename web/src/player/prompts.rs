@@ -1,6 +1,5 @@
-//! Interactive prompts in a scenario: questions, bets and invitations to perform an action.
-//!
-//! Stores the user's answers and decides where playback pauses for them.
+//! Pauses playback when a scenario prompts the user to answer a question, to predict an outcome by
+//! picking a server (a *bet*) or to perform an action, and stores the user's responses.
 
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;

@@ -1,7 +1,8 @@
-//! Presents a property violation.
+//! Shows the user how a run violated one of Raft's correctness properties, as a counterexample: the
+//! numbered steps that led to the violation.
 //!
-//! Playback pauses at the violation, and the counterexample replaces the caption. The steps that
-//! led to it have the same numbers in the text and on the timeline.
+//! Playback pauses at the violation, and the counterexample replaces the caption. The steps have
+//! the same numbers in the text and on the timeline.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,4 +1,5 @@
-//! Import, export and viewing of traces.
+//! Imports, exports and displays traces: files that record the events of a run, either in this
+//! simulator or in another Raft implementation.
 //!
 //! - `dialog`: the trace dialog.
 //! - `io`: reads and writes traces without blocking the page.

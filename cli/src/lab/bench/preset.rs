@@ -1,4 +1,5 @@
-//! The output of `raftworks bench --preset`, which compares results with published ones.
+//! Formats the report of `raftworks bench --preset`, which shows simulated leader failover times
+//! next to those of a published experiment.
 
 use raftworks_labs::experiment::statistics::Statistic;
 use raftworks_labs::failover::case::{Agreement, FailoverResults};

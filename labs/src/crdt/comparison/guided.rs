@@ -1,4 +1,6 @@
-//! Built-in demonstration scenario for each application, and its adaptation to other clusters.
+//! Demonstration scenarios for the example applications that compare Raft with CRDTs. Each
+//! application has one built-in scenario, which can be adapted to the servers, links and timeouts
+//! of the user's cluster.
 
 use std::sync::Arc;
 

@@ -1,4 +1,6 @@
-//! Final results of the CRDT lab: the comparison table and the list of conflicts in the CRDT run.
+//! Formats the final results of the CRDT lab. A table compares Raft with CRDTs on correctness,
+//! convergence and latency, and a list describes the conflicting requests that the CRDT replicas
+//! accepted.
 
 use raftworks_view::i18n;
 

@@ -1,4 +1,5 @@
-//! The heatmap of a two-parameter sweep.
+//! Draws an SVG heatmap that shows how a measurement varies across the combinations of two
+//! parameters. Darker cells have larger values.
 
 use raftworks_view::markup::svg::{Anchor, Point};
 

@@ -1,7 +1,8 @@
-//! The election lab, which shows how the failover time depends on timeouts, network and disks.
+//! The election lab, which charts how the time to replace a crashed leader depends on timeouts,
+//! network and disks.
 //!
-//! The user's timing is drawn next to a baseline that they pinned, or else next to two curves of
-//! Figure 16.
+//! The curve for the current settings is drawn next to a baseline that the user pinned, or else
+//! next to two curves from Figure 16 of the Raft paper.
 
 mod parameters;
 mod replay;

@@ -1,4 +1,5 @@
-//! Maps points of the chart to measured crashes, so that the user can replay them.
+//! Lets the user click a point on the chart of failover times and replay the simulated leader crash
+//! that produced it.
 
 use raftworks_sim::{Scenario, Time};
 use raftworks_view::markup::svg::Point;

@@ -1,4 +1,5 @@
-//! Append-only list that bounds its size by evicting its older half. Clones share storage.
+//! Append-only list that keeps the history of client operations bounded by evicting its older half
+//! when it is full. Clones share storage.
 
 use crate::replay::chunked_vec::ChunkedVec;
 

@@ -1,4 +1,6 @@
-//! Pruning support: counts how many of the remaining operations read or write each register value.
+//! Counts how many of the operations not yet linearized read or write each register value. The
+//! search uses the counts to avoid overwriting a value that is still needed and cannot be written
+//! again.
 
 use super::{RegisterCall, RegisterOp, RegisterValue};
 

@@ -1,4 +1,5 @@
-//! Time limits for recovery, derived from the cluster's settings.
+//! Computes how long the liveness check waits for a cluster to recover after faults are repaired.
+//! The limits are derived from the cluster's settings.
 //!
 //! Suppose that election timeouts are uniform between T and T', that an election takes w, and that
 //! n servers are healed. A rival times out during an election with probability at most

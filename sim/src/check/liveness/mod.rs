@@ -1,4 +1,8 @@
-//! Liveness checking in two phases.
+//! Checks that a cluster makes progress again once a quorum of its servers is free of faults.
+//!
+//! A run has two phases. In the first, any fault may occur. Then
+//! [`Action::Settle`](crate::Action::Settle) permanently heals a quorum of servers, which must meet
+//! each [`LivenessRequirement`] within [`LivenessBounds`] derived from the cluster's settings.
 //!
 //! In the first phase, any fault may occur. Then [`Action::Settle`](crate::Action::Settle)
 //! permanently heals a quorum of servers, which must meet each [`LivenessRequirement`] within

@@ -1,4 +1,5 @@
-//! Starts the liveness check whenever a run permanently heals a quorum.
+//! Watches a simulation for the point at which faults stop for a quorum of servers, and then checks
+//! that those servers recover in time.
 
 use super::{LivenessChecker, LivenessVerdict};
 use crate::world::World;

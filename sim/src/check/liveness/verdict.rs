@@ -1,4 +1,5 @@
-//! Liveness requirements for a healed quorum, and the results of checking them.
+//! The conditions that a quorum of servers must reach once its faults are repaired, such as
+//! agreeing on a leader and answering clients, and the results of checking them.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! Refinement check against a small executable specification of Raft.
+//! Checks that every state change of a simulated server is allowed by a small executable
+//! specification of Raft (a refinement check).
 //!
 //! The specification expresses Raft's actions as guards over a server's observable state, in the
 //! style of Ongaro's TLA+ specification. It knows nothing about the implementation. One event may

@@ -1,4 +1,5 @@
-//! Checks on client responses: Exactly-Once (I21), Real-Time Order (I22) and Linearizability (I23).
+//! Checks that the responses to clients satisfy three invariants: Exactly-Once (I21), Real-Time
+//! Order (I22) and Linearizability (I23).
 //!
 //! Every response is first compared with the committed log. A mismatch is only a suspected
 //! violation, so it triggers a search for any valid linearization of the operations on that key.

@@ -1,4 +1,7 @@
-//! Checks triggered by log changes, disk writes and elections: I1, I5, I7, I8, I10, I11 and I12.
+//! Checks the invariants that a log change, disk write or election can break, such as Election
+//! Safety, Log Matching and Leader Completeness.
+//!
+//! These are properties I1, I5, I7, I8, I10, I11 and I12.
 
 use std::sync::Arc;
 

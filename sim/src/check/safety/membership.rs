@@ -1,5 +1,6 @@
-//! Checks on membership changes (I18 and I19), and their effect on the commitment of earlier
-//! entries.
+//! Checks that a leader starts a membership change only when it may (I18), and warns if old and new
+//! quorums need not overlap (I19). Also re-evaluates earlier entries, which the new configuration
+//! may commit.
 
 use raftworks_core::{Configuration, Index, ServerId, Term};
 

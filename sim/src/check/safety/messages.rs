@@ -1,4 +1,7 @@
-//! Checks triggered by sending and delivering messages: I2, I3, I6, I15 and I17.
+//! Checks invariants when a message is sent or delivered, for example that a server votes once per
+//! term and acknowledges only entries that it has persisted.
+//!
+//! These are properties I2, I3, I6, I15 and I17.
 
 use raftworks_core::{Body, Entry, HardState, Index, Message, Position, ServerId, Term};
 

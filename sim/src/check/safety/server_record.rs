@@ -1,4 +1,5 @@
-//! The checker's record of each server, built from external observations.
+//! The state that the invariant checker tracks for each server. It is built only from what is
+//! visible outside the server, such as its term, role and commit index.
 
 use raftworks_core::{HardState, Index, Position, Role, ServerId, Term};
 

@@ -1,5 +1,7 @@
-//! Checks on a server's state at the end of an event: I4, I6, I9, I14, I16, and the use of the
-//! latest configuration (I18).
+//! Checks invariants on a server's state after each event, for example that its term has not
+//! decreased and that its commit index is justified.
+//!
+//! These are properties I4, I6, I9, I14 and I16, and the use of the latest configuration (I18).
 
 use raftworks_core::{Configuration, Role, ServerId};
 

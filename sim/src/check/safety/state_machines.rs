@@ -1,5 +1,7 @@
-//! Checks on state machines and snapshots: I13, I20, and the parts of I14 and I21 that concern
-//! applying entries.
+//! Checks that all servers apply the same entries to their state machines, in order, and that
+//! snapshots are consistent with those entries.
+//!
+//! These are properties I13 and I20, and the parts of I14 and I21 that concern applying entries.
 
 use raftworks_core::{Entry, Index, Payload, ServerId, Snapshot};
 

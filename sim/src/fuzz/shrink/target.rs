@@ -1,4 +1,5 @@
-//! The failure that shrinking must preserve, and its detection in a run.
+//! Identifies the failure, such as a violated invariant, that a scenario must still produce while
+//! it is being minimized, and detects that failure in a run.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Scenario fuzzer based on swarm testing.
+//! Fuzzer that generates a random scenario from a seed. It uses swarm testing, which varies the set
+//! of enabled features from one scenario to the next.
 //!
 //! Each seed selects a random subset of the fault types and their intensity, along with the cluster
 //! size, Raft options, client workload and administrative actions. Leaving features out matters as

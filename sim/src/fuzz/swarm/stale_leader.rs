@@ -1,5 +1,5 @@
-//! Targeted fault schedules for stale leaders, which stress reads, leases and the followers'
-//! promises not to vote.
+//! Generates fault schedules in which a deposed leader still believes that it leads. They look for
+//! bugs in reads and leader leases, including followers that vote while a lease is valid.
 //!
 //! Under random faults, a deposed leader usually learns of the new term before a client reaches it.
 //! These scenarios widen that window. The network and disks are fast, one client keeps reading from

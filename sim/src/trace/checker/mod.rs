@@ -1,4 +1,5 @@
-//! Checks a sequence of observations from any Raft implementation against the safety invariants.
+//! Checks a trace from any Raft implementation against Raft's safety invariants. The input is a
+//! sequence of observations, each a partial record of one server's state.
 //!
 //! The checker assumes nothing beyond what the trace states. A commit index, for example, is only
 //! one server's report and may contradict another's. Each result includes the number of checks

@@ -1,4 +1,5 @@
-//! Deferred quorum checks.
+//! Postpones the check that a quorum backed an election or commit until the relevant lines of the
+//! trace have been read.
 //!
 //! The votes or entries that justify a leader's action may appear in later lines, either with the
 //! same timestamp or because they were logged late. A check that does not pass immediately is

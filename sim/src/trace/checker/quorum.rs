@@ -1,4 +1,5 @@
-//! Three-valued quorum checks for a leader's election and commits.
+//! Decides from a possibly incomplete trace whether a quorum backed a leader's election or commit.
+//! The answer is yes, no or unknown.
 //!
 //! Each voter is known to have contributed, known not to have, or unknown. A check fails only if
 //! the known non-contributors make a quorum impossible, whatever the unknown voters did.

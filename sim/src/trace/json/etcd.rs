@@ -1,5 +1,5 @@
-//! Reads and writes the JSON lines of etcd/raft's TLA+ trace logger. On import, each event becomes
-//! an observation of one server.
+//! Reads and writes the JSON lines of etcd/raft's TLA+ trace logger. On import, each event is
+//! converted to a record of one server's state for the trace checker.
 
 use std::sync::Arc;
 

@@ -1,5 +1,6 @@
-//! JSON encoding of observations, used both in Raftworks traces and in traces from other
-//! implementations. The format is documented in `docs/trace.md`.
+//! JSON encoding of observations, the partial records of a server's state that the trace checker
+//! reads. Traces from Raftworks and from other implementations share this format, which is
+//! documented in `docs/trace.md`.
 
 use std::sync::Arc;
 

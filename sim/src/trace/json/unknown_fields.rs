@@ -1,4 +1,5 @@
-//! Collects the unrecognized field names in observations and suggests a replacement for each.
+//! Collects the unrecognized JSON field names in an imported trace and, where possible, suggests
+//! the field that was intended.
 
 use std::collections::BTreeMap;
 

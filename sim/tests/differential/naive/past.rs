@@ -1,5 +1,5 @@
-//! Naive checks that compare against the whole history: applied entries, state machine contents,
-//! elections and commits.
+//! The reference checker's history checks. They compare a server's applied entries, state machine,
+//! elections and commits with everything that happened earlier in the run.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;

@@ -1,5 +1,5 @@
-//! Safety properties, and a reachability condition that shows that the model exercises log
-//! conflicts.
+//! The safety properties that the model checker verifies in every state. An additional condition
+//! confirms that the search reaches states with conflicting logs.
 
 use std::sync::Arc;
 

@@ -1,5 +1,6 @@
-//! Fuzzing strategies. Like `raftworks fuzz --disable-rule`, they simulate consecutive seeds, check
-//! 24 properties after every event and require the cluster to recover once the faults stop.
+//! The fuzzers that this benchmark uses to detect a disabled rule of Raft. Like
+//! `raftworks fuzz --disable-rule`, they simulate consecutive seeds, check 24 properties after
+//! every event and require the cluster to recover once the faults stop.
 
 use std::sync::Arc;
 

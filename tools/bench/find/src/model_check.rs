@@ -1,5 +1,5 @@
-//! Model checking strategies: breadth-first search and random walks with Stateright. Both check
-//! five safety properties in each state.
+//! The model checkers that this benchmark uses to detect a disabled rule of Raft: breadth-first
+//! search and random walks with Stateright. Both check five safety properties in each state.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};

@@ -1,4 +1,5 @@
-//! The interface, limits and results that all search strategies share.
+//! The interface, limits and result types shared by the fuzzers and model checkers that this
+//! benchmark compares.
 
 use cpu_time::ProcessTime;
 use raftworks_sim::Rule;

@@ -1,5 +1,5 @@
-//! The heartbeat workload in madsim and turmoil. Heartbeats are filled with zeros and responses
-//! with ones.
+//! Runs the benchmark's heartbeat exchange on madsim and turmoil, the two simulators that Raftworks
+//! is compared with. Heartbeats are filled with zeros and responses with ones.
 
 use std::cell::Cell;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -1,4 +1,5 @@
-//! Workloads for the Raftworks simulator.
+//! Sets up and runs the simulated Raft clusters that measure the Raftworks simulator in the
+//! comparison with madsim and turmoil.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,4 +1,5 @@
-//! The `<raft-playground>` element's attributes, properties, methods and events.
+//! Tests the attributes, properties, methods and events of `<raft-playground>`, the custom element
+//! that embeds the simulator in a web page.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,5 @@
-//! The embedded player does not disturb its host page.
+//! Tests the player when it is embedded in another page. It must play only while visible, leave
+//! keyboard focus alone, play inline scenarios and report unknown ones.
 
 use super::element::HOST;
 use super::{BrowserTest, test};

@@ -1,4 +1,5 @@
-//! Several players on one page, and players on pages with strict security settings.
+//! Tests embedding the player in demanding pages: those with several players, and those that are
+//! sandboxed or cross-origin isolated.
 
 use serde_json::json;
 

@@ -1,7 +1,9 @@
-//! Feeds the strings in `view/tests/hostile.json` to every output that a browser reads.
+//! Tests for script and markup injection. The malicious strings in `view/tests/hostile.json` are
+//! placed in scenarios, share links and traces, and must not take effect when a browser displays
+//! them.
 //!
-//! Pages are served without a Content Security Policy, so that only escaping protects them.
-//! A payload that runs sets `top.pwned`.
+//! Pages are served without a Content Security Policy, so that only escaping protects them. A
+//! payload that runs sets `top.pwned`.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,5 @@
-//! Tests the labs, which analyze and benchmark the user's cluster.
+//! Tests the playground's labs, the interactive tools that analyze a cluster's fault tolerance,
+//! performance and failover time.
 
 use serde_json::json;
 

@@ -1,4 +1,5 @@
-//! Loading: lazy modules, slow and lost connections, and links that take long to replay.
+//! Tests how the playground loads: WebAssembly modules that are fetched on demand, slow or lost
+//! connections, and share links whose runs take a long time to replay.
 
 use serde_json::json;
 

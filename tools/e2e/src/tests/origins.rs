@@ -1,4 +1,5 @@
-//! Where the element loads its player from, and what an untrusted player or attribute can do.
+//! Tests the `<raft-playground>` element when it loads its player from another origin, such as a
+//! CDN. An untrusted player or a malicious attribute value must not compromise the host page.
 
 use serde_json::json;
 

@@ -1,4 +1,6 @@
-//! Opens the sites that `tools/xtask/src/ci/recipes.rs` builds from `docs/embed-docs.md`.
+//! Tests that the embedding instructions in `docs/embed-docs.md` work for each documentation tool,
+//! such as mdBook or Sphinx. It opens the sites that `tools/xtask/src/ci/recipes.rs` builds from
+//! those instructions and checks that each shows a cluster.
 
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, TestResult};

@@ -1,4 +1,5 @@
-//! Download sizes (raw, gzip and brotli), and their limits.
+//! Measures the download sizes of the built files (raw, gzip and brotli) and checks them against
+//! their limits.
 
 use std::io::Write as _;
 use std::path::Path;

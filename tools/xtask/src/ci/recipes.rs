@@ -1,8 +1,9 @@
-//! Follows the instructions in `docs/embed-docs.md` with the real documentation tools, then
-//! opens the results in a browser.
+//! Tests the instructions for embedding the player in a documentation site (`docs/embed-docs.md`).
+//! It follows them with the real tools, such as mdBook and Sphinx, and opens the results in a
+//! browser.
 //!
-//! The second word of a code block's info string says what to do with the block. A shell block
-//! is run in that directory, and any other block is appended to that file.
+//! The second word of a code block's info string says what to do with the block. A shell block is
+//! run in that directory, and any other block is appended to that file.
 
 use std::ffi::OsStr;
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! The test suite as a list of steps. It runs in two phases, each with a foreground and a
-//! background lane so that both CPU cores are busy.
+//! `cargo xtask test`: runs the whole test suite as a list of named steps. The steps run in two
+//! phases, and each phase runs two sequences of steps in parallel to keep two CPU cores busy.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,6 +1,5 @@
-//! What measures, and what is done to the core alone: its states are explored, it is
-//! broken in every small way, and rule by rule. Most of it are programs in `tools/bench/`, a
-//! workspace of its own, which nothing depends on.
+//! Tasks that run the benchmarks, the model checker and mutation testing. Most of them launch
+//! programs in `tools/bench/`, a separate workspace that nothing else depends on.
 
 use std::process::Command;
 
@@ -72,7 +71,7 @@ pub(crate) fn handwritten_mutants(names: &[String], list: bool) -> TaskResult {
     run_package("mutants", &arguments)
 }
 
-/// Type-checks the `bench/` workspace, and checks that every hand-written mutant still applies to
+/// Type-checks the `tools/bench/` workspace, and checks that every hand-written mutant still applies to
 /// the core.
 pub(crate) fn compile() -> TaskResult {
     handwritten_mutants(&[], true)?;

@@ -1,5 +1,6 @@
-//! `cargo xtask campaign`: checks that take hours, and that back up claims in the documentation for
-//! which the test suite has no time.
+//! `cargo xtask campaign`: runs the checks that are too slow for the regular test suite, such as
+//! fuzzing a million seeds. They take hours, and provide the evidence for claims in the
+//! documentation.
 
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -1,5 +1,5 @@
-//! Side-by-side comparison of two runs: the event at which they diverge, and the server state that
-//! differs at their playheads.
+//! Compares two alternative runs side by side. It finds the event at which they diverge, and lists
+//! the server state that differs at each run's current playback position.
 
 use raftworks_sim::{ClusterSettings, DelayDistribution, Host, Run, ServerId, Setting};
 

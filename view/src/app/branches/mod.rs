@@ -1,4 +1,5 @@
-//! The tree of alternative runs.
+//! Keeps the alternative runs that arise when the user rewinds a simulation and does something
+//! different. Each alternative is a *branch*, and together they form a tree.
 //!
 //! When the user rewinds and acts in the past, the run forks into a new branch, and the old future
 //! is kept. The player owns the run of the current branch; the tree stores all the others. Runs

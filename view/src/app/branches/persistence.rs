@@ -1,4 +1,5 @@
-//! Serialization of the branch tree, so that it survives a page reload.
+//! Serializes the user's branches (the alternative runs created by rewinding and acting
+//! differently), so that they survive a page reload.
 //!
 //! The first line holds the ID of the current branch. Each further line holds one branch's metadata
 //! and a share link to its run.

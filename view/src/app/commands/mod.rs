@@ -1,4 +1,5 @@
-//! User commands of the playground.
+//! Defines the commands that a user can give the playground, as opposed to the commands in the Raft
+//! log.
 //!
 //! Buttons, context menus, keyboard shortcuts, the command palette (`/`) and the JavaScript API all
 //! produce the same [`UiCommand`] values. A command is plain data; the front end that owns the

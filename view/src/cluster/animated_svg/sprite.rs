@@ -1,4 +1,5 @@
-//! Sprites of an animated SVG, and the CSS keyframes that show, hide and move them.
+//! Records when each element (sprite) of an animated SVG is visible and where it moves, and writes
+//! this as CSS keyframes.
 
 use std::fmt::Write as _;
 

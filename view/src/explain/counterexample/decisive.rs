@@ -1,5 +1,6 @@
-//! Finds the decisive event of a violation: the last event before which re-enabling a disabled rule
-//! would still have prevented it.
+//! Finds the point of no return in a run that fails because a rule of Raft is disabled. This
+//! *decisive event* is the last one before which re-enabling the rule would still have prevented
+//! the failure.
 //!
 //! The search bisects over the run. Each probe replays it from one event with the rule enabled and
 //! with the same actions. Random choices are keyed by their cause, so the rule is the only

@@ -1,5 +1,6 @@
-//! Selects the violation at which playback stops. This is the first harmful violation, which is
-//! often later than the first violation of any kind.
+//! Selects the property violation at which playback stops. It prefers the first one that does real
+//! harm, such as two leaders in a term, to earlier protocol errors that have had no consequences
+//! yet.
 
 use std::cmp::Reverse;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Diagram of the client history.
+//! Diagram of the clients' reads and writes over time, which shows how their operations overlap and
+//! when each took effect.
 //!
 //! Each client has a lane, and each operation is a bar from its invocation to its response. A dot
 //! on the bar marks the linearization point, at which the operation took effect.

@@ -1,4 +1,5 @@
-//! Tests of the index order and replication properties (I14 to I17).
+//! Tests of the invariants on replication (I14 to I17): a server's log indexes are correctly
+//! ordered, acknowledgements and match indexes are truthful, and only leaders send entries.
 
 use super::*;
 use crate::check::safety::ObservedProgress;

@@ -1,4 +1,5 @@
-//! Plausible but incorrect formulations of some properties.
+//! Tests that the checker accepts legal Raft behavior that a plausible but too strict invariant
+//! would reject.
 //!
 //! Each test shows a legal run that the naive formulation would reject, and that the checker
 //! accepts.
