@@ -7,8 +7,8 @@ use raftworks_sim::Scenario;
 use raftworks_sim::scenario::ParseError;
 use serde::Serialize;
 
-use crate::exit::{self, ERROR, SUCCESS, print_json, verdict};
-use crate::input;
+use crate::output::{ERROR, SUCCESS, print_json, verdict};
+use crate::{input, output};
 
 #[derive(Args)]
 pub(crate) struct CheckArguments {
@@ -46,7 +46,7 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
         let errors = match input::scenario_text(path) {
             Err(message) => {
                 if !arguments.json {
-                    exit::error(&message);
+                    output::error(&message);
                 }
                 vec![ErrorReport::for_file(message)]
             }
@@ -56,7 +56,7 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
                     let messages = errors
                         .iter()
                         .map(|error| input::format_parse_error(path, &text, error));
-                    messages.for_each(|message| exit::error(&(message + "\n")));
+                    messages.for_each(|message| output::error(&(message + "\n")));
                 }
                 errors.into_iter().map(ErrorReport::from).collect()
             }

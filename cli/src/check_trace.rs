@@ -10,8 +10,8 @@ use raftworks_sim::trace::{InvariantResult, InvariantStatus};
 use serde_json::{Value, json};
 
 use crate::check::counted;
-use crate::exit::{print, print_json, success_if, verdict, warning};
-use crate::lines::LineReader;
+use crate::json_lines::LineReader;
+use crate::output::{print, print_json, success_if, verdict, warning};
 
 #[derive(Args)]
 pub(crate) struct CheckTraceArguments {

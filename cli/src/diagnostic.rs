@@ -1,7 +1,7 @@
 //! Error messages in the style of rustc: a title, the source line with a marker, and help.
 //!
 //! Like every error message in this crate, the results lack the `error: ` prefix, which
-//! [`crate::exit::error`] adds.
+//! [`crate::output::error`] adds.
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 use raftworks_sim::scenario::{Expected, ParseError, SyntaxElement};

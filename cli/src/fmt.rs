@@ -7,8 +7,9 @@ use clap::Args;
 use raftworks_sim::scenario;
 
 use crate::check::counted;
-use crate::exit::{self, ERROR, SUCCESS, print, print_data, verdict};
 use crate::input::{self, STANDARD_INPUT, io_error};
+use crate::output;
+use crate::output::{ERROR, SUCCESS, print, print_data, verdict};
 
 #[derive(Args)]
 pub(crate) struct FmtArguments {
@@ -49,7 +50,7 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
             }
             Err(message) => {
                 invalid += 1;
-                exit::error(&message);
+                output::error(&message);
             }
         }
     }

@@ -9,9 +9,9 @@ use raftworks_sim::Run;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 
-use crate::exit::{SUCCESS, print};
 use crate::input;
-use crate::moment::resolve_time_option;
+use crate::output::{SUCCESS, print};
+use crate::time_argument::resolve_time_option;
 
 #[derive(Args)]
 pub(crate) struct LinkArguments {

@@ -6,28 +6,24 @@
 mod check;
 mod check_trace;
 mod diagnostic;
-mod exit;
-mod explain;
 mod fmt;
 mod fuzz;
 mod input;
+mod json_lines;
 mod lab;
-mod lines;
 mod link;
 mod mdbook;
 mod merge;
-mod moment;
-mod played;
+mod output;
 mod render;
-mod report;
 mod run;
+mod scenario_or_link;
 mod shell;
 mod shrink;
-mod steps;
 #[cfg(test)]
 mod tests;
+mod time_argument;
 mod trace;
-mod why;
 
 use std::io::IsTerminal;
 use std::process::ExitCode;
@@ -118,7 +114,7 @@ enum Command {
     Tune(lab::tune::TuneArguments),
     /// Find the maximum sustainable request rate
     #[command(after_help = examples!("load-test cluster.raft --seeds 0..2"))]
-    LoadTest(lab::load::LoadArguments),
+    LoadTest(lab::load_test::LoadArguments),
     /// Plan quorums, election timeouts and leader placement
     #[command(subcommand, after_help = examples!(
         "plan quorum --voters 1..5",
@@ -131,10 +127,10 @@ enum Command {
         "attack replay-heartbeat",
         "attack double-vote --evidence evidence.json",
     ))]
-    Attack(lab::threats::AttackArguments),
+    Attack(lab::attack::AttackArguments),
     /// Compare Raft with CRDTs (eventual consistency)
     #[command(after_help = examples!("crdt bank", "crdt likes --compare-sync"))]
-    Crdt(lab::worlds::CrdtArguments),
+    Crdt(lab::crdt::CrdtArguments),
     /// Render a run as a static or animated SVG
     #[command(after_help = examples!(
         "render scenarios/leader-crash.raft --at 1s -o crash.svg",
@@ -166,16 +162,16 @@ enum Plan {
         "plan quorum --voters 1..5",
         "plan quorum --voters 1..3 --to 1..5",
     ))]
-    Quorum(lab::quorum::QuorumArguments),
+    Quorum(lab::plan::quorum::QuorumArguments),
     /// Recommend election timeouts for a network
     #[command(after_help = examples!(
         "plan timeouts --round-trip 12ms --disk 2ms",
         "plan timeouts --round-trip 12ms --election-timeout 150ms..300ms",
     ))]
-    Timeouts(lab::timeouts::TimeoutArguments),
+    Timeouts(lab::plan::timeouts::TimeoutArguments),
     /// Compare commit latency for each choice of leader
     #[command(after_help = examples!("plan leader cluster.raft"))]
-    Leader(lab::leader::LeaderArguments),
+    Leader(lab::plan::leader::LeaderArguments),
 }
 
 fn main() -> ExitCode {
@@ -183,7 +179,7 @@ fn main() -> ExitCode {
         Ok(arguments) => arguments.command,
         Err(error) => return usage(&error),
     };
-    exit::code(match command {
+    output::code(match command {
         Command::Run(arguments) => run::run(&arguments),
         Command::Check(arguments) => check::run(&arguments),
         Command::Fmt(arguments) => fmt::run(&arguments),
@@ -194,12 +190,12 @@ fn main() -> ExitCode {
         Command::CheckTrace(arguments) => check_trace::run(&arguments),
         Command::Bench(arguments) => lab::bench::run(&arguments),
         Command::Tune(arguments) => lab::tune::run(&arguments),
-        Command::LoadTest(arguments) => lab::load::run(&arguments),
-        Command::Plan(Plan::Quorum(arguments)) => lab::quorum::run(&arguments),
-        Command::Plan(Plan::Timeouts(arguments)) => lab::timeouts::run(&arguments),
-        Command::Plan(Plan::Leader(arguments)) => lab::leader::run(&arguments),
-        Command::Attack(arguments) => lab::threats::run(&arguments),
-        Command::Crdt(arguments) => lab::worlds::run(&arguments),
+        Command::LoadTest(arguments) => lab::load_test::run(&arguments),
+        Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),
+        Command::Plan(Plan::Timeouts(arguments)) => lab::plan::timeouts::run(&arguments),
+        Command::Plan(Plan::Leader(arguments)) => lab::plan::leader::run(&arguments),
+        Command::Attack(arguments) => lab::attack::run(&arguments),
+        Command::Crdt(arguments) => lab::crdt::run(&arguments),
         Command::Render(arguments) => render::run(&arguments),
         Command::Link(arguments) => link::run(&arguments),
         Command::Mdbook(arguments) => mdbook::run(&arguments),
@@ -212,12 +208,12 @@ fn main() -> ExitCode {
 fn usage(error: &clap::Error) -> ExitCode {
     if error.use_stderr() {
         // Usage errors quote the arguments, so they need escaping like any other output.
-        exit::status(error.to_string().trim_end());
-        ExitCode::from(exit::ERROR)
+        output::status(error.to_string().trim_end());
+        ExitCode::from(output::ERROR)
     } else if std::io::stdout().is_terminal() {
         error.exit()
     } else {
         // Unlike clap, report write errors.
-        exit::code(exit::print(&error.to_string()).map(|()| exit::SUCCESS))
+        output::code(output::print(&error.to_string()).map(|()| output::SUCCESS))
     }
 }

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use clap::Args;
 
 use crate::diagnostic::with_help;
-use crate::exit::{print, print_json, success_if, verdict};
 use crate::fuzz::record::{self, FuzzTotals};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
+use crate::output::{print, print_json, success_if, verdict};
 
 #[derive(Args)]
 pub(crate) struct MergeArguments {

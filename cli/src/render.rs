@@ -10,10 +10,10 @@ use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record}
 use raftworks_view::i18n::{self, Language};
 use raftworks_view::markup::escape;
 
-use crate::exit::{SUCCESS, print, print_data, status};
 use crate::input::io_error;
-use crate::moment::resolve_time_option;
-use crate::played::RunSourceArguments;
+use crate::output::{SUCCESS, print, print_data, status};
+use crate::scenario_or_link::RunSourceArguments;
+use crate::time_argument::resolve_time_option;
 
 /// Arguments of `raftworks render`.
 #[derive(Args)]

@@ -7,8 +7,8 @@ use clap::{Args, Command};
 use clap_complete::Shell;
 use raftworks_view::markup::escape;
 
-use crate::exit::{SUCCESS, print};
 use crate::input::io_error;
+use crate::output::{SUCCESS, print};
 
 /// Returns the current command line, quoted so that it can be pasted into a shell.
 pub(crate) fn this_command() -> String {

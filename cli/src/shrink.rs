@@ -12,9 +12,9 @@ use raftworks_sim::{PROPERTIES, Property, Scenario};
 use raftworks_view::i18n::time;
 
 use crate::check::counted;
-use crate::exit::{FAILURE, SUCCESS, print_data, status};
 use crate::fuzz::interrupt_flag;
 use crate::input::{self, io_error};
+use crate::output::{FAILURE, SUCCESS, print_data, status};
 
 /// The default limit on the number of runs.
 pub(crate) const MAX_RUNS: u64 = 100_000;

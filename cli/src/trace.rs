@@ -12,8 +12,8 @@ use raftworks_sim::trace::{EtcdEvent, EtcdTrace, SHIVIZ_HEADER, ShiViz};
 use raftworks_sim::{Run, Time};
 
 use crate::diagnostic::parse_error;
-use crate::exit::{SUCCESS, stream_data};
 use crate::input::{self, io_error};
+use crate::output::{SUCCESS, stream_data};
 use crate::run::{is_same_file, parse_duration};
 
 #[derive(Args)]

@@ -94,14 +94,14 @@ fn the_book_lists_every_attack_with_its_outcome() {
             |it: &AttackOutcome| matches!(it, AttackOutcome::Stopped | AttackOutcome::Harmless);
         let defense = match outcomes.iter().position(is_safe) {
             Some(0) => "Not needed",
-            Some(level) => security::messages::protection_name(PROTECTIONS[level]),
+            Some(level) => security::labels::protection_name(PROTECTIONS[level]),
             None if outcomes.contains(&AttackOutcome::Caught) => "None, but caught",
             None => "None",
         };
         let start = format!("| **{}**", threat.name());
         let end = format!(
             "| {} | {defense} |",
-            security::messages::outcome_name(outcomes[0])
+            security::labels::outcome_name(outcomes[0])
         );
         let is_listed = book
             .lines()

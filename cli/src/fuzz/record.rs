@@ -9,11 +9,11 @@ use raftworks_sim::trace::engine_digest;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 
-use super::examine::{EXPECTATION, FuzzFailure, SeedResult};
+use super::run_seed::{EXPECTATION, FuzzFailure, SeedResult};
 use super::seeds::SeedRange;
 use crate::check::counted;
 use crate::diagnostic::with_help;
-use crate::lines::LineReader;
+use crate::json_lines::LineReader;
 
 /// The version of the record format.
 const VERSION: u64 = 1;

@@ -3,17 +3,17 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_labs::experiment::messages;
+use raftworks_labs::experiment::labels;
 use raftworks_labs::experiment::variant::SweepParameter;
 use raftworks_labs::performance::tuning::{Tuning, TuningReport};
 use serde_json::{Value, json};
 
 use super::bench::{override_error, parse_sweep, read_measurable};
-use super::printer::{
+use super::experiment_output::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
     print_report,
 };
-use super::runner::{CacheArgument, MetricArgument, run_experiment};
+use super::experiment_runner::{CacheArgument, MetricArgument, run_experiment};
 use super::table::cells;
 use crate::check::counted;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
@@ -63,7 +63,7 @@ impl PrintableReport for TuningReport {
             Some(overrides) => format!("Best settings: {overrides}"),
             None => "No setting gave a significant improvement of 5% or more.".to_owned(),
         };
-        let (name, _) = messages::metric_labels(self.metric);
+        let (name, _) = labels::metric_labels(self.metric);
         let runs = counted(self.samples[0].run_count(), "run");
         TextReport {
             title: format!("{name}, {runs} per setting"),

@@ -12,7 +12,7 @@ use raftworks_view::markup::escape;
 use raftworks_view::scenarios;
 
 use super::block::{Block, PREPROCESSOR_OPTIONS};
-use crate::moment::resolve_time;
+use crate::time_argument::resolve_time;
 
 type Options<'a> = [(&'a str, Option<&'a str>)];
 

@@ -2,7 +2,7 @@
 //! types, and compares the outcomes.
 
 pub mod comparison;
-pub mod messages;
+pub mod labels;
 pub mod types;
 pub mod view;
 

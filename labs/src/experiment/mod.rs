@@ -14,7 +14,7 @@ mod cache;
 pub mod charts;
 pub mod critical_path;
 pub mod csv;
-pub mod messages;
+pub mod labels;
 pub mod metric;
 pub mod outage;
 mod runner;

@@ -274,7 +274,7 @@ fn describe_current(report: &TimeoutReport) -> Option<String> {
         t!("timeouts-hasty", range)
     } else if current.spurious_per_year > 1.0 {
         let interval =
-            experiment::messages::format_duration(SECONDS_PER_YEAR / current.spurious_per_year);
+            experiment::labels::format_duration(SECONDS_PER_YEAR / current.spurious_per_year);
         t!("timeouts-too-many", range, interval)
     } else {
         t!("timeouts-enough", range)

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::{format_change, messages, samples_to_csv};
+use super::{format_change, labels, samples_to_csv};
 use crate::experiment::charts::{
     AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart, heatmap, sweep_chart,
 };
@@ -137,7 +137,7 @@ impl BenchmarkReport {
             (last, self.describe_interval(last))
         };
         if let Some(Some(bottleneck)) = self.bottlenecks.get(index) {
-            details = [details, messages::bottleneck(bottleneck)].join(" ");
+            details = [details, labels::bottleneck(bottleneck)].join(" ");
         }
         LabSummary {
             headline: self.describe_value(index),
@@ -167,7 +167,7 @@ impl BenchmarkReport {
         match self.value(index) {
             value if value.is_nan() => t!("performance-nothing").to_owned(),
             value if value.is_infinite() => t!("experiment-half-never").to_owned(),
-            value => messages::headline(metric, &AxisUnit::of(metric).format(value)),
+            value => labels::headline(metric, &AxisUnit::of(metric).format(value)),
         }
     }
 
@@ -208,7 +208,7 @@ impl ExperimentReport for BenchmarkReport {
         let parameter_names: Vec<String> = swept.iter().map(SweepParameter::name).collect();
         let title = t!(
             "experiment-by",
-            measured = experiment::messages::metric_labels(*metric).0,
+            measured = experiment::labels::metric_labels(*metric).0,
             parameter_names = parameter_names.join(", ")
         );
         Some(match &swept[..] {
@@ -266,7 +266,7 @@ pub(super) fn distribution_chart<'a>(
         AxisUnit::of(metric),
     );
     cdf_chart(
-        experiment::messages::metric_labels(metric).1,
+        experiment::labels::metric_labels(metric).1,
         "",
         &curves,
         &scale,

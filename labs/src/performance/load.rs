@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{DelayDistribution, Scenario};
 
-use super::{messages, samples_to_csv};
+use super::{labels, samples_to_csv};
 use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
@@ -167,7 +167,7 @@ impl LoadReport {
             (true, false) => (t!("performance-bears", rate), t!("performance-not-tried")),
         };
         let details = match &self.bottleneck {
-            Some(bottleneck) => [details, " ", &messages::bottleneck(bottleneck)].concat(),
+            Some(bottleneck) => [details, " ", &labels::bottleneck(bottleneck)].concat(),
             None => details.to_owned(),
         };
         LabSummary { headline, details }
@@ -186,7 +186,7 @@ impl ExperimentReport for LoadReport {
             }
         };
         let points: Vec<SweepPoint> = self.levels.iter().map(point).collect();
-        let (latency, _) = experiment::messages::metric_labels(Metric::Latency);
+        let (latency, _) = experiment::labels::metric_labels(Metric::Latency);
         let title = t!(
             "experiment-by",
             measured = latency,

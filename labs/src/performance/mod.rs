@@ -5,8 +5,8 @@
 //! (`load-test`).
 
 pub mod benchmark;
+pub mod labels;
 pub mod load;
-pub mod messages;
 mod parameters;
 pub mod tuning;
 

@@ -45,7 +45,7 @@ impl PerformanceGoal {
     /// Returns the goal's label in the current language.
     pub fn label(self) -> &'static str {
         match self {
-            PerformanceGoal::Metric(metric) => experiment::messages::metric_labels(metric).0,
+            PerformanceGoal::Metric(metric) => experiment::labels::metric_labels(metric).0,
             PerformanceGoal::MaxLoad => t!("performance-load"),
         }
     }

@@ -4,12 +4,12 @@
 //! failed without affecting the run.
 
 pub mod advice;
-mod link;
-pub mod messages;
+pub mod labels;
 pub mod overlap;
 pub mod placement;
 pub mod plan;
 pub mod tolerance;
+mod url_parameter;
 pub mod view;
 
 use raftworks_view::app::state::{AppState, Tab, UiChange};

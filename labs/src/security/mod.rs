@@ -3,26 +3,26 @@
 //! Each [`Threat`] is a scenario in which a network attacker or a Byzantine server interferes with
 //! the cluster. [`run_attack`] simulates one and classifies the damage as an [`AttackOutcome`].
 
-mod alarms;
-mod evidence;
-mod link;
-pub mod messages;
-mod retarget;
-mod sealing;
+mod adapt_attack;
+mod alerts;
+mod crypto_verifier;
+mod cryptography;
+mod equivocation_proof;
+pub mod labels;
+mod url_parameter;
 pub mod view;
-mod wire;
 
 use std::sync::Arc;
 
-pub use alarms::{ALERTS, Alert, AlertScore, score_alerts};
-pub use evidence::{Evidence, EvidenceError, SignedClaim, SignedMessage};
+pub use adapt_attack::UnmetPrecondition;
+pub use alerts::{ALERTS, Alert, AlertScore, score_alerts};
+pub use crypto_verifier::CryptoVerifier;
+pub use cryptography::Keyring;
+pub use equivocation_proof::{Evidence, EvidenceError, SignedClaim, SignedMessage};
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{
     Digest, EquivocationProof, Host, Property, Protection, Scenario, Setting, Time, World,
 };
-pub use retarget::UnmetPrecondition;
-pub use sealing::Keyring;
-pub use wire::CryptoVerifier;
 
 use crate::experiment::outage::{can_commit, run_to_end};
 
@@ -235,7 +235,7 @@ pub fn run_attack_from(scenario: &Arc<Scenario>, seed: u64, start: Time) -> Atta
     let world = run_to_end(scenario, seed, |world| {
         let now = world.now();
         longest_outage_us = longest_outage_us.max(now.0.saturating_sub(last_available_us));
-        if world.last_event().is_some_and(alarms::is_attack_event) {
+        if world.last_event().is_some_and(alerts::is_attack_event) {
             attacked_at.get_or_insert(now);
         }
         let is_available = can_commit(world) && majority_follows_leader(world);

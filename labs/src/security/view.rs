@@ -5,7 +5,7 @@ use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{PROTECTIONS, Protection};
 use raftworks_view::i18n;
 
-use crate::security::messages;
+use crate::security::labels;
 pub use crate::security::{
     AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, SignedClaim, THREATS, Threat,
     UnmetPrecondition, run_attack, run_attack_from, run_with_crypto, score_alerts, with_protection,
@@ -76,7 +76,7 @@ pub fn view(
     let mut stronger = stronger.filter(|(_, other)| rank(other.outcome) > rank(result.outcome));
     let stronger = stronger.next().map(|(protection, _)| {
         let case = AttackCase { threat, protection };
-        (case, messages::protection_button(protection))
+        (case, labels::protection_button(protection))
     });
     let defended = threat.with_mitigation().map(|threat| {
         let case = AttackCase { threat, protection };

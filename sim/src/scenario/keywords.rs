@@ -1,5 +1,7 @@
 //! Keyword tables of the scenario language, shared by the parser and the printer.
 
+use raftworks_core::Index;
+
 use super::{CaptionTopic, CountBound, TriggerKind};
 use crate::client::ReadMode;
 use crate::client::workload::KeyDistribution;
@@ -7,7 +9,6 @@ use crate::net::message::MessageKind;
 use crate::world::action::{Action, Selector};
 use crate::world::event::ReplyKind;
 use crate::world::settings::ResourceLimit;
-use raftworks_core::Index;
 
 /// Trigger keywords. `commit` and `apply` may be followed by a log index.
 pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [

@@ -8,7 +8,7 @@
 //! - `lexer`, `keywords` and `syntax`: tokens, keyword tables, and the parser and printer.
 //! - `validate`, `error` and `expected_input`: checks across lines, and parse errors.
 //! - `format` and `completion`: the formatter and autocompletion.
-//! - `scheduler` and `runner`: decide when each step is due, and perform it.
+//! - `scheduler` and `step_runner`: decide when each step is due, and perform it.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
 //! - `translation`: a scenario's text in other languages.
 //!
@@ -34,22 +34,13 @@ mod expected_input;
 mod format;
 mod keywords;
 mod lexer;
-mod runner;
 mod scheduler;
+mod step_runner;
 mod syntax;
 mod translation;
 mod validate;
 
 use std::sync::Arc;
-
-use raftworks_core::{Index, ServerId, Term, Time};
-
-use crate::check::safety::{Property, Violation};
-use crate::client::ClientId;
-use crate::net::link::LinkChange;
-use crate::world::action::{Action, Selector};
-use crate::world::event::ReplyKind;
-use crate::world::settings::ClusterSettings;
 
 pub use completion::{Completion, complete};
 pub use error::ParseError;
@@ -62,12 +53,20 @@ pub use expectation_failure::{
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
 pub use format::format;
 pub(crate) use keywords::{VERBS as ACTION_VERBS, kind_keyword, verb_index};
-pub use runner::{Caption, Invitation};
+use raftworks_core::{Index, ServerId, Term, Time};
 pub(crate) use scheduler::StepScheduler;
+pub use step_runner::{Caption, Invitation};
 pub use syntax::{
     DisplayMicros, MAX_TEXT_BYTES, OrOff, Percent, parse_action, parse_run_action, parse_time,
 };
 pub use translation::Translation;
+
+use crate::check::safety::{Property, Violation};
+use crate::client::ClientId;
+use crate::net::link::LinkChange;
+use crate::world::action::{Action, Selector};
+use crate::world::event::ReplyKind;
+use crate::world::settings::ClusterSettings;
 
 /// A parsed scenario: cluster settings, steps and expectations.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::evidence::{MissingData, ViolationEvidence};
+use super::violation_details::{MissingData, ViolationEvidence};
 
 /// A Raft safety invariant that can be checked from observations alone.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

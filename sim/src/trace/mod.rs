@@ -9,14 +9,13 @@
 //!
 //! - `observation` and `observer`: the observation type, and observing a simulated cluster.
 //! - `checker` and `observed_server`: the trace checker, and its reconstruction of each server.
-//! - `invariant` and `evidence`: the invariants, and the details of their results.
+//! - `invariant` and `violation_details`: the invariants, and the details of their results.
 //! - `json`: import, export and replay of JSON Lines.
 //! - `etcd`, `etcd_event` and `shiviz`: the formats of other tools.
 
 mod checker;
 mod etcd;
 mod etcd_event;
-mod evidence;
 mod invariant;
 #[cfg(feature = "json")]
 pub mod json;
@@ -24,13 +23,13 @@ mod observation;
 mod observed_server;
 mod observer;
 mod shiviz;
+mod violation_details;
 
 use std::sync::Arc;
 
 pub use checker::TraceChecker;
 pub use etcd::EtcdTrace;
 pub use etcd_event::{ConfChange, ConfChangeBody, EtcdEvent, EtcdMessage, EtcdState, SingleChange};
-pub use evidence::{MissingData, ViolationEvidence};
 pub use invariant::{
     INVARIANTS, Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation,
 };
@@ -40,6 +39,7 @@ pub use observation::{
 pub use observed_server::ObservedServer;
 pub use observer::ClusterObserver;
 pub use shiviz::{SHIVIZ_HEADER, ShiViz};
+pub use violation_details::{MissingData, ViolationEvidence};
 
 use crate::replay::digest::Digest;
 use crate::replay::run::Run;

@@ -3,15 +3,15 @@
 //!
 //! `cargo xtask test`, `shots` and `bench` run this binary. It expects a release build in `dist/`.
 
+mod benchmarks;
 mod browser;
 mod driver;
 mod failure;
-mod figures;
 mod hosts;
 mod loading_time;
+mod screenshots;
 mod server;
 mod session;
-mod shots;
 mod tests;
 mod views;
 
@@ -19,7 +19,6 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-
 use driver::BrowserKind;
 
 /// Drive the built playground in a real browser
@@ -80,7 +79,7 @@ fn main() -> ExitCode {
             filter,
             views,
         } => tests::run(&arguments.dist, *browser, filter, *views),
-        Command::Shots { readme: true, .. } => shots::take_for_readme(&arguments.dist),
+        Command::Shots { readme: true, .. } => screenshots::take_for_readme(&arguments.dist),
         Command::Shots {
             into,
             filter,
@@ -89,9 +88,9 @@ fn main() -> ExitCode {
             ..
         } => {
             let language = lang.as_deref();
-            shots::take(&arguments.dist, into, filter, language, *width)
+            screenshots::take(&arguments.dist, into, filter, language, *width)
         }
-        Command::Figures { stepping } => figures::print(&arguments.dist, stepping.as_deref()),
+        Command::Figures { stepping } => benchmarks::print(&arguments.dist, stepping.as_deref()),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

@@ -6,7 +6,7 @@ mod build;
 mod ci;
 mod install;
 mod measure;
-mod run;
+mod process;
 
 use std::process::ExitCode;
 
@@ -110,7 +110,7 @@ enum Command {
 pub(crate) type TaskResult<T = ()> = Result<T, String>;
 
 fn main() -> ExitCode {
-    let outcome = run::enter_root().and_then(|()| match Arguments::parse().command {
+    let outcome = process::enter_root().and_then(|()| match Arguments::parse().command {
         Command::Serve { port, release } => build::serve::run(port, release),
         Command::Build => build::playground::build(),
         Command::Site {

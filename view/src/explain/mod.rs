@@ -2,16 +2,16 @@
 //!
 //! - `status`: the cluster's health in a sentence, such as that a majority is down, with remedies.
 //! - `narration`: the caption next to the cluster view.
-//! - `prompts`: feedback on answers to questions and bets.
+//! - `answer_feedback`: feedback on answers to questions and bets.
 //! - `why`: chains of causes, such as why a server was elected.
 //! - `counterexample`: the few events that led to a violation or a stall.
 //! - `preflight`: a warning before a harmful action.
 //! - `action_report`: how the cluster recovered from the last action.
 
 pub mod action_report;
+pub mod answer_feedback;
 pub mod counterexample;
 pub mod narration;
 pub mod preflight;
-pub mod prompts;
 pub mod status;
 pub mod why;

@@ -3,13 +3,13 @@
 //! Horizontal positions range from 0 to [`WIDTH`]. Tick marks of one kind are at least two units
 //! apart, so their number is bounded however long the run is.
 //!
-//! - `svg`: draws the timeline.
+//! - `track_svg`: draws the timeline.
 //! - `playback_rate`: converts wall-clock time to simulated time.
 //! - `caption_pacing`: supplies the reading times by which playback slows down for captions.
 
 pub mod caption_pacing;
 pub mod playback_rate;
-pub mod svg;
+pub mod track_svg;
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;

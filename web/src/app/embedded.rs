@@ -7,10 +7,10 @@ use raftworks_view::app::header;
 use raftworks_view::app::state::{MainView, UiChange};
 use yew::prelude::*;
 
+use crate::components::bets_and_invitations::{BetOutcome, InvitationButtons, Prompt};
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
 use crate::components::icons::{Icon, icon};
-use crate::components::invitation::{BetOutcome, InvitationButtons, Prompt};
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::timeline::Timeline;
 use crate::components::{UiContext, use_view_model};

@@ -13,9 +13,9 @@ use raftworks_view::selection::Selection;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
 
+use super::bets_and_invitations::InvitationButtons;
 use super::cluster_svg::{ClusterSvg, DisplayOptions};
 use super::icons::{Icon, icon};
-use super::invitation::InvitationButtons;
 use super::menu::{item, menu};
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;

@@ -232,7 +232,7 @@ impl ClusterSurface {
             world.hosts().len(),
             visible_clients(world, options.has_user_client),
         );
-        let (topic, invited) = super::invitation::topic_and_invited_servers(world);
+        let (topic, invited) = super::bets_and_invitations::topic_and_invited_servers(world);
         let draw_options = DrawOptions {
             selection: options.selection,
             topic,

@@ -4,6 +4,7 @@
 //! Components receive a [`UiContext`], and change the UI state only by emitting commands through
 //! it.
 
+pub mod bets_and_invitations;
 mod button;
 pub mod caption;
 pub mod cluster_pane;
@@ -13,7 +14,6 @@ pub mod header;
 mod hooks;
 pub mod hover;
 pub mod icons;
-pub mod invitation;
 pub mod menu;
 pub mod mobile_action_bar;
 pub mod playback_controls;

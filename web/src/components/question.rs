@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::QuizQuestion;
-use raftworks_view::explain::prompts;
+use raftworks_view::explain::answer_feedback;
 use raftworks_view::{i18n, t};
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -66,7 +66,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 <div role="status" class="verdict">
                     if let Some(chosen) = chosen {
                         <p data-part="verdict">
-                            <b>{ prompts::feedback(*chosen == question.correct_index) }</b>{ " " }{ &**explanation }
+                            <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }{ &**explanation }
                         </p>
                     }
                 </div>
@@ -109,7 +109,7 @@ fn choice(
             <span class="letter" aria-hidden="true">{ if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }</span>
             <span>{ text.to_owned() }</span>
             if is_chosen || (chosen.is_some() && is_correct) {
-                <span class="mine">{ prompts::choice_note(is_chosen, is_correct) }</span>
+                <span class="mine">{ answer_feedback::choice_note(is_chosen, is_correct) }</span>
             }
         </button>
     }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use raftworks_sim::Run;
 use raftworks_view::markup::number::tenths;
 use raftworks_view::timeline::TimelineBuilder;
-use raftworks_view::timeline::svg::{StepMarker, draw, milestone_at};
+use raftworks_view::timeline::track_svg::{StepMarker, draw, milestone_at};
 use raftworks_view::{describe, i18n, t};
 use web_sys::Element;
 use yew::prelude::*;

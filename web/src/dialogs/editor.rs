@@ -22,7 +22,7 @@ use yew::prelude::*;
 use crate::components::{button, button_if};
 use crate::platform;
 use crate::player::Player;
-use crate::trace::io::{TraceIo, TraceTask};
+use crate::trace::import_export::{TraceIo, TraceTask};
 
 /// Maximum number of errors listed.
 const MAX_LISTED_ERRORS: usize = 6;

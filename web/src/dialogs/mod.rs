@@ -23,7 +23,7 @@ use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_language};
 use crate::platform;
 use crate::trace::dialog::TraceDialog;
-use crate::trace::io::{TraceInput, TraceIo, TraceTask};
+use crate::trace::import_export::{TraceInput, TraceIo, TraceTask};
 
 /// Properties of [`Dialogs`].
 #[derive(Properties, PartialEq)]

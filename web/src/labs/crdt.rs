@@ -168,7 +168,7 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
         switch_app.reform(move |_: MouseEvent| app)
     };
     let option = |app: ExampleApp| {
-        let name = crdt::messages::app_texts(app).description;
+        let name = crdt::labels::app_texts(app).description;
         html! { <option selected={name == view.app}>{ name }</option> }
     };
     let selector = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };

@@ -2,13 +2,13 @@
 //! CRDTs and security. This code is downloaded on demand.
 
 pub(crate) mod crdt;
-mod experiment;
+mod equivocation_proof;
+mod experiment_forms;
+mod experiment_page;
 mod export;
-mod measuring;
-mod proof;
 pub(crate) mod quorum;
-mod scheduler;
 mod security;
+mod trial_scheduler;
 
 use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LabParameters, restore_from_url};
@@ -28,7 +28,7 @@ pub(crate) fn page(ui: &UiContext) -> Html {
     match ui.state.tab {
         raftworks_labs::crdt::TAB => crdt::render(ui),
         AttackCase::TAB => security::render(ui),
-        _ => measuring::page(ui),
+        _ => experiment_forms::page(ui),
     }
 }
 

@@ -15,7 +15,7 @@ use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::{i18n, t};
 use yew::prelude::*;
 
-use super::proof::{ProofView, prove_equivocation};
+use super::equivocation_proof::{ProofView, prove_equivocation};
 use super::{LabNotice, question_menu};
 use crate::components::UiContext;
 use crate::components::caption::headline;
@@ -135,7 +135,7 @@ fn ThreatLab(ui: &UiContext) -> Html {
     html! {
         <>
             <section class="words" aria-label={t!("player-words")}>
-                <div class="where">{ question_menu(ui, raftworks_labs::t!("security-question")) }<span>{ security::messages::protection_name(protection) }</span></div>
+                <div class="where">{ question_menu(ui, raftworks_labs::t!("security-question")) }<span>{ security::labels::protection_name(protection) }</span></div>
                 if let Some(details) = &details {
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(&details.headline) }
@@ -202,7 +202,7 @@ fn matrix(
     // Each protection includes the ones before it.
     let heading = |it: Protection| {
         let plus = if it > Protection::Mac { "+ " } else { "" };
-        html! { <th scope="col" title={security::messages::protection_description(it)}>{ plus }{ security::messages::protection_name(it) }</th> }
+        html! { <th scope="col" title={security::labels::protection_description(it)}>{ plus }{ security::labels::protection_name(it) }</th> }
     };
     let headings = PROTECTIONS.map(heading);
     let group = |attacker: Attacker, name: &'static str| {
@@ -215,12 +215,12 @@ fn matrix(
                 let onclick = choose.reform(move |_: MouseEvent| AttackCase { threat, protection });
                 let outcome = trial.map(|trial| trial.outcome);
                 html! {
-                    <td data-column={security::messages::protection_name(protection)}>if let Some(outcome) = outcome {
-                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ security::messages::outcome_name(outcome) }</button>
+                    <td data-column={security::labels::protection_name(protection)}>if let Some(outcome) = outcome {
+                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ security::labels::outcome_name(outcome) }</button>
                     }</td>
                 }
             });
-            html! { <tr key={threat.name()}><th scope="row">{ security::messages::threat_name(threat) }</th>{ for cells }</tr> }
+            html! { <tr key={threat.name()}><th scope="row">{ security::labels::threat_name(threat) }</th>{ for cells }</tr> }
         });
         html! { <tbody><tr><th scope="rowgroup" colspan="6">{ name }</th></tr>{ for rows }</tbody> }
     };

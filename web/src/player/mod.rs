@@ -8,14 +8,14 @@
 pub mod branches;
 mod caption_pacing;
 mod clip;
-mod cues;
 mod downloads;
 mod event_search;
 mod frame_loop;
+mod loading;
 mod notable_events;
 mod prompts;
 mod replay;
-mod source;
+mod tab_captions;
 mod undo;
 
 use std::cell::{Cell, RefCell};
@@ -95,7 +95,7 @@ struct Inner {
     /// Generation and moment at which the last link opened.
     link_position: Cell<Option<(u64, u64)>>,
     clipping: RefCell<clip::ClipState>,
-    cues: RefCell<cues::Cues>,
+    cues: RefCell<tab_captions::Cues>,
     prompts: prompts::PromptState,
     search: event_search::SearchState,
     /// Incremented whenever the event history is replaced or rewritten.

@@ -11,7 +11,7 @@ use raftworks_sim::Run;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::counterexample::Counterexample;
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::timeline::svg::StepMarker;
+use raftworks_view::timeline::track_svg::StepMarker;
 use yew::prelude::*;
 
 use crate::components::cluster_svg::DisplayOptions;

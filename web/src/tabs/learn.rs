@@ -10,8 +10,8 @@ use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
 use raftworks_view::{describe, t};
 use yew::prelude::*;
 
+use crate::components::bets_and_invitations::{BetOutcome, Prompt};
 use crate::components::caption::CaptionPane;
-use crate::components::invitation::{BetOutcome, Prompt};
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::platform::CHAPTER_KEY;

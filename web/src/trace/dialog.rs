@@ -5,7 +5,7 @@ use raftworks_view::{t, trace};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::io::{ReplaySummary, TraceInput, TraceIo, TraceIoState, TraceTask};
+use super::import_export::{ReplaySummary, TraceInput, TraceIo, TraceIoState, TraceTask};
 use super::viewer::TraceViewer;
 use crate::components::{button, button_if, use_language};
 use crate::platform;

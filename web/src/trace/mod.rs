@@ -2,9 +2,9 @@
 //! simulator or in another Raft implementation.
 //!
 //! - `dialog`: the trace dialog.
-//! - `io`: reads and writes traces without blocking the page.
+//! - `import_export`: reads and writes traces without blocking the page.
 //! - `viewer`: steps through a trace from another Raft implementation.
 
 pub(crate) mod dialog;
-pub(crate) mod io;
+pub(crate) mod import_export;
 mod viewer;

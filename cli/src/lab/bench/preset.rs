@@ -6,7 +6,9 @@ use raftworks_labs::failover::case::{Agreement, FailoverResults};
 use raftworks_labs::failover::reproduction::ReproductionReport;
 use serde_json::Value;
 
-use crate::lab::printer::{PrintableReport, TextReport, rounded, sample_record, statistic_name};
+use crate::lab::experiment_output::{
+    PrintableReport, TextReport, rounded, sample_record, statistic_name,
+};
 
 impl PrintableReport for ReproductionReport {
     fn text(&self) -> TextReport {

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use raftworks_sim::{ServerId, Time};
 
-use super::app::{AppData, AppRequest, AppResponse, ExampleApp, ObservableState};
+use super::example_apps::{AppData, AppRequest, AppResponse, ExampleApp, ObservableState};
 
 /// Maximum number of states to explore per response before giving up.
 const MAX_STATES: usize = 5_000;

@@ -8,14 +8,14 @@
 //!
 //! The entry point is [`compare`].
 
-mod app;
-mod guided;
+mod demo_scenarios;
+mod example_apps;
 mod linearizability;
 mod outcome;
 mod replicas;
 mod simulation;
 
-pub use app::{APPS, AppRequest, AppResponse, ConfigVersion, DisplayValue, ExampleApp};
+pub use example_apps::{APPS, AppRequest, AppResponse, ConfigVersion, DisplayValue, ExampleApp};
 pub use outcome::{CrdtComparison, PartitionPeriod, RequestCounts, SyncTraffic, SystemReport};
 use raftworks_sim::{ServerId, Time};
 pub use simulation::{compare, compare_sync_protocols};

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use raftworks_sim::check::history::LinearizabilityResult;
 use raftworks_sim::{Digest, ServerId, Time, World};
 
-use super::app::{AppData, DisplayValue, ExampleApp};
+use super::example_apps::{AppData, DisplayValue, ExampleApp};
 use super::linearizability::{AppCall, is_linearizable};
 use super::{RequestRecord, SystemHistory};
 

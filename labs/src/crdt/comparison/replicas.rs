@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use raftworks_sim::{Address, ServerId, Time, World};
 use serde::Serialize;
 
-use super::app::{AppData, ExampleApp};
+use super::example_apps::{AppData, ExampleApp};
 use super::{Execution, RequestRecord, SyncTraffic, SystemHistory};
 use crate::crdt::types::Merge;
 use crate::crdt::types::sync::SyncProtocol;

@@ -11,7 +11,7 @@ use raftworks_sim::{
 };
 use serde::Serialize;
 
-use super::app::{AppData, AppRequest, ExampleApp};
+use super::example_apps::{AppData, AppRequest, ExampleApp};
 use super::outcome::{CrdtComparison, FinalState, PartitionPeriod, connected_components};
 use super::replicas::{CrdtSystem, running_servers};
 use super::{Execution, RequestRecord, SystemHistory};

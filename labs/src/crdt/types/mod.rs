@@ -23,16 +23,16 @@
     reason = "a change is made whether its delta is sent or not"
 )]
 
-mod bounded;
+mod bounded_counter;
 mod counter;
-mod dots;
 mod register;
+mod set_and_map;
 pub mod sync;
 
-pub use bounded::BoundedCounter;
+pub use bounded_counter::BoundedCounter;
 pub use counter::{GCounter, PnCounter};
-pub use dots::{AddWinsMap, AddWinsSet};
 pub use register::LwwRegister;
+pub use set_and_map::{AddWinsMap, AddWinsSet};
 
 /// A state-based CRDT. Merging is commutative, associative and idempotent.
 pub trait Merge: Clone + PartialEq {

@@ -4,13 +4,13 @@
 //! The comparison is computed once for the whole run, and [`view`] presents it as of a given time.
 //! Every pair of values holds Raft first and CRDTs second.
 
-mod picture;
+mod drawing;
 mod verdicts;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub use picture::draw;
+pub use drawing::draw;
 use raftworks_sim::{ClientId, Run, ServerId, Time};
 use raftworks_view::describe;
 use raftworks_view::describe::{capitalize, number_word};
@@ -20,8 +20,8 @@ pub use verdicts::conflicts;
 
 pub use crate::crdt::comparison::{CrdtComparison, ExampleApp};
 use crate::crdt::comparison::{DisplayValue, PartitionPeriod, RequestCounts, compare};
-use crate::crdt::messages;
-use crate::crdt::messages::AppTexts;
+use crate::crdt::labels;
+use crate::crdt::labels::AppTexts;
 use crate::t;
 
 /// The applications in display order, starting with one that needs Raft and one that does not.
@@ -132,7 +132,7 @@ pub fn comparison(run: &Run) -> Option<CrdtComparison> {
 pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
     let index = app_index(comparison.app);
     let (app, next) = (
-        &messages::app_texts(comparison.app),
+        &labels::app_texts(comparison.app),
         (index + 1) % APP_ORDER.len(),
     );
     let stage = stage(comparison, now);
@@ -205,7 +205,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         next: if headline == t!("crdt-in-time") {
             (comparison.app, t!("crdt-again"))
         } else {
-            (APP_ORDER[next], messages::app_texts(APP_ORDER[next]).button)
+            (APP_ORDER[next], labels::app_texts(APP_ORDER[next]).button)
         },
     }
 }
@@ -213,7 +213,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
 /// Returns the headline and explanation for `stage`. Application-specific captions are used only if
 /// the run matches what they describe.
 fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, String) {
-    let (app, crdt) = (messages::app_texts(comparison.app), &comparison.reports[1]);
+    let (app, crdt) = (labels::app_texts(comparison.app), &comparison.reports[1]);
     let clients: Vec<u32> = comparison.histories[1]
         .requests
         .iter()
@@ -328,7 +328,7 @@ fn decided_at(comparison: &CrdtComparison) -> Time {
     let [raft, crdt] = &comparison.histories;
     let caught_up = raft.caught_up_at.zip(crdt.caught_up_at);
     // If requests can conflict, the result is not known until the last response.
-    let may_conflict = messages::app_texts(comparison.app).success.is_some();
+    let may_conflict = labels::app_texts(comparison.app).success.is_some();
     let response_times = crdt
         .requests
         .iter()

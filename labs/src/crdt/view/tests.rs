@@ -114,7 +114,7 @@ fn lessons_hold_on_every_built_in_cluster() {
             let view = at(&super::comparison(&run).expect(file.key), 3_600_000);
             assert_eq!(
                 view.explanation,
-                messages::app_texts(app).lesson,
+                labels::app_texts(app).lesson,
                 "{}",
                 file.key
             );

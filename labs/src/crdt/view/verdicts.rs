@@ -6,7 +6,7 @@ use raftworks_view::i18n;
 
 use super::{ComparisonCell, ComparisonRow, client_label};
 use crate::crdt::comparison::{CrdtComparison, SystemReport};
-use crate::crdt::messages;
+use crate::crdt::labels;
 use crate::t;
 
 /// Maximum number of conflicts that are listed individually.
@@ -21,7 +21,7 @@ pub(super) fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
             is_violation: false,
         }),
     };
-    let mut invariant = row(messages::app_texts(comparison.app).invariant, |it| {
+    let mut invariant = row(labels::app_texts(comparison.app).invariant, |it| {
         yes_or_no(Some(it.invariant_holds))
     });
     for (cell, report) in invariant.cells.iter_mut().zip(&comparison.reports) {
@@ -61,7 +61,7 @@ pub fn conflicts(comparison: &CrdtComparison) -> Vec<String> {
     let describe = |request: &usize| {
         let request = &comparison.histories[1].requests[*request];
         let description =
-            messages::app_texts(comparison.app).conflict?(&client_label(request.input.client));
+            labels::app_texts(comparison.app).conflict?(&client_label(request.input.client));
         Some(t!(
             "crdt-conflict-at",
             time = i18n::time(request.sent_at.0),

@@ -45,7 +45,7 @@ pub fn annual_downtimes(failure_probability: f64) -> Vec<AnnualDowntime> {
         let before = index.checked_sub(1).and_then(|index| all.get(index));
         AnnualDowntime {
             servers,
-            duration: experiment::messages::format_duration(seconds),
+            duration: experiment::labels::format_duration(seconds),
             log_fraction: (seconds.max(1.0).log10() / SECONDS_PER_YEAR.log10()).clamp(0.0, 1.0),
             worse_than: before.filter(|it| it.1 < seconds).map(|it| it.0),
         }

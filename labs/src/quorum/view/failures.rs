@@ -11,7 +11,7 @@ use super::{
     show_disjoint_quorums,
 };
 use crate::parameters::LabParameters;
-use crate::quorum::messages;
+use crate::quorum::labels;
 use crate::quorum::overlap::disjoint_excluding_unreachable;
 use crate::quorum::tolerance::TooManyVoters;
 use crate::t;
@@ -94,7 +94,7 @@ pub(super) fn view(
     };
     if tolerance.is_available {
         let all = down_voters.len() + running_voters.len();
-        view.headline = messages::fault_tolerance(
+        view.headline = labels::fault_tolerance(
             all,
             down_voters.len(),
             tolerance.remaining,

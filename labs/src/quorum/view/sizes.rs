@@ -4,7 +4,7 @@ use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums};
 use raftworks_view::app::commands::UiCommand;
 
 use super::{LabButton, LabDetails, QuorumLabView, show_disjoint_quorums};
-use crate::quorum::messages;
+use crate::quorum::labels;
 use crate::quorum::overlap::disjoint_for_sizes;
 use crate::quorum::tolerance::QuorumSystem;
 use crate::t;
@@ -36,7 +36,7 @@ pub(super) fn view(configuration: &Configuration, sizes: Quorums) -> QuorumLabVi
         .members()
         .is_some_and(|members| members.quorums() != sizes);
     QuorumLabView {
-        headline: messages::fault_tolerance(voters.len(), 0, fault_tolerance, voters),
+        headline: labels::fault_tolerance(voters.len(), 0, fault_tolerance, voters),
         explanation: t!("quorum-all-meet").to_owned(),
         primary: is_new.then(|| LabButton::new("use-these", t!("experiment-use-these"), apply)),
         ..view

@@ -4,15 +4,15 @@
 //! shared chunks, so a checkpoint copies only a few pointers. The oldest records are evicted in
 //! very long runs.
 
+mod bounded_list;
 mod key_search;
-mod window;
 
+use bounded_list::SlidingWindow;
+pub use key_search::{KeyAnalysis, KeySearch, LinearizabilityResult};
 use raftworks_core::{Index, ServerId, Time};
 
 use crate::client::{ClientId, Invocation, ReadMode};
 use crate::node::command::{Command, CommandResult};
-pub use key_search::{KeyAnalysis, KeySearch, LinearizabilityResult};
-use window::SlidingWindow;
 
 /// A position in a run: an event index and its time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

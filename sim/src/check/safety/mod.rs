@@ -31,16 +31,12 @@ mod quorum;
 mod responses;
 mod results;
 mod server_record;
+mod server_state;
 mod sessions;
-mod state;
 mod state_machines;
 mod violation;
 mod write_once_map;
 
-use raftworks_core::{Configuration, Index, ServerId, Term, Time};
-
-use crate::replay::chunked_vec::ChunkedVec;
-use crate::world::abort::AbortReason;
 use clients::Suspicions;
 pub use clients::{Linearizability, Suspicion};
 use elections::ElectionHistory;
@@ -48,6 +44,7 @@ use ghost_log::GhostLog;
 use hashed_log::GhostEntries;
 pub use property::{PROPERTIES, Property, Severity};
 use quorum::QuorumConfig;
+use raftworks_core::{Configuration, Index, ServerId, Term, Time};
 use responses::ResponseChecker;
 use results::CheckResults;
 use server_record::ServerRecord;
@@ -56,6 +53,9 @@ pub(crate) use sessions::ApplySummary;
 use sessions::SessionChecker;
 use state_machines::AppliedEntry;
 pub use violation::{ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
+
+use crate::replay::chunked_vec::ChunkedVec;
+use crate::world::abort::AbortReason;
 
 /// The checker's records of the cluster, and the violations found so far.
 #[derive(Clone, Debug)]

@@ -8,7 +8,7 @@
 //! reproduces the failure. The search needs only the scenario and runs incrementally through
 //! [`Shrinker::step`], so it also works in a web worker.
 
-mod explicit;
+mod message_faults;
 mod passes;
 mod servers;
 mod settings;
@@ -18,12 +18,11 @@ mod times;
 
 use std::sync::Arc;
 
+use self::passes::{PASSES, PassResult};
+pub use self::target::{FailurePoint, ShrinkTarget};
 use crate::client::ReadMode;
 use crate::client::workload::ClientSettings;
 use crate::scenario::{Condition, Expectation, Scenario, TimeConstraint};
-
-use self::passes::{PASSES, PassResult};
-pub use self::target::{FailurePoint, ShrinkTarget};
 
 /// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
 const EVENT_BUDGET_FACTOR: u64 = 2;

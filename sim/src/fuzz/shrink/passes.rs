@@ -4,7 +4,7 @@
 //! candidate is simpler by a measure that no later pass makes worse, so shrinking terminates.
 
 use super::target::FailurePoint;
-use super::{explicit, servers, settings, steps, times};
+use super::{message_faults, servers, settings, steps, times};
 use crate::scenario::Scenario;
 
 /// The output of a pass for one cursor value.
@@ -42,7 +42,7 @@ pub(super) const PASSES: [Pass; 12] = [
     settings::remove_client,
     servers::remove_server,
     settings::reset_setting,
-    explicit::make_faults_explicit,
+    message_faults::make_faults_explicit,
     steps::remove_pair,
     times::round_times,
     times::sort_steps,

@@ -23,7 +23,7 @@
 //! assert_eq!(result.digest, swarm::run(7, &profile).digest);
 //! ```
 
-mod cluster;
+mod cluster_settings;
 pub(super) mod faults;
 mod power_outage;
 pub(super) mod rng;
@@ -108,7 +108,7 @@ impl SwarmResult {
 /// Generates the scenario for `seed`.
 pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
     let rng = SwarmRng::new(seed);
-    let mut cluster = cluster::generate(rng, profile);
+    let mut cluster = cluster_settings::generate(rng, profile);
     let (chaos_us, links, mut steps) = if stale_leader::is_selected(rng, &cluster) {
         stale_leader::cluster(rng, profile, &mut cluster);
         let steps = stale_leader::steps(rng, profile, &cluster);
@@ -118,7 +118,7 @@ pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
         let steps = power_outage::generate(rng, chaos_us, &mut cluster);
         (chaos_us, Vec::new(), steps)
     } else {
-        cluster::make_heterogeneous(rng, &mut cluster);
+        cluster_settings::make_heterogeneous(rng, &mut cluster);
         // The workload clients already write. Writes by the user are generated only for fork
         // searches.
         let is_enabled = |kind| match kind {
@@ -126,7 +126,7 @@ pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
             kind => kind != FaultKind::Write,
         };
         let steps = faults::generate(rng, profile.chaos_us, is_enabled, &cluster);
-        (profile.chaos_us, cluster::links(rng), steps)
+        (profile.chaos_us, cluster_settings::links(rng), steps)
     };
     steps.push((chaos_us, Action::Settle));
     steps.sort_by_key(|(time, _)| *time);

@@ -21,8 +21,17 @@ mod value;
 use std::borrow::Cow;
 use std::fmt::{self, Display, Formatter};
 
+use action::{action, endpoints, link_change, server};
+use client::client;
+use expect::expectation;
+use option::{heartbeat, members, option, rule, server_override};
 use raftworks_core::{ServerId, Term};
+use step::step;
+use translation::{translatable_texts, translation};
+use value::{delay_distribution, number, percentage, quoted_text, span, time};
 
+pub(super) use self::value::Quoted;
+pub use self::value::{DisplayMicros, OrOff, Percent, parse_time};
 use super::error::ParseError;
 use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
@@ -32,16 +41,6 @@ use super::{InitialLink, Scenario};
 use crate::replay::run::RunAction;
 use crate::world::action::Action;
 use crate::world::settings::{ClusterSettings, InitialLog, MAX_SERVERS, Setting};
-use action::{action, endpoints, link_change, server};
-use client::client;
-use expect::expectation;
-use option::{heartbeat, members, option, rule, server_override};
-use step::step;
-use translation::{translatable_texts, translation};
-use value::{delay_distribution, number, percentage, quoted_text, span, time};
-
-pub(super) use self::value::Quoted;
-pub use self::value::{DisplayMicros, OrOff, Percent, parse_time};
 
 /// Maximum size of the input text, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64 * 1024;

@@ -30,12 +30,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::quorum::QuorumCheck;
-use super::evidence::ViolationEvidence;
 use super::invariant::{
     INVARIANTS, Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation,
 };
 use super::observation::{LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName};
 use super::observed_server::ObservedServer;
+use super::violation_details::ViolationEvidence;
 
 /// Budget for comparing committed entries with new leaders' logs, the only check whose cost is
 /// quadratic.

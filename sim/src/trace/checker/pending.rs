@@ -10,10 +10,10 @@ use std::sync::Arc;
 
 use super::TraceChecker;
 use super::quorum::{QuorumCheck, QuorumResult, VoterStatus};
-use crate::trace::evidence::MissingData;
 use crate::trace::invariant::{Inconclusive, Invariant};
 use crate::trace::observation::{Observation, ObservedVoters, ServerName};
 use crate::trace::observed_server::ObservedServer;
+use crate::trace::violation_details::MissingData;
 
 impl TraceChecker {
     /// Sets the voters to assume until the trace reports a configuration.

@@ -6,9 +6,9 @@
 
 use std::sync::Arc;
 
-use crate::trace::evidence::{MissingData, ViolationEvidence};
 use crate::trace::invariant::Invariant;
 use crate::trace::observation::{ObservedVoters, ServerName};
+use crate::trace::violation_details::{MissingData, ViolationEvidence};
 
 /// An election or commit that requires a quorum.
 #[derive(Clone, Debug)]

@@ -1,8 +1,9 @@
 //! Serializes a simulator event as one JSON line. The field names are documented in `docs/json.md`.
 
+use serde_json::{Map, Value, json};
+
 use crate::check::coverage::decision_labels;
 use crate::{Address, Author, Effect, Event, EventKind, LossReason, MessageId};
-use serde_json::{Map, Value, json};
 
 /// Returns the JSON object for `event`. `caption` is the caption that the event showed, if any.
 pub fn json_line(event: &Event, caption: Option<&str>) -> Value {

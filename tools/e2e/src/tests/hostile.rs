@@ -185,7 +185,7 @@ fn traces(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         $('[data-part=observed]').dispatchEvent(new KeyboardEvent('keydown', { key: 'End', bubbles: true }));
         await frame();
         return found;";
-    super::ways::run_command(browser, "import export etcd")?;
+    super::reachability::run_command(browser, "import export etcd")?;
     for (text, _) in cases()? {
         assert_clean(browser, &format!("{text:?}"), SCRIPT, &json!([text]))?;
     }

@@ -11,7 +11,7 @@ use std::process::Command;
 use crate::TaskResult;
 use crate::build::playground::{DIST, NAME};
 use crate::install::tools;
-use crate::run::run;
+use crate::process::run;
 
 /// Linker flag that keeps the relocations.
 pub(crate) const LINK_FLAGS: &str = " -Clink-arg=--emit-relocs";

@@ -8,7 +8,7 @@ use std::process::Command;
 use crate::TaskResult;
 use crate::build::playground::{self, DIST};
 use crate::install::tools;
-use crate::run::{copy_folder, files_in, output, run};
+use crate::process::{copy_folder, files_in, output, run};
 
 /// The folder in which the package is assembled.
 const STAGING: &str = "./target/raft-playground";

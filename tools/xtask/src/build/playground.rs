@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::TaskResult;
 use crate::build::{code_splitting, service_worker};
 use crate::install::{browsers, tools};
-use crate::run::{cargo, files_in, run};
+use crate::process::{cargo, files_in, run};
 
 /// Output folder.
 pub(crate) const DIST: &str = "dist";

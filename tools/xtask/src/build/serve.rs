@@ -9,7 +9,7 @@ use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::site;
 use crate::install::tools;
-use crate::run::{copy_folder, format_command};
+use crate::process::{copy_folder, format_command};
 
 /// The book is kept here, because Trunk empties `dist/` on every rebuild.
 const BOOK: &str = "target/serve-book";

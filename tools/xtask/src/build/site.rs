@@ -8,7 +8,7 @@ use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
 use crate::install::tools;
-use crate::run::{cargo, copy_folder, files_in, run};
+use crate::process::{cargo, copy_folder, files_in, run};
 
 /// Crates whose API documentation is published.
 const CRATES: [&str; 3] = ["raftworks-core", "raftworks-sim", "raftworks-labs"];

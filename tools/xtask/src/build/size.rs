@@ -11,7 +11,7 @@ use crate::TaskResult;
 use crate::build::code_splitting;
 use crate::build::playground::DIST;
 use crate::install::tools;
-use crate::run::{cargo, run};
+use crate::process::{cargo, run};
 
 /// Limits in bytes, after brotli compression.
 const FIRST_ANIMATION_LIMIT: usize = 30_000;

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::TaskResult;
 use crate::ci::{release, tidy};
 use crate::install::tools;
-use crate::run::{cargo, output, run};
+use crate::process::{cargo, output, run};
 
 /// Runs all checks except [`docs`], the quickest first.
 pub(crate) fn all() -> TaskResult {

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use crate::TaskResult;
 use crate::install::{browsers, tools};
-use crate::run::{output, run};
+use crate::process::{output, run};
 
 /// Programs that the test needs, and their Debian packages.
 const PROGRAMS: [(&str, &str); 12] = [

@@ -3,14 +3,14 @@
 //! - [`check`]: formatting and lints, plus repository hygiene ([`tidy`]) and the order of
 //!   imports ([`layers`]).
 //! - [`test`](mod@test): the test suite as a list of steps.
-//! - [`recipes`]: the book's embedding instructions.
+//! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`deploy`]: the files that spread fuzzing over many machines.
 //! - [`release`] and [`reproducible`]: workflows, crate packages and reproducible builds.
 
 pub(crate) mod check;
 pub(crate) mod deploy;
+pub(crate) mod embedding_guide;
 mod layers;
-pub(crate) mod recipes;
 pub(crate) mod release;
 pub(crate) mod reproducible;
 pub(crate) mod test;

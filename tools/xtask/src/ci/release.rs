@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::TaskResult;
 use crate::install::{browsers, tools};
-use crate::run::{cargo, format_command, output, run};
+use crate::process::{cargo, format_command, output, run};
 
 /// Lints the workflows with actionlint, which passes their shell commands to `shellcheck`.
 pub(crate) fn lint_workflows() -> TaskResult {

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use crate::TaskResult;
 use crate::build::playground::DIST;
-use crate::run::{cargo, files_in, run};
+use crate::process::{cargo, files_in, run};
 
 /// Builds two clones of the last commit in different folders, and compares the results.
 pub(crate) fn check() -> TaskResult {

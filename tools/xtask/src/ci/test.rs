@@ -11,7 +11,7 @@ use crate::build::{npm_package, playground, site, size};
 use crate::ci::{check, release};
 use crate::install::{browsers, tools};
 use crate::measure::bench;
-use crate::run::{cargo, run as run_command};
+use crate::process::{cargo, run as run_command};
 
 /// One step of the test suite or the campaign.
 #[derive(Clone, Copy)]

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use super::layers;
 use crate::TaskResult;
-use crate::run::output;
+use crate::process::output;
 
 /// Returns the markers that must not be committed. They are split up so that this file passes the
 /// check.

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use crate::TaskResult;
 use crate::install::tools::install_crate;
-use crate::run::run;
+use crate::process::run;
 
 const GECKODRIVER: &str = "0.37.1";
 

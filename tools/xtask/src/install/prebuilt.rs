@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 
 use sha2::{Digest as _, Sha256};
 
-use crate::run::host_triple;
+use crate::process::host_triple;
 
 /// Version of Trunk that builds the playground.
 pub(crate) const TRUNK: &str = "0.21.14";

@@ -9,7 +9,7 @@ use std::process::Command;
 
 use crate::TaskResult;
 use crate::install::prebuilt::{self, TRUNK};
-use crate::run::{cargo, output, run};
+use crate::process::{cargo, output, run};
 
 const BINARYEN: &str = "132.0.0";
 const ESBUILD: &str = "0.25.0";

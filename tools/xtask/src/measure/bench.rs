@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::install::tools::WASM;
-use crate::run::{cargo, run};
+use crate::process::{cargo, run};
 
 /// Flag that increases inlining for WebAssembly, where passing large values between functions is
 /// unusually expensive.

@@ -7,9 +7,9 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::TaskResult;
 use crate::ci::test::{TaskStep, run_steps};
-use crate::ci::{deploy, recipes, reproducible};
+use crate::ci::{deploy, embedding_guide, reproducible};
 use crate::measure::{bench, pgo};
-use crate::run::{cargo, run as run_command};
+use crate::process::{cargo, run as run_command};
 
 const STEPS: &[TaskStep] = &[
     TaskStep {
@@ -55,7 +55,7 @@ const STEPS: &[TaskStep] = &[
     TaskStep {
         name: "recipes",
         description: "the embedding recipes work with the real documentation tools",
-        run: recipes::check,
+        run: embedding_guide::check,
     },
     TaskStep {
         name: "states",

@@ -8,7 +8,7 @@ use std::process::Command;
 
 use crate::TaskResult;
 use crate::install::tools;
-use crate::run::{cargo, host_triple, output, run};
+use crate::process::{cargo, host_triple, output, run};
 
 /// Directory for the builds and profiles.
 const FOLDER: &str = "target/optimized";

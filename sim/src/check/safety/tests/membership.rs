@@ -1,10 +1,12 @@
 //! Tests of the membership properties (I18 and I19), and of how configurations affect the other
 //! checks.
 
+use std::sync::Arc;
+
+use raftworks_core::Leave;
+
 use super::*;
 use crate::check::safety::ConfigurationRule;
-use raftworks_core::Leave;
-use std::sync::Arc;
 
 fn change(index: u64, term: u64, next: &Configuration) -> Entry<Command> {
     Entry {

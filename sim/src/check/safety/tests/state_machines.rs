@@ -1,10 +1,12 @@
 //! Tests of the state machine, snapshot, exactly-once and abort checks (I13, I20, I21 and I24).
 
+use std::sync::Arc;
+
+use raftworks_core::Snapshot;
+
 use super::*;
 use crate::check::safety::SnapshotFault;
 use crate::world::abort::AbortReason;
-use raftworks_core::Snapshot;
-use std::sync::Arc;
 
 #[test]
 fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {

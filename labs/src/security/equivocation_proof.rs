@@ -8,7 +8,7 @@ use std::fmt;
 use raftworks_sim::{Body, Index, Message, Payload, ServerId, Term};
 use serde::{Deserialize, Serialize};
 
-use super::sealing::verify_signature;
+use super::cryptography::verify_signature;
 
 /// Two conflicting messages signed by one server.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -1,24 +1,24 @@
 //! Runner for the browser tests, which are grouped by topic. Each test starts in a clean window and
 //! fails on any console error.
 
+mod accessibility;
 mod book;
 mod editor;
 mod element;
 mod embed;
-mod everyone;
-mod guests;
+mod embedding_guide;
+mod host_pages;
 mod hostile;
 mod labs;
 mod loading;
 mod offline;
 mod origins;
 mod panels;
+mod playback;
 mod questions;
-mod recipes;
+mod reachability;
 mod share;
-mod time;
 mod traces;
-mod ways;
 
 use std::path::Path;
 use std::sync::Mutex;
@@ -77,11 +77,11 @@ pub(crate) const fn chromium_only(test: BrowserTest) -> BrowserTest {
 
 /// All test groups, slowest first.
 const TOPICS: &[&[BrowserTest]] = &[
-    ways::TESTS,
-    everyone::TESTS,
+    reachability::TESTS,
+    accessibility::TESTS,
     panels::TESTS,
     hostile::TESTS,
-    time::TESTS,
+    playback::TESTS,
     questions::TESTS,
     editor::TESTS,
     traces::TESTS,
@@ -89,12 +89,12 @@ const TOPICS: &[&[BrowserTest]] = &[
     element::TESTS,
     origins::TESTS,
     embed::TESTS,
-    guests::TESTS,
-    recipes::TESTS,
+    host_pages::TESTS,
+    embedding_guide::TESTS,
     offline::TESTS,
     labs::TESTS,
     loading::TESTS,
-    crate::shots::TESTS,
+    crate::screenshots::TESTS,
     book::TESTS,
 ];
 
@@ -104,7 +104,7 @@ fn skip_reason(test: &BrowserTest, kind: BrowserKind) -> Option<&'static str> {
     if let Some((_, reason)) = own {
         return Some(reason);
     }
-    if test.name == recipes::NAME && std::env::var_os("RECIPES").is_none() {
+    if test.name == embedding_guide::NAME && std::env::var_os("RECIPES").is_none() {
         return Some("needs the sites that `cargo xtask campaign --only recipes` builds");
     }
     if test.name == element::REACT && std::env::var_os("REACT_APP").is_none() {

@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use crate::diagnostic::with_help;
 use crate::fuzz::{bar, cpu_count};
 use crate::input::fingerprint;
-use crate::lines::{LineReader, LineWriter};
+use crate::json_lines::{LineReader, LineWriter};
 
 /// The maximum number of new runs of the user's scenario at a time. More are probably a typo.
 const MAX_RUNS: u64 = 500_000;

@@ -13,7 +13,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::export::SaveMenu;
-use super::scheduler::use_experiment;
+use super::trial_scheduler::use_experiment;
 use super::{LabNotice, question_menu};
 use crate::components::caption::headline;
 use crate::components::{UiContext, use_size, use_view_model};

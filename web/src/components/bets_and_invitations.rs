@@ -7,7 +7,7 @@ use std::rc::Rc;
 use raftworks_sim::{Action, Invitation, ServerId, World};
 use raftworks_view::cluster::CaptionTopic;
 use raftworks_view::describe::action_label;
-use raftworks_view::explain::prompts;
+use raftworks_view::explain::answer_feedback;
 use raftworks_view::t;
 use yew::prelude::*;
 
@@ -51,7 +51,8 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
         |player, run, _| {
             let caption = run.world().caption()?;
             let bet = player.bet(caption.number.checked_sub(1)?)?;
-            (!caption.winners.is_empty()).then(|| prompts::bet_outcome(bet, &caption.winners))
+            (!caption.winners.is_empty())
+                .then(|| answer_feedback::bet_outcome(bet, &caption.winners))
         },
     );
     html! {

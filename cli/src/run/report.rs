@@ -11,10 +11,10 @@ use raftworks_view::i18n::time;
 use serde::Serialize;
 
 use crate::check::counted;
-use crate::explain::{self, TimelineEntry};
-use crate::run::RunResult;
-use crate::steps::{self, SkippedStep};
-use crate::why::failure_causes;
+use crate::run::explain::TimelineEntry;
+use crate::run::failure_causes::failure_causes;
+use crate::run::skipped_steps::SkippedStep;
+use crate::run::{RunResult, explain, skipped_steps};
 
 /// The output of `--json`. The fields are documented in `docs/json.md`.
 #[derive(Serialize)]
@@ -190,9 +190,9 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             })
             .collect(),
         attack: AttackReport::from_world(world),
-        worlds: result.crdt.as_ref().map(crate::lab::worlds::as_json),
+        worlds: result.crdt.as_ref().map(crate::lab::crdt::as_json),
         skipped: &result.skipped,
-        waiting: steps::untriggered_lines(world),
+        waiting: skipped_steps::untriggered_lines(world),
         linearizability: LinearizabilityReport::new(world),
         history: world
             .history()
@@ -261,7 +261,7 @@ pub(crate) fn text(result: &RunResult) -> String {
         result
             .crdt
             .iter()
-            .map(|it| crate::lab::worlds::text(it) + "\n"),
+            .map(|it| crate::lab::crdt::text(it) + "\n"),
     );
     let disabled_rules: Vec<&str> = world
         .ever_disabled_rules()
@@ -386,7 +386,7 @@ fn mark(holds: bool) -> &'static str {
 
 /// Lists the steps that were skipped or never triggered.
 fn add_steps(out: &mut String, result: &RunResult) {
-    let waiting = steps::untriggered_lines(result.run.world());
+    let waiting = skipped_steps::untriggered_lines(result.run.world());
     if !result.skipped.is_empty() || !waiting.is_empty() {
         out.push('\n');
     }

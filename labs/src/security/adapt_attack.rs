@@ -172,8 +172,8 @@ mod tests {
 
     use raftworks_sim::PROTECTIONS;
 
-    use super::super::{AttackOutcome, THREATS, run_attack_from};
     use super::*;
+    use crate::security::{AttackOutcome, THREATS, run_attack_from};
 
     /// Returns a run whose history includes both scenario steps and a user action.
     fn run(servers: u64) -> Run {

@@ -1,5 +1,10 @@
 //! `raftworks run`: runs a scenario and checks its expectations.
 
+pub(crate) mod explain;
+pub(crate) mod failure_causes;
+pub(crate) mod report;
+pub(crate) mod skipped_steps;
+
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -13,12 +18,11 @@ use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult, parse_time}
 use raftworks_sim::trace::json::{caption_count, json_line};
 use raftworks_sim::{Run, Time, World};
 
-use crate::exit::{print, print_json, success_if, verdict};
-use crate::explain::{RunExplainer, TimelineEntry};
 use crate::input::io_error;
-use crate::played::RunSourceArguments;
-use crate::report;
-use crate::steps::SkippedStep;
+use crate::output::{print, print_json, success_if, verdict};
+use crate::run::explain::{RunExplainer, TimelineEntry};
+use crate::run::skipped_steps::SkippedStep;
+use crate::scenario_or_link::RunSourceArguments;
 
 #[derive(Args)]
 pub(crate) struct RunArguments {

@@ -4,8 +4,8 @@ use raftworks_labs::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, St
 use raftworks_sim::{Configuration, ServerId};
 use serde::Serialize;
 
-use super::conclude;
-use super::table::{cells, table};
+use crate::lab::conclude;
+use crate::lab::table::{cells, table};
 
 /// Plans for the same membership change, with single-server changes and with joint consensus.
 #[derive(Serialize)]

@@ -9,8 +9,8 @@ use std::thread;
 use raftworks_sim::Coverage;
 use raftworks_sim::trace::engine_digest;
 
-use super::examine::FuzzSource;
 use super::record::FuzzRecord;
+use super::run_seed::FuzzSource;
 use super::seeds::SeedRange;
 
 /// Number of seeds per progress update.

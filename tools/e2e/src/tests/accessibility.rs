@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use super::ways::run_command;
+use super::reachability::run_command;
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::driver::BrowserKind;

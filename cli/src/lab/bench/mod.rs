@@ -19,11 +19,11 @@ use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, Bottlen
 use raftworks_sim::{Action, Scenario};
 use serde_json::Value;
 
-use super::printer::{
+use super::experiment_output::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
     print_report, rounded, sample_headings, sample_record, sample_row,
 };
-use super::runner::{CacheArgument, MetricArgument, run_experiment};
+use super::experiment_runner::{CacheArgument, MetricArgument, run_experiment};
 use crate::check::counted;
 use crate::diagnostic::{parse_error, with_help};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
@@ -189,7 +189,7 @@ impl PrintableReport for BenchmarkReport {
         }
         // The text output names the bottleneck of the first variant only.
         let bottleneck = self.bottlenecks.iter().take(1).flatten();
-        let (name, _) = experiment::messages::metric_labels(*metric);
+        let (name, _) = experiment::labels::metric_labels(*metric);
         TextReport {
             title: format!(
                 "{name}, {}",
@@ -197,7 +197,7 @@ impl PrintableReport for BenchmarkReport {
             ),
             rows,
             notes: bottleneck
-                .map(|it| format!("Bottleneck: {}", performance::messages::bottleneck(it)))
+                .map(|it| format!("Bottleneck: {}", performance::labels::bottleneck(it)))
                 .collect(),
         }
     }

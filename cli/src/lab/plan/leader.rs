@@ -9,9 +9,9 @@ use raftworks_labs::quorum::placement::rank_leaders;
 use raftworks_sim::{ServerId, World};
 use serde_json::{Value, json};
 
-use super::table::{cell, cells, table};
-use crate::exit::{SUCCESS, print, print_json};
 use crate::input;
+use crate::lab::table::{cell, cells, table};
+use crate::output::{SUCCESS, print, print_json};
 
 /// Arguments of `raftworks plan leader`.
 #[derive(Args)]

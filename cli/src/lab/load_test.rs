@@ -9,11 +9,11 @@ use raftworks_labs::experiment::statistics::Statistic;
 use raftworks_labs::performance::load::{LoadReport, LoadTest};
 use serde_json::{Value, json};
 
-use super::printer::{
+use super::experiment_output::{
     PrintableReport, ReportFormat, TextReport, print_report, sample_headings, sample_record,
     sample_row,
 };
-use super::runner::{CacheArgument, run_experiment};
+use super::experiment_runner::{CacheArgument, run_experiment};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::input;
 

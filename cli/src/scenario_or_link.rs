@@ -10,8 +10,8 @@ use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError};
 
 use crate::diagnostic::{Diagnostic, parse_error, with_help};
-use crate::exit::warning;
 use crate::input;
+use crate::output::warning;
 
 const COPY_AGAIN_HELP: &str = "copy the whole link from Share in the playground, and quote it";
 

@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 use super::table::{cells, table};
 use super::{format_set, join, raw_ids};
 use crate::diagnostic::with_help;
-use crate::exit::{SUCCESS, print, print_data};
 use crate::input;
+use crate::output::{SUCCESS, print, print_data};
 
 /// Arguments of `raftworks crdt`.
 #[derive(Args)]

@@ -16,7 +16,7 @@ use raftworks_view::markup::escape;
 use serde_json::Value;
 
 use crate::diagnostic::with_help;
-use crate::exit::{SUCCESS, print_data, success_if};
+use crate::output::{SUCCESS, print_data, success_if};
 
 /// The end of `raftworks mdbook --help`.
 pub(crate) const AFTER_HELP: &str = "\

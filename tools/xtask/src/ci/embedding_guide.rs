@@ -16,7 +16,7 @@ use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
 use crate::install::tools;
-use crate::run::{cargo, run as run_command};
+use crate::process::{cargo, run as run_command};
 
 const PAGE: &str = "docs/embed-docs.md";
 /// The placeholder for the player's URL. In the test, the player is at the root of the server.

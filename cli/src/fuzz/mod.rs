@@ -1,12 +1,12 @@
 //! `raftworks fuzz`: searches for failures by simulating many random seeds in parallel. Results are
 //! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
-//! `examine` runs one seed, `record` defines the result format, and `work` manages the threads.
+//! `run_seed` runs one seed, `record` defines the result format, and `threads` manages the threads.
 
-pub(crate) mod examine;
 pub(crate) mod record;
+pub(crate) mod run_seed;
 pub(crate) mod seeds;
-mod work;
+mod threads;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -14,16 +14,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use examine::{FuzzFailure, FuzzSource};
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use record::FuzzTotals;
+use run_seed::{FuzzFailure, FuzzSource};
 use seeds::{SeedRange, parse_seeds};
 
 use crate::check::counted;
-use crate::exit::{print, print_json, status, success_if, verdict};
 use crate::input::io_error;
-use crate::lines::LineWriter;
+use crate::json_lines::LineWriter;
+use crate::output::{print, print_json, status, success_if, verdict};
 use crate::shrink;
 
 #[derive(Args)]
@@ -34,7 +34,7 @@ pub(crate) struct FuzzArguments {
     #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
     seeds: SeedRange,
     #[command(flatten)]
-    what: examine::SourceArguments,
+    what: run_seed::SourceArguments,
     /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
@@ -81,14 +81,14 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let threads = arguments.threads.map_or_else(cpu_count, usize::from);
     let bar = bar(arguments.seeds.count(), completed);
     let start = Instant::now();
-    let pool = work::FuzzPool::new(&source, chunks, &stop);
+    let pool = threads::FuzzPool::new(&source, chunks, &stop);
     let events_before = totals.events;
     pool.run(threads, |message| match message {
-        work::WorkerMessage::Progress(seeds) => {
+        threads::WorkerMessage::Progress(seeds) => {
             bar.inc(seeds);
             Ok(())
         }
-        work::WorkerMessage::Done(record) => {
+        threads::WorkerMessage::Done(record) => {
             bar.set_message(failure_count(totals.failures.len() + record.failures.len()));
             if let Some(writer) = &mut writer {
                 writer.write(&record.to_json())?;

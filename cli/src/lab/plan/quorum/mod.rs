@@ -1,8 +1,11 @@
 //! The `raftworks plan quorum` command, which reports the fault tolerance and availability of a
 //! configuration.
 
+mod membership_change;
+mod overlap;
+
 use clap::Args;
-use raftworks_labs::experiment::messages;
+use raftworks_labs::experiment::labels;
 use raftworks_labs::experiment::statistics::SECONDS_PER_YEAR;
 use raftworks_labs::quorum::overlap::{
     DisjointPair, disjoint_excluding_unreachable, disjoint_for_sizes,
@@ -11,8 +14,8 @@ use raftworks_labs::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Configuration, Leave, Members, Quorums, ServerId};
 use serde::Serialize;
 
-use super::{conclude, format_set, join, overlap, parse_probability, plan, raw_ids};
 use crate::check::counted;
+use crate::lab::{conclude, format_set, join, parse_probability, raw_ids};
 
 /// Arguments of `raftworks plan quorum`.
 #[derive(Args)]
@@ -132,7 +135,7 @@ pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     }
     if let Some(ServerList(to)) = &arguments.to {
         let from = configuration(arguments)?;
-        return plan::run(&from, to, arguments.failure_probability, arguments.json);
+        return membership_change::run(&from, to, arguments.failure_probability, arguments.json);
     }
     let report = analyze(arguments)?;
     let summary = "every election quorum overlaps every other quorum";
@@ -260,7 +263,7 @@ fn text(report: &QuorumReport) -> String {
         )
     };
     let downtime =
-        |availability: f64| messages::format_duration((1.0 - availability) * SECONDS_PER_YEAR);
+        |availability: f64| labels::format_duration((1.0 - availability) * SECONDS_PER_YEAR);
     let mut lines = vec![format!(
         "Fault tolerance: {} (best case: {})",
         counted(report.fault_tolerance, "server"),

@@ -10,9 +10,9 @@ use raftworks_sim::Time;
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use serde_json::{Value, json};
 
-use super::printer::{PrintableReport, ReportFormat, TextReport, print_report};
-use super::runner::{CacheArgument, run_experiment};
-use super::table::cell;
+use crate::lab::experiment_output::{PrintableReport, ReportFormat, TextReport, print_report};
+use crate::lab::experiment_runner::{CacheArgument, run_experiment};
+use crate::lab::table::cell;
 use crate::run::parse_duration;
 
 /// Arguments of `raftworks plan timeouts`.
@@ -31,7 +31,7 @@ pub(crate) struct TimeoutArguments {
     #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "50ms")]
     heartbeat: Time,
     /// Fraction of messages that are lost
-    #[arg(long, value_name = "FRACTION", default_value_t = 0.001, value_parser = super::parse_probability)]
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.001, value_parser = crate::lab::parse_probability)]
     loss: f64,
     /// Evaluate this range instead of recommending one, e.g. 150ms..300ms
     #[arg(long, value_name = "MIN..MAX", value_parser = parse_timeout_range)]

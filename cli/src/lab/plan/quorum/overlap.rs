@@ -4,7 +4,7 @@
 use raftworks_labs::quorum::overlap::{DisjointPair, SafetyRisk};
 use serde_json::json;
 
-use super::{conclude, format_set, raw_ids};
+use crate::lab::{conclude, format_set, raw_ids};
 
 /// Prints the two disjoint quorums and the safety violation that they allow.
 pub(super) fn run(disjoint: &DisjointPair, json: bool) -> Result<u8, String> {

@@ -11,8 +11,8 @@ use raftworks_sim::{
     InFlightMessage, LossReason, Message, MessageId, Packet, Protection, Seal, SkipReason, World,
 };
 
-use super::evidence::{Evidence, SignedMessage};
-use super::sealing::Keyring;
+use super::cryptography::Keyring;
+use super::equivocation_proof::{Evidence, SignedMessage};
 
 /// Observer that applies real cryptography to the messages of a run.
 pub struct CryptoVerifier {

@@ -3,26 +3,22 @@
 //!
 //! The computations are in `raftworks-labs`. These modules parse arguments and format results.
 
+pub(crate) mod attack;
 pub(crate) mod bench;
-pub(crate) mod leader;
-pub(crate) mod load;
-mod overlap;
-mod plan;
-mod printer;
-pub(crate) mod quorum;
-mod runner;
+pub(crate) mod crdt;
+mod experiment_output;
+mod experiment_runner;
+pub(crate) mod load_test;
+pub(crate) mod plan;
 mod table;
-pub(crate) mod threats;
-pub(crate) mod timeouts;
 pub(crate) mod tune;
-pub(crate) mod worlds;
 
 use std::fmt::Display;
 
 use raftworks_sim::ServerId;
 use serde::Serialize;
 
-use crate::exit::{print, print_json, success_if, verdict};
+use crate::output::{print, print_json, success_if, verdict};
 use crate::shell::this_command;
 
 /// Prints the result of a check and returns its exit code: either `report` as JSON, or `text`

@@ -7,7 +7,8 @@ use serde_json::{Map, Value};
 
 use super::reproduce_hint;
 use super::table::{cell, table};
-use crate::exit::{self, print, print_data, print_json, success_if};
+use crate::output;
+use crate::output::{print, print_data, print_json, success_if};
 use crate::shell::this_command;
 
 /// The heading for the cells of [`format_ratio`].
@@ -82,7 +83,7 @@ pub(super) fn print_report(
             let notes: String = notes.into_iter().map(|note| note + "\n").collect();
             print(&format!("{title}\n{}{notes}", table(&rows)))?;
             match &verdict {
-                Some((passed, summary)) => return exit::verdict(*passed, summary),
+                Some((passed, summary)) => return output::verdict(*passed, summary),
                 None => print(&reproduce_hint())?,
             }
         }

@@ -1,5 +1,5 @@
 //! Tests that the embedding instructions in `docs/embed-docs.md` work for each documentation tool,
-//! such as mdBook or Sphinx. It opens the sites that `tools/xtask/src/ci/recipes.rs` builds from
+//! such as mdBook or Sphinx. It opens the sites that `tools/xtask/src/ci/embedding_guide.rs` builds from
 //! those instructions and checks that each shows a cluster.
 
 use super::{BrowserTest, chromium_only, test};

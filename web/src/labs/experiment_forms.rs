@@ -1,5 +1,5 @@
 //! The input forms and buttons that are specific to each of the failover and performance labs. The
-//! page layout that these labs share is in [`super::experiment`].
+//! page layout that these labs share is in [`super::experiment_page`].
 
 use std::rc::Rc;
 
@@ -24,7 +24,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::experiment::{ExperimentPage, LabControls};
+use super::experiment_page::{ExperimentPage, LabControls};
 use crate::components::UiContext;
 use crate::platform::value_unless_focused;
 

@@ -21,8 +21,8 @@ use serde_json::{Value, json};
 use super::table::{cell, cells, table};
 use crate::check::counted;
 use crate::diagnostic::with_help;
-use crate::exit::{SUCCESS, print, print_data, verdict, warning};
-use crate::{input, moment};
+use crate::output::{SUCCESS, print, print_data, verdict, warning};
+use crate::{input, time_argument};
 
 /// Maximum number of bytes read from an evidence file.
 const MAX_EVIDENCE_BYTES: u64 = 1 << 20;
@@ -149,7 +149,7 @@ fn cluster(arguments: &AttackArguments) -> Result<Option<(Run, Time)>, String> {
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let mut run = Run::new(Arc::clone(&scenario), seed);
     let start = match &arguments.at {
-        Some(at) => moment::resolve_time_option(&mut run, scenario.until, "at", at)?,
+        Some(at) => time_argument::resolve_time_option(&mut run, scenario.until, "at", at)?,
         None => scenario.until,
     };
     run.seek_time(start);
@@ -217,13 +217,13 @@ fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
             };
             let headings = levels
                 .iter()
-                .map(|level| security::messages::protection_name(*level));
+                .map(|level| security::labels::protection_name(*level));
             lines.extend(previous.map(|_| Vec::new()));
             lines.push(cells([name].into_iter().chain(headings)));
             previous = Some(attacker);
         }
         let outcome = |level: &Protection| {
-            security::messages::outcome_name(row.results[*level as usize].outcome)
+            security::labels::outcome_name(row.results[*level as usize].outcome)
         };
         let name = format!("  {}", threat.name());
         lines.push(cells(
@@ -262,8 +262,8 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
             },
         };
         let (level, outcome) = (
-            security::messages::protection_name(*level),
-            security::messages::outcome_name(result.outcome),
+            security::labels::protection_name(*level),
+            security::labels::outcome_name(result.outcome),
         );
         lines.push(cells([level, outcome, reason.as_str()]));
     }
@@ -315,7 +315,7 @@ fn alerts(runs: u64, scores: &[AlertScore], as_json: bool) -> String {
     ])];
     rows.extend(scores.iter().map(|score| {
         vec![
-            security::messages::alert_name(score.alert).to_owned(),
+            security::labels::alert_name(score.alert).to_owned(),
             percent(score.true_positives, runs),
             percent(
                 score.true_positives,
