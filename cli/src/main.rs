@@ -179,7 +179,7 @@ fn main() -> ExitCode {
         Ok(arguments) => arguments.command,
         Err(error) => return usage(&error),
     };
-    output::code(match command {
+    output::exit_code(match command {
         Command::Run(arguments) => run::run(&arguments),
         Command::Check(arguments) => check::run(&arguments),
         Command::Fmt(arguments) => fmt::run(&arguments),
@@ -214,6 +214,6 @@ fn usage(error: &clap::Error) -> ExitCode {
         error.exit()
     } else {
         // Unlike clap, report write errors.
-        output::code(output::print(&error.to_string()).map(|()| output::SUCCESS))
+        output::exit_code(output::print(&error.to_string()).map(|()| output::SUCCESS))
     }
 }

@@ -1,9 +1,14 @@
 //! `raftworks run`: runs a scenario and checks its expectations.
+//!
+//! - `report`: the result, as text or JSON.
+//! - `explain`: the timeline that `--explain` prints.
+//! - `failure_causes`: why an expectation failed.
+//! - `skipped_steps`: steps that were skipped or never triggered.
 
-pub(crate) mod explain;
-pub(crate) mod failure_causes;
-pub(crate) mod report;
-pub(crate) mod skipped_steps;
+mod explain;
+mod failure_causes;
+mod report;
+mod skipped_steps;
 
 use std::fs::File;
 use std::io::{BufWriter, Write};

@@ -1,5 +1,5 @@
-//! Renders the timeline as SVG, in CSS pixels: a band for each term, labels for notable events, and
-//! a tick for each commit.
+//! Renders the timeline's track as SVG, in CSS pixels: a band for each term, labels for notable
+//! events, and a tick for each commit. The playhead is not part of the track.
 
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::t;

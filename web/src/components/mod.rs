@@ -21,6 +21,7 @@ mod question;
 pub mod status_bar;
 mod svg_patch;
 pub mod timeline;
+pub mod timeline_playhead;
 
 use std::rc::Rc;
 

@@ -2,17 +2,16 @@
 //!
 //! Labels mark notable events. Clicking one seeks to its event.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_sim::Run;
-use raftworks_view::markup::number::tenths;
 use raftworks_view::timeline::TimelineBuilder;
 use raftworks_view::timeline::track_svg::{StepMarker, draw, milestone_at};
 use raftworks_view::{describe, i18n, t};
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::timeline_playhead::{playhead_marker, use_playhead_marker};
 use super::{UiContext, use_size, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
@@ -89,39 +88,11 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 <svg aria-hidden="true" viewBox={format!("0 0 {} {HEIGHT_PX}", width.max(1.0))}>
                     <defs><pattern id="nobody" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(25)"><line x1="0" x2="0" y1="0" y2="6" /></pattern></defs>
                     <g ref={drawing}></g>
-                    <g ref={marker} class="head"><line y1="20" y2="54" /><circle cy="54" r="6" /></g>
+                    { playhead_marker(marker) }
                 </svg>
             </div>
         </div>
     }
-}
-
-/// Moves the playhead `marker` on every frame, along an axis that is `width` units wide and
-/// ends at `end_us`.
-#[hook]
-pub fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
-    let marker = marker.clone();
-    use_effect_with(
-        (player.clone(), player.clip().start_us, end_us, width),
-        move |(player, start_us, end_us, width)| {
-            let (start_us, end_us, width) = (*start_us, *end_us, *width);
-            let length_us = end_us.saturating_sub(start_us).max(1) as f64;
-            let last = Cell::new(-1.0);
-            let sink = move |_: &Run, now_us: u64| {
-                let x = now_us.saturating_sub(start_us) as f64 / length_us * width;
-                let x = x.clamp(1.0, (width - 1.0).max(1.0));
-                if (last.replace(x) - x).abs() > 0.04
-                    && let Some(marker) = marker.cast::<Element>()
-                {
-                    let _ =
-                        marker.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
-                }
-            };
-            let subscription = player.on_frame(Rc::new(sink));
-            player.redraw_now();
-            move || drop(subscription)
-        },
-    );
 }
 
 type PointerHandler = Callback<PointerEvent>;

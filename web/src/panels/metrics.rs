@@ -11,7 +11,8 @@ use raftworks_view::timeline::{WIDTH, end_us};
 use yew::prelude::*;
 
 use super::events::PanelProps;
-use crate::components::timeline::{use_playhead_marker, use_scrubbing};
+use crate::components::timeline::use_scrubbing;
+use crate::components::timeline_playhead::use_playhead_marker;
 use crate::components::use_view_model;
 use crate::player::UpdateRate;
 

@@ -4,11 +4,13 @@
 //! - [`site`]: the playground together with the book and the API documentation.
 //! - [`npm_package`]: the package for embedding the player.
 //! - [`size`]: download sizes and their limits.
+//! - [`screenshots`]: screenshots of the playground.
 //! - [`serve`]: the development server.
 
 pub(crate) mod code_splitting;
 pub(crate) mod npm_package;
 pub(crate) mod playground;
+pub(crate) mod screenshots;
 pub(crate) mod serve;
 pub(crate) mod service_worker;
 pub(crate) mod site;

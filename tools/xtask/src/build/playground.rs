@@ -1,4 +1,4 @@
-//! Builds the optimized playground, and takes screenshots of it.
+//! `cargo xtask build`: builds the optimized playground.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -92,19 +92,4 @@ pub(crate) fn end_to_end(arguments: &[&str]) -> TaskResult<Command> {
     let mut command = cargo(&["run", "--quiet", "--package", "e2e", "--"]);
     command.args(arguments).env("CHROMEDRIVER", driver);
     Ok(command)
-}
-
-/// Takes screenshots of all views, or those of the README.
-pub(crate) fn shots(readme: bool) -> TaskResult {
-    if readme {
-        build()?;
-    } else {
-        ensure_built()?;
-    }
-    let arguments: &[&str] = if readme {
-        &["shots", "--readme"]
-    } else {
-        &["shots"]
-    };
-    run(&mut end_to_end(arguments)?)
 }

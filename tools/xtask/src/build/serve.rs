@@ -5,6 +5,8 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::time::{Duration, SystemTime};
 
+use clap::Args;
+
 use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::site;
@@ -15,8 +17,20 @@ use crate::process::{copy_folder, format_command};
 const BOOK: &str = "target/serve-book";
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
+/// Options of `cargo xtask serve`.
+#[derive(Args)]
+pub(crate) struct ServeArguments {
+    /// Port to listen on; falls back to the next free port
+    #[arg(long, default_value_t = 8080)]
+    port: u16,
+    /// Build with optimizations
+    #[arg(long)]
+    release: bool,
+}
+
 /// Serves the playground until Trunk exits.
-pub(crate) fn run(port: u16, release: bool) -> TaskResult {
+pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
+    let ServeArguments { port, release } = *arguments;
     let tools = tools::for_playground(false)?;
     let port = free_port(port)?;
     let mut command = Command::new("trunk");

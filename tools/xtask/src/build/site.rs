@@ -4,11 +4,13 @@
 use std::path::Path;
 use std::process::Command;
 
+use clap::Args;
+
 use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
 use crate::install::tools;
-use crate::process::{cargo, copy_folder, files_in, run};
+use crate::process::{cargo, copy_folder, files_in, run as run_command};
 
 /// Crates whose API documentation is published.
 const CRATES: [&str; 3] = ["raftworks-core", "raftworks-sim", "raftworks-labs"];
@@ -17,8 +19,24 @@ const API: &str = "target/api";
 /// Stands for the site's address in the book's sources.
 const PLACEHOLDER_URL: &str = "https://example.com/raftworks/";
 
+/// Options of `cargo xtask site`.
+#[derive(Args)]
+pub(crate) struct SiteArguments {
+    /// URL at which the site will be hosted, for snippets and links
+    #[arg(long, value_name = "URL", value_parser = parse_base_url)]
+    base_url: Option<String>,
+    /// Reuse the playground that is already in dist/
+    #[arg(long)]
+    keep_page: bool,
+}
+
+/// Runs `cargo xtask site`.
+pub(crate) fn run(arguments: &SiteArguments) -> TaskResult {
+    build(arguments.keep_page, arguments.base_url.as_deref(), None)
+}
+
 /// Validates `--base-url`, and adds the trailing slash.
-pub(crate) fn parse_base_url(url: &str) -> TaskResult<String> {
+fn parse_base_url(url: &str) -> TaskResult<String> {
     let rest = url.strip_prefix("https://").or(url.strip_prefix("http://"));
     // These characters need no escaping in HTML, JavaScript or a shell.
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._~:/%@".contains(c);
@@ -47,7 +65,7 @@ pub(crate) fn build(
     let book_folder = Path::new(DIST).join("book");
     book(&book_folder, base_url, preprocessor)?;
     let mut doc = cargo(&["doc", "--no-deps", "--quiet", "--target-dir", API]);
-    run(doc.args(CRATES.iter().flat_map(|name| ["--package", name])))?;
+    run_command(doc.args(CRATES.iter().flat_map(|name| ["--package", name])))?;
     let api = Path::new(DIST).join("api");
     let _ = std::fs::remove_dir_all(&api);
     copy_folder(Path::new(API).join("doc"), &api)?;
@@ -65,7 +83,7 @@ pub(crate) fn check_links() -> TaskResult {
     // The fragment of a link to the playground is a share link, not an anchor.
     lychee.args(["--exclude", r"/dist/index\.html#"]);
     lychee.arg(format!("{DIST}/book/**/*.html"));
-    run(lychee.env("PATH", tools::lychee()?))
+    run_command(lychee.env("PATH", tools::lychee()?))
 }
 
 /// Builds the book into `folder`.
@@ -77,7 +95,7 @@ pub(crate) fn book(
     let mut mdbook = Command::new("mdbook");
     mdbook.envs(preprocessor.map(|command| ("MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND", command)));
     mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
-    run(mdbook.env("PATH", tools::mdbook()?))?;
+    run_command(mdbook.env("PATH", tools::mdbook()?))?;
     base_url.map_or(Ok(()), |url| fill_in_base_url(folder, url))
 }
 

@@ -6,6 +6,8 @@ use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
+use clap::Args;
+
 use crate::TaskResult;
 use crate::build::{npm_package, playground, site, size};
 use crate::ci::{check, release};
@@ -111,8 +113,24 @@ const FULL_BUILDS: &[TaskStep] = &[
     ),
 ];
 
+/// Options of `cargo xtask test`.
+#[derive(Args)]
+pub(crate) struct TestArguments {
+    /// Also run the slow steps: more browsers, accessibility, packaging and others
+    #[arg(long)]
+    full: bool,
+    /// Run only the steps whose name contains STEP, including those of --full
+    #[arg(long, value_name = "STEP")]
+    only: Option<String>,
+    /// List the steps
+    #[arg(long)]
+    list: bool,
+}
+
 /// Runs the default or the full suite, or the steps whose name contains `only`.
-pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> TaskResult {
+pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
+    let TestArguments { full, list, .. } = *arguments;
+    let only = arguments.only.as_deref();
     let default = [NATIVE, BUILD, BROWSER, WASM].concat();
     let extra = [FULL_BROWSER, FULL_BUILDS].concat();
     if list {

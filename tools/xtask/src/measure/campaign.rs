@@ -5,10 +5,12 @@
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use clap::Args;
+
 use crate::TaskResult;
 use crate::ci::test::{TaskStep, run_steps};
 use crate::ci::{deploy, embedding_guide, reproducible};
-use crate::measure::{bench, pgo};
+use crate::measure::{model_check, mutants, pgo};
 use crate::process::{cargo, run as run_command};
 
 const STEPS: &[TaskStep] = &[
@@ -74,8 +76,20 @@ const STEPS: &[TaskStep] = &[
     },
 ];
 
+/// Options of `cargo xtask campaign`.
+#[derive(Args)]
+pub(crate) struct CampaignArguments {
+    /// Run only the steps whose name contains STEP
+    #[arg(long, value_name = "STEP")]
+    only: Option<String>,
+    /// List the steps
+    #[arg(long)]
+    list: bool,
+}
+
 /// Runs the steps whose name contains `only`.
-pub(crate) fn run(only: Option<&str>, list: bool) -> TaskResult {
+pub(crate) fn run(arguments: &CampaignArguments) -> TaskResult {
+    let (only, list) = (arguments.only.as_deref(), arguments.list);
     run_steps("campaign", STEPS, only, list)
 }
 
@@ -136,13 +150,13 @@ fn what_if() -> TaskResult {
 }
 
 fn model_check() -> TaskResult {
-    bench::model_check(true)
+    model_check::model_check(true)
 }
 
 fn handwritten_mutants() -> TaskResult {
-    bench::handwritten_mutants(&[], false)
+    mutants::handwritten_mutants(&[], false)
 }
 
 fn mutants() -> TaskResult {
-    bench::mutants(&[])
+    mutants::mutants(&[])
 }

@@ -1,9 +1,12 @@
 //! Benchmarks and other long-running measurements.
 //!
-//! - [`bench`](mod@bench): benchmarks, model checking and mutation testing.
+//! - [`bench`](mod@bench): benchmarks.
+//! - [`model_check`] and [`mutants`]: model checking and mutation testing of the core.
 //! - [`campaign`]: the pre-release checks that take hours.
 //! - [`pgo`]: the profile-guided build of the CLI.
 
 pub(crate) mod bench;
 pub(crate) mod campaign;
+pub(crate) mod model_check;
+pub(crate) mod mutants;
 pub(crate) mod pgo;

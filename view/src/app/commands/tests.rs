@@ -1,5 +1,7 @@
 //! Tests that commands can be found by common search terms and that offered commands succeed.
 
+use raftworks_sim::ServerId;
+
 use super::*;
 use crate::{command_name, i18n, run_of, selection, t};
 

@@ -1,36 +1,16 @@
-//! Exit codes, and the only functions that write to standard output and standard error.
+//! The only functions that write to standard output and standard error.
 //!
-//! Scenarios, links, traces and file names are untrusted, so all text is escaped here before it
-//! can reach a terminal.
-//!
-//! A command returns `Result<u8, String>`: its exit code, or an error message without the
-//! `error: ` prefix.
+//! Scenarios, links, traces and file names are untrusted, so all text is escaped here before it can
+//! reach a terminal.
 
-use std::io::{self, BufWriter, IsTerminal as _, Write};
-use std::process::ExitCode;
+mod exit_code;
 
+use std::io;
+use std::io::{BufWriter, IsTerminal as _, Write};
+
+pub(crate) use exit_code::{ERROR, FAILURE, SUCCESS, exit_code, success_if};
 use raftworks_view::markup::escape;
 use serde::Serialize;
-
-/// The command succeeded.
-pub(crate) const SUCCESS: u8 = 0;
-/// A check failed, such as an expectation or a safety property.
-pub(crate) const FAILURE: u8 = 1;
-/// The arguments or the input are invalid, or an I/O error occurred.
-pub(crate) const ERROR: u8 = 2;
-
-/// Converts a command's result to an exit code, printing the error if there is one.
-pub(crate) fn code(result: Result<u8, String>) -> ExitCode {
-    ExitCode::from(result.unwrap_or_else(|message| {
-        error(&message);
-        ERROR
-    }))
-}
-
-/// Returns [`SUCCESS`] or [`FAILURE`].
-pub(crate) fn success_if(passed: bool) -> u8 {
-    if passed { SUCCESS } else { FAILURE }
-}
 
 /// Prints the last line of a check, `PASSED: …` or `FAILED: …`, and returns the matching exit code.
 pub(crate) fn verdict(passed: bool, summary: &str) -> Result<u8, String> {

@@ -1,0 +1,254 @@
+//! The commands that need no selection, with their labels, keyboard shortcuts and categories.
+
+use raftworks_sim::Action;
+
+use super::{CommandCategory, CommandItem, ImageFormat, PlaybackCommand, UiCommand};
+use crate::app::state::{Dialog, MainView, Panel, Tab, UiChange};
+use crate::cluster::animated_svg::ImageSubject;
+use crate::command_name;
+use crate::describe::CommandName;
+use crate::selection::Selection;
+
+/// Returns the commands that are available regardless of the selection.
+pub fn global_commands() -> Vec<CommandItem> {
+    let playback_item = |label, key, to| {
+        CommandItem::new(label, key, CommandCategory::View, UiCommand::Playback(to))
+    };
+    let ui_item = |label, key, change| {
+        CommandItem::new(label, key, CommandCategory::View, UiCommand::Ui(change))
+    };
+    let view_item =
+        |label, key, command| CommandItem::new(label, key, CommandCategory::View, command);
+    let action_item =
+        |label, key, command| CommandItem::new(label, key, CommandCategory::Action, command);
+    vec![
+        action_item(
+            &command_name!("command-write"),
+            "W",
+            UiCommand::OpenWriteForm,
+        ),
+        action_item(
+            &command_name!("command-partition"),
+            "X",
+            UiCommand::Ui(UiChange::StartPartition),
+        ),
+        CommandItem::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
+        action_item(
+            &command_name!("command-undo"),
+            "U",
+            UiCommand::Playback(PlaybackCommand::Undo),
+        ),
+        action_item(
+            &command_name!("command-redo"),
+            "Shift+U",
+            UiCommand::Playback(PlaybackCommand::Redo),
+        ),
+        action_item(
+            &command_name!("command-links"),
+            "N",
+            UiCommand::Ui(UiChange::ShowControls(Selection::Cluster)),
+        ),
+        ui_item(
+            &command_name!("command-members"),
+            "",
+            UiChange::ShowPanel(Panel::Members),
+        ),
+        ui_item(
+            &command_name!("command-options"),
+            "O",
+            UiChange::ShowPanel(Panel::Options),
+        ),
+        playback_item(
+            &command_name!("command-play"),
+            "Space",
+            PlaybackCommand::Toggle,
+        ),
+        playback_item(
+            &command_name!("command-forward"),
+            "→",
+            PlaybackCommand::Forward,
+        ),
+        playback_item(&command_name!("command-back"), "←", PlaybackCommand::Back),
+        playback_item(
+            &command_name!("command-next"),
+            "Shift+→",
+            PlaybackCommand::Next,
+        ),
+        playback_item(
+            &command_name!("command-previous"),
+            "Shift+←",
+            PlaybackCommand::Previous,
+        ),
+        playback_item(
+            &command_name!("command-first"),
+            "Home",
+            PlaybackCommand::First,
+        ),
+        playback_item(
+            &command_name!("command-latest"),
+            "End",
+            PlaybackCommand::Latest,
+        ),
+        playback_item(
+            &command_name!("command-faster"),
+            "]",
+            PlaybackCommand::Faster,
+        ),
+        playback_item(
+            &command_name!("command-slower"),
+            "[",
+            PlaybackCommand::Slower,
+        ),
+        playback_item(
+            &command_name!("command-reading-pace"),
+            "",
+            PlaybackCommand::ReadingPace,
+        ),
+        ui_item(
+            &command_name!("command-learn"),
+            "",
+            UiChange::SwitchTab(Tab::Learn),
+        ),
+        ui_item(
+            &command_name!("command-explore"),
+            "",
+            UiChange::SwitchTab(Tab::Explore),
+        ),
+        ui_item(
+            &command_name!("command-break-it"),
+            "",
+            UiChange::SwitchTab(Tab::BreakIt),
+        ),
+        ui_item(
+            &command_name!("command-labs"),
+            "",
+            UiChange::SwitchTab(Tab::Labs),
+        ),
+        ui_item(
+            &command_name!("command-contents"),
+            "",
+            UiChange::OpenDialog(Dialog::Contents),
+        ),
+        ui_item(
+            &command_name!("command-ring"),
+            "",
+            UiChange::SetMainView(MainView::Ring),
+        ),
+        ui_item(
+            &command_name!("command-sequence"),
+            "V",
+            UiChange::SetMainView(MainView::Sequence),
+        ),
+        ui_item(
+            &command_name!("command-compare"),
+            "",
+            UiChange::SetMainView(MainView::Compare),
+        ),
+        ui_item(
+            &command_name!("command-logs"),
+            "",
+            UiChange::ShowPanel(Panel::Logs),
+        ),
+        ui_item(
+            &command_name!("command-events"),
+            "",
+            UiChange::ShowPanel(Panel::Events),
+        ),
+        ui_item(
+            &command_name!("command-values"),
+            "",
+            UiChange::ShowPanel(Panel::Values),
+        ),
+        ui_item(
+            &command_name!("command-requests"),
+            "",
+            UiChange::ShowPanel(Panel::Requests),
+        ),
+        ui_item(
+            &command_name!("command-coming"),
+            "",
+            UiChange::ShowPanel(Panel::Next),
+        ),
+        ui_item(
+            &command_name!("command-metrics"),
+            "",
+            UiChange::ShowPanel(Panel::Metrics),
+        ),
+        ui_item(
+            &command_name!("command-properties"),
+            "",
+            UiChange::ShowPanel(Panel::Properties),
+        ),
+        ui_item(
+            &command_name!("command-lecture"),
+            "F",
+            UiChange::TogglePresentation,
+        ),
+        ui_item(
+            &command_name!("command-share"),
+            "S",
+            UiChange::OpenDialog(Dialog::Share),
+        ),
+        ui_item(
+            &command_name!("command-edit"),
+            "E",
+            UiChange::OpenDialog(Dialog::Edit),
+        ),
+        view_item(
+            &command_name!("command-again"),
+            "R",
+            UiCommand::Restart { new_seed: false },
+        ),
+        view_item(
+            &command_name!("command-other-timing"),
+            "Shift+R",
+            UiCommand::Restart { new_seed: true },
+        ),
+        ui_item(
+            &command_name!("command-traces"),
+            "",
+            UiChange::OpenDialog(Dialog::Traces),
+        ),
+        view_item(
+            &command_name!("command-save-svg"),
+            "",
+            UiCommand::SaveImage(ImageSubject::Cluster, ImageFormat::Svg),
+        ),
+        view_item(
+            &command_name!("command-save-png"),
+            "",
+            UiCommand::SaveImage(ImageSubject::Cluster, ImageFormat::Png),
+        ),
+        view_item(
+            &command_name!("command-save-logs-svg"),
+            "",
+            UiCommand::SaveImage(ImageSubject::Logs, ImageFormat::Svg),
+        ),
+        view_item(
+            &command_name!("command-save-logs-png"),
+            "",
+            UiCommand::SaveImage(ImageSubject::Logs, ImageFormat::Png),
+        ),
+        view_item(&command_name!("command-theme"), "", UiCommand::CycleTheme),
+        view_item(
+            &command_name!("command-language"),
+            "",
+            UiCommand::CycleLanguage,
+        ),
+        view_item(&command_name!("command-docs"), "", UiCommand::OpenDocs),
+        ui_item(
+            &command_name!("command-help"),
+            "?",
+            UiChange::OpenDialog(Dialog::Help),
+        ),
+    ]
+}
+
+/// Returns the global commands with these names, in the order of `names`.
+pub fn select_global_commands(names: &[CommandName]) -> Vec<CommandItem> {
+    let all = global_commands();
+    let found = names
+        .iter()
+        .filter_map(|label| all.iter().find(|item| item.name == label.name));
+    found.cloned().collect()
+}

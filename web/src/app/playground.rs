@@ -1,0 +1,143 @@
+//! The layout of the full playground: the header, the current tab and any open dialog.
+
+use std::rc::Rc;
+
+use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
+use raftworks_labs::{LabParameters, crdt};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
+use yew::prelude::*;
+
+use super::shortcuts::use_shortcuts;
+use super::url_sync::use_url_sync;
+use crate::components::caption::CaptionPane;
+use crate::components::cluster_pane::ClusterPane;
+use crate::components::cluster_svg::DisplayOptions;
+use crate::components::file_drop::use_dropped_file;
+use crate::components::header::header;
+use crate::components::hover::use_hover_highlighting;
+use crate::components::menu::use_menu_dismissal;
+use crate::components::mobile_action_bar::MobileActionBar;
+use crate::components::playback_controls::PlaybackControls;
+use crate::components::timeline::Timeline;
+use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+use crate::tabs::counterexample::use_failure;
+use crate::tabs::explore::Explore;
+use crate::tabs::lazy::{LazyModule, use_lazy};
+use crate::tabs::learn::Learn;
+
+/// Layout of the full playground.
+#[component]
+pub(super) fn Playground(ui: &UiContext) -> Html {
+    let (state, player) = (&ui.state, &ui.player);
+    use_shortcuts(ui);
+    use_menu_dismissal();
+    use_hover_highlighting(player);
+    use_application_tab(ui);
+    let dropped = use_dropped_file(ui);
+    let is_not_ring = state.main_view != MainView::Ring;
+    let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
+        !run.latest().violations().is_empty()
+    });
+    let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore);
+    let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab;
+    let lazy = use_lazy(ui, needs_lazy || *has_violations);
+    use_url_sync(ui);
+    let failure = use_failure(ui, lazy);
+    let lab = use_lab(ui, lazy);
+    let highlights = lab.as_ref().map(|lab| {
+        let what_if = Some(lab.overlay.clone());
+        Rc::new(DisplayOptions {
+            what_if,
+            ..DisplayOptions::default()
+        })
+    });
+    let highlights = highlights.or_else(|| failure.highlights.clone());
+    let main_view = match lazy.filter(|_| is_not_ring) {
+        Some(lazy) => (lazy.main_view)(ui),
+        None => html! { <ClusterPane ui={ui.clone()} {highlights} /> },
+    };
+    let class = classes!(
+        "player",
+        state.tab.key(),
+        state.is_presenting.then_some("lecture"),
+        state.is_sheet_open.then_some("sheet-up")
+    );
+    let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
+    let is_lab =
+        !shows_panels && lazy.is_some() && (state.tab.is_standalone_lab() || lab.is_some());
+    // State classes that the styles of several components depend on.
+    let page_class = classes!(
+        "page",
+        state.is_presenting.then_some("is-lecture"),
+        is_lab.then_some("is-lab"),
+        state.partition_side.is_some().then_some("is-cutting"),
+        failure.is_displayed(state.tab).then_some("is-broken"),
+    );
+    html! {
+        <div class={page_class}>
+            if !state.is_presenting {
+                { header(ui) }
+            }
+            <div class="room-for-it">
+                <main {class}>
+                    if let Some(lazy) = lazy.filter(|_| state.tab.is_standalone_lab() && !shows_panels) {
+                        { (lazy.standalone_lab)(ui) }
+                    } else if state.tab == Tab::Learn && !shows_panels {
+                        <Learn ui={ui.clone()} />
+                    } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
+                        { (lazy.break_it)(ui, failure.counterexample.clone()) }
+                    } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
+                        { (lazy.quorum_lab)(ui, lab) }
+                    } else {
+                        <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
+                        <Explore ..ui.clone() />
+                    }
+                    if !state.tab.is_standalone_lab() || shows_panels || lazy.is_none() {
+                        { main_view }
+                    }
+                    <MobileActionBar ..ui.clone() />
+                    <PlaybackControls ..ui.clone() />
+                    <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
+                </main>
+            </div>
+            if let Some(lazy) = lazy {
+                { (lazy.dialog)(ui, dropped) }
+            }
+        </div>
+    }
+}
+
+/// Switches to the Raft vs. CRDTs lab whenever a scenario with an application is loaded, from any
+/// source.
+#[hook]
+fn use_application_tab(ui: &UiContext) {
+    let has_app = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        run.scenario().cluster.application.is_some()
+    });
+    let ui = ui.clone();
+    use_effect_with(*has_app, move |has_app| {
+        if *has_app && ui.state.tab != crdt::TAB {
+            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(crdt::TAB)));
+        }
+    });
+}
+
+/// Returns the quorum lab's view model while that lab is open and no panel covers it.
+#[hook]
+fn use_lab(ui: &UiContext, lazy: Option<LazyModule>) -> Option<Rc<QuorumLabView>> {
+    let state = &ui.state;
+    let is_open = state.tab == Tab::Labs && state.panel == Panel::default();
+    let cache = use_memo((), |()| QuorumCache::default());
+    let key = (lazy.filter(|_| is_open), QuorumQuestion::of(state), cache);
+    let view = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        key,
+        |(lazy, question, cache), run, _| {
+            lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), question, cache)))
+        },
+    );
+    (*view).clone()
+}

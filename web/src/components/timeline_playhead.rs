@@ -1,0 +1,46 @@
+//! The playhead of the timeline: the marker that shows the current time, and its movement.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use raftworks_sim::Run;
+use raftworks_view::markup::number::tenths;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::player::Player;
+
+/// Renders the playhead as a line with a round handle.
+pub(super) fn playhead_marker(marker: NodeRef) -> Html {
+    html! {
+        <g ref={marker} class="playhead"><line y1="20" y2="54" /><circle cy="54" r="6" /></g>
+    }
+}
+
+/// Moves the playhead `marker` on every frame, along an axis that is `width` units wide and
+/// ends at `end_us`.
+#[hook]
+pub fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
+    let marker = marker.clone();
+    use_effect_with(
+        (player.clone(), player.clip().start_us, end_us, width),
+        move |(player, start_us, end_us, width)| {
+            let (start_us, end_us, width) = (*start_us, *end_us, *width);
+            let length_us = end_us.saturating_sub(start_us).max(1) as f64;
+            let last = Cell::new(-1.0);
+            let sink = move |_: &Run, now_us: u64| {
+                let x = now_us.saturating_sub(start_us) as f64 / length_us * width;
+                let x = x.clamp(1.0, (width - 1.0).max(1.0));
+                if (last.replace(x) - x).abs() > 0.04
+                    && let Some(marker) = marker.cast::<Element>()
+                {
+                    let _ =
+                        marker.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
+                }
+            };
+            let subscription = player.on_frame(Rc::new(sink));
+            player.redraw_now();
+            move || drop(subscription)
+        },
+    );
+}

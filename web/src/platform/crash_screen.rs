@@ -1,0 +1,34 @@
+//! Calls into `static/guard.js`, which shows an error and a recovery link after a panic.
+
+use std::panic::PanicHookInfo;
+
+use js_sys::{Function, Reflect};
+use wasm_bindgen::JsCast;
+
+use super::window;
+
+/// Reports a panic to the crash guard, a script that outlives this WebAssembly instance.
+pub fn report_panic(info: &PanicHookInfo<'_>) {
+    call_guard("panicked", &info.to_string());
+}
+
+/// Gives the crash guard a link that restores the current state after a panic.
+pub fn set_recovery_link(link: &str) {
+    call_guard("keep", link);
+}
+
+/// Gives the crash guard the localized strings to display after a panic.
+pub fn set_guard_strings(strings: &[&str]) {
+    call_guard("teach", &strings.join("\n"));
+}
+
+fn call_guard(method: &str, text: &str) {
+    let Some(window) = window() else { return };
+    let guard = Reflect::get(&window, &"raftworksGuard".into());
+    let Ok(guard) = guard else { return };
+    if let Ok(function) = Reflect::get(&guard, &method.into())
+        && let Some(function) = function.dyn_ref::<Function>()
+    {
+        let _ = function.call1(&guard, &text.into());
+    }
+}

@@ -1,0 +1,49 @@
+//! Saves text and images as downloads, and reads files that the user opens.
+
+use js_sys::Array;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Blob, BlobPropertyBag, HtmlCanvasElement, HtmlElement, Url};
+
+use super::document;
+
+/// Downloads `text` as a file with the given name and MIME type.
+pub fn save_text(name: &str, mime_type: &str, text: &str) {
+    let options = BlobPropertyBag::new();
+    options.set_type(mime_type);
+    let parts = Array::of1(&text.into());
+    if let Ok(blob) = Blob::new_with_str_sequence_and_options(&parts, &options) {
+        save(name, &blob);
+    }
+}
+
+/// Downloads the contents of a canvas as a PNG file.
+pub fn save_png(name: &'static str, canvas: &HtmlCanvasElement) {
+    let done = Closure::once_into_js(move |blob: JsValue| {
+        if let Ok(blob) = blob.dyn_into::<Blob>() {
+            save(name, &blob);
+        }
+    });
+    let _ = canvas.to_blob(done.unchecked_ref());
+}
+
+fn save(name: &str, blob: &Blob) {
+    let Ok(url) = Url::create_object_url_with_blob(blob) else {
+        return;
+    };
+    let link = document().and_then(|document| document.create_element("a").ok());
+    if let Some(link) = link.and_then(|link| link.dyn_into::<HtmlElement>().ok()) {
+        let _ = link.set_attribute("href", &url);
+        let _ = link.set_attribute("download", name);
+        link.click();
+    }
+    // The download has started, and the browser holds its own reference to the blob.
+    let _ = Url::revoke_object_url(&url);
+}
+
+/// Reads the byte range `from..to` of a file. Returns `None` if the read fails.
+pub async fn read_file_range(file: &web_sys::File, from: u64, to: u64) -> Option<Vec<u8>> {
+    let part = file.slice_with_f64_and_f64(from as f64, to as f64).ok()?;
+    let bytes = wasm_bindgen_futures::JsFuture::from(part.array_buffer());
+    Some(js_sys::Uint8Array::new(&bytes.await.ok()?).to_vec())
+}

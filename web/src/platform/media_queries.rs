@@ -1,0 +1,27 @@
+//! Media queries for the screen's width, the kind of pointer and reduced motion.
+
+use super::window;
+
+pub(super) fn media(query: &str) -> Option<web_sys::MediaQueryList> {
+    window()?.match_media(query).ok().flatten()
+}
+
+/// Returns whether the user prefers reduced motion.
+pub fn prefers_reduced_motion() -> bool {
+    media("(prefers-reduced-motion: reduce)").is_some_and(|query| query.matches())
+}
+
+/// Returns whether the primary pointer is coarse, as on a touchscreen.
+pub fn has_coarse_pointer() -> bool {
+    media("(pointer: coarse)").is_some_and(|query| query.matches())
+}
+
+/// Returns whether the viewport is phone-sized, so that panels are shown as bottom sheets.
+pub fn is_narrow() -> bool {
+    media("(max-width: 560px)").is_some_and(|query| query.matches())
+}
+
+/// Returns whether the single-column layout is active, which shows the selection in a bottom sheet.
+pub fn is_one_column() -> bool {
+    media("(max-width: 1000px)").is_some_and(|query| query.matches())
+}

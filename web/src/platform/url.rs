@@ -1,0 +1,72 @@
+//! Reads and changes the page's URL, and opens other URLs.
+
+use wasm_bindgen::JsValue;
+use web_sys::Url;
+
+use super::{document, root_attribute, window};
+
+/// Returns the URL's fragment, without `#`. A `srcdoc` frame has no URL, so the element passes
+/// the fragment in `data-fragment`.
+pub fn fragment() -> String {
+    let hash = root_attribute("data-fragment").or_else(|| window()?.location().hash().ok());
+    hash.unwrap_or_default().trim_start_matches('#').to_owned()
+}
+
+/// Returns the URL's query, without `?`. In a `srcdoc` frame it is in `data-query`.
+pub fn query() -> String {
+    let search = root_attribute("data-query").or_else(|| window()?.location().search().ok());
+    let search = search.unwrap_or_default();
+    search.trim_start_matches('?').to_owned()
+}
+
+/// Replaces the URL's query without navigating.
+pub fn set_query(query: &str) {
+    let Some(window) = window() else { return };
+    let hash = window.location().hash().unwrap_or_default();
+    set_url(&format!("?{query}{hash}"), false);
+}
+
+/// Sets the URL's fragment. Pushes a new history entry if `push` is set, and otherwise replaces the
+/// current one.
+pub fn set_fragment(fragment: &str, push: bool) {
+    set_url(&["#", fragment].concat(), push);
+}
+
+fn set_url(url: &str, push: bool) {
+    let Some(Ok(history)) = window().map(|window| window.history()) else {
+        return;
+    };
+    // If the browser rejects the update, the URL simply stays as it is.
+    let _ = if push {
+        history.push_state_with_url(&JsValue::NULL, "", Some(url))
+    } else {
+        history.replace_state_with_url(&JsValue::NULL, "", Some(url))
+    };
+}
+
+/// Returns the playground's URL with this fragment and the language, if one was chosen.
+///
+/// `embed.html` names the playground in `data-playground`. If that is empty, no playground is
+/// hosted and the result is only the fragment.
+pub fn playground_url(fragment: &str) -> String {
+    let Some(base) = document().and_then(|document| document.base_uri().ok().flatten()) else {
+        return String::new();
+    };
+    let playground = root_attribute("data-playground");
+    let url = Url::new_with_base(playground.as_deref().unwrap_or_default(), &base).ok();
+    let Some(url) = url.filter(|_| playground.as_deref() != Some("")) else {
+        return format!("#{fragment}");
+    };
+    let query = match raftworks_view::app::share_link::language(&query()) {
+        Some(language) => format!("?lang={}", language.code()),
+        None => String::new(),
+    };
+    format!("{}{}{query}#{fragment}", url.origin(), url.pathname())
+}
+
+/// Opens a URL in a new browser tab.
+pub fn open_tab(url: &str) {
+    if let Some(window) = window() {
+        let _ = window.open_with_url_and_target_and_features(url, "_blank", "noopener");
+    }
+}

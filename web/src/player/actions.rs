@@ -1,0 +1,76 @@
+//! Applies the user's actions, such as crashing a server, to the current run.
+
+use raftworks_sim::{Action, EventKind, SkipReason, Time, World};
+use raftworks_view::describe;
+
+use super::Player;
+
+/// Returns whether the actions derail the scenario's script, by disturbing the cluster in a way
+/// that it did not invite.
+fn takes_over(world: &World, actions: &[Action]) -> bool {
+    let disturbs = |action: &Action| {
+        let is_harmless =
+            action.is_request() || matches!(action, Action::Switch(_) | Action::TakeOver);
+        !is_harmless && !world.fulfills_invitation(action)
+    };
+    world.has_script() && actions.iter().any(disturbs)
+}
+
+impl Player {
+    /// Performs an action at the playhead. Any later events are kept in a separate branch.
+    pub fn act(&self, action: Action) {
+        self.act_all(vec![action]);
+    }
+
+    /// Performs several actions at the playhead, and shows a notice if all of them are skipped.
+    ///
+    /// An uninvited action that disturbs the cluster stops the scenario's script.
+    pub fn act_all(&self, actions: Vec<Action>) {
+        let Some(first) = actions.first() else {
+            return;
+        };
+        self.fork_if_in_past(first.to_string());
+        self.0.redo_stack.borrow_mut().clear();
+        if self.with(|run, _| takes_over(run.world(), &actions)) {
+            self.apply_action(Action::TakeOver);
+        }
+        let mut skip_reason = None;
+        let count = actions.len();
+        let mut done = 0;
+        for action in actions {
+            self.apply_action(action);
+            match self.last_skip_reason() {
+                Some(reason) => skip_reason = Some(reason),
+                None => done += 1,
+            }
+        }
+        if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {
+            self.notify(move || describe::skip_reason(&reason));
+        }
+        // A user who acts has finished reading the caption.
+        self.0.pacer.start_watching();
+    }
+
+    /// Returns the reason why the last event was skipped, if it was an action.
+    fn last_skip_reason(&self) -> Option<SkipReason> {
+        self.with(|run, _| match run.world().last_event().map(|e| &e.kind) {
+            Some(EventKind::Acted { skipped, .. }) => skipped.clone(),
+            _ => None,
+        })
+    }
+
+    /// Applies an action to the current run without forking a branch.
+    pub(super) fn apply_action(&self, action: Action) {
+        let at = Time(self.0.time_us.get() as u64);
+        self.0.run.borrow_mut().act(at, action);
+        let now = self.0.run.borrow().world().now().0 as f64;
+        self.0.time_us.set(self.0.time_us.get().max(now));
+        self.mark_changed();
+    }
+
+    /// Performs an action at the playhead. Returns the reason if the simulator skips it.
+    pub fn try_action(&self, action: Action) -> Result<(), SkipReason> {
+        self.act(action);
+        self.last_skip_reason().map_or(Ok(()), Err)
+    }
+}
