@@ -7,8 +7,8 @@
 //! To regenerate the expected output, run
 //! `RAFTWORKS_BLESS=1 cargo test -p raftworks-core transcripts::` and review the diff.
 
+mod format;
 mod script;
-mod words;
 mod world;
 
 use std::path::PathBuf;

@@ -11,7 +11,7 @@ use raftworks_core::{
 };
 
 use crate::common::{Bytes, TestMessage, accepted, append, at, rejected, request_vote, vote};
-use crate::transcripts::words;
+use crate::transcripts::format;
 use crate::transcripts::world::{TranscriptCluster, ids};
 
 /// Runs the commands in `text` and returns the transcript with freshly generated output.
@@ -263,7 +263,7 @@ fn propose(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         let proposed = host.server.propose(host.now, word.as_bytes().to_vec());
         match proposed {
             Ok(position) => {
-                let formatted = words::position(position);
+                let formatted = format::position(position);
                 world.record(format!("{id}: {word} is entry {formatted}"));
             }
             Err(refusal) => world.record(format!("{id}: refuses {word}: {refusal}")),
@@ -374,7 +374,7 @@ fn run_network_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         _ => {
             let flying = world.in_flight.clone();
             for message in flying {
-                let (from, to, what) = (message.from, message.to, words::body(&message.body));
+                let (from, to, what) = (message.from, message.to, format::body(&message.body));
                 world.record(format!("{from} -> {to} flies: {what}"));
             }
         }
@@ -461,11 +461,11 @@ fn run_admin_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         }
         "why" => {
             let status = server.commit_status(Index(line.number(1)));
-            Some(words::shorten_debug(&format!("{status:?}")))
+            Some(format::shorten_debug(&format!("{status:?}")))
         }
         "why-read" => {
             let status = server.read_status(ReadId(line.number(1)));
-            Some(words::shorten_debug(&format!("{status:?}")))
+            Some(format::shorten_debug(&format!("{status:?}")))
         }
         verb => {
             let change = match verb {

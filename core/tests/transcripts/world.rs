@@ -7,7 +7,7 @@ use raftworks_core::{Config, Configuration, Index, Members, Payload, ServerId, T
 
 use crate::common::invariants::{StateSample, check};
 use crate::common::{Bytes, Host, TestMessage, entries_after};
-use crate::transcripts::words;
+use crate::transcripts::format;
 
 pub(crate) struct TranscriptCluster {
     pub(crate) hosts: BTreeMap<u64, Host>,
@@ -121,14 +121,14 @@ impl TranscriptCluster {
             let notes = std::mem::take(&mut host.server.observer_mut().notes);
             let sent = std::mem::take(&mut host.sent);
             for note in notes {
-                let text = words::note(&note);
+                let text = format::note(&note);
                 if self.shows_timers || !text.starts_with("TimerReset") {
                     self.lines.push(format!("{id}: {text}"));
                 }
             }
             self.collect_reads(id);
             for message in sent {
-                let (to, what) = (message.to, words::body(&message.body));
+                let (to, what) = (message.to, format::body(&message.body));
                 let lost = self.cut_links.contains(&(id, to.0)) || !self.hosts.contains_key(&to.0);
                 let end = if lost { " (lost)" } else { "" };
                 self.lines
@@ -286,7 +286,7 @@ impl TranscriptCluster {
                 terms.join(" "),
                 server.commit_index(),
                 server.last_applied(),
-                words::configuration(server.configuration()),
+                format::configuration(server.configuration()),
             );
             self.record(line);
         }

@@ -123,7 +123,9 @@ mod tests {
     fn detects_unregistered_tests() {
         let is_unregistered = |file| is_unregistered_test(&Path::new("../..").join(file));
         assert!(is_unregistered("sim/tests/new.rs") && is_unregistered("sim/tests/new/main.rs"));
-        assert!(!is_unregistered("sim/tests/why.rs") && !is_unregistered("sim/tests/digests.rs"));
+        assert!(
+            !is_unregistered("sim/tests/causes.rs") && !is_unregistered("sim/tests/digests.rs")
+        );
         assert!(!is_unregistered("view/tests/new.rs"));
     }
 }

@@ -104,7 +104,7 @@ fn exported_test_matches_the_golden_file() {
     let text = export::as_test(&run(), "2 of a kind: cut & heal!");
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/run.rs.txt");
     let text = format!(
-        "//! What `export::as_test` writes; `tests/save.rs` compares and includes it.\n\n{text}"
+        "//! What `export::as_test` writes; `tests/export.rs` compares and includes it.\n\n{text}"
     );
     let text = text.replacen("//!", "//", 1);
     if std::env::var_os("RAFTWORKS_BLESS").is_some() {
@@ -114,7 +114,7 @@ fn exported_test_matches_the_golden_file() {
     assert_eq!(
         text,
         include_str!("saved/run.rs.txt"),
-        "behaviour changed? RAFTWORKS_BLESS=1 cargo test -p raftworks-sim save::"
+        "behaviour changed? RAFTWORKS_BLESS=1 cargo test -p raftworks-sim export::"
     );
 }
 
