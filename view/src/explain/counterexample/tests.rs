@@ -18,6 +18,17 @@ fn run_example(rule: Rule) -> Run {
     run
 }
 
+/// The CLI and the JSON reports print the simulator's `Display` text, and the playground prints
+/// the catalog's.
+#[test]
+fn english_violations_match_the_simulator() {
+    for rule in Rule::all() {
+        for violation in run_example(rule).world().violations() {
+            assert_eq!(crate::describe::violation(violation), violation.to_string());
+        }
+    }
+}
+
 #[test]
 fn every_rule_example_has_a_counterexample_in_every_language() {
     for rule in Rule::all() {
