@@ -65,7 +65,7 @@ fn exported_scenario_reproduces_the_run() {
         "at 900123us write \"a key\"=7\n",
         "at 1500001us timeout 2\n",
         "\nexpect leader by 1s\n",
-        "# It did not come out: expect always leader from 1s to 2s\n",
+        "# Failed expectation: expect always leader from 1s to 2s\n",
     ] {
         assert!(
             saved.text.contains(line),
@@ -90,11 +90,9 @@ fn export_reports_where_it_diverges() {
     let saved = export::as_scenario(&run);
     let event = saved.diverges_at.expect("it is another run");
     assert!(event <= 300 && event > 280, "{event}");
-    assert!(
-        saved
-            .text
-            .contains(&format!("# From event {event} on, this is another run"))
-    );
+    assert!(saved.text.contains(&format!(
+        "# From event {event} on, this differs from the original run"
+    )));
     Scenario::parse(&saved.text).expect("it is a scenario all the same");
 }
 

@@ -93,12 +93,12 @@ pub fn as_scenario(run: &Run) -> ExportedScenario {
     if let Some(event) = diverges_at {
         let _ = writeln!(
             text,
-            "# From event {event} on, this is another run: a step of a scenario comes first at its \
-             instant, and an action came later."
+            "# From event {event} on, this differs from the original run: scenario steps come first \
+             among simultaneous events, but an action came later."
         );
     }
     for line in failed {
-        let _ = writeln!(text, "# It did not come out: {line}");
+        let _ = writeln!(text, "# Failed expectation: {line}");
     }
     text.push_str(&scenario.to_string());
     ExportedScenario { text, diverges_at }

@@ -11,20 +11,20 @@ use store::machine::Write;
 use store::server;
 
 const USAGE: &str = "\
-store start ID ADDRESS...   start server ID of a cluster that begins with these addresses
-store join ID ADDRESS       start a server that is to be added
-store add ID ADDRESS        add it
-store remove ID             remove a server
-store alone ID ADDRESS...   the last resort when a majority is gone for ever: stop server ID, make
-                            it the only member, and start it and new ones; what only the others
-                            had is lost
-store get KEY
-store set KEY [VALUE]       without a value, the key is removed
-store swap KEY OLD NEW      set the value if it is the old one
+store start ID ADDRESS...   Start server ID of a new cluster with these addresses
+store join ID ADDRESS       Start a server that will be added to a running cluster
+store add ID ADDRESS        Add a server to the cluster
+store remove ID             Remove a server from the cluster
+store alone ID ADDRESS...   Recover from the permanent loss of a majority: make the stopped server
+                            ID the only member, then start it and add new servers. Entries that
+                            only the other servers had are lost
+store get KEY               Read a key
+store set KEY [VALUE]       Write a key, or remove it if no value is given
+store swap KEY OLD NEW      Write NEW if the current value is OLD
 
-A server is started again by the same words. What it must not forget is in the folder
-server-ID; when that is lost, never use the ID again. Clients look for servers at the
-addresses in the variable STORE, or else at ports 7001, 7002 and 7003 of this machine.";
+To restart a server, run the same command again. Its persistent state is in the directory
+server-ID. If that directory is lost, never reuse the ID. Clients connect to the addresses in
+the environment variable STORE, or else to ports 7001, 7002 and 7003 on localhost.";
 
 fn main() {
     if let Err(error) = spawn_server() {

@@ -33,7 +33,7 @@ const fn step(name: &'static str, description: &'static str, run: fn() -> TaskRe
     }
 }
 
-/// First phase, foreground.
+/// Steps that run first, in the foreground.
 const NATIVE: &[TaskStep] = &[
     step(
         "check",
