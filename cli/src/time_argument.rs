@@ -1,5 +1,6 @@
-//! Converts a command-line argument to a time in a simulation run. The argument is either a time or
-//! the first words of a caption, a line of narration that the scenario displays.
+//! Converts a command-line argument to a time in a simulation run. The argument can be a time, such
+//! as `1.2s`. It can also be the first words of a caption (a line of the scenario's narration),
+//! which stand for the time when that caption appears.
 
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};

@@ -1,5 +1,6 @@
-//! Deliberately incorrect code paths that run when a rule of Raft is disabled to show why it is
-//! needed. Most rules are disabled by skipping a check; this module covers those that need more.
+//! Deliberately incorrect code that shows what goes wrong when a rule of Raft is disabled.
+//! Disabling most rules just skips a check elsewhere in the crate. This module handles the rules
+//! that need extra code, for example to leave the vote out of the persisted state.
 //!
 //! Without the `ablation` feature, every rule is enabled and the compiler removes these branches.
 

@@ -1,5 +1,5 @@
-//! The actions that a server asks the application to perform, and the persistent state that it
-//! restarts from.
+//! Defines what a Raft server asks the application to do, such as send a message or write to disk.
+//! Also defines the saved state that the application passes back to the server after a restart.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;

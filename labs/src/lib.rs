@@ -1,5 +1,5 @@
-//! The labs: analyses of and experiments on a simulated Raft cluster, for the playground and the
-//! CLI.
+//! The labs: tools that analyze a simulated Raft cluster or run experiments on it. Both the browser
+//! playground and the CLI use them.
 //!
 //! Each folder holds one lab's model, view model and messages:
 //!

@@ -1,5 +1,6 @@
-//! Worker threads that run chunks of seeds from a shared queue. When the stop flag is set, each
-//! worker reports the part of its chunk that it has finished.
+//! The fuzzer's worker threads. Each worker takes a range of seeds from a shared queue and
+//! simulates one run per seed. If fuzzing is stopped early, the worker reports the results that it
+//! has so far.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Sender, channel};

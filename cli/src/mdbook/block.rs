@@ -1,4 +1,5 @@
-//! Finds the `raft` code blocks of a chapter and parses their options.
+//! Finds the code blocks marked `raft` in an mdBook chapter, and parses their options, such as
+//! `play` or `seed`. Each block describes a scenario for the simulator.
 
 use std::ops::Range;
 use std::path::Path;

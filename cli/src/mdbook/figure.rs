@@ -1,4 +1,5 @@
-//! Converts a `raft` code block to one line of HTML.
+//! Converts a `raft` code block in an mdBook chapter to one line of HTML. The HTML shows the
+//! block's scenario as source text, as a simulation that the reader can play, or as both.
 
 use std::fmt::Write as _;
 use std::sync::Arc;

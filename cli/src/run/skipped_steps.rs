@@ -1,4 +1,5 @@
-//! Finds the steps of a scenario that were skipped or never triggered.
+//! Finds the steps of a scenario that did not run. Either the step's action was impossible when it
+//! was due, or its time or trigger condition was never reached.
 
 use raftworks_sim::scenario::Schedule;
 use raftworks_sim::world::UpcomingKind;

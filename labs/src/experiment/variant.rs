@@ -1,4 +1,5 @@
-//! Variants of a scenario with some settings overridden, and parameter sweeps.
+//! Creates variants of a scenario by overriding some of its settings, so that an experiment can
+//! compare them. A *sweep*, such as `latency 1ms,5ms,20ms`, creates one variant for each value.
 //!
 //! Overrides are lines in the scenario language, separated by semicolons.
 

@@ -1,6 +1,6 @@
-//! Sets up the leader-crash experiment of §9.3 of the Raft paper for given election timeouts,
-//! network and disks, and summarizes how long it takes to elect a new leader. Each such setup is
-//! called a *case*.
+//! Sets up the experiment in §9.3 of the Raft paper: crash the leader and measure how long it takes
+//! to elect a new one. A *case* is one choice of election timeouts, network and disks. This module
+//! also summarizes the results of each case.
 
 use std::ops::Range;
 use std::sync::Arc;

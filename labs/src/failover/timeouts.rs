@@ -1,5 +1,5 @@
-//! The timeout lab, which recommends election timeouts for the user's cluster or for network
-//! conditions that they type in.
+//! The timeout lab, a playground page that recommends election timeouts. It takes the network and
+//! disk latencies from the user's simulated cluster, unless the user enters other values.
 
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use raftworks_sim::{DelayDistribution, Run, World};

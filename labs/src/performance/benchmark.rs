@@ -1,4 +1,5 @@
-//! Measures a metric for one or more variants of a scenario, all with the same seeds.
+//! Measures a metric, such as latency, for one or more variants of a scenario that differ in their
+//! settings. Every variant runs with the same seeds, so that the comparison is fair.
 
 use std::ops::Range;
 use std::sync::Arc;

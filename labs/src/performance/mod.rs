@@ -1,4 +1,5 @@
-//! The performance lab, which measures the user's own scenario.
+//! The performance lab, a playground page that simulates the user's scenario with many seeds to
+//! measure the cluster's performance, such as its latency and throughput.
 //!
 //! Depending on its parameters, it runs one of three experiments, each of which is also a CLI
 //! command: a [`benchmark`] (`bench`), a [`tuning`] search (`tune`) or a [`load`] test

@@ -1,4 +1,5 @@
-//! Searches for the settings that improve a metric the most.
+//! Searches for the cluster settings that give the best value of one metric, such as latency or
+//! failover time.
 //!
 //! The search is a coordinate descent. It tries the values of one parameter at a time, keeps each
 //! change that is a significant improvement, and repeats until a round changes nothing.

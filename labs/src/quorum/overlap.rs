@@ -1,4 +1,5 @@
-//! Finds disjoint quorums in unsafe quorum rules, and the safety violation that they allow.
+//! Shows why a choice of quorums is unsafe. It finds two quorums that have no server in common, and
+//! reports what can then go wrong: two leaders in one term, or a lost write.
 //!
 //! Raft requires every election quorum to overlap every other election quorum and every commit
 //! quorum.

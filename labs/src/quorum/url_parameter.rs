@@ -1,5 +1,5 @@
-//! Formats and parses the URL parameter that stores the question asked in the quorum lab, so that a
-//! link can restore it.
+//! Formats and parses the `ask` URL parameter. It records which analysis the user chose in the
+//! quorum lab, so that a link can open the same analysis:
 //!
 //! - `ask=turned 3 1-2`: what if server 3 and the link from server 1 to 2 fail (or recover, if they
 //!   are down)?

@@ -1,4 +1,5 @@
-//! Runs an attack and decides its outcome, from no effect to a violation of safety.
+//! Runs an attack on a simulated cluster and classifies the result. For example, the attack may be
+//! blocked, leave the cluster without a leader, or break one of Raft's safety properties.
 
 use std::sync::Arc;
 

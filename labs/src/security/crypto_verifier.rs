@@ -1,4 +1,5 @@
-//! Cross-checks the simulator's model of message protection against real cryptography.
+//! Checks that the simulator, which only imitates message authentication and encryption, accepts
+//! and rejects the same messages as real cryptography.
 //!
 //! For speed, the simulator only tracks which keys protect each message. [`CryptoVerifier`]
 //! observes a run, really seals and opens every message between servers, and records each case in

@@ -1,4 +1,5 @@
-//! Real cryptography for simulated messages.
+//! Authenticates, encrypts and signs the messages between simulated servers, using real
+//! cryptographic algorithms.
 //!
 //! Messages are authenticated with HMAC-SHA-256 (RFC 2104), encrypted with ChaCha20-Poly1305 (RFC
 //! 8439) and signed with Ed25519 (RFC 8032). Link keys come from X25519 (RFC 7748) and HKDF (RFC

@@ -1,4 +1,6 @@
-//! The URL parameter of the security lab, such as `ask=replay-heartbeat keys`.
+//! Reads and writes the URL parameter that selects an attack and a protection level in the security
+//! lab. For example, `ask=replay-heartbeat keys` selects the attack `replay-heartbeat` and the
+//! level `keys`.
 
 use raftworks_sim::{PROTECTIONS, World};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};

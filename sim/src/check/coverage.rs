@@ -1,4 +1,5 @@
-//! Coverage counters for simulation runs.
+//! Counts how often each kind of situation occurs in a simulation run, such as a candidate becoming
+//! leader.
 //!
 //! A run without violations proves little if little happened in it. These counters record message
 //! deliveries and losses, Raft decisions, role changes, actions, events, effects and property

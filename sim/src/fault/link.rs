@@ -1,4 +1,6 @@
-//! Link faults: partitions, clogging, flapping and capacity limits.
+//! Injects faults into network links. A link can be cut by a partition, hold messages back until it
+//! is released (clogging), go down and up repeatedly (flapping), or drop messages when too many are
+//! in flight.
 
 use raftworks_core::{ServerId, Time};
 

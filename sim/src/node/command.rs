@@ -1,4 +1,5 @@
-//! Commands for the replicated key-value store: set, compare-and-set, and read through the log.
+//! Commands for the replicated key-value store: set, compare-and-set and read. A read command is
+//! appended to the Raft log just like a write.
 //!
 //! ```
 //! use raftworks_sim::{ClientId, Command};

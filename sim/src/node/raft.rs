@@ -1,4 +1,5 @@
-//! The Raft node that runs on a host, and the only module with access to the core's `Server`.
+//! Wraps the Raft library's `Server` so that it can run on a simulated machine (a host). No other
+//! module of the simulator has access to the `Server`.
 //!
 //! The rest of the simulator treats a [`SimNode`] as a black box with two interfaces:
 //!

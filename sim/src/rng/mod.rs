@@ -1,4 +1,5 @@
-//! Keyed (counter-based) random number generation.
+//! Random numbers for the simulator. Each number is a hash of the seed and a key that identifies
+//! what the number is for.
 //!
 //! A conventional RNG is a stream, so one extra call shifts every later value. Here, each value is
 //! a pure function of the seed, a purpose and a key. For example, the latency of the third

@@ -1,4 +1,5 @@
-//! The "expected …" part of a parse error.
+//! Describes what the scenario parser expected to find where it reported an error, such as a
+//! keyword or a number within a limit.
 //!
 //! It is structured data so that front ends can localize it. The `Display` implementation provides
 //! the English text.

@@ -1,4 +1,5 @@
-//! Scheduler for the steps of a scenario.
+//! Decides when each step of a scenario runs. A step, such as `crash leader`, runs either at a
+//! given time or after a given event.
 //!
 //! A step is armed at the start of the run or, if it begins with `then`, when the preceding step
 //! runs. A timed step then goes straight into the queue. A triggered step waits for a matching

@@ -1,4 +1,6 @@
-//! A parsed scenario: its cluster, steps, triggers, captions and expectations.
+//! The syntax tree of a scenario, which is a script for a simulation run. A scenario sets up a
+//! cluster, lists steps such as crashing the leader at a given time, and states what to check
+//! during the run.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Validation across the lines of a parsed scenario.
+//! Finds the errors in a parsed scenario that cannot be detected from one line alone.
 //!
 //! Checks that names are defined, that servers and clients exist, that heartbeats are shorter than
 //! election timeouts, that repeated attacks are bounded, and that expectation deadlines are within

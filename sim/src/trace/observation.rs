@@ -1,5 +1,6 @@
-//! Implementation-neutral records of a Raft server's state. Everything but the server's name is
-//! optional, so a trace can report as little as it knows.
+//! Defines `Observation`, a record of one server's state (term, role, log and so on) in a trace
+//! from any Raft implementation. Only the server's name is required, because implementations differ
+//! in what they report.
 
 use std::sync::Arc;
 

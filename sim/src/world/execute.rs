@@ -1,4 +1,5 @@
-//! Execution of actions.
+//! Applies an action, such as crashing a server or partitioning the network, to the simulated
+//! cluster. An action names its servers with selectors, such as `leader`.
 //!
 //! An action runs in two phases: its selectors are resolved to server IDs, and then it is applied
 //! to those servers. Helpers that return `bool` report whether they changed anything, so that an

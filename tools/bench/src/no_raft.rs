@@ -1,5 +1,5 @@
-//! Adapter for noraft 0.7.1. The library leaves storing and sending commands to the caller, so that
-//! cost is not measured.
+//! Runs the benchmarks on `noraft` 0.7.1, another Raft library. `noraft` does not store or send
+//! commands itself, so its results exclude that cost.
 
 use std::collections::VecDeque;
 

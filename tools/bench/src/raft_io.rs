@@ -1,4 +1,5 @@
-//! Adapter for raft-io 1.0.
+//! Lets the benchmark run `raft-io` 1.0, another Raft library, by implementing the `Library` trait
+//! for it.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,5 @@
-//! Adapter for raft-rs 0.7, with `batch_append` enabled.
+//! Runs a cluster of raft-rs 0.7 servers in memory, so that the benchmark can compare that library
+//! with Raftworks. The raft-rs option `batch_append` is enabled.
 
 use std::collections::VecDeque;
 

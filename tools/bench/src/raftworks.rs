@@ -1,4 +1,4 @@
-//! Adapter for `raftworks-core`.
+//! Runs a cluster of `raftworks-core` servers in memory for the benchmark.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Searches for a run in which the user's own cluster fails because a rule is disabled.
+//! Shows why a Raft rule is needed, such as saving votes to disk. It disables the rule in the
+//! cluster that the user is simulating, and searches for a run that fails as a result.
 //!
 //! The search forks the run at the playhead and fuzzes each fork until it violates the property
 //! that the rule protects. It then shrinks that run. It is slow, so it runs in Web Workers.

@@ -1,4 +1,5 @@
-//! Settings of the embedded player: its views, its controls and the part of the run it plays.
+//! Settings for a simulation that is embedded in another web page: which views to show, which
+//! controls to offer, and which part of the run to play.
 
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};

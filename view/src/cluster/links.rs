@@ -1,5 +1,6 @@
-//! Static elements between the servers in the cluster view: links, the partition line, and arrows
-//! for the messages that led to a violation.
+//! Draws the lines between the servers in the cluster diagram: network links and the boundary of a
+//! partition. After an invariant is violated, it also draws arrows for the messages that led to the
+//! violation.
 
 use std::fmt::Write as _;
 

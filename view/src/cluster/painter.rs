@@ -1,4 +1,5 @@
-//! Assembles the cluster view, caching parts from one event to the next.
+//! Draws the whole cluster view as a list of SVG parts, and caches the links and messages for the
+//! next redraw.
 //!
 //! A cluster of 25 servers can have hundreds of links and messages, of which an event changes only
 //! a few. Unchanged parts are reused rather than drawn again.

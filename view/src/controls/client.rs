@@ -1,4 +1,5 @@
-//! Controls for a selected client.
+//! Builds the controls that appear when the user selects a simulated client, such as its request
+//! rate and timeout.
 //!
 //! Client 0 belongs to the user, and its controls act immediately. The other clients generate a
 //! workload defined by the scenario, so changing their settings restarts the run.

@@ -1,5 +1,6 @@
-//! Computes the practical effect of a control's value, which is shown as a hint next to the
-//! control.
+//! Computes the hint that appears next to a simulation setting and explains its effect. For
+//! example, the hint for message loss gives the probability that a follower misses every heartbeat
+//! within an election timeout.
 //!
 //! Most hints compare three durations: the network round trip, a disk write and the election
 //! timeout (§5.6: `broadcastTime ≪ electionTimeout`). This module produces only the numbers, which

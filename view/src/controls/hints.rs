@@ -1,4 +1,5 @@
-//! Text of the hint that explains the effect of a control's value.
+//! Writes the one-sentence hint that tells the user what effect a setting has. For example, a hint
+//! warns when a link's round-trip time is close to the election timeout.
 
 use super::{Consequence, labels};
 use crate::i18n::duration;

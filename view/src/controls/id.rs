@@ -1,5 +1,5 @@
-//! Defines an identifier for each of the playground's buttons, sliders and other controls, with the
-//! key that identifies it in the DOM.
+//! Identifiers for the playground's buttons, sliders and other controls. Each `ControlId` also has
+//! a string that names the control in the DOM, such as `restart-server`.
 
 /// Defines [`ControlId`] from a table of variants and their keys in the DOM.
 macro_rules! controls {

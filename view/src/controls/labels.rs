@@ -1,4 +1,5 @@
-//! Labels and descriptions of the controls, their values and the Raft options.
+//! Localized labels and tooltips for the playground's controls, such as the button that crashes a
+//! server. Also names the values and Raft options that the user can choose.
 
 use raftworks_sim::{ResourceLimit, Rule, ServerOverride, Setting};
 

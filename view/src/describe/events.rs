@@ -1,4 +1,5 @@
-//! Describes each event in one sentence, with the Raft paper's terms for it.
+//! Describes a simulation event, such as the delivery of a message, in one sentence for the user.
+//! The sentences use the terminology of the Raft paper.
 
 use raftworks_sim::{
     Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,

@@ -1,4 +1,5 @@
-//! Localized names and sentences for the simulator's values, shared by all features.
+//! Turns simulator data, such as events, messages and server roles, into text in the user's
+//! language. This text is shared by all parts of the UI.
 //!
 //! Each function chooses a message from the catalogs (see [`crate::i18n`]) and supplies its
 //! arguments. Text that only one feature needs lives with that feature.

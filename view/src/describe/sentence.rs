@@ -1,5 +1,6 @@
-//! A type for a localized sentence about a run, paired with a restatement in the Raft paper's terms
-//! and the section of the paper that explains it.
+//! Defines `Sentence`, a localized description of something that happened in a run. Each sentence
+//! also carries the same statement in the Raft paper's terms, and a reference to the relevant
+//! section of the paper.
 
 /// A sentence about the run, with the passage of the paper that explains it.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,4 +1,5 @@
-//! Describes property violations, and why a run was stopped.
+//! Text that tells the user which correctness property a run violated and how, such as by electing
+//! two leaders in one term. Also explains why the simulator aborted a run.
 
 use raftworks_sim::{
     AbortReason, ConfigurationRule, Property, SnapshotFault, Violation, ViolationDetail,

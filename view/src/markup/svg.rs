@@ -1,4 +1,4 @@
-//! A minimal SVG writer, and a diff of its output.
+//! Builds SVG markup from simple shapes and text, and finds the differences between two drawings.
 //!
 //! The playground and exported files use the same markup. [`edits`] compares two drawings with the
 //! same structure, so that the front end can update DOM nodes in place.

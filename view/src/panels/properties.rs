@@ -1,4 +1,5 @@
-//! View model of the properties panel: every checked property and its first violation.
+//! Computes the contents of the properties panel. The panel lists each property that the simulator
+//! checks, such as Election Safety, with its first violation if there is one.
 
 use raftworks_sim::World;
 

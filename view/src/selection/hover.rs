@@ -1,4 +1,4 @@
-//! Linked hover highlighting across views.
+//! Decides what to highlight when the user hovers over a server, a message or a log entry.
 //!
 //! Each hoverable element is described by a [`HoverTarget`]: the servers and clients that it
 //! involves, and a range of log indexes. Hovering over one element highlights the related ones in

@@ -1,5 +1,6 @@
-//! Helps playback slow down so that the user can read each caption. It estimates a caption's
-//! reading time, and simulates ahead to find out when the next caption will replace it.
+//! Helps playback slow down so that the user can read each caption (a line of the scenario's
+//! narration). This module estimates the reading time, and simulates ahead to find out when the
+//! next caption appears.
 
 use raftworks_sim::{Run, World};
 

@@ -1,6 +1,6 @@
-//! View models of the trace viewer, which steps through a recorded execution of a Raft cluster.
-//! They list the trace's records and show what is known about each server after the selected
-//! record.
+//! Prepares the data that the trace viewer displays. A trace is a recorded execution of a Raft
+//! cluster. The viewer lists its records and shows what is known about each server after the
+//! selected record.
 
 use std::ops::Range;
 

@@ -1,4 +1,6 @@
-//! The embedded player: the caption, the views that the author selected, and playback controls.
+//! A compact version of the playground that other web pages can embed. It shows a simulation run
+//! with a caption, playback controls and the views that the page's author chose, such as the
+//! cluster view.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! The root component, which renders either the full playground or the embedded player.
+//! The root component of the web application. It renders either the full playground or the
+//! *embedded player*, a compact view of a simulation for use in other web pages.
 //!
 //! All UI state is one `AppState` value, updated by a reducer. Components never change it directly:
 //! they emit commands, which the root executes.

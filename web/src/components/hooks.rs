@@ -1,4 +1,5 @@
-//! Hooks that re-render a component when the player, the language or an element's size changes.
+//! Yew hooks that re-render a component when the simulation or its playback state changes, the user
+//! switches language, or a DOM element is resized.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! Patches the cluster view's SVG elements to match a list of parts.
+//! Updates the SVG drawing of the cluster in the DOM. Each frame is described by a list of
+//! `SvgPart` values, and each part is one SVG group, such as a server or a message.
 //!
 //! DOM calls dominate the cost of a frame, and garbage collection of discarded elements is the most
 //! expensive of all. So only differences are written, and the element of a delivered message is

@@ -1,4 +1,5 @@
-//! The timeline: a chart of the run that can be scrubbed by pointer or keyboard.
+//! The timeline: a chart of the simulation run over time. The user drags along it, or uses the
+//! keyboard, to move to any moment of the run.
 //!
 //! Labels mark notable events. Clicking one seeks to its event.
 

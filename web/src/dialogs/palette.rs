@@ -1,4 +1,4 @@
-//! The command palette.
+//! The command palette: a dialog in which the user searches for a playground command and runs it.
 //!
 //! Commands are matched by name or by synonym, and any scenario action can be typed in full.
 

@@ -1,4 +1,6 @@
-//! Builds proofs of equivocation from real signatures.
+//! Simulates an attack and builds a proof that a server equivocated, that is, sent two messages
+//! that contradict each other. The proof contains both messages and the server's signatures on
+//! them.
 //!
 //! Only the threat lab needs the signature code, so it is a separate download that starts when the
 //! user asks for a proof.

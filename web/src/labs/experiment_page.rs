@@ -1,6 +1,6 @@
-//! Page layout for the labs that measure many simulation runs (failover and performance). It runs
-//! the lab's experiment, and shows a caption, a form, buttons and a chart that updates as results
-//! arrive.
+//! The page shared by the failover lab and the performance lab. Both labs take measurements from
+//! many simulation runs. The page starts those runs, shows a form for their settings, and updates a
+//! chart as results arrive.
 
 use std::rc::Rc;
 

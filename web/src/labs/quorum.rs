@@ -1,4 +1,5 @@
-//! The quorum lab.
+//! The quorum lab: a playground page where the user explores fault tolerance, quorum sizes, leader
+//! placement and membership changes.
 //!
 //! The lab answers what-if questions about the user's cluster. Hypothetical changes do not affect
 //! the run until the user applies them.

@@ -1,5 +1,6 @@
-//! The threat lab: runs every attack against every level of protection, and lets the user play any
-//! combination.
+//! The threat lab: a playground page that simulates attacks on a cluster, such as forged messages.
+//! It shows the outcome of each attack at each level of message protection, and the user can watch
+//! any of these runs.
 
 use std::cell::RefCell;
 use std::rc::Rc;

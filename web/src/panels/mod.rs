@@ -1,5 +1,6 @@
-//! Lazily loaded panels, and the views that can replace the cluster drawing. A panel's view model
-//! has the same name in `view/src/panels/`.
+//! The playground's panels, such as the log table, and the views that can replace the cluster
+//! drawing, such as the sequence diagram. They are loaded on demand. The data that a panel shows
+//! comes from the module of the same name in `view/src/panels/`.
 //!
 //! To add a panel, create its module and add a match arm to [`panel`].
 

@@ -1,4 +1,5 @@
-//! Checks that apply to a whole run: linearizability, recovery (liveness) and coverage.
+//! Shows the results of three checks on the whole run: whether the client history is linearizable,
+//! whether the cluster recovers once faults end, and which Raft behavior the run exercised.
 
 use raftworks_view::panels::run_checks;
 use raftworks_view::panels::run_checks::{

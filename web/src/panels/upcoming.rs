@@ -1,4 +1,5 @@
-//! Panel of upcoming events, for single-stepping. Buttons trigger, hold, release or drop each one.
+//! Panel that lists the simulation's next events, such as message deliveries and timeouts. The user
+//! can make an event happen now, and can hold back, release or drop a message.
 
 use raftworks_view::panels::upcoming;
 use raftworks_view::panels::upcoming::{UpcomingButton, UpcomingRow, upcoming_events};

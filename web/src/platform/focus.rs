@@ -1,4 +1,5 @@
-//! Keyboard focus management, and a type-ahead buffer for input fields that are still loading.
+//! Moves the keyboard focus. Also buffers the characters that the user types before an input field
+//! has appeared, so that they are not lost.
 
 use std::cell::RefCell;
 

@@ -1,4 +1,4 @@
-//! Watches an element's visibility and size.
+//! Calls a callback when a DOM element enters or leaves the viewport, or changes size.
 
 use js_sys::Array;
 use wasm_bindgen::closure::Closure;

@@ -1,4 +1,5 @@
-//! Both ends of the connection to Web Workers (`static/worker.js`).
+//! Starts the Web Workers (`static/worker.js`) that run simulations in the background, and passes
+//! messages between them and the page. The code for both sides is here.
 //!
 //! Messages are the enums of [`raftworks_labs::worker`], converted to JavaScript values.
 

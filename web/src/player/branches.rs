@@ -1,5 +1,6 @@
-//! Manages a run's alternative histories, called *branches*. If the user rewinds and then acts, the
-//! player forks a new branch, and the original events remain available on the old one.
+//! Manages a run's alternative histories, called *branches*. If the user rewinds the run and then
+//! changes something, such as crashing a server, a new branch starts. The old branch keeps the
+//! original events.
 //!
 //! Rerunning the same seed with a different setting also creates a branch.
 

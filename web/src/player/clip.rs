@@ -1,4 +1,5 @@
-//! Limits playback to the time range that an embed selects with `start`, `end` and `loop`.
+//! Limits playback to part of a run when the playground is embedded in another page. The page's
+//! `start` and `end` settings select the time range, and `loop` repeats it.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Incremental event search.
+//! Finds the events of a run that match the user's search query, and moves playback to the next or
+//! previous match.
 //!
 //! The run is scanned in slices, so that the page stays responsive. A request for the next or
 //! previous match stays pending until the scan has reached it, and may extend the run.

@@ -1,5 +1,5 @@
-//! Loads scenarios, share links and embeds into the player, and creates the link to the current
-//! run.
+//! Opens a simulation run for playback, from a scenario, a shared link or the settings of an
+//! embedding page. Also creates the link for sharing the current run.
 
 use std::sync::Arc;
 

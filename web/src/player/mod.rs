@@ -1,4 +1,5 @@
-//! The player: owns the current run, the playhead, the playback speed and the frame loop.
+//! `Player` plays a simulation run in the browser, much like a video player. It owns the run, the
+//! current position in it (the playhead), the playback speed and the animation loop.
 //!
 //! The simulation lives here, outside Yew, and views observe it in two ways. [`Player::on_change`]
 //! reports discrete changes, such as a new event, after which components re-render.

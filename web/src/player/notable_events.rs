@@ -1,4 +1,6 @@
-//! Seeks to notable events: elections, leader changes, commits, actions, violations and captions.
+//! Moves playback to a notable event, skipping routine ones such as heartbeats. Notable events are
+//! elections, leader changes, commits, actions such as crashing a server, safety violations and
+//! narration captions.
 
 use raftworks_sim::{EventFlags, EventSummary, Time};
 use raftworks_view::t;

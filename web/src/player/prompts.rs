@@ -1,5 +1,6 @@
-//! Pauses playback when a scenario prompts the user to answer a question, to predict an outcome by
-//! picking a server (a *bet*) or to perform an action, and stores the user's responses.
+//! Pauses playback when a scenario needs input from the user, and stores the responses. A scenario
+//! can ask the user to answer a quiz question, to perform an action, or to predict an outcome by
+//! picking a server (a *bet*).
 
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Replays a run up to a distant event in slices, so that the page stays responsive.
+//! Fast-forwards a run to a distant event. The work is split into short time slices, so that the
+//! page stays responsive.
 //!
 //! A link can point two million events into a run. The replay moves the real playhead, so
 //! the user sees it advance, and cancelling leaves the run at the event it has reached.

@@ -1,5 +1,6 @@
-//! Holds playback until the user has had time to read each *cue*. A cue is a timed caption that
-//! comes from the UI (such as the CRDT lab's commentary) rather than from the scenario.
+//! Delays playback so that the user has time to read each caption that a tab supplies, such as the
+//! CRDT lab's commentary. The code calls these captions *cues*, to distinguish them from the
+//! captions in a scenario file.
 
 use super::Player;
 

@@ -1,4 +1,5 @@
-//! Undo and redo of the user's actions. Each branch has its own redo stack.
+//! Undoes and redoes the user's actions, such as crashing a server. Each branch (an alternative
+//! history of the run) has its own redo stack.
 
 use raftworks_sim::Action;
 use raftworks_view::app::share_link;

@@ -1,4 +1,5 @@
-//! The lazily loaded module: panels, dialogs, the sequence diagram, "Break it" and the labs.
+//! Entry points to the parts of the playground that are downloaded separately from the main code:
+//! the panels, the dialogs, the sequence diagram, the "Break it" tab and the labs.
 //!
 //! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
 //! [`LazyModule`] into a WebAssembly module of its own. Without it, there is nothing to download.

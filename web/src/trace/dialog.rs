@@ -1,4 +1,5 @@
-//! The trace dialog: imports a trace, exports the current run as one, and shows the results.
+//! The dialog for traces, which are recorded executions of a Raft cluster. The user can export the
+//! current run as a trace, or import a trace and see the results of checking it.
 
 use raftworks_sim::trace::{InvariantResult, InvariantStatus};
 use raftworks_view::{t, trace};

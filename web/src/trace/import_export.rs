@@ -1,4 +1,5 @@
-//! Imports and exports traces in time slices, so that the page stays responsive.
+//! Imports and exports traces (recorded executions of a Raft cluster). The work is done a few
+//! milliseconds at a time, so that the page stays responsive.
 //!
 //! A task continues when the dialog is closed, and its result is kept until the next task starts.
 

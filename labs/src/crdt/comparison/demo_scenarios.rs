@@ -1,5 +1,5 @@
-//! Demonstration scenarios for the example applications that compare Raft with CRDTs. Each
-//! application has one built-in scenario, which can be adapted to the servers, links and timeouts
+//! Built-in scenarios for comparing Raft with CRDTs. There is one for each example application,
+//! such as a shopping cart or a bank. A scenario can be adapted to the servers, links and timeouts
 //! of the user's cluster.
 
 use std::sync::Arc;

@@ -1,5 +1,6 @@
-//! Results of comparing Raft with CRDTs: availability during a partition, conflicts, convergence
-//! and the application's invariant.
+//! The results of running one application on both Raft and CRDTs: which requests succeeded during a
+//! partition, which conflicted, whether the servers converged, and whether the application's
+//! invariant held.
 
 use std::collections::BTreeMap;
 

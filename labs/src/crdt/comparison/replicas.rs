@@ -1,5 +1,5 @@
-//! The CRDT side of the comparison: each server responds to its clients without coordination and
-//! periodically gossips its updates to a few peers.
+//! Simulates the CRDT replicas for the lab that compares CRDTs with Raft. Each server answers its
+//! clients without consulting the others, and periodically gossips its updates to a few peers.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! The line chart of a one-parameter sweep, with a confidence band.
+//! Draws a line chart of how a measurement changes as one parameter varies, such as commit latency
+//! against cluster size. A band around the line shows the 95% confidence interval.
 
 use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 

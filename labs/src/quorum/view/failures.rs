@@ -1,5 +1,5 @@
-//! Fault tolerance view: shows how many more servers can fail after the user has hypothetically
-//! stopped servers or cut links.
+//! The quorum lab's view of fault tolerance. The user marks servers as stopped or links as cut,
+//! without changing the run. The view then shows how many more servers can fail.
 
 use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};

@@ -1,4 +1,5 @@
-//! View model of the quorum lab.
+//! Computes the text, data and buttons for the quorum lab, a playground page for exploring quorums
+//! and fault tolerance.
 //!
 //! The lab answers four questions about the user's cluster: how many servers can fail, how to
 //! change the voters, which server should be leader, and whether given quorum sizes are safe.

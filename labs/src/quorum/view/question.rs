@@ -1,4 +1,5 @@
-//! Questions that the user can ask in the quorum lab, and their command palette entries.
+//! The analyses that the quorum lab offers, and their entries in the command palette. Each answers
+//! one question about the user's cluster, such as "How many more servers can fail?"
 
 use raftworks_sim::{Members, Quorums, ServerId, World};
 use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};

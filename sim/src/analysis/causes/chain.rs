@@ -1,5 +1,5 @@
-//! Traces an event back through its causes: a delivery to the send, a completed write to the event
-//! that issued it, and an election to the missed heartbeats before it.
+//! Explains why an event happened by following its causes back in time. For example, a message
+//! arrived because a server sent it, and an election started because a follower missed heartbeats.
 
 use raftworks_core::{ElectionReason, Note, ServerId, Term, VoteRefusal};
 

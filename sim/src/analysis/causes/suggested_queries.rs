@@ -1,4 +1,5 @@
-//! Chooses the "why?" questions to offer for the cluster, a server or a client.
+//! Suggests questions that the user can ask the simulator about the cluster, a server or a client,
+//! such as "Why is this entry not committed?" or "Why is this client waiting?"
 
 use raftworks_core::{Index, Role, ServerId};
 

@@ -1,5 +1,5 @@
-//! Append-only list that keeps the history of client operations bounded by evicting its older half
-//! when it is full. Clones share storage.
+//! An append-only list of limited size, used for the history of client operations. When the list is
+//! full, it drops its older half. Clones of the list share their storage.
 
 use crate::replay::chunked_vec::ChunkedVec;
 

@@ -1,5 +1,5 @@
-//! Runs the linearizability search on one key of a [`History`], and maps the result back to
-//! operation numbers.
+//! Checks whether the client operations on one key are linearizable. The result refers to each
+//! operation by its number in the `History`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
-//! Counts how many of the operations not yet linearized read or write each register value. The
-//! search uses the counts to avoid overwriting a value that is still needed and cannot be written
-//! again.
+//! Helps the linearizability search skip dead ends by counting the remaining reads and writes of
+//! each value. For example, if a remaining read returned 5 and no remaining operation writes 5, the
+//! search must not overwrite 5 yet.
 
 use super::{RegisterCall, RegisterOp, RegisterValue};
 

@@ -1,5 +1,6 @@
-//! Cache of visited search states, each a set of linearized operations and the resulting register
-//! value.
+//! Remembers the states that the linearizability search has visited, so that it explores none
+//! twice. A state consists of the operations ordered so far and the register value that they
+//! produce.
 //!
 //! The bit set of completed operations is stored without its leading all-ones words, and both sets
 //! without their trailing zero words. The size of a state therefore depends on the number of

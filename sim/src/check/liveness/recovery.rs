@@ -1,5 +1,6 @@
-//! Watches a simulation for the point at which faults stop for a quorum of servers, and then checks
-//! that those servers recover in time.
+//! Checks that the cluster recovers from faults. The check starts when a `settle` action repairs
+//! the faults of a quorum of servers. Those servers must then elect a leader and answer clients
+//! within a time limit.
 
 use super::{LivenessChecker, LivenessVerdict};
 use crate::world::World;

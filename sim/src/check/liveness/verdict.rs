@@ -1,5 +1,5 @@
-//! The conditions that a quorum of servers must reach once its faults are repaired, such as
-//! agreeing on a leader and answering clients, and the results of checking them.
+//! Defines the requirements and results of the liveness check. For example, once the faults of a
+//! quorum are repaired, its servers must agree on a leader and answer clients within a time limit.
 
 use std::fmt;
 

@@ -1,5 +1,5 @@
-//! Guards of the specification: the conditions under which each part of a server's state may
-//! change.
+//! Checks whether the Raft specification allows a change to a server's state. Each condition is
+//! called a guard. For example, a candidate may become leader only if it has votes from a quorum.
 
 use raftworks_core::{Body, Configuration, Entry, Index, Members, Message, Role, ServerId, Term};
 

@@ -1,5 +1,6 @@
-//! Handles a forced reconfiguration, in which an operator overrides a server's membership after the
-//! permanent loss of a quorum.
+//! Updates the invariant checker's records after a forced reconfiguration. In a forced
+//! reconfiguration, an operator overwrites one server's list of cluster members because the cluster
+//! has permanently lost its quorum.
 //!
 //! Committed entries that this server lacks are deliberately lost. The loss is reported once, and
 //! later events are checked against the surviving log. Clients may still observe the loss, which

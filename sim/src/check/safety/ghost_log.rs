@@ -1,4 +1,5 @@
-//! The ghost log: the committed entries, as determined by the checker itself.
+//! The invariant checker's own record of which log entries are committed. It is called the *ghost
+//! log* because it exists only for checking, and no server can see it.
 //!
 //! An entry is committed once a quorum has persisted it, or a later entry, while their current term
 //! was that entry's term (§5.4.2). The servers' commit indexes play no part in this, since a buggy

@@ -1,4 +1,5 @@
-//! Hash-chained copies of the servers' logs.
+//! The invariant checker's copy of each server's log. It stores terms and hashes instead of
+//! commands.
 //!
 //! Each entry stores a hash of the log up to and including itself, so two log prefixes can be
 //! compared in constant time.

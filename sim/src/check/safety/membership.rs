@@ -1,6 +1,6 @@
-//! Checks that a leader starts a membership change only when it may (I18), and warns if old and new
-//! quorums need not overlap (I19). Also re-evaluates earlier entries, which the new configuration
-//! may commit.
+//! Checks that a leader follows the rules for membership changes, such as one change at a time
+//! (property I18). Warns if an old and a new quorum could share no server (I19). Also checks
+//! whether earlier entries count as committed under the new configuration.
 
 use raftworks_core::{Configuration, Index, ServerId, Term};
 

@@ -1,5 +1,5 @@
-//! Invariant checker: evaluates 24 [`Property`] checks during a run, each at the event where it
-//! could first fail.
+//! The invariant checker. It checks 24 properties during a simulation run, such as "each term has
+//! at most one leader". A `Property` is checked whenever an event could violate it.
 //!
 //! The checker shares no logic with the Raft implementation. It observes servers from the outside
 //! (messages, log changes, completed disk writes, elections, applied entries and public getters)

@@ -1,4 +1,5 @@
-//! Quorum arithmetic on bit sets, implemented independently of the Raft library.
+//! Decides for the safety checker whether a set of servers is a quorum, using one bit per server.
+//! It does not reuse the Raft library's quorum logic, so that it can catch bugs in that logic.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! Exactly-once check (I21): each command takes effect once, and a duplicate gets the original
-//! response.
+//! Checks that each client command takes effect only once, and that a retry gets the same response
+//! as the original. This is the exactly-once property, number I21 in the simulator's list.
 
 use raftworks_core::Index;
 

@@ -1,4 +1,5 @@
-//! Descriptions of property violations, and their human-readable messages.
+//! Types that record a violation of a safety property, such as two leaders in one term, and format
+//! it as a readable message.
 
 use std::fmt;
 

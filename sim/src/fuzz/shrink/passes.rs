@@ -1,4 +1,5 @@
-//! The ordered list of shrinking passes.
+//! Lists the shrinking passes in the order in which they run. Each pass tries one way to simplify a
+//! failing scenario, such as removing a step.
 //!
 //! A pass maps the best scenario so far and a cursor, counted from 0, to a candidate. Each
 //! candidate is simpler by a measure that no later pass makes worse, so shrinking terminates.

@@ -1,5 +1,5 @@
-//! Shrinking passes that remove clients, reset settings to their defaults one at a time, and try
-//! small seeds.
+//! Shrinking passes that simplify the setup of a failing scenario. They remove clients, reset
+//! settings to their defaults, and try a smaller number as the random seed.
 
 use super::passes::PassResult;
 use super::target::FailurePoint;

@@ -1,5 +1,5 @@
-//! Shrinking passes that remove steps by delta debugging: in ever smaller chunks, then singly, then
-//! in pairs.
+//! Shortens a failing scenario by trying to remove its steps (delta debugging). The passes try ever
+//! smaller chunks of steps, then single steps, then pairs.
 
 use super::passes::PassResult;
 use super::target::FailurePoint;

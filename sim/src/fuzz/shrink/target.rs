@@ -1,5 +1,5 @@
-//! Identifies the failure, such as a violated invariant, that a scenario must still produce while
-//! it is being minimized, and detects that failure in a run.
+//! Defines which failure to preserve while shrinking a scenario, such as the violation of one
+//! particular invariant. Also checks whether a run still has that failure.
 
 use std::sync::Arc;
 

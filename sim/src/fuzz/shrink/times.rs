@@ -1,4 +1,6 @@
-//! Shrinking passes that end the run earlier, round step times and sort the steps.
+//! Simplifies the timing of a failing scenario that the fuzzer found. The passes in this module try
+//! ending the scenario at the failure, rounding the times of its steps, and sorting the steps by
+//! time.
 
 use raftworks_core::Time;
 

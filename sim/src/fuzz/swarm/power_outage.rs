@@ -1,5 +1,5 @@
-//! Targeted fault schedule with repeated cluster-wide power outages, each in the middle of an
-//! election.
+//! Generates fuzzing scenarios with repeated power outages. Each outage crashes all servers in the
+//! middle of an election.
 //!
 //! The network is much faster than the disks. If a server sends a message before persisting the
 //! state behind it, its peers receive the message and the crash then erases that state.

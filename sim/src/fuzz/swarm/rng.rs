@@ -1,5 +1,6 @@
-//! Keyed RNG for the fuzzer. Each decision has its own key, so adding a fault type does not change
-//! the values drawn for other purposes.
+//! Random numbers for the fuzzer. Each number is computed from the seed and a key that names the
+//! decision, such as how many servers to create. Adding a new kind of fault therefore does not
+//! change the numbers for other decisions.
 
 use crate::rng::{KeyedRng, MILLION, Purpose};
 

@@ -1,5 +1,6 @@
-//! Generates fault schedules in which a deposed leader still believes that it leads. They look for
-//! bugs in reads and leader leases, including followers that vote while a lease is valid.
+//! Generates fuzzing scenarios in which a deposed leader still believes that it leads. These
+//! scenarios expose bugs in reads and leader leases. One such bug is a follower that grants a vote
+//! while the leader's lease is still valid.
 //!
 //! Under random faults, a deposed leader usually learns of the new term before a client reaches it.
 //! These scenarios widen that window. The network and disks are fast, one client keeps reading from

@@ -1,4 +1,5 @@
-//! Parses and prints actions, server selectors and message IDs.
+//! Parses and prints the actions of the scenario language, such as `crash leader`. This includes
+//! the arguments that select a server (here `leader`) or identify a message.
 
 use std::fmt::{self, Display, Formatter};
 

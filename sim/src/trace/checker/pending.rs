@@ -1,5 +1,5 @@
-//! Postpones the check that a quorum backed an election or commit until the relevant lines of the
-//! trace have been read.
+//! Checks that each election and commit in a trace had the support of a quorum. The check may have
+//! to wait for later lines of the trace.
 //!
 //! The votes or entries that justify a leader's action may appear in later lines, either with the
 //! same timestamp or because they were logged late. A check that does not pass immediately is

@@ -1,4 +1,4 @@
-//! Streaming trace import.
+//! Imports a trace (a recorded execution of a Raft cluster) from JSON, one line at a time.
 //!
 //! The format is detected from the first non-blank line. Every trace is checked against the
 //! invariants as far as its data allows. A Raftworks trace is also replayed and compared line by

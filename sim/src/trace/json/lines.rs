@@ -1,5 +1,5 @@
-//! Decodes the lines of an untrusted trace, enforcing limits on line length, nesting depth and line
-//! count before parsing.
+//! Parses each line of a trace file as JSON. The file is untrusted, so a line is rejected before
+//! parsing if it is too long or too deeply nested, or if the file has too many lines.
 
 use serde_json::Value;
 

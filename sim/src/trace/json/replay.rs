@@ -1,5 +1,6 @@
-//! Replays a Raftworks trace. The header fully determines the run, so every later line can be
-//! regenerated and compared.
+//! Verifies a trace file that Raftworks exported by simulating the run again. The file's header
+//! holds the scenario, the seed and the user's actions, so every later line can be regenerated and
+//! compared with the file.
 
 use std::fmt;
 use std::sync::Arc;

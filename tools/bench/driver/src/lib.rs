@@ -1,4 +1,5 @@
-//! A minimal driver that `cargo xtask size` builds to measure the core's size in WebAssembly.
+//! A minimal application that uses `raftworks-core`. `cargo xtask size` compiles it to WebAssembly
+//! to measure the library's code size.
 //!
 //! It connects three servers through a message queue and exercises each of their operations, so
 //! that the linker cannot discard them.

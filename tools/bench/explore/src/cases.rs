@@ -1,5 +1,5 @@
-//! The model checking cases. Allowing every fault at once would make the state space too large, so
-//! each case allows a different combination.
+//! The cases that the model checker explores. Each case allows only some kinds of fault, because
+//! allowing all of them at once would make the state space too large.
 
 use raftworks_core::{Change, ServerId};
 

@@ -1,5 +1,6 @@
-//! The safety properties that the model checker verifies in every state. An additional condition
-//! confirms that the search reaches states with conflicting logs.
+//! The safety properties that the model checker verifies in every state, such as Log Matching.
+//! `has_conflict` is a sanity check: it shows that the search is deep enough to reach a state in
+//! which two logs conflict.
 
 use std::sync::Arc;
 

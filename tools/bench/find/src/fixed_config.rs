@@ -1,5 +1,6 @@
-//! Conventional fuzzing as a baseline for swarm testing: every seed uses the same cluster and fault
-//! distribution, and only the random choices differ.
+//! A conventional fuzzer, which uses the same cluster settings and fault probabilities for every
+//! seed. The benchmark compares it with swarm testing, in which each seed also picks its own
+//! settings and kinds of fault.
 //!
 //! There are five servers, with 5% message loss, 2% duplication and a latency of 5 to 25 ms. One of
 //! six types of fault occurs about every half second.

@@ -1,6 +1,7 @@
-//! The fuzzers that this benchmark uses to detect a disabled rule of Raft. Like
-//! `raftworks fuzz --disable-rule`, they simulate consecutive seeds, check 24 properties after
-//! every event and require the cluster to recover once the faults stop.
+//! The fuzzers in this benchmark, which disables one of Raft's rules and measures how soon a
+//! failure is found. Like `raftworks fuzz --disable-rule`, they simulate one run per seed. A run
+//! fails if it violates one of 24 properties, or if the cluster does not recover after the faults
+//! stop.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Measures how quickly different testing strategies detect a disabled rule of Raft.
+//! Compares how quickly fuzzing and model checking find bugs. Each bug is created by disabling one
+//! of Raft's rules, such as voting only once per term.
 //!
 //! For each rule, it reports the median over many trials of five strategies: swarm fuzzing, swarm
 //! fuzzing without membership changes, fuzzing with fixed settings, and Stateright's breadth-first

@@ -1,5 +1,6 @@
-//! The model checkers that this benchmark uses to detect a disabled rule of Raft: breadth-first
-//! search and random walks with Stateright. Both check five safety properties in each state.
+//! Runs the Stateright model checker on Raft with one rule disabled, so that the benchmark can
+//! measure how quickly it finds the resulting bug. It uses either breadth-first search or random
+//! walks, and checks five safety properties in each state.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};

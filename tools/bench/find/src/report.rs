@@ -1,4 +1,5 @@
-//! Aggregates trial results and prints them as a table.
+//! Prints a table of how quickly each testing strategy found each bug (a disabled Raft rule). It
+//! shows the median time and number of attempts over all trials.
 
 use raftworks_sim::Rule;
 

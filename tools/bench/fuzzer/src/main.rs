@@ -1,4 +1,5 @@
-//! Fuzzes consecutive seeds until one fails or the time limit is reached.
+//! A minimal fuzzer. It runs one random simulation per seed, counting up from a given seed, until a
+//! simulation fails or the time limit is reached.
 //!
 //! Usage: `fuzzer FIRST-SEED SECONDS`. On a failure, prints the seed, the CPU time in seconds and
 //! the name of the failure. Mutation testing builds this program against a mutated core, because it

@@ -1,4 +1,6 @@
-//! Rewrites a source file to contain all of its mutants.
+//! Inserts mutants into a source file for mutation testing. A mutant is a small deliberate bug,
+//! such as a swapped operator. The rewritten file holds all mutants at once, so it is compiled only
+//! once.
 //!
 //! The mutation operators are those of `cargo-mutants`. Each mutation is guarded by a comparison of
 //! its ID with the active one, so that it can be selected at run time.

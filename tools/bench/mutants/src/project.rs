@@ -1,4 +1,6 @@
-//! Builds the test binaries of a copy of the core that contains all mutants.
+//! Builds the test binaries for mutation testing. It copies `raftworks-core` and inserts all
+//! mutants (small deliberate bugs) into the copy. `RAFTWORKS_MUTANT` selects the active mutant at
+//! run time.
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -1,4 +1,5 @@
-//! Runs the core's tests against one mutant at a time.
+//! Runs the tests of `raftworks-core` against one mutant at a time, to see whether they catch it. A
+//! mutant is a version of the code with one deliberate bug.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

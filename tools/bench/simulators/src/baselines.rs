@@ -1,5 +1,6 @@
-//! Runs the benchmark's heartbeat exchange on madsim and turmoil, the two simulators that Raftworks
-//! is compared with. Heartbeats are filled with zeros and responses with ones.
+//! Runs the benchmark on two other simulators, madsim and turmoil, for comparison with Raftworks.
+//! One node sends heartbeats (filled with zeros), and the other nodes send responses (filled with
+//! ones).
 
 use std::cell::Cell;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

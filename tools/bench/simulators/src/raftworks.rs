@@ -1,5 +1,5 @@
-//! Sets up and runs the simulated Raft clusters that measure the Raftworks simulator in the
-//! comparison with madsim and turmoil.
+//! Runs the benchmark on the Raftworks simulator, by simulating Raft clusters. The results are
+//! compared with those of two other simulators, madsim and turmoil.
 
 use std::sync::Arc;
 use std::time::Duration;

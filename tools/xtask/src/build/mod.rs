@@ -1,4 +1,4 @@
-//! Tasks that produce the playground and the site.
+//! The `cargo xtask` commands that build the browser playground and the project's website.
 //!
 //! - [`playground`]: the optimized build, which uses [`code_splitting`] and [`service_worker`].
 //! - [`site`]: the playground together with the book and the API documentation.

@@ -1,4 +1,6 @@
-//! Packs and tests `raft-playground`, the npm package with the element and the player's files.
+//! Packs and tests the `raft-playground` npm package, which embeds a simulated Raft cluster in a
+//! web page. The package contains a custom HTML element and the scripts, styles and WebAssembly
+//! that the element loads.
 
 use std::ffi::OsStr;
 use std::fs;

@@ -1,4 +1,5 @@
-//! `cargo xtask serve`: Trunk's development server, plus the book.
+//! `cargo xtask serve`: serves the playground and the documentation (the book) locally. It uses the
+//! development server of Trunk, a build tool for Rust web apps.
 
 use std::net::TcpListener;
 use std::path::Path;

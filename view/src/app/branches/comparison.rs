@@ -1,5 +1,6 @@
-//! Compares two alternative runs side by side. It finds the event at which they diverge, and lists
-//! the server state that differs at each run's current playback position.
+//! Compares two branches of a simulation, such as one in which the user crashed the leader and one
+//! in which they did not. It finds the event at which they diverge, and lists how the servers
+//! differ. Each branch is compared at its own playback position.
 
 use raftworks_sim::{ClusterSettings, DelayDistribution, Host, Run, ServerId, Setting};
 

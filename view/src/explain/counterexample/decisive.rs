@@ -1,6 +1,6 @@
-//! Finds the point of no return in a run that fails because a rule of Raft is disabled. This
-//! *decisive event* is the last one before which re-enabling the rule would still have prevented
-//! the failure.
+//! Finds the point of no return, or *decisive event*, in a run that fails because a Raft rule is
+//! disabled. Re-enabling the rule just before this event prevents the failure. Re-enabling it any
+//! later does not.
 //!
 //! The search bisects over the run. Each probe replays it from one event with the rule enabled and
 //! with the same actions. Random choices are keyed by their cause, so the rule is the only

@@ -1,6 +1,6 @@
-//! Selects the property violation at which playback stops. It prefers the first one that does real
-//! harm, such as two leaders in a term, to earlier protocol errors that have had no consequences
-//! yet.
+//! Chooses where playback stops when a run violates several safety properties. It prefers the first
+//! harmful violation, such as two leaders in one term. An earlier violation, such as a server
+//! voting twice, may have done no harm yet.
 
 use std::cmp::Reverse;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
-//! Explains a failed run as a short counterexample: the few events that led to the failure, and the
-//! servers and messages to highlight. One step is marked as decisive, because a disabled rule would
-//! have changed its outcome.
+//! Explains a failed run as a counterexample: a short list of the events that led to the failure,
+//! with servers and messages to highlight. If a Raft rule was disabled, the last event at which
+//! that rule could have prevented the failure is marked as *decisive*.
 //!
 //! The first violated property is often only a precursor. For example, a server votes twice before
 //! a term has two leaders. The counterexample explains the harmful violation, not the precursor.

@@ -1,4 +1,5 @@
-//! Detects stalls caused by disabling a liveness rule.
+//! Detects that a cluster is stuck because the user disabled a liveness rule: a rule of Raft that
+//! is needed for progress but not for safety.
 //!
 //! Without such a rule no safety property fails, but the cluster stops making progress. Stalls are
 //! detected only in the rule's example scenario, whose expectations define what should have

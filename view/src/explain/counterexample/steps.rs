@@ -1,5 +1,5 @@
-//! Selects the events that a counterexample shows, by scoring each event for its relevance to the
-//! violation.
+//! Picks the few events that best explain how a run came to violate an invariant. Events are scored
+//! by relevance, and the best ones are shown to the user as a counterexample.
 
 use raftworks_sim::{
     Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Run, ServerId, Term,

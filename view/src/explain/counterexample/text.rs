@@ -1,4 +1,5 @@
-//! The sentences of a counterexample: what went wrong, and how the disabled rule would have
+//! Text that explains a counterexample: a run that fails because one of Raft's rules was disabled.
+//! The text says what went wrong, such as two leaders in one term, and how the rule would have
 //! prevented it.
 
 use raftworks_sim::{Property, Rule, ViolationDetail};

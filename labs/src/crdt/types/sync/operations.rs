@@ -1,4 +1,6 @@
-//! Operation-based synchronization over causal broadcast (Baquero, Almeida and Shoker 2014).
+//! Keeps CRDT replicas in sync by sending each update to every peer. Updates are applied in causal
+//! order: each one after all the updates that its sender had seen (Baquero, Almeida and Shoker
+//! 2014).
 //!
 //! Each replica resends its own operations to every peer until they are acknowledged, and never
 //! relays those of other replicas. An operation that arrives before its causal dependencies is

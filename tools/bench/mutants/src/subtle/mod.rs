@@ -1,4 +1,5 @@
-//! Measures how quickly the fuzzer detects each handwritten mutant.
+//! Measures how quickly the fuzzer finds bugs that were planted on purpose. These bugs, called
+//! mutants, are written by hand and listed in `catalog`.
 //!
 //! All mutants are compiled into one fuzzer binary and activated one at a time.
 
