@@ -5,7 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 
 use crate::diagnostic::with_help;
-use crate::fuzz::record::{self, FuzzTotals};
+use crate::fuzz::result_file;
+use crate::fuzz::result_file::FuzzTotals;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::output::{print, print_json, success_if, verdict};
 
@@ -28,7 +29,7 @@ pub(crate) struct MergeArguments {
 pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
     let mut totals = FuzzTotals::default();
     for path in &arguments.files {
-        for record in record::read(path)? {
+        for record in result_file::read(path)? {
             totals.add(&record, &path.display().to_string())?;
         }
     }

@@ -30,7 +30,7 @@ pub mod worker;
 use experiment::MeasuringLab;
 use failover::elections::{ElectionLab, ElectionParameters};
 use failover::reproduction::Figure16Parameters;
-use failover::timeouts::{TimeoutLab, TimeoutParameters};
+use failover::timeout_lab::{TimeoutLab, TimeoutParameters};
 pub use parameters::LabParameters;
 use performance::{PerformanceLab, PerformanceParameters};
 use raftworks_sim::World;

@@ -7,10 +7,10 @@ use raftworks_view::app::state::{AppState, MainView};
 use raftworks_view::selection::Selection;
 
 use super::*;
-use crate::failover::case::ElectionTiming;
-use crate::failover::timeouts::ConditionField;
+use crate::failover::leader_crash::ElectionTiming;
+use crate::failover::timeout_lab::ConditionField;
 use crate::performance::PerformanceGoal;
-use crate::quorum::plan::ChangeStrategy;
+use crate::quorum::membership_plan::ChangeStrategy;
 use crate::quorum::reduce;
 use crate::quorum::view::{QuorumQuestion, WhatIf};
 use crate::security::Threat;

@@ -46,7 +46,7 @@ pub fn handle(request: &WorkerRequest, respond: &mut dyn FnMut(WorkerResponse)) 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::failover::case::ElectionTiming;
+    use crate::failover::leader_crash::ElectionTiming;
     use crate::failover::presets::FailoverPreset;
 
     fn round_trip<T: Serialize + for<'de> Deserialize<'de>>(message: &T) -> T {

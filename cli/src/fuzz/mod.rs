@@ -1,9 +1,9 @@
 //! `raftworks fuzz`: searches for failures by simulating many random seeds in parallel. Results are
 //! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
-//! `run_seed` runs one seed, `record` defines the result format, and `threads` manages the threads.
+//! `run_seed` runs one seed, `result_file` defines the result format, and `threads` manages the threads.
 
-pub(crate) mod record;
+pub(crate) mod result_file;
 pub(crate) mod run_seed;
 pub(crate) mod seeds;
 mod threads;
@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
-use record::FuzzTotals;
+use result_file::FuzzTotals;
 use run_seed::{FuzzFailure, FuzzSource};
 use seeds::{SeedRange, parse_seeds};
 
@@ -63,7 +63,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let mut totals = FuzzTotals::default();
     let results = arguments.json_lines.as_ref();
     if let Some(path) = results.filter(|path| arguments.resume && path.exists()) {
-        for record in record::read(path)? {
+        for record in result_file::read(path)? {
             totals.add(&record, &path.display().to_string())?;
         }
         totals.check_source(&source.name())?;

@@ -10,7 +10,7 @@ use std::thread;
 use raftworks_sim::Coverage;
 use raftworks_sim::trace::engine_digest;
 
-use super::record::FuzzRecord;
+use super::result_file::FuzzRecord;
 use super::run_seed::FuzzSource;
 use super::seeds::SeedRange;
 

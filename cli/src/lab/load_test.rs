@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::Args;
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::statistics::Statistic;
-use raftworks_labs::performance::load::{LoadReport, LoadTest};
+use raftworks_labs::performance::load_test::{LoadReport, LoadTest};
 use serde_json::{Value, json};
 
 use super::experiment_output::{

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
-use raftworks_sim::analysis::impact::{ImpactRecorder, ImpactReport};
+use raftworks_sim::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult, parse_time};
 use raftworks_sim::trace::json::{caption_count, json_line};

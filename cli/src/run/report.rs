@@ -91,8 +91,8 @@ struct ActionReport<'a> {
     waiting: usize,
 }
 
-impl<'a> From<&'a raftworks_sim::analysis::impact::ImpactReport> for ActionReport<'a> {
-    fn from(report: &'a raftworks_sim::analysis::impact::ImpactReport) -> ActionReport<'a> {
+impl<'a> From<&'a raftworks_sim::analysis::action_impact::ImpactReport> for ActionReport<'a> {
+    fn from(report: &'a raftworks_sim::analysis::action_impact::ImpactReport) -> ActionReport<'a> {
         ActionReport {
             time_us: report.at.0,
             action: &report.action,

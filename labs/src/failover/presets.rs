@@ -1,6 +1,6 @@
 //! Published failover experiments, with their setups and results.
 
-use super::case::{CRASHES, ElectionTiming, FailoverCase, PublishedValue};
+use super::leader_crash::{CRASHES, ElectionTiming, FailoverCase, PublishedValue};
 use crate::experiment::outage::ElectionEnd;
 use crate::experiment::statistics::Statistic;
 

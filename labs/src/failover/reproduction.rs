@@ -8,7 +8,7 @@ use raftworks_sim::{Run, World};
 use raftworks_view::app::share_link::{LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 
-use super::case::{Agreement, FailoverResults};
+use super::leader_crash::{Agreement, FailoverResults};
 use super::presets::{FIGURE_16_QUANTILES, FailoverPreset, UPPER_HALF_LEN};
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::CsvWriter;

@@ -2,19 +2,19 @@
 //! measure the cluster's performance, such as its latency and throughput.
 //!
 //! Depending on its parameters, it runs one of three experiments, each of which is also a CLI
-//! command: a [`benchmark`] (`bench`), a [`tuning`] search (`tune`) or a [`load`] test
+//! command: a [`benchmark`] (`bench`), a [`tuning`] search (`tune`) or a [`load_test`] test
 //! (`load-test`).
 
 pub mod benchmark;
 pub mod labels;
-pub mod load;
+pub mod load_test;
 mod parameters;
 pub mod tuning;
 
 use std::ops::Range;
 
 use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
-use load::{LoadReport, LoadTest};
+use load_test::{LoadReport, LoadTest};
 pub use parameters::{PerformanceGoal, PerformanceParameters};
 use raftworks_sim::replay::export;
 use raftworks_sim::scenario::{Directive, ScenarioStep};

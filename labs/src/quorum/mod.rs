@@ -5,9 +5,9 @@
 
 pub mod advice;
 pub mod labels;
+pub mod membership_plan;
 pub mod overlap;
 pub mod placement;
-pub mod plan;
 pub mod tolerance;
 mod url_parameter;
 pub mod view;

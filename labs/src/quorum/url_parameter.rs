@@ -13,7 +13,7 @@ use raftworks_sim::{Quorums, ServerId, World};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 
-use super::plan::ChangeStrategy;
+use super::membership_plan::ChangeStrategy;
 use super::view::{QuorumQuestion, WhatIf};
 use crate::parameters::{LabParameters, MAIN_PARAM, parse_parameter};
 

@@ -1,12 +1,12 @@
 //! Explanations and reports derived from a run. The simulation does not depend on them.
 //!
 //! - [`causes`]: causal explanations, such as why an election started.
-//! - [`impact`]: the downtime and other costs of one action.
+//! - [`action_impact`]: the downtime and other costs of one action.
 //! - `remedies`: suggested actions that would restore availability.
 //! - `report`: a serializable snapshot of a cluster (requires the `report` feature).
 
+pub mod action_impact;
 pub mod causes;
-pub mod impact;
 mod remedies;
 #[cfg(feature = "report")]
 pub mod report;

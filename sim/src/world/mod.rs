@@ -15,7 +15,7 @@
 //! - [`action`]: the actions that a user or scenario can perform.
 //! - `execute`, `admin` and `selector`: execution of actions, and resolution of their targets.
 //! - [`event`]: the record of one step.
-//! - `timers` and `upcoming`: the next wake-up times, and a preview of the pending events.
+//! - `wake_up_cache` and `upcoming`: the next wake-up times, and a preview of the pending events.
 //! - [`abort`]: reasons for ending a run early.
 //!
 //! # Examples
@@ -45,8 +45,8 @@ pub(crate) mod execute;
 pub(crate) mod rule;
 mod selector;
 pub mod settings;
-mod timers;
 mod upcoming;
+mod wake_up_cache;
 
 use std::sync::Arc;
 
@@ -54,8 +54,8 @@ use abort::AbortReason;
 use event::Event;
 use raftworks_core::{Entry, ServerId, Time};
 use settings::ClusterSettings;
-use timers::Timers;
 pub use upcoming::{UpcomingEvent, UpcomingKind};
+use wake_up_cache::Timers;
 
 use crate::check::coverage::Coverage;
 use crate::check::history::History;

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::driver::{BrowserKind, WebDriver};
-use crate::failure::TestError;
-pub(crate) use crate::failure::TestResult;
+use crate::error::TestError;
+pub(crate) use crate::error::TestResult;
 use crate::session::WebDriverSession;
 
 /// Timeout for [`Browser::wait`]. Tests poll for a condition instead of sleeping.

@@ -6,14 +6,14 @@
 mod benchmarks;
 mod browser;
 mod driver;
-mod failure;
+mod error;
 mod hosts;
 mod loading_time;
 mod screenshots;
 mod server;
 mod session;
 mod tests;
-mod views;
+mod ui_states;
 
 use std::path::PathBuf;
 use std::process::ExitCode;

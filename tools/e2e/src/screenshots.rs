@@ -10,7 +10,7 @@ use crate::browser::{Browser, DeviceProfile, TestResult};
 use crate::driver::{BrowserKind, WebDriver};
 use crate::server::TestServer;
 use crate::tests::{BrowserTest, chromium_only, test};
-use crate::views::VIEWS;
+use crate::ui_states::VIEWS;
 
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
 

@@ -7,7 +7,7 @@ use ureq::RequestBuilder;
 
 use crate::browser::DeviceProfile;
 use crate::driver::{BrowserKind, WebDriver};
-use crate::failure::{TestError, TestResult};
+use crate::error::{TestError, TestResult};
 
 /// Approximate minimum width of a window with toolbars, in CSS pixels.
 const MIN_WINDOW_WIDTH: u32 = 500;

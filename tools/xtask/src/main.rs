@@ -56,7 +56,7 @@ fn main() -> ExitCode {
         Command::Serve(arguments) => build::serve::run(&arguments),
         Command::Build => build::playground::build(),
         Command::Site(arguments) => build::site::run(&arguments),
-        Command::Check => ci::check::all(),
+        Command::Check => ci::static_checks::all(),
         Command::Test(arguments) => ci::test::run(&arguments),
         Command::Campaign(arguments) => measure::campaign::run(&arguments),
         Command::Size => build::playground::build().and_then(|()| build::size::print()),

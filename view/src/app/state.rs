@@ -11,7 +11,7 @@ use raftworks_sim::ServerId;
 use raftworks_sim::analysis::causes::CausalQuery;
 
 use crate::app::embedding::{EmbedControls, Embedding};
-use crate::explain::preflight::PreflightWarning;
+use crate::explain::confirmation::PreflightWarning;
 use crate::selection::Selection;
 
 /// A tab of the playground, or one of the labs within the *Labs* tab. Switching tabs keeps the run.

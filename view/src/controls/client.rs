@@ -7,7 +7,7 @@
 use raftworks_sim::scenario::{DisplayMicros, Percent};
 use raftworks_sim::{Action, ClientSettings, DelayDistribution, KeyDistribution, ReadMode, Run};
 
-use super::consequence::{request_rate, round_trip_us};
+use super::hint_values::{request_rate, round_trip_us};
 use super::setup::SetupChange;
 use super::{
     Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlInput, ControlTopic,

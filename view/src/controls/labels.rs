@@ -3,7 +3,7 @@
 
 use raftworks_sim::{ResourceLimit, Rule, ServerOverride, Setting};
 
-use super::timer_check::TimerWarning;
+use super::timer_warning::TimerWarning;
 use super::{ControlId, ControlTopic, DiskCondition, LatencyModel, LinkScope, OptionGroup};
 use crate::describe::rule_text;
 use crate::i18n::duration;

@@ -9,12 +9,12 @@
 //! - `options`, `setup`, `rule_switches`: Raft options, the initial setup, and rules that can be
 //!   disabled.
 //! - `id`, `labels`: the identifier and the text of each control.
-//! - `consequence`, `hints`: the effect of a value, and the text that explains it.
-//! - `timer_check`: the warning about unstable timer settings.
+//! - `hint_values`, `hints`: the effect of a value, and the text that explains it.
+//! - `timer_warning`: the warning about unstable timer settings.
 
 mod client;
 mod cluster;
-mod consequence;
+mod hint_values;
 pub mod hints;
 mod id;
 pub mod labels;
@@ -26,11 +26,11 @@ mod server;
 mod setup;
 #[cfg(test)]
 mod tests;
-pub mod timer_check;
+pub mod timer_warning;
 
 use std::fmt::Display;
 
-pub use consequence::Consequence;
+pub use hint_values::Consequence;
 pub use id::ControlId;
 pub use link::{LINK_SCOPES, LatencyModel, LinkScope};
 pub use options::{OptionGroup, OptionView, options};

@@ -3,7 +3,7 @@
 
 use std::cell::RefCell;
 
-use raftworks_sim::analysis::impact::{ImpactReport, ImpactWatcher};
+use raftworks_sim::analysis::action_impact::{ImpactReport, ImpactWatcher};
 use raftworks_sim::{Action, EventKind, Run, RunAction};
 
 use crate::describe::event_sentence;

@@ -5,13 +5,13 @@
 //! - `answer_feedback`: feedback on answers to questions and bets.
 //! - `why`: chains of causes, such as why a server was elected.
 //! - `counterexample`: the few events that led to a violation or a stall.
-//! - `preflight`: a warning before a harmful action.
+//! - `confirmation`: a warning before a harmful action.
 //! - `action_report`: how the cluster recovered from the last action.
 
 pub mod action_report;
 pub mod answer_feedback;
+pub mod confirmation;
 pub mod counterexample;
 pub mod narration;
-pub mod preflight;
 pub mod status;
 pub mod why;

@@ -7,23 +7,23 @@
 //! instead of individual events.
 //!
 //! - `lanes`, `events`, `density`: the background, the detailed view and the zoomed-out view.
-//! - `viewport`, `plot`: zoom and pan, and the mapping to pixels.
+//! - `viewport`, `coordinates`: zoom and pan, and the mapping to pixels.
 //! - `display_list`: the output.
 //! - `labels`: text and legend.
 
+mod coordinates;
 mod density;
 pub mod display_list;
 mod events;
 pub mod labels;
 mod lanes;
-mod plot;
 pub mod viewport;
 
 #[cfg(test)]
 mod tests;
 
+pub use coordinates::{EventGeometry, Plot};
 use display_list::{DisplayList, Paint, ShapeStyle};
-pub use plot::{EventGeometry, Plot};
 use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, Term};
 use viewport::ViewWindow;
 

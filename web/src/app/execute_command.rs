@@ -7,7 +7,7 @@ use raftworks_labs::crdt;
 use raftworks_view::app::commands::{ImageFormat, PlaybackCommand, UiCommand};
 use raftworks_view::app::state::{AppState, MainView, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
-use raftworks_view::explain::preflight::preflight;
+use raftworks_view::explain::confirmation::preflight;
 use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
 use raftworks_view::{i18n, selection};
 use yew::prelude::*;

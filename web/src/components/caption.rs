@@ -14,7 +14,7 @@ use yew::prelude::*;
 use super::icons::{Icon, icon};
 use super::menu::menu;
 use super::{UiContext, use_view_model};
-use crate::components::question::use_question;
+use crate::components::quiz_question::use_question;
 use crate::player::{Player, UpdateRate};
 
 /// Length in characters above which a headline uses a smaller font.

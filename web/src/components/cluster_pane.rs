@@ -7,7 +7,7 @@ use raftworks_view::app::commands::{
     CommandItem, UiCommand, context_commands, next_write, select_global_commands,
 };
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
-use raftworks_view::explain::preflight::PreflightWarning;
+use raftworks_view::explain::confirmation::PreflightWarning;
 use raftworks_view::explain::status::describe_request;
 use raftworks_view::selection::Selection;
 use raftworks_view::{command_name, t};

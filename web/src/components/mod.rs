@@ -17,7 +17,7 @@ pub mod icons;
 pub mod menu;
 pub mod mobile_action_bar;
 pub mod playback_controls;
-mod question;
+mod quiz_question;
 pub mod status_bar;
 mod svg_patch;
 pub mod timeline;

@@ -2,13 +2,12 @@
 //!
 //! Opening a dialog pauses playback.
 
-mod contents;
 mod editor;
 mod help;
 mod palette;
 mod share;
+mod table_of_contents;
 
-use contents::Contents;
 use editor::{Draft, Editor};
 use help::help;
 use palette::CommandPalette;
@@ -16,6 +15,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, UiChange};
 use raftworks_view::{app, t};
 use share::ShareDialog;
+use table_of_contents::Contents;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 

@@ -6,14 +6,14 @@ use std::rc::Rc;
 use raftworks_labs::LabParameters;
 use raftworks_labs::experiment::charts::ChartSize;
 use raftworks_labs::experiment::{Evaluation, MeasuringLab};
-use raftworks_labs::failover::advice::TimeoutReport;
 use raftworks_labs::failover::elections::{
     CrashMarker, CrashReplay, ElectionLab, ElectionParameters, ElectionReport, TimingSlider,
 };
 use raftworks_labs::failover::reproduction::{
     Figure16Parameters, Figure16Row, ReproductionLab, ReproductionReport,
 };
-use raftworks_labs::failover::timeouts::{ConditionField, TimeoutLab, TimeoutParameters};
+use raftworks_labs::failover::timeout_advice::TimeoutReport;
+use raftworks_labs::failover::timeout_lab::{ConditionField, TimeoutLab, TimeoutParameters};
 use raftworks_labs::performance::{
     PerformanceGoal, PerformanceLab, PerformanceParameters, PerformanceReport,
 };

@@ -2,7 +2,7 @@
 //! one does.
 
 use raftworks_view::controls::options;
-use raftworks_view::controls::timer_check::timer_warning;
+use raftworks_view::controls::timer_warning::timer_warning;
 use raftworks_view::{controls, t};
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 //! next to those of a published experiment.
 
 use raftworks_labs::experiment::statistics::Statistic;
-use raftworks_labs::failover::case::{Agreement, FailoverResults};
+use raftworks_labs::failover::leader_crash::{Agreement, FailoverResults};
 use raftworks_labs::failover::reproduction::ReproductionReport;
 use serde_json::Value;
 

@@ -1,11 +1,11 @@
 //! `raftworks plan timeouts`: recommends or evaluates election timeouts for a network.
 
 use clap::Args;
-use raftworks_labs::failover::advice::{
+use raftworks_labs::failover::leader_crash::TimeoutRange;
+use raftworks_labs::failover::timeout_advice::{
     DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, SERVER_RANGE,
     TimeoutAssessment, TimeoutSearch,
 };
-use raftworks_labs::failover::case::TimeoutRange;
 use raftworks_sim::Time;
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use serde_json::{Value, json};

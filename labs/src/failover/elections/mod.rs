@@ -12,7 +12,7 @@ use raftworks_sim::{Action, Run};
 use raftworks_view::i18n;
 pub use replay::{CrashMarker, CrashReplay};
 
-use super::case::{ElectionTiming, FailoverCase, FailoverResults};
+use super::leader_crash::{ElectionTiming, FailoverCase, FailoverResults};
 use super::presets::FailoverPreset;
 use super::set_timeouts;
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};

@@ -6,7 +6,7 @@ use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 use raftworks_view::i18n;
 
-use crate::failover::case::ElectionTiming;
+use crate::failover::leader_crash::ElectionTiming;
 use crate::parameters::{InvalidValue, LabParameters, MAIN_PARAM, parse_parameter};
 use crate::t;
 

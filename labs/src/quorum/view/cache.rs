@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use raftworks_sim::{Configuration, ServerId, World};
 
-use crate::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, plan};
+use crate::quorum::membership_plan::{ChangeStrategy, MembershipStep, PlanError, plan};
 use crate::quorum::tolerance::{Connectivity, FaultTolerance, QuorumSystem, TooManyVoters};
 
 /// Cache of the most recent quorum system, fault tolerance and membership plan. It is safe to

@@ -10,7 +10,7 @@ use super::{LabButton, QuorumQuestion};
 use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::parameters::LabParameters;
 use crate::quorum::advice::recommend_voters;
-use crate::quorum::plan::{ChangeStrategy, plan};
+use crate::quorum::membership_plan::{ChangeStrategy, plan};
 use crate::quorum::tolerance::QuorumSystem;
 use crate::{experiment, t};
 

@@ -13,7 +13,7 @@ use raftworks_view::describe::{capitalize, number_word, servers};
 
 use super::{LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion};
 use crate::parameters::LabParameters;
-use crate::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning};
+use crate::quorum::membership_plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning};
 use crate::t;
 
 /// Fraction of the time that each server is assumed to be down when evaluating a step.

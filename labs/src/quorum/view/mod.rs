@@ -6,7 +6,7 @@
 
 mod cache;
 mod downtime;
-mod failures;
+mod fault_tolerance;
 mod members;
 mod placement;
 mod question;
@@ -20,8 +20,8 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;
 
+pub use crate::quorum::membership_plan::ChangeStrategy;
 use crate::quorum::overlap::{DisjointPair, SafetyRisk};
-pub use crate::quorum::plan::ChangeStrategy;
 use crate::t;
 
 /// The quorum lab's answer to one question about a cluster.
@@ -114,7 +114,9 @@ pub fn quorum_lab_view(
         };
     };
     let view = match question {
-        QuorumQuestion::Failures(what_if) => failures::view(world, configuration, what_if, cache),
+        QuorumQuestion::Failures(what_if) => {
+            fault_tolerance::view(world, configuration, what_if, cache)
+        }
         QuorumQuestion::Members { target, strategy } => {
             members::view(world, configuration, (target, *strategy), cache)
         }

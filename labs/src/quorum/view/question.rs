@@ -9,7 +9,7 @@ use raftworks_view::panels::members::effective_configuration;
 use raftworks_view::selection::Selection;
 
 use crate::parameters::LabParameters;
-use crate::quorum::plan::ChangeStrategy;
+use crate::quorum::membership_plan::ChangeStrategy;
 use crate::t;
 
 /// A question about the user's cluster, with its hypothetical inputs.

@@ -24,7 +24,7 @@
 //! ```
 
 mod search;
-mod values;
+mod value_counts;
 mod visited;
 
 pub use search::LinearizabilitySearch;

@@ -8,7 +8,7 @@
 //! the cause of a failure. So if no linearization exists, a second, bounded pass without pruning
 //! finds the longest partial one.
 
-use super::values::ValueCounts;
+use super::value_counts::ValueCounts;
 use super::visited::VisitedStates;
 use super::{RegisterCall, RegisterOp, RegisterValue, SearchVerdict};
 

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 
-use super::responses::Guarantee;
+use super::linearizability_fast_path::Guarantee;
 use super::{Checker, Property, ViolationDetail};
 use crate::check::history::{History, KeyAnalysis, KeySearch, LinearizabilityResult, Moment};
 use crate::client::{ClientId, Invocation, ResponseBody};

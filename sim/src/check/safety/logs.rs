@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use raftworks_core::{Configuration, Entry, HardState, Index, Payload, ServerId, Snapshot, Term};
 
-use super::elections::WonElection;
+use super::election_history::WonElection;
 use super::hashed_log::HashedLog;
 use super::property::Property;
 use super::quorum::{QuorumConfig, server_bit};

@@ -19,38 +19,38 @@
 //! ```
 
 mod clients;
-mod elections;
+mod election_history;
+mod exactly_once;
 mod forced_reconfiguration;
 mod ghost_log;
 mod hashed_log;
+mod linearizability_fast_path;
 mod logs;
 mod membership;
 mod messages;
 mod property;
 mod quorum;
-mod responses;
 mod results;
 mod server_record;
 mod server_state;
-mod sessions;
 mod state_machines;
 mod violation;
 mod write_once_map;
 
 use clients::Suspicions;
 pub use clients::{Linearizability, Suspicion};
-use elections::ElectionHistory;
+use election_history::ElectionHistory;
+pub(crate) use exactly_once::ApplySummary;
+use exactly_once::SessionChecker;
 use ghost_log::GhostLog;
 use hashed_log::GhostEntries;
+use linearizability_fast_path::ResponseChecker;
 pub use property::{PROPERTIES, Property, Severity};
 use quorum::QuorumConfig;
 use raftworks_core::{Configuration, Index, ServerId, Term, Time};
-use responses::ResponseChecker;
 use results::CheckResults;
 use server_record::ServerRecord;
 pub(crate) use server_record::{ObservedProgress, ObservedState};
-pub(crate) use sessions::ApplySummary;
-use sessions::SessionChecker;
 use state_machines::AppliedEntry;
 pub use violation::{ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
 

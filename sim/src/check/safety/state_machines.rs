@@ -5,9 +5,9 @@
 
 use raftworks_core::{Entry, Index, Payload, ServerId, Snapshot};
 
+use super::exactly_once::{ApplySummary, DuplicateError};
 use super::property::Property;
 use super::quorum::QuorumConfig;
-use super::sessions::{ApplySummary, DuplicateError};
 use super::violation::{SnapshotFault, ViolationDetail};
 use super::{Checker, hashed_log, server_slot};
 use crate::node::command::Command;

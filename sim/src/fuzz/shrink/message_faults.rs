@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::passes::PassResult;
-use super::target::FailurePoint;
+use super::target_failure::FailurePoint;
 use crate::net::link::LinkChange;
 use crate::net::message::DeliveryOutcome;
 use crate::scenario::{Directive, Scenario, ScenarioStep};

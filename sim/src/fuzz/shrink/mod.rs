@@ -13,13 +13,13 @@ mod passes;
 mod servers;
 mod settings;
 mod steps;
-mod target;
+mod target_failure;
 mod times;
 
 use std::sync::Arc;
 
 use self::passes::{PASSES, PassResult};
-pub use self::target::{FailurePoint, ShrinkTarget};
+pub use self::target_failure::{FailurePoint, ShrinkTarget};
 use crate::client::ReadMode;
 use crate::client::workload::ClientSettings;
 use crate::scenario::{Condition, Expectation, Scenario, TimeConstraint};

@@ -4,7 +4,7 @@
 //! A pass maps the best scenario so far and a cursor, counted from 0, to a candidate. Each
 //! candidate is simpler by a measure that no later pass makes worse, so shrinking terminates.
 
-use super::target::FailurePoint;
+use super::target_failure::FailurePoint;
 use super::{message_faults, servers, settings, steps, times};
 use crate::scenario::Scenario;
 

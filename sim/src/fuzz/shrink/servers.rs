@@ -4,7 +4,7 @@
 use raftworks_core::ServerId;
 
 use super::passes::PassResult;
-use super::target::FailurePoint;
+use super::target_failure::FailurePoint;
 use crate::net::message::{Address, MessageId};
 use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use crate::world::action::{Action, MemberChange, Selector};

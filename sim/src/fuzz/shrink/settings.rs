@@ -2,7 +2,7 @@
 //! settings to their defaults, and try a smaller number as the random seed.
 
 use super::passes::PassResult;
-use super::target::FailurePoint;
+use super::target_failure::FailurePoint;
 use crate::scenario::Scenario;
 use crate::world::settings::{ClusterSettings, DelayDistribution};
 

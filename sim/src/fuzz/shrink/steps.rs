@@ -2,7 +2,7 @@
 //! smaller chunks of steps, then single steps, then pairs.
 
 use super::passes::PassResult;
-use super::target::FailurePoint;
+use super::target_failure::FailurePoint;
 use crate::scenario::{Directive, Scenario};
 
 /// Maximum number of steps for which pairs are tried, because the number of pairs is quadratic.

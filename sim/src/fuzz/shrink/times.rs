@@ -5,7 +5,7 @@
 use raftworks_core::Time;
 
 use super::passes::PassResult;
-use super::target::FailurePoint;
+use super::target_failure::FailurePoint;
 use crate::scenario::{Scenario, ScenarioStep, Schedule};
 
 /// Rounding granularities in microseconds, coarsest first.

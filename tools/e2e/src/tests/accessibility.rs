@@ -8,7 +8,7 @@ use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::driver::BrowserKind;
 use crate::server::TestServer;
-use crate::views::{PageView, VIEWS};
+use crate::ui_states::{PageView, VIEWS};
 
 const fn all_views_test(
     name: &'static str,

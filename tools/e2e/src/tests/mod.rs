@@ -26,7 +26,7 @@ use std::time::Instant;
 
 use crate::browser::{Browser, DeviceProfile, TestResult};
 use crate::driver::{BrowserKind, WebDriver};
-use crate::failure::TestError;
+use crate::error::TestError;
 use crate::hosts::WebHost;
 use crate::server::TestServer;
 

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check};
-use crate::failure::TestError;
+use crate::error::TestError;
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[

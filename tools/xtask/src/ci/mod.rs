@@ -1,17 +1,17 @@
 //! Checks and tests that run in continuous integration and before a release.
 //!
-//! - [`check`]: formatting and lints, plus repository hygiene ([`tidy`]) and the order of
+//! - [`static_checks`]: formatting and lints, plus repository hygiene ([`tidy`]) and the order of
 //!   imports ([`layers`]).
 //! - [`test`](mod@test): the test suite as a list of steps.
 //! - [`embedding_guide`]: the book's embedding instructions.
-//! - [`deploy`]: the files that spread fuzzing over many machines.
+//! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.
 //! - [`release`] and [`reproducible`]: workflows, crate packages and reproducible builds.
 
-pub(crate) mod check;
-pub(crate) mod deploy;
 pub(crate) mod embedding_guide;
+pub(crate) mod fuzz_deployment;
 mod layers;
 pub(crate) mod release;
 pub(crate) mod reproducible;
+pub(crate) mod static_checks;
 pub(crate) mod test;
 pub(crate) mod tidy;

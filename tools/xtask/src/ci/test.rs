@@ -10,7 +10,7 @@ use clap::Args;
 
 use crate::TaskResult;
 use crate::build::{npm_package, playground, site, size};
-use crate::ci::{check, release};
+use crate::ci::{release, static_checks};
 use crate::install::{browsers, tools};
 use crate::measure::bench;
 use crate::process::{cargo, run as run_command};
@@ -38,7 +38,7 @@ const NATIVE: &[TaskStep] = &[
     step(
         "check",
         "formatting, lints and repository hygiene",
-        check::all,
+        static_checks::all,
     ),
     step("native", "native tests of all crates", native),
 ];
@@ -84,7 +84,11 @@ const FULL_BROWSER: &[TaskStep] = &[
 
 /// Added to the second phase's background by `--full`.
 const FULL_BUILDS: &[TaskStep] = &[
-    step("docs", "API documentation without warnings", check::docs),
+    step(
+        "docs",
+        "API documentation without warnings",
+        static_checks::docs,
+    ),
     step(
         "core",
         "tests of the packaged core, without the ablation feature",

@@ -1,9 +1,9 @@
 //! On-demand installation of the programs that other tasks need.
 //!
 //! - [`tools`]: build tools and Rust components.
-//! - [`prebuilt`]: downloads of released binaries, verified by checksum.
+//! - [`trunk`]: downloads of released binaries, verified by checksum.
 //! - [`browsers`]: browsers and their drivers for the end-to-end tests.
 
 pub(crate) mod browsers;
-pub(crate) mod prebuilt;
 pub(crate) mod tools;
+pub(crate) mod trunk;

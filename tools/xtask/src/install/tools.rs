@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::install::prebuilt::{self, TRUNK};
+use crate::install::trunk;
+use crate::install::trunk::TRUNK;
 use crate::process::{cargo, output, run};
 
 const BINARYEN: &str = "132.0.0";
@@ -85,7 +86,7 @@ fn fetch_prebuilt(name: &str, version: &str, reason: &str, root: &Path) -> bool 
             return true;
         }
     }
-    if prebuilt::fetch(name, version, &root.join("bin")) {
+    if trunk::fetch(name, version, &root.join("bin")) {
         println!("Downloaded the official release of {name} {version}: {reason}.");
         return true;
     }

@@ -9,7 +9,7 @@ use clap::Args;
 
 use crate::TaskResult;
 use crate::ci::test::{TaskStep, run_steps};
-use crate::ci::{deploy, embedding_guide, reproducible};
+use crate::ci::{embedding_guide, fuzz_deployment, reproducible};
 use crate::measure::{model_check, mutants, pgo};
 use crate::process::{cargo, run as run_command};
 
@@ -22,7 +22,7 @@ const STEPS: &[TaskStep] = &[
     TaskStep {
         name: "many-machines",
         description: "the scripts in deploy/ resume a killed task and match a single run",
-        run: deploy::check,
+        run: fuzz_deployment::check,
     },
     TaskStep {
         name: "seeds",

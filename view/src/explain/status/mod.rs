@@ -5,14 +5,14 @@
 //! the current state, so it can be recomputed at any time.
 //!
 //! - `summary`: chooses the sentences.
-//! - `cluster`: finds the unavailable voters.
+//! - `unavailable_voters`: finds the unavailable voters.
 //! - `request`: explains an unanswered request.
 //! - `labels`: text for reasons and repairs.
 
-mod cluster;
 pub mod labels;
 mod request;
 mod summary;
+mod unavailable_voters;
 
 use labels::remedy;
 use raftworks_sim::{Action, ServerId};

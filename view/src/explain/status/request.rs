@@ -7,7 +7,7 @@ use raftworks_sim::{
 };
 
 use super::ClusterStatus;
-use super::cluster::ClusterPerspective;
+use super::unavailable_voters::ClusterPerspective;
 use crate::{describe, i18n, t};
 
 /// Maximum number of characters of a request to quote in a headline.

@@ -6,8 +6,8 @@ use raftworks_sim::{
     Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
 };
 
-use super::cluster::ClusterPerspective;
 use super::labels::{ServerProblem, leader_problem_text, server_problem_text, shared_problem_text};
+use super::unavailable_voters::ClusterPerspective;
 use super::{ClusterStatus, request};
 use crate::describe::{capitalize, number_word, rule_text, servers_or_count};
 use crate::{about_servers, t};

@@ -1,7 +1,7 @@
 //! View model of the state panel, which compares the servers' key-value stores, client sessions,
 //! replication progress and failure detection.
 
-mod peers;
+mod replication_and_failure_detection;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -106,8 +106,8 @@ pub fn state(run: &Run) -> StateView {
         keys: keys.collect(),
         omitted_keys,
         sessions: sessions(world, reference),
-        followers: peers::replication_rows(world),
-        failure_detection: peers::failure_detection_rows(run),
+        followers: replication_and_failure_detection::replication_rows(world),
+        failure_detection: replication_and_failure_detection::failure_detection_rows(run),
     }
 }
 

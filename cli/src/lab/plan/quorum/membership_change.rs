@@ -1,6 +1,8 @@
 //! The `--to` option of `raftworks plan quorum`, which lists the steps of a membership change.
 
-use raftworks_labs::quorum::plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning, plan};
+use raftworks_labs::quorum::membership_plan::{
+    ChangeStrategy, MembershipStep, PlanError, StepWarning, plan,
+};
 use raftworks_sim::{Configuration, ServerId};
 use serde::Serialize;
 

@@ -91,7 +91,7 @@ fn is_at_risk(world: &World, (index, term): (Index, Term)) -> bool {
 ///
 /// use raftworks_sim::scenario::parse_action;
 /// use raftworks_sim::{Run, Scenario, Time};
-/// use raftworks_view::explain::preflight::preflight;
+/// use raftworks_view::explain::confirmation::preflight;
 ///
 /// let scenario = Scenario::parse("servers 3\nat 1s crash 3\n").unwrap();
 /// let mut run = Run::new(Arc::new(scenario), 1).with_event_index();

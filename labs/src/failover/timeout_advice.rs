@@ -10,7 +10,7 @@ use raftworks_sim::world::settings::DistributionShape;
 use raftworks_sim::{Action, DelayDistribution, Host, LinkSettings, World};
 use raftworks_view::i18n;
 
-use super::case::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
+use super::leader_crash::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
 use super::set_timeouts;
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::{CsvWriter, format_number};

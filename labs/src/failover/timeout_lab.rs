@@ -8,7 +8,7 @@ use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 use raftworks_view::{i18n, markup};
 
-use super::advice::{
+use super::timeout_advice::{
     DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, TimeoutReport,
     TimeoutSearch,
 };
