@@ -94,7 +94,8 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
             Action::Attack(attack(verb, line)?)
         }
         verb if FAULT_VERBS.contains(&verb) => Action::Fault(fault(verb, line)?),
-        _ => Action::Heal,
+        "heal" => Action::Heal,
+        _ => return Err(line.expected_one_of(SyntaxElement::Action, &VERBS)),
     })
 }
 
