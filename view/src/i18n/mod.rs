@@ -13,8 +13,8 @@
 //! assert_eq!(german, "Term 3");
 //! ```
 //!
-//! To add a language, copy `locales/en/`, translate it, and add a line to `languages!` in
-//! `language.rs`. To give another crate catalogs of its own, see [`translate!`](crate::translate).
+//! The architecture page of the book explains how to add a language. To give another crate catalogs
+//! of its own, see [`translate!`](crate::translate).
 //!
 //! - `language`: the supported languages and the current one.
 //! - `catalog`: message lookup.
