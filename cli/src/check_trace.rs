@@ -1,5 +1,6 @@
-//! `raftworks check-trace`: checks a trace against Raft's safety properties. A trace that
-//! Raftworks wrote is also replayed and compared with the replay.
+//! The `raftworks check-trace` command, which checks a trace (a recorded execution of a Raft
+//! cluster) against Raft's safety properties. If Raftworks recorded the trace, the command
+//! simulates the run again and checks that the events match.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;

@@ -1,6 +1,6 @@
-//! Deliberately incorrect code that shows what goes wrong when a rule of Raft is disabled.
-//! Disabling most rules just skips a check elsewhere in the crate. This module handles the rules
-//! that need extra code, for example to leave the vote out of the persisted state.
+//! Lets a server deliberately break a rule of Raft, to show why the rule is needed. Most rules are
+//! disabled by skipping a check elsewhere in the crate. This module holds the cases that need extra
+//! code, such as not saving the vote to disk.
 //!
 //! Without the `ablation` feature, every rule is enabled and the compiler removes these branches.
 

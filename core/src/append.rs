@@ -1,4 +1,5 @@
-//! The follower's side of log replication (§5.3), and validation of incoming messages.
+//! Implements the follower's side of log replication (§5.3 of the Raft paper). This module also
+//! rejects incoming messages that no correct server could have sent.
 //!
 //! A follower accepts entries only if its log contains the entry that precedes them. By induction,
 //! its log then matches the leader's up to the last entry in the request. The follower acknowledges

@@ -1,4 +1,5 @@
-//! Delivery of committed entries and snapshots to the state machine, with optional backpressure.
+//! Hands committed entries and snapshots to the application's state machine. A slow application can
+//! hold them back by setting the highest log index that it is ready to apply.
 
 use alloc::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Tracking of asynchronous disk writes.
+//! Tracks which of a server's changes have reached the disk, so that the server does not, for
+//! example, send a vote before that vote is saved.
 //!
 //! The server updates its in-memory state immediately and issues writes that complete later. This
 //! module batches changes into writes and tracks how much of the state is durable. A message that

@@ -1,4 +1,6 @@
-//! Log entries, their payloads, and the trait for application commands.
+//! Defines the entries of the Raft log. An entry holds, for example, an application's command or a
+//! new cluster configuration. An application implements the `Command` trait for its own command
+//! type.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

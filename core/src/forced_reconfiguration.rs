@@ -1,4 +1,5 @@
-//! Forced reconfiguration, for disaster recovery after the permanent loss of a quorum.
+//! Lets an operator replace a cluster's members without consensus. This is a last resort for when
+//! so many servers are permanently lost that the rest cannot form a quorum.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

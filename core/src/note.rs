@@ -1,4 +1,5 @@
-//! Structured events that report each decision a server makes, and its reason.
+//! Defines `Note`, an event with which a server reports a decision and the reason for it, such as
+//! why it refused a vote. Applications can use notes for logging, metrics or tracing.
 //!
 //! An [`Observer`] receives each [`Note`] synchronously. With the default observer, `()`, the
 //! compiler removes this instrumentation.

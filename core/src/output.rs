@@ -1,5 +1,6 @@
-//! Defines what a Raft server asks the application to do, such as send a message or write to disk.
-//! Also defines the saved state that the application passes back to the server after a restart.
+//! The types that pass between a Raft server and the application. An `Output` asks the application
+//! to do something, such as send a message or write to disk. `Saved` is the stored state that the
+//! application gives back to the server after a restart.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;

@@ -1,4 +1,6 @@
-//! Snapshots: log compaction and both sides of InstallSnapshot (§7; dissertation, chapter 5).
+//! Compacts the log by replacing old entries with a snapshot. Leaders send snapshots to lagging
+//! followers with InstallSnapshot, and this module implements both the sending and the receiving
+//! (Raft paper §7; dissertation, chapter 5).
 //!
 //! The application owns the snapshot data, and the server only passes individual chunks through. A
 //! follower writes chunks as they arrive and replies with the number of durable bytes, so a

@@ -1,4 +1,5 @@
-//! Flow control and reassembly for chunked snapshot transfers.
+//! Transfers a snapshot from the leader to a follower in chunks. The leader limits how much data is
+//! unacknowledged, and the follower reassembles the chunks.
 //!
 //! The leader keeps a window of chunks in flight and retransmits the oldest unacknowledged chunk
 //! with each heartbeat. The follower buffers chunks that arrive out of order, so losing one chunk

@@ -1,4 +1,5 @@
-//! Status queries that explain what an entry, proposal or read is waiting for.
+//! Methods that let the application ask a server what a log entry, proposal or read is waiting for.
+//! For example, `Server::commit_status` explains why an entry is not committed yet.
 //!
 //! An [`Observer`](crate::Observer) reports decisions as they are made. These queries cover the
 //! opposite case, in which nothing has happened yet.

@@ -1,4 +1,5 @@
-//! The Fluent catalogs of the labs, from `locales/`. See [`raftworks_view::i18n`].
+//! The translated UI text of this crate, and the `t!` macro that looks it up. The text comes from
+//! the Fluent files in `locales/`, and `raftworks_view::i18n` explains how lookup works.
 
 use raftworks_view::i18n::{Catalog, Signature};
 

@@ -1,4 +1,6 @@
-//! The parameters of a lab, and how they are stored in the application state and in URLs.
+//! Defines `LabParameters`, the trait for the inputs that a user can set in a lab (an interactive
+//! page of the playground). The inputs are kept in the application state, and are encoded in URLs
+//! so that they can be shared.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! The protocol between the playground and its Web Workers.
+//! Defines the messages that the browser playground exchanges with its Web Workers, which run
+//! simulations in the background.
 //!
 //! The main thread sends a [`WorkerRequest`], and the worker passes it to [`handle`]. The protocol
 //! does not depend on a serialization format, but the format must preserve `u64` seeds and infinite

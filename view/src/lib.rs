@@ -1,5 +1,5 @@
-//! View models for Raftworks: plain data and SVG derived from the state of a simulated run, and the
-//! localized text that describes it.
+//! Turns the state of a simulation run into what the user sees. This crate produces SVG drawings,
+//! localized text, and plain data for the playground's panels (view models).
 //!
 //! This crate does not depend on a browser. It is tested natively, and the CLI and the playground
 //! share it, so they describe a run in the same way.

@@ -1,4 +1,5 @@
-//! Builds the scenario for a seed, runs it and collects its failures.
+//! Runs one seed of a fuzzing campaign and collects the failures, such as violated safety
+//! properties. The scenario is either generated from the seed or read from a file.
 
 use std::path::Path;
 use std::sync::Arc;

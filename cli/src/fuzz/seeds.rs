@@ -1,4 +1,5 @@
-//! Half-open ranges of random seeds, which select the simulations to run.
+//! Parses and manipulates ranges of seeds, such as `0..1000` (the end is excluded). A command such
+//! as `raftworks fuzz` runs one simulation for each seed in a range.
 
 use std::fmt;
 

@@ -1,5 +1,5 @@
-//! Runs an experiment on all CPU cores. With `--cache`, the result of each trial is also saved
-//! to a file, so that a command can resume and several machines can share the work.
+//! Runs the simulations of an experiment on all CPU cores. The `--cache` option saves each result
+//! to a file, so that an interrupted command can resume and several machines can share the work.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

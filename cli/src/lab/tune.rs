@@ -1,4 +1,5 @@
-//! `raftworks tune`: searches for the settings that improve a metric the most.
+//! The `raftworks tune` command. It simulates a scenario with different settings, such as heartbeat
+//! intervals, to find those that give the best value of a metric, such as failover time.
 
 use std::path::PathBuf;
 

@@ -1,4 +1,5 @@
-//! Exit codes.
+//! The `raftworks` command exits with 0 on success, 1 if a check failed, and 2 on invalid input or
+//! an I/O error. This module defines these exit codes.
 //!
 //! A command returns `Result<u8, String>`: its exit code, or an error message without the `error: `
 //! prefix.

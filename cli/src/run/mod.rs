@@ -1,4 +1,5 @@
-//! `raftworks run`: runs a scenario and checks its expectations.
+//! `raftworks run`: simulates a scenario and checks the assertions in it, such as
+//! `expect leader by 2s`.
 //!
 //! - `report`: the result, as text or JSON.
 //! - `explain`: the timeline that `--explain` prints.

@@ -1,4 +1,5 @@
-//! Shell integration: `raftworks completions`, `raftworks man` and quoting of command lines.
+//! Implements `raftworks completions` and `raftworks man`, which generate shell completion scripts
+//! and man pages. A helper quotes the current command line so that it can be pasted into a shell.
 
 mod completions;
 mod man;

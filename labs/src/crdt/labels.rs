@@ -1,4 +1,5 @@
-//! Localized texts of the CRDT lab's example applications.
+//! Provides the captions and labels, in the user's language, for each example application in the
+//! CRDT lab, such as a bank account.
 
 use crate::crdt::comparison::ExampleApp;
 use crate::t;

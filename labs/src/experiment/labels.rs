@@ -1,5 +1,5 @@
-//! Localized metric names, chart titles and durations for the reports of the failover and
-//! performance labs.
+//! Provides localized text for the reports of the failover and performance labs. It names each
+//! metric and its chart, and formats durations.
 
 use raftworks_view::i18n::decimal;
 

@@ -1,4 +1,5 @@
-//! Quantiles, means and bootstrap confidence intervals.
+//! Summarizes an experiment's measurements, such as request latencies. It computes means and
+//! quantiles, and estimates their confidence intervals by bootstrap resampling.
 //!
 //! Values from the same run are correlated, so the bootstrap resamples whole runs (a cluster
 //! bootstrap). Samples that are compared come from the same seeds and are resampled together (a

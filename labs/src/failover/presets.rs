@@ -1,4 +1,5 @@
-//! Published failover experiments, with their setups and results.
+//! Defines presets that repeat published experiments on how long Raft takes to replace a failed
+//! leader, such as Figure 16 of the Raft paper. The published results are included for comparison.
 
 use super::leader_crash::{CRASHES, ElectionTiming, FailoverCase, PublishedValue};
 use crate::experiment::outage::ElectionEnd;

@@ -1,4 +1,5 @@
-//! The inputs and URL parameters of the performance lab.
+//! Defines what the user can choose in the performance lab, such as the metric to measure and the
+//! settings to compare. These choices are stored as URL parameters.
 
 use raftworks_sim::World;
 use raftworks_view::app::share_link;

@@ -1,4 +1,5 @@
-//! Localized description of a cluster's fault tolerance.
+//! Writes the localized text that tells the user how many servers are down and how many more can
+//! fail.
 
 use raftworks_sim::ServerId;
 use raftworks_view::describe::{capitalize, number_word, servers};

@@ -1,4 +1,5 @@
-//! The quorum lab: fault tolerance, quorum sizes, leader placement and membership plans.
+//! The quorum lab answers what-if questions about a cluster: which failures it survives, which
+//! quorum sizes are safe, where the leader should be, and how to change the membership.
 //!
 //! Unlike the other labs, it draws on the cluster view, where a click marks a server or a link as
 //! failed without affecting the run.

@@ -1,4 +1,5 @@
-//! Computes the fault tolerance and availability of a configuration.
+//! Computes how many server failures a cluster configuration tolerates, and its availability: the
+//! probability that enough voters are up to elect a leader and commit entries.
 //!
 //! The analysis tests every subset of the voters against the Raft implementation's own quorum
 //! rules. The same code therefore covers majorities, joint configurations, witnesses and flexible

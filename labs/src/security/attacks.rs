@@ -1,4 +1,5 @@
-//! The attacks that the security lab offers, each with its scenario and its kind of attacker.
+//! Lists the attacks that the user can try in the security lab. Each attack has a scenario that
+//! demonstrates it, and an attacker who controls either the network or a server.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Proof of equivocation: two conflicting messages signed with the same key.
+//! Defines the evidence that a server equivocated, that is, signed two messages that contradict
+//! each other. An example is voting for two candidates in the same term.
 //!
 //! The evidence is self-contained. Anyone can verify it without access to the run or the cluster,
 //! and without trusting its source.

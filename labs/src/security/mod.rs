@@ -1,4 +1,5 @@
-//! Security lab: runs attacks on a Raft cluster against each level of message protection.
+//! The security lab, which simulates attacks on a Raft cluster. It shows how each attack fares as
+//! messages get stronger protection, from none at all to encryption and signatures.
 //!
 //! Each [`Threat`] is a scenario in which a network attacker or a Byzantine server interferes with
 //! the cluster. [`run_attack`] simulates one and classifies the damage as an [`AttackOutcome`].

@@ -1,5 +1,6 @@
-//! View model of the security lab, which explains the outcome of each attack at each protection
-//! level.
+//! Builds the text for the security lab, a playground page that simulates attacks on a cluster. The
+//! text explains why an attack succeeds or fails at a given level of message protection, such as
+//! authenticated messages.
 
 use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{PROTECTIONS, Protection};

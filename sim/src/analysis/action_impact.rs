@@ -1,5 +1,6 @@
-//! Measures the impact of an action, such as a crash, restart, leadership transfer, membership
-//! change or partition: write downtime, catch-up time and client latency.
+//! Measures how much an action, such as crashing a server, disrupts the cluster. It reports how
+//! long writes could not be committed, how long the servers took to catch up, and how long clients
+//! waited.
 
 use crate::check::availability::{Availability, QuorumAnalysis};
 use crate::{Action, EventKind, Host, Index, OperationRecord, Run, Time, World};

@@ -1,4 +1,5 @@
-//! Explanations and reports derived from a run. The simulation does not depend on them.
+//! Analyzes a simulation run to explain to the user what happened in it. The simulation itself does
+//! not depend on this module.
 //!
 //! - [`causes`]: causal explanations, such as why an election started.
 //! - [`action_impact`]: the downtime and other costs of one action.

@@ -1,4 +1,5 @@
-//! Clock faults: drift and jumps.
+//! Injects faults into a server's simulated clock. A fault makes the clock run too fast or too
+//! slow, or makes it jump forward or back.
 
 use crate::fault::ClockFault;
 use crate::world::World;

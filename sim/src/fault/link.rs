@@ -1,6 +1,6 @@
-//! Injects faults into network links. A link can be cut by a partition, hold messages back until it
-//! is released (clogging), go down and up repeatedly (flapping), or drop messages when too many are
-//! in flight.
+//! Injects faults into network links. A partition cuts links. A clogged link holds messages back
+//! until it is unclogged. A flapping link goes down and up repeatedly. A link with limited capacity
+//! drops messages when too many are in flight.
 
 use raftworks_core::{ServerId, Time};
 

@@ -1,4 +1,5 @@
-//! Fault injection.
+//! Defines the faults that can be injected into a simulated cluster, and applies them to its
+//! network, servers, disks and clocks.
 //!
 //! Basic faults, such as crashes and partitions, are actions in their own right. [`Fault`] defines
 //! the rest, along with the operations that revert them. Raft stays safe under all of them except

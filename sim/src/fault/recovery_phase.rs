@@ -1,5 +1,6 @@
-//! Starts the recovery phase of a simulation, in which a quorum of servers is freed of faults for
-//! the rest of the run. The liveness check then requires those servers to make progress.
+//! Starts the recovery phase, the last part of a simulation. In this phase, the simulator repairs a
+//! quorum of servers and keeps them free of faults. The liveness check then requires those servers
+//! to elect a leader and commit entries.
 //!
 //! Healing the whole cluster would hide bugs in which progress depends on a particular server.
 //! Instead, the simulator heals a random set of voters that is just sufficient or slightly larger,

@@ -1,4 +1,5 @@
-//! Randomized search for failing runs. The simulation does not depend on it.
+//! The fuzzer, which simulates random scenarios to find runs that fail a correctness check. The
+//! rest of the simulator does not depend on this module.
 //!
 //! - [`swarm`]: generates a whole scenario from a seed.
 //! - [`fork_search`]: fuzzes forks of an existing run.

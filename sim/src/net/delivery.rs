@@ -1,4 +1,5 @@
-//! Sending and delivery of messages.
+//! Carries messages between servers and clients over the simulated network, which can delay,
+//! duplicate or lose them.
 //!
 //! A message's latency and outcome are sampled when it is sent. It then waits in the message queue
 //! until it is delivered or lost.

@@ -1,4 +1,5 @@
-//! Messages in the simulated network: addresses, stable IDs, payloads and in-flight state.
+//! Types that represent a message in the simulated network. They hold the message's sender,
+//! receiver, ID and payload, and its state while it is in transit.
 
 use raftworks_core::{Body, Message, ServerId, Term, Time};
 

@@ -1,4 +1,5 @@
-//! The driver that connects each sans-IO Raft server to its simulated environment.
+//! A Raft server does no I/O itself. The driver in this module connects each server to its
+//! simulated disk, network and state machine.
 //!
 //! After every input, the driver polls the server until it has no more output. It routes writes to
 //! the disk, messages to the network and committed entries to the state machine, and reports each

@@ -1,4 +1,5 @@
-//! Commit latency and write availability over the course of a run.
+//! Records how long log entries take to commit during a run, and when the cluster is able to commit
+//! writes.
 //!
 //! The metrics are updated incrementally with the event index, at a cost per event that does not
 //! grow with the length of the run.

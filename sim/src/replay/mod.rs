@@ -1,4 +1,5 @@
-//! Recording, seeking and reproducing runs.
+//! Records a simulation run, so that the user can jump to any moment of it or reproduce it exactly
+//! later.
 //!
 //! - [`run`]: a seekable run, with its checkpoints and the user's actions.
 //! - [`event_index`]: a compact summary of every event.

@@ -1,4 +1,5 @@
-//! A seekable simulation run, fully determined by a scenario, a seed and the user's actions.
+//! A simulation run that can jump backward or forward to any event. The run can be replayed
+//! exactly, because it depends only on a scenario, a seed and the user's actions.
 //!
 //! A position in a run, called a *moment*, is the number of events before it. The *playhead* is the
 //! current position, and the *frontier* is the furthest position simulated so far.

@@ -1,4 +1,4 @@
-//! Log-normal sampling in fixed-point arithmetic.
+//! Draws random numbers from a log-normal distribution, using only integer arithmetic.
 //!
 //! A distribution is given by two bounds, one standard deviation below and above the median in log
 //! space. About two thirds of the samples lie between them and one sixth on either side, with a

@@ -1,4 +1,4 @@
-//! Describes why an `expect` line of a scenario did not hold.
+//! Error types that record why an assertion in a scenario, such as `expect leader by 2s`, failed.
 //!
 //! The details are structured data so that front ends can localize them. The `Display`
 //! implementations provide the English text.

@@ -1,4 +1,5 @@
-//! The network attacker and the transport security that defends against it.
+//! Carries out simulated attacks on the network, such as forging a message, and applies the
+//! servers' defenses to each message.
 //!
 //! When a server sends a message, the message is sealed and then passes any tap on its link, where
 //! the attacker can capture or alter it. On arrival, the receiver checks the seal and its rate

@@ -1,4 +1,5 @@
-//! A network attacker, Byzantine servers and the defenses against them.
+//! Simulates attacks on a cluster and the defenses against them. An attacker controls either the
+//! network or a server, which can then lie to its peers (a *Byzantine* server).
 //!
 //! - [`attack`]: the types of attack and the construction of forged messages.
 //! - `attacker`: performs attacks, and applies transport security to each message.

@@ -1,5 +1,5 @@
-//! Model of transport security between servers: authentication, replay protection, encryption,
-//! signatures and rate limiting.
+//! Simulates the defenses that protect messages between servers: authentication, replay protection,
+//! encryption, signatures and rate limiting.
 //!
 //! No cryptography is computed here. A [`Seal`] records who sealed a message with which keys, and
 //! whether the message has been altered since. The attack lab runs real cryptography alongside this

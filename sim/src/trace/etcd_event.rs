@@ -1,4 +1,5 @@
-//! Event types of etcd/raft's TLA+ trace format. The field names match etcd's JSON.
+//! Defines the events that the etcd/raft library logs so that its executions can be checked against
+//! its TLA+ specification. The field names match etcd's JSON.
 
 use std::sync::Arc;
 

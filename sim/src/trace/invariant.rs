@@ -1,4 +1,5 @@
-//! The invariants that can be checked on a trace, and the results of checking them.
+//! Lists the Raft invariants that can be checked on a trace (a recorded execution of a cluster),
+//! such as "each term has at most one leader". It also defines the results of such a check.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! Export of simulator runs as traces, and checking of traces from any Raft implementation.
+//! Exports and checks traces. A trace is a recording of how the servers' states changed during a
+//! run. The checker accepts traces from any Raft implementation, not just from this simulator.
 //!
 //! An [`Observation`] is a partial, implementation-neutral record of one server's state.
 //! [`ClusterObserver`] produces observations from a simulated cluster, and [`TraceChecker`] checks

@@ -1,5 +1,6 @@
-//! Reconstructs a server's state, especially its log, from the partial information in the lines of
-//! a trace.
+//! Reconstructs a server's state, especially its log, from a trace (a recorded execution of a Raft
+//! cluster). Each line of a trace reveals only part of that state, so some values may remain
+//! unknown.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

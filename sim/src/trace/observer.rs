@@ -1,5 +1,6 @@
-//! Records how each simulated server's state changes after every event, in the
-//! implementation-neutral form that the trace checker reads.
+//! Converts a simulation run into input for the trace checker, which checks recorded executions of
+//! any Raft implementation. After each event, it reports what changed on each server, such as its
+//! term or its log.
 
 use std::sync::Arc;
 

@@ -1,5 +1,6 @@
-//! Explanations for the results of checking a trace: the facts that show an invariant violation, or
-//! the missing information that left a check undecided.
+//! Defines the details reported when a trace (a recorded execution) is checked against Raft's
+//! invariants. A violation comes with evidence, such as the two leaders of one term. An undecided
+//! check says which information the trace lacks.
 
 use std::fmt;
 

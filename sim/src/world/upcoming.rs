@@ -1,4 +1,5 @@
-//! A preview of the pending events in scheduling order, for single-stepping through a run.
+//! Lists the simulator's pending events, such as message deliveries and timeouts, in the order in
+//! which they are scheduled. A user who steps through a run can then see what comes next.
 
 use raftworks_core::{ServerId, Time, WriteId};
 

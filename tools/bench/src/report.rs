@@ -1,4 +1,5 @@
-//! Measures each workload on each library and prints the results.
+//! Runs every benchmark workload on every Raft library being compared, and prints one table of
+//! results per workload.
 
 use std::process::Command;
 

@@ -1,4 +1,5 @@
-//! Benchmark workloads, written against the [`Library`] trait.
+//! Defines the operations that the benchmarks measure, such as electing a leader. They use only the
+//! `Library` trait, so the same code runs on every Raft library being compared.
 
 use crate::library::Library;
 

@@ -1,4 +1,5 @@
-//! Benchmark: time to interactive on a slow connection, with gzip and an empty cache.
+//! Measures how long the playground takes to load and accept input. The benchmark uses a slow
+//! connection, gzip compression and an empty browser cache.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead as _, BufReader, Write as _};

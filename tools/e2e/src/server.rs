@@ -1,5 +1,6 @@
-//! Static file server for the built playground. It sends a strict Content Security Policy header
-//! and also serves the site from a subdirectory.
+//! Serves the built playground over HTTP for the browser tests, with a strict Content Security
+//! Policy. The site is available both at `/` and in a subdirectory, so that tests can verify that
+//! its paths are relative.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};

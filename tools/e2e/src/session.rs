@@ -1,4 +1,5 @@
-//! WebDriver sessions (JSON over HTTP), including the browser-specific code for device emulation.
+//! Controls a browser for the end-to-end tests through the WebDriver protocol (JSON over HTTP). It
+//! includes the browser-specific code that emulates devices such as phones.
 
 use std::time::Duration;
 

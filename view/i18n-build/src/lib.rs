@@ -1,4 +1,5 @@
-//! Build script support that checks and embeds a crate's Fluent catalogs.
+//! A helper for build scripts. It checks a crate's translation files, which are in the Fluent
+//! format, and embeds them in the crate.
 //!
 //! [`compile`] reads `locales/<language>/*.ftl` and writes `$OUT_DIR/messages.rs`, which the
 //! crate includes in a module that has `raftworks_view::i18n::{Catalog, Signature}` in scope.

@@ -1,4 +1,5 @@
-//! Names of the tabs, the panels and the sections of the command palette.
+//! Provides the localized titles of the playground's tabs and panels, and the section headings in
+//! its command palette.
 
 use super::commands::CommandCategory;
 use super::state::{Panel, Tab};

@@ -1,4 +1,4 @@
-//! The playground's UI state and its reducer.
+//! Defines the playground's UI state, and how it changes in response to the user's input.
 //!
 //! [`AppState`] holds everything on screen that is not part of the run: the active tab, panels,
 //! dialogs, the selection and the lab inputs. It changes only through [`AppState::with_change`], a

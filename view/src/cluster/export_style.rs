@@ -1,4 +1,5 @@
-//! Extracts the parts of the playground's style sheet that exported SVG files embed.
+//! Provides the CSS to embed when the user exports the cluster view or a chart as an SVG file. The
+//! CSS is extracted from the playground's own style sheet.
 
 /// The CSS comment that starts the section for charts.
 const CHARTS_MARKER: &str = "/* Charts.";

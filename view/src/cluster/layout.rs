@@ -1,4 +1,4 @@
-//! Layout of the cluster view.
+//! Computes where the servers, their labels and the clients go in the drawing of the cluster.
 //!
 //! Servers form a ring, with server 1 at the top and the rest following clockwise. Each has a label
 //! with its role and the tail of its log, placed beside it or, in a narrow viewport, above or below

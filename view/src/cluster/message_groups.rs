@@ -1,4 +1,4 @@
-//! Aggregation of in-flight messages in the cluster view.
+//! Groups in-flight messages so that the drawing of a busy cluster stays readable.
 //!
 //! When there are too many messages to draw individually, all messages with the same sender and
 //! receiver are drawn as one marker with a count.

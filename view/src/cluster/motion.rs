@@ -1,4 +1,5 @@
-//! Per-frame animation and hit testing for the cluster view.
+//! Animates the moving parts of the cluster diagram, and finds what is under the pointer in a given
+//! frame.
 //!
 //! Between two events, only the in-flight messages and the election timeout rings change. This
 //! module computes their state at a given time, without redrawing anything.

@@ -1,5 +1,5 @@
-//! Draws the whole cluster view as a list of SVG parts, and caches the links and messages for the
-//! next redraw.
+//! Draws the cluster's servers, links and messages as a list of SVG groups, called *parts*. The
+//! parts for links and messages are cached between redraws.
 //!
 //! A cluster of 25 servers can have hundreds of links and messages, of which an event changes only
 //! a few. Unchanged parts are reused rather than drawn again.

@@ -1,4 +1,5 @@
-//! Connected components of the network, used to draw partitions.
+//! Groups the servers that can reach each other, directly or through other servers. The drawing of
+//! the cluster uses these groups to show network partitions.
 
 use raftworks_sim::{ServerId, World};
 

@@ -1,4 +1,5 @@
-//! Chapter thumbnails for the table of contents.
+//! Draws a small SVG picture for each chapter of the tutorial. The pictures appear in the
+//! tutorial's table of contents.
 
 use std::f64::consts::PI;
 

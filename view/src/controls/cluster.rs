@@ -1,4 +1,5 @@
-//! Cluster-wide controls: partitions, links, election timers, disks, clocks and the initial setup.
+//! Defines the buttons and sliders that act on the whole cluster. For example, they let the user
+//! partition the network or change the settings of every link, disk or clock at once.
 
 use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Topology, World};
 

@@ -1,5 +1,6 @@
-//! Localized labels and tooltips for the playground's controls, such as the button that crashes a
-//! server. Also names the values and Raft options that the user can choose.
+//! Localized text for the playground's controls, such as the button that crashes a server. The text
+//! includes labels, tooltips, and the names of the values and Raft options that the user can
+//! choose.
 
 use raftworks_sim::{ResourceLimit, Rule, ServerOverride, Setting};
 

@@ -1,4 +1,5 @@
-//! Controls for a selected in-flight message.
+//! Defines the controls that appear when the user selects an in-flight message. They let the user
+//! drop, duplicate, hold, delay or immediately deliver the message.
 
 use raftworks_sim::scenario::DisplayMicros;
 use raftworks_sim::{Action, Fault, MessageId, World};

@@ -1,4 +1,5 @@
-//! View models for the buttons, sliders and other controls that act on the current selection.
+//! Builds the view models for the playground's buttons, sliders and other controls. The controls
+//! act on whatever the user has selected, such as a server, a link or a message.
 //!
 //! Each [`Control`] carries its label, its current value, the [`ControlEffect`] of every value it
 //! offers, and an optional hint about the [`Consequence`] of the current value. The front end can

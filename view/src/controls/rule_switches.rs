@@ -1,5 +1,5 @@
-//! View model of the Raft rules that the user can disable, and the badge that marks a run with
-//! disabled rules.
+//! The user can turn off individual rules of Raft to see what breaks. This module provides the list
+//! of on/off switches, and the text of a badge that marks a run in which a rule was turned off.
 
 use raftworks_sim::{Rule, World};
 

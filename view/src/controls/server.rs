@@ -1,4 +1,6 @@
-//! Controls for a selected server. The disk and clock controls are also used for the whole cluster.
+//! Builds the controls that the playground shows when the user selects a server, such as buttons to
+//! crash or restart it. The controls for the whole cluster reuse this module's disk and clock
+//! settings.
 
 use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::scenario::{DisplayMicros, OrOff, Percent};

@@ -1,4 +1,5 @@
-//! Changes to a run's initial setup: the number of servers, the clients and the Raft options.
+//! Defines `SetupChange`, an edit that the user makes to the starting conditions of a simulation
+//! run, such as changing the number of servers, adding a client or setting a Raft option.
 //!
 //! Servers and clients are fixed for the duration of a run. Changing them replays the same seed and
 //! actions with the new setup, as a branch.

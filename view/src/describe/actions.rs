@@ -1,4 +1,5 @@
-//! Describes the actions that the user or the scenario applies to the cluster.
+//! Produces the sentence that the user sees for an action on the cluster, such as crashing a
+//! server. An action comes either from the user or from a scenario.
 
 use std::fmt::Display;
 

@@ -1,5 +1,5 @@
-//! Error messages for a run that fails one of its scenario's assertions (expectations), or in which
-//! the cluster does not recover after the faults stop.
+//! Localized error messages for two kinds of failed run. Either an assertion in the scenario (an
+//! `expect` line) did not hold, or the cluster did not recover after the faults stopped.
 
 use raftworks_sim::check::liveness::LivenessFailure;
 use raftworks_sim::scenario::{

@@ -1,4 +1,4 @@
-//! Messages for errors in the scenario language.
+//! Turns an error from parsing a scenario file into a message in the user's language.
 
 use raftworks_sim::DelayDistribution;
 use raftworks_sim::scenario::{Expected, InputLimit, ParseError, SyntaxElement};

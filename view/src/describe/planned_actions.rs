@@ -1,5 +1,6 @@
-//! Describes user actions and scenario steps that have not happened yet. Their targets may still be
-//! unknown, so the text uses phrases such as "the leader".
+//! Produces the text shown for user actions and scenario steps that lie later in the run. The
+//! server that a step will affect may not be known yet, so the text uses phrases such as "the
+//! leader".
 
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, Selector};

@@ -1,4 +1,5 @@
-//! Explains why a request was refused or an action had no effect.
+//! Produces the text that tells the user why a server refused a request, or why an action had no
+//! effect. For example, the action may have targeted a server that is down.
 
 use raftworks_sim::{
     AdminRefusal, ChangeRefusal, ConfigError, ConfigurationError, DisjointQuorums,

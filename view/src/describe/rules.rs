@@ -1,4 +1,5 @@
-//! Descriptions of the Raft rules that can be disabled.
+//! Localized descriptions of the Raft rules that a user can disable to see what breaks. One such
+//! rule is that a retried command is applied only once.
 
 use raftworks_core::Rule as RaftRule;
 use raftworks_sim::{Rule, RuleGroup, ServerId};

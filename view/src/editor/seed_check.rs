@@ -1,5 +1,5 @@
-//! Runs a scenario with its own seed and several others, to reveal assertions (expectations) that
-//! hold only by chance.
+//! Finds assertions (expectations) in a scenario that hold only by chance. It runs the scenario
+//! with the seed that the scenario specifies, and then with up to 20 other seeds.
 
 use std::sync::Arc;
 

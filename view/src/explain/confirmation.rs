@@ -1,5 +1,6 @@
-//! Preflight check that warns the user before an action makes the cluster unavailable or endangers
-//! committed entries.
+//! Builds a warning for the user if an action, such as crashing a server, would make the cluster
+//! unavailable or endanger committed entries. The user sees the warning before the action is
+//! performed.
 //!
 //! The check simulates two copies of the cluster for a short time, one with the action and one
 //! without. It warns only about problems that the action causes.

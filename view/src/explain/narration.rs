@@ -1,4 +1,5 @@
-//! Chooses the caption shown next to the cluster view.
+//! Chooses the caption, a short text next to the drawing of the cluster that tells the user what is
+//! happening.
 //!
 //! During playback this is the scenario's own caption or, failing that, a summary of the cluster's
 //! status. While paused it is usually a description of the last event, together with the Raft

@@ -1,4 +1,5 @@
-//! Escaping of untrusted text, with one function for each kind of output.
+//! Escapes untrusted text so that it is safe to display. There is one function for each output
+//! format, such as HTML, Markdown or terminal text.
 //!
 //! Scenarios, share links and traces may come from anyone. Their text must go through one
 //! of these functions before it becomes part of markup, a URL, a script or terminal output.

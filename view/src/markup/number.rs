@@ -1,4 +1,5 @@
-//! Fixed-precision number formatting.
+//! Formats numbers, such as pixel coordinates, with a limited number of decimal places. For
+//! example, `tenths(12.34)` is displayed as `12.3`.
 //!
 //! The standard library's exact float formatting adds about 20 kB to the wasm module. Drawings need
 //! only one decimal place, so this module formats through integers instead.

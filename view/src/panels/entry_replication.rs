@@ -1,5 +1,5 @@
-//! Replication status of a single log entry: which servers have persisted it, since when, and when
-//! it was committed.
+//! Computes the data for showing how far one log entry has been replicated: which servers have
+//! persisted the entry, when each of them did so, and when the entry was committed.
 
 use raftworks_sim::{Index, Run, ServerId, Term, World};
 

@@ -1,4 +1,5 @@
-//! View model of the cluster's membership, and parsing of the form that changes it.
+//! Computes the contents of the membership panel, which shows whether each server is a voter, a
+//! witness or a learner. This module also parses the form in which the user changes the membership.
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{

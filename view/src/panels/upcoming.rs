@@ -1,5 +1,5 @@
-//! View model of the list of upcoming events, for users who step through a run: in-flight messages,
-//! pending disk writes, timers and scheduled actions.
+//! Builds the rows of the panel that lists a simulation's next events. A row can be an in-flight
+//! message, a pending disk write, a timer or a scheduled action.
 
 use raftworks_sim::{
     Action, Address, Body, DeliveryOutcome, Fault, InFlightMessage, MessageId, Packet, Run,

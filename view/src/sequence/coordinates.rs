@@ -1,4 +1,5 @@
-//! Coordinate mapping and hit testing for the sequence diagram.
+//! Computes the pixel position of each event in the sequence diagram, and finds the event that is
+//! under the pointer.
 
 use raftworks_sim::{EventIndex, EventSummary, EventTag, Time};
 

@@ -1,4 +1,5 @@
-//! A display list for the sequence diagram, independent of the rendering backend.
+//! Represents the sequence diagram as a list of shapes and text labels. The same list can be drawn
+//! on a canvas or written as SVG.
 //!
 //! Shapes are batched by style, so that a canvas sets each style once and an SVG file needs one
 //! path per style. Tests inspect the list directly.

@@ -1,5 +1,5 @@
-//! Detailed rendering of the sequence diagram: an arrow for each message and a marker for each
-//! notable event.
+//! Draws individual events in the sequence diagram when it is zoomed in far enough to tell them
+//! apart. Messages are drawn as arrows, and other important events as markers.
 
 use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
 

@@ -1,4 +1,5 @@
-//! Background of the sequence diagram: the time axis, the lanes, and each server's role over time.
+//! Draws the background of the sequence diagram: the time axis, a horizontal line (a *lane*) for
+//! each server and client, and each server's role over time.
 
 use raftworks_sim::{Role, RoleChange, Time};
 

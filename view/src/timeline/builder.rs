@@ -1,5 +1,5 @@
-//! Collects what the timeline shows from the events of a run: terms, outages, labeled events and
-//! tick marks.
+//! Builds the data for the playground's timeline from the events of a run. The timeline shows Raft
+//! terms and outages as spans, important events as labels, and other events as tick marks.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;

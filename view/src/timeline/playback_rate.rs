@@ -1,4 +1,5 @@
-//! Playback speed: conversion from wall-clock time to simulated time.
+//! Computes how fast the playground plays a run, that is, how much simulated time passes in a given
+//! amount of wall-clock time.
 //!
 //! Speeds are in simulated seconds per wall-clock second. The functions are pure, so they can be
 //! tested without a browser.

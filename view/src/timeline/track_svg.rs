@@ -1,5 +1,5 @@
-//! Renders the timeline's track as SVG, in CSS pixels: a band for each term, labels for notable
-//! events, and a tick for each commit. The playhead is not part of the track.
+//! Renders the timeline of a run as SVG: a band for each term, labels for notable events, and a
+//! tick for each commit. The marker for the current playback position is drawn separately.
 
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::t;

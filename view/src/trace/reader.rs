@@ -1,5 +1,5 @@
-//! Incremental trace reader. It processes one line per step, so that a large file does not block
-//! the UI.
+//! Parses and checks a trace file, which is a recorded execution of a Raft cluster. The reader
+//! handles one line at a time, so that a large file does not block the UI.
 //!
 //! ```
 //! use raftworks_view::trace::reader::TraceReader;

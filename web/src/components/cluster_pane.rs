@@ -1,5 +1,5 @@
-//! The cluster view with its overlays: context menu, write button, property status and view
-//! switcher.
+//! Shows the drawing of the cluster and the controls on top of it. These include a context menu, a
+//! button that sends a write, and an indicator of whether Raft's safety properties hold.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! Linked highlighting: hovering over or focusing something in one view highlights it in all views.
+//! Highlights the same item in every view. For example, when the user hovers over a server or gives
+//! it the keyboard focus, that server lights up wherever it appears.
 //!
 //! Every element that represents a server, client, message or log entry names it in a `data-of`
 //! attribute. Elements whose subject contains the hover target, or is part of it, get the

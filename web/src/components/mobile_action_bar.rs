@@ -1,4 +1,5 @@
-//! Action bar for phones. The style sheet hides it on larger screens.
+//! A bar of buttons for phones, which offers the main commands for whatever the user has selected,
+//! such as a server. The style sheet hides it on larger screens.
 
 use raftworks_view::app::commands::context_commands;
 use raftworks_view::app::state::{Panel, Tab, UiChange};

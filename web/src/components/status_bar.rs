@@ -1,4 +1,5 @@
-//! The status bar: progress of downloads and replays.
+//! Shows a floating progress message while the playground downloads more of its code, or replays a
+//! simulation run that was opened from a link.
 
 use raftworks_view::t;
 use yew::prelude::*;

@@ -1,4 +1,5 @@
-//! The playhead of the timeline: the marker that shows the current time, and its movement.
+//! Draws the playhead, which is the marker that shows the current time on the timeline, and moves
+//! it on every frame.
 
 use std::cell::Cell;
 use std::rc::Rc;

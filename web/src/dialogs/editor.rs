@@ -1,4 +1,5 @@
-//! The scenario editor.
+//! Renders the dialog in which the user edits and runs a scenario, which is a text script for a
+//! simulation run.
 //!
 //! A plain `<textarea>` lies over a layer that underlines errors. Below it are completions, the
 //! error list and the action buttons. Parsing and formatting are left to the simulator.

@@ -1,4 +1,5 @@
-//! Modal dialogs: command palette, contents, scenario editor, sharing, help and traces.
+//! The playground's modal dialogs, such as the command palette, the list of built-in scenarios and
+//! the scenario editor.
 //!
 //! Opening a dialog pauses playback.
 

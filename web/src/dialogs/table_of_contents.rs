@@ -1,4 +1,5 @@
-//! Table of contents: the tutorial chapters, and the built-in scenarios by category.
+//! The table of contents dialog, from which the user opens a tutorial chapter or another built-in
+//! scenario. The scenarios are grouped by category.
 
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;

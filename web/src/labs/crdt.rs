@@ -1,4 +1,6 @@
-//! The Raft vs. CRDTs lab.
+//! Renders the playground's lab that compares Raft with CRDTs (conflict-free replicated data
+//! types). The user picks an example application, such as a shopping cart, and sees how it behaves
+//! with each.
 //!
 //! An application runs on a copy of the user's cluster. The chart shows that run next to the same
 //! workload replicated without Raft.

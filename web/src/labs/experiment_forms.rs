@@ -1,5 +1,5 @@
-//! The input forms and buttons that are specific to each of the failover and performance labs. The
-//! page layout that these labs share is in [`super::experiment_page`].
+//! Renders the input form and the buttons of each failover or performance lab. The page layout that
+//! these labs share is in `experiment_page`.
 
 use std::rc::Rc;
 

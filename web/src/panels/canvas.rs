@@ -1,4 +1,5 @@
-//! Canvas rendering shared by the sequence and operations diagrams.
+//! Paints diagrams on an HTML canvas. Both the sequence diagram and the diagram of client
+//! operations use it.
 //!
 //! Shapes are painted in batches, so that each style is set only once.
 

@@ -1,4 +1,5 @@
-//! Renders control view models as buttons, text fields, checkboxes, drop-downs and sliders.
+//! Renders each `Control`, which describes an action or a setting, as an HTML button, text field,
+//! checkbox, drop-down or slider.
 //!
 //! Each completed edit, such as releasing a slider, is recorded as one action in the run.
 

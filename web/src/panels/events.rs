@@ -1,4 +1,5 @@
-//! The event list, with its search bar.
+//! Renders the panel that lists the events of a simulation run, such as message deliveries and
+//! timeouts. A search bar lets the user filter the list.
 //!
 //! The list follows the playhead until the user scrolls. Clicking a row or pressing Enter seeks to
 //! that event.

@@ -1,4 +1,5 @@
-//! Exports the current state as an SVG or PNG image, for slides and documents.
+//! Saves a view of the simulation, such as the cluster drawing, as an SVG or PNG image for slides
+//! and documents. The image shows the run at the current playback position.
 
 use raftworks_labs::crdt::view as crdt;
 use raftworks_sim::Time;

@@ -1,4 +1,5 @@
-//! Diagram of client operations, drawn as bars from invocation to response.
+//! The panel that shows clients' reads and writes on a time axis. Each operation is a bar that
+//! starts when the client sends its request and ends when the response arrives.
 //!
 //! Its canvas is repainted from the player's frame callback, outside the virtual DOM.
 

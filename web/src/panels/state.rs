@@ -1,5 +1,5 @@
-//! The state machine panel: key-value data and client sessions, with one row per server as in the
-//! log table.
+//! Renders the panel that compares the servers' state machines. Its tables have one row per server,
+//! and show that server's key-value data and client sessions.
 
 use raftworks_view::panels::state::{ServerHeading, StateCell, StateRow, state};
 use raftworks_view::selection::hover::HoverTarget;

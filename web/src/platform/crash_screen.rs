@@ -1,4 +1,5 @@
-//! Calls into `static/guard.js`, which shows an error and a recovery link after a panic.
+//! Reports panics to the script `static/guard.js`. That script then shows the user an error message
+//! and a link that restores the playground's state.
 
 use std::panic::PanicHookInfo;
 

@@ -1,4 +1,5 @@
-//! Deferred execution: microtasks, and a timer for splitting long work into slices.
+//! Runs a closure later, either as a browser microtask or after a delay. The playground uses the
+//! delay to split long computations into short steps, so that the page stays responsive.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,4 +1,5 @@
-//! Media queries for the screen's width, the kind of pointer and reduced motion.
+//! Uses CSS media queries to learn about the user's device, such as whether the screen is narrow,
+//! whether it is a touchscreen, and whether the user prefers reduced motion.
 
 use super::window;
 

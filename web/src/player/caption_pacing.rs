@@ -1,4 +1,5 @@
-//! Caption pacing: keeps each caption on screen long enough to be read.
+//! Adjusts playback so that each caption (a line of a scenario's narration) stays on screen long
+//! enough to be read.
 //!
 //! The run is deterministic, so the time of the next caption is known in advance. At the reading
 //! rate, the speed is chosen so that the next caption arrives just as the current one has been

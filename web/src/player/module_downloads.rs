@@ -1,4 +1,5 @@
-//! Downloads of lazily loaded modules, retried until they succeed.
+//! Downloads the parts of the playground's code that are loaded on demand. A failed download is
+//! retried until it succeeds.
 
 use super::Player;
 use crate::platform;

@@ -1,5 +1,6 @@
-//! Opens a simulation run for playback, from a scenario, a shared link or the settings of an
-//! embedding page. Also creates the link for sharing the current run.
+//! Loads a simulation run into the playground, and creates links for sharing the current run. A run
+//! can come from a scenario, from such a link, or from the settings of a web page that embeds the
+//! playground.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Play, pause, speed, stepping and seeking.
+//! The `Player` methods that control the playback of a simulation run. They play, pause, change the
+//! speed, step forward or back, and jump to a given time.
 
 use raftworks_sim::Time;
 use raftworks_view::timeline::playback_rate;

@@ -1,6 +1,6 @@
-//! Delays playback so that the user has time to read each caption that a tab supplies, such as the
-//! CRDT lab's commentary. The code calls these captions *cues*, to distinguish them from the
-//! captions in a scenario file.
+//! Holds playback back until the user has had time to read the current *cue*. A cue is a caption
+//! that comes from a page of the playground, such as the CRDT lab, rather than from a scenario
+//! file.
 
 use super::Player;
 

@@ -1,4 +1,5 @@
-//! Viewer for traces of other Raft implementations.
+//! Lets the user step through a trace (a recorded execution) that was imported from another Raft
+//! implementation.
 //!
 //! A playhead moves over the lines of the trace. The viewer shows the known state of each server at
 //! that line, the lines themselves, and the verdict for each invariant.

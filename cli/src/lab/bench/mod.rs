@@ -1,5 +1,5 @@
-//! `raftworks bench`: runs a scenario with many seeds and reports a metric, optionally for
-//! several settings.
+//! `raftworks bench` simulates a scenario with many random seeds and reports statistics for one
+//! metric. It can repeat the measurement with different settings to compare them.
 
 mod preset;
 

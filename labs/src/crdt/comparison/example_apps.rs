@@ -1,4 +1,6 @@
-//! Six small applications that run on both Raft and CRDTs.
+//! Defines six small applications, such as a shopping cart and a bank account. The CRDT lab
+//! replicates each one with Raft and with CRDTs (conflict-free replicated data types) to compare
+//! the results.
 //!
 //! Each application is written once, against a local copy of the state. With Raft, every server
 //! applies all requests in log order. With CRDTs, a server applies its own clients' requests

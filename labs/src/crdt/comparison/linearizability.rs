@@ -1,4 +1,5 @@
-//! Linearizability checker for the example applications (Herlihy and Wing 1990).
+//! Checks whether the responses that clients received from one of the CRDT lab's example
+//! applications, such as the bank account, are linearizable (Herlihy and Wing 1990).
 //!
 //! A history is linearizable if some serial order of its requests explains every response, and
 //! places each request after all those that completed before it began. The checker scans the

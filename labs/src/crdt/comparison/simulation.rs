@@ -1,4 +1,5 @@
-//! Runs Raft and the CRDT replicas in lockstep on one simulated clock.
+//! Compares a Raft cluster with a group of CRDT (conflict-free replicated data type) replicas by
+//! running both on the same simulated clock.
 //!
 //! The Raft simulation drives the comparison. Before each of its events, the replicas are advanced
 //! to that event's time, so both systems see the same requests, faults and link conditions.

@@ -1,4 +1,5 @@
-//! Add-wins (observed-remove) set and map CRDTs without tombstones.
+//! A set CRDT and a map CRDT, both of the *add-wins* (observed-remove) kind. If one replica adds an
+//! element while another removes it, the element stays.
 //!
 //! Every write is tagged with a *dot*: the ID of its replica and a per-replica sequence number.
 //! Each replica also keeps a *causal context*, a version vector of the dots that it has seen. A dot

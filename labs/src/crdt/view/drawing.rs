@@ -1,4 +1,5 @@
-//! Draws the Raft and CRDT systems side by side, or stacked if the viewport is narrow.
+//! Draws a Raft cluster next to a set of CRDT replicas, so that the user can compare them. On a
+//! narrow screen, one is drawn above the other.
 //!
 //! Each system's servers form a ring, grouped by side of the partition, with the first side at the
 //! top.

@@ -1,4 +1,5 @@
-//! Charts of cumulative distribution functions (CDFs), with one curve per sample.
+//! Draws an experiment's measurements, such as failover times, as cumulative distribution functions
+//! (CDFs). Each set of measurements becomes one curve in the chart.
 
 use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 

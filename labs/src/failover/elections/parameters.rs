@@ -1,4 +1,5 @@
-//! The sliders and URL parameters of the election lab.
+//! The settings of the election lab, a page that charts how long it takes to replace a crashed
+//! leader. The user changes the settings with sliders, and they are stored in the page's URL.
 
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use raftworks_sim::{DelayDistribution, World};

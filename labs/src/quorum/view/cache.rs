@@ -1,4 +1,5 @@
-//! Memoizes the quorum lab's analyses, whose cost is exponential in the number of voters.
+//! Caches the results that the quorum lab displays, such as how many failures a cluster tolerates.
+//! The time to compute them grows exponentially with the number of voters.
 
 use std::cell::RefCell;
 

@@ -1,4 +1,5 @@
-//! Annual downtime by cluster size, and advice on improving the current cluster's availability.
+//! Computes the expected downtime per year for clusters of 3 to 7 servers. The quorum lab shows
+//! these figures, and advises the user whether to add or remove voters.
 
 use raftworks_sim::{Action, Host, Members, ServerId, World};
 use raftworks_view::app::commands::UiCommand;

@@ -1,5 +1,5 @@
-//! Membership change view: the user picks the target voters, sees the plan and executes it step by
-//! step.
+//! Builds the part of the quorum lab that plans a membership change. The user picks which servers
+//! should be voters, sees the steps that lead there, and executes them one at a time.
 
 use raftworks_sim::{
     Action, AdminRefusal, Configuration, EventKind, Host, MemberChange, Selector, ServerId,

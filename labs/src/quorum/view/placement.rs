@@ -1,4 +1,5 @@
-//! Leader placement view: shows the estimated commit latency for each possible leader.
+//! Builds the part of the quorum lab that recommends which server should be the leader. For each
+//! server, it shows the estimated commit latency if that server were the leader.
 
 use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
 use raftworks_view::app::commands::UiCommand;

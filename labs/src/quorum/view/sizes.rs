@@ -1,4 +1,6 @@
-//! Quorum size view: shows whether given election and commit quorum sizes are safe.
+//! Shows whether the quorum sizes that the user chose for elections and for commits are safe. If
+//! they are, the view shows how many failures the cluster tolerates. Otherwise it shows two quorums
+//! that do not overlap.
 
 use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums};
 use raftworks_view::app::commands::UiCommand;

@@ -1,4 +1,6 @@
-//! The facts that make up an answer to a "why?" question, such as a lost message or a refused vote.
+//! The simulator can explain why something happened, such as why an election started. This module
+//! defines the facts that such an explanation lists, for example that a message was lost or a vote
+//! was refused.
 
 use raftworks_core::{Index, ServerId, Term, Time};
 

@@ -1,5 +1,5 @@
-//! Serializable client history and linearizability results. The field names are part of the JSON
-//! output and are stable.
+//! Defines the part of a run's JSON report that lists the clients' operations and says whether they
+//! were linearizable. The field names appear in the JSON output, so they must not change.
 
 use serde::Serialize;
 

@@ -1,4 +1,5 @@
-//! Serializable snapshot of a cluster's state.
+//! Types that report the state of a simulated cluster as JSON, including its servers, logs and
+//! clients.
 //!
 //! These types define the output of `raftworks run --json` and of the playground's JavaScript API,
 //! so their field names are stable. The format is documented in `docs/json.md`.

@@ -1,4 +1,5 @@
-//! Backtracking search for a linearization.
+//! Searches by backtracking for a *linearization*: a sequential order of the client operations that
+//! explains their results and respects their order in real time.
 //!
 //! The search keeps a doubly linked list of invocation and response events, a stack of linearized
 //! operations, and a cache of visited states.

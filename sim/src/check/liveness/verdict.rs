@@ -1,5 +1,6 @@
-//! Defines the requirements and results of the liveness check. For example, once the faults of a
-//! quorum are repaired, its servers must agree on a leader and answer clients within a time limit.
+//! Defines what the liveness check requires of a cluster, and the results that it can report. For
+//! example, once a quorum of servers is free of faults, those servers must agree on a leader and
+//! answer clients within a time limit.
 
 use std::fmt;
 

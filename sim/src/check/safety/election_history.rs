@@ -1,4 +1,5 @@
-//! History of elections: the leader of each term, and its log at the time it won.
+//! Records which server won each term's election, and what its log contained at that moment. The
+//! invariant checker uses these records to check, for example, that no term has two leaders.
 
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
-//! Checks that a leader follows the rules for membership changes, such as one change at a time
-//! (property I18). Warns if an old and a new quorum could share no server (I19). Also checks
-//! whether earlier entries count as committed under the new configuration.
+//! Checks each membership change that a leader appends to its log. It must follow Raft's rules,
+//! such as one change at a time (property I18). The checker warns if an old and a new quorum could
+//! be disjoint (I19), and records any earlier entries that the change commits.
 
 use raftworks_core::{Configuration, Index, ServerId, Term};
 

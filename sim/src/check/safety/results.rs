@@ -1,4 +1,5 @@
-//! Accumulates violations and warnings, and counts how often each property was evaluated.
+//! Collects the violations and warnings that the invariant checker finds during a simulation run.
+//! It counts how often each property, such as Election Safety, was checked.
 
 use raftworks_core::Time;
 

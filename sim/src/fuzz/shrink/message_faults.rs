@@ -1,5 +1,6 @@
-//! Shrinking pass that replaces random message loss and duplication with explicit `drop` and
-//! `duplicate` steps. The step-removal passes can then find which of them matter.
+//! Helps to simplify a failing scenario by replacing its random message loss and duplication with
+//! explicit `drop` and `duplicate` steps. Other passes can then remove the steps that the failure
+//! does not need.
 
 use std::sync::Arc;
 

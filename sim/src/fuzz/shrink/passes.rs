@@ -1,5 +1,5 @@
-//! Lists the shrinking passes in the order in which they run. Each pass tries one way to simplify a
-//! failing scenario, such as removing a step.
+//! The ordered list of passes that simplify (shrink) a failing scenario found by the fuzzer. Each
+//! pass tries one kind of simplification, such as removing a step.
 //!
 //! A pass maps the best scenario so far and a cursor, counted from 0, to a candidate. Each
 //! candidate is simpler by a measure that no later pass makes worse, so shrinking terminates.

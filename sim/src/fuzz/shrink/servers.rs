@@ -1,5 +1,5 @@
-//! Shrinking pass that removes one server, drops the steps that refer to it, and renumbers the
-//! servers after it.
+//! Tries to simplify a failing scenario by removing one server. The steps that refer to that server
+//! are dropped, and the servers with higher IDs are renumbered.
 
 use raftworks_core::ServerId;
 

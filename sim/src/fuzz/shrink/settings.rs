@@ -1,5 +1,6 @@
-//! Shrinking passes that simplify the setup of a failing scenario. They remove clients, reset
-//! settings to their defaults, and try a smaller number as the random seed.
+//! Simplifies the setup of a failing scenario that the fuzzer found. The passes in this module try
+//! removing clients, resetting settings to their defaults, and using a smaller number as the random
+//! seed.
 
 use super::passes::PassResult;
 use super::target_failure::FailurePoint;

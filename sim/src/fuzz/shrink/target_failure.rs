@@ -1,5 +1,5 @@
-//! Defines which failure to preserve while shrinking a scenario, such as the violation of one
-//! particular invariant. Also checks whether a run still has that failure.
+//! Defines the failure that a scenario must keep reproducing while the fuzzer shrinks (minimizes)
+//! it, and tests runs for that failure. An example is a violation of Election Safety.
 
 use std::sync::Arc;
 

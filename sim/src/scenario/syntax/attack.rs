@@ -1,4 +1,5 @@
-//! Parses and prints the actions of a network attacker.
+//! Parses and prints the actions in a scenario file that simulate a network attacker, such as
+//! `replay` and `forge`.
 
 use std::fmt::{self, Display, Formatter};
 

@@ -1,4 +1,5 @@
-//! Parses and prints `client` lines, which configure a client's workload.
+//! Parses and prints the `client` lines of a scenario file, such as `client pause 10ms..20ms`.
+//! These lines configure the requests that a simulated client sends.
 
 use std::fmt::{self, Display, Formatter};
 

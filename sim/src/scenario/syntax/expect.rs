@@ -1,4 +1,5 @@
-//! Parses and prints `expect` lines: a condition, the servers it applies to, and a time constraint.
+//! Parses and prints the `expect` lines of a scenario file. Each line asserts something about the
+//! run, such as `expect leader by 2s`.
 
 use std::fmt::{self, Display, Formatter};
 

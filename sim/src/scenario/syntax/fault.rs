@@ -1,4 +1,5 @@
-//! Parses and prints link, server, disk and clock faults.
+//! Parses and prints the actions in a scenario file that inject a fault into a network link, a
+//! server, a disk or a clock. Examples are `crash` and `delay`.
 
 use std::fmt::{self, Display, Formatter};
 

@@ -1,4 +1,6 @@
-//! Parses and prints cluster membership, Raft options and per-server overrides.
+//! Parses and prints the parts of a scenario file that configure Raft: the cluster's members
+//! (`1 2 3 learners 4`), options for all servers, and options for a single server
+//! (`3 campaign off`).
 
 use std::fmt::{self, Display, Formatter};
 

@@ -1,4 +1,5 @@
-//! Parser for translation lines, such as `in de "…"`, which apply to the preceding statement.
+//! Parses the translation lines of a scenario file. For example, `in de "…"` gives the German
+//! version of the text in the preceding statement.
 
 use super::Parsed;
 use super::value::quoted_text;

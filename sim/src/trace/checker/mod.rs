@@ -1,5 +1,6 @@
-//! Checks a trace from any Raft implementation against Raft's safety invariants. The input is a
-//! sequence of observations, each a partial record of one server's state.
+//! Checks that a trace (a recording of a run of any Raft implementation) satisfies Raft's safety
+//! invariants. A trace is a sequence of observations. Each observation records part of one server's
+//! state, such as its term and role.
 //!
 //! The checker assumes nothing beyond what the trace states. A commit index, for example, is only
 //! one server's report and may contradict another's. Each result includes the number of checks

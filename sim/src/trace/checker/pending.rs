@@ -1,5 +1,5 @@
-//! Checks that each election and commit in a trace had the support of a quorum. The check may have
-//! to wait for later lines of the trace.
+//! Checks that a quorum supported each election win and each commit in a trace (a recorded
+//! execution of a Raft cluster).
 //!
 //! The votes or entries that justify a leader's action may appear in later lines, either with the
 //! same timestamp or because they were logged late. A check that does not pass immediately is

@@ -1,5 +1,6 @@
-//! Decides from a possibly incomplete trace whether a quorum backed a leader's election or commit.
-//! The answer is yes, no or unknown.
+//! Decides whether a leader had a quorum when it won an election or committed an entry. The
+//! evidence is a trace (a recorded execution) that may be incomplete, so the answer is yes, no or
+//! unknown.
 //!
 //! Each voter is known to have contributed, known not to have, or unknown. A check fails only if
 //! the known non-contributors make a quorum impossible, whatever the unknown voters did.

@@ -1,6 +1,6 @@
-//! JSON encoding of observations, the partial records of a server's state that the trace checker
-//! reads. Traces from Raftworks and from other implementations share this format, which is
-//! documented in `docs/trace.md`.
+//! Converts observations to and from JSON. An observation records part of a server's state, such as
+//! its term and role, so that a trace can be checked for safety violations. Raftworks and other
+//! Raft implementations use the same format, which `docs/trace.md` documents.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! The states, transitions and properties of the cluster model.
+//! Defines a small Raft cluster as a state machine for the model checker to explore. Each
+//! transition is one event, such as a message delivery, a timeout or a crash.
 
 use std::collections::{BTreeMap, HashSet};
 use std::hash::{Hash, Hasher};

@@ -1,4 +1,6 @@
-//! A Raft server with a simulated disk, and the fingerprint that identifies its state.
+//! The model checker's representation of one Raft server and its disk. Each server provides a hash
+//! of its state (a fingerprint), which lets the model checker recognize states that it has already
+//! visited.
 
 use std::collections::VecDeque;
 use std::fmt::{self, Write as _};

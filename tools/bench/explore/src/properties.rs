@@ -1,6 +1,6 @@
-//! The safety properties that the model checker verifies in every state, such as Log Matching.
-//! `has_conflict` is a sanity check: it shows that the search is deep enough to reach a state in
-//! which two logs conflict.
+//! Defines the safety properties, such as Log Matching, that the model checker verifies in every
+//! state. `has_conflict` is not a safety property: it detects conflicting logs, to confirm that the
+//! search goes deep enough to produce them.
 
 use std::sync::Arc;
 

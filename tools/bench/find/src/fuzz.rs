@@ -1,7 +1,6 @@
-//! The fuzzers in this benchmark, which disables one of Raft's rules and measures how soon a
-//! failure is found. Like `raftworks fuzz --disable-rule`, they simulate one run per seed. A run
-//! fails if it violates one of 24 properties, or if the cluster does not recover after the faults
-//! stop.
+//! This benchmark disables one of Raft's rules and measures how soon a search finds a failure. This
+//! module provides its fuzzers, which simulate one run per seed. A run fails if it violates a
+//! checked property, or if the cluster does not recover after the faults stop.
 
 use std::sync::Arc;
 

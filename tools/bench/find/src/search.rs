@@ -1,5 +1,6 @@
-//! The interface, limits and result types shared by the fuzzers and model checkers that this
-//! benchmark compares.
+//! This benchmark compares how quickly fuzzers and model checkers find a failure when one of Raft's
+//! rules is disabled. This module defines their common interface, their limits (such as CPU time)
+//! and their results.
 
 use cpu_time::ProcessTime;
 use raftworks_sim::Rule;

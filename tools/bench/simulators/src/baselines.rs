@@ -1,6 +1,6 @@
-//! Runs the benchmark on two other simulators, madsim and turmoil, for comparison with Raftworks.
-//! One node sends heartbeats (filled with zeros), and the other nodes send responses (filled with
-//! ones).
+//! Runs a heartbeat workload on two other simulators, madsim and turmoil, so that their speed can
+//! be compared with that of Raftworks. One node sends heartbeats, and the other nodes reply. The
+//! messages contain only dummy bytes.
 
 use std::cell::Cell;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

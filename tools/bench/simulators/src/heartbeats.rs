@@ -1,5 +1,6 @@
-//! The heartbeat workload. Every 50 ms, one node sends a message to each of the other four, and
-//! each responds. The one-way latency is 8 to 12 ms.
+//! Compares the speed of Raftworks and other simulators on a workload of heartbeats. Every 50 ms,
+//! one of five nodes sends a message to the other four, and each responds. The one-way latency is 8
+//! to 12 ms.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! Measures the memory use and seek time of recorded runs with 100,000 and 1,000,000 events.
+//! Measures how much memory a recorded simulation uses, and how long it takes to jump to a random
+//! point in it. The recordings have 100,000 and 1,000,000 events.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::sync::Arc;

@@ -1,5 +1,6 @@
-//! The simulator as a WebAssembly module, whose throughput `cargo xtask bench` measures in a
-//! browser. It is optimized for speed, checks all properties and records no history.
+//! Wraps the simulator in a WebAssembly module so that `cargo xtask bench` can measure its speed in
+//! a browser. This build is optimized for speed. It checks all of Raft's correctness properties but
+//! records no history.
 
 use std::cell::RefCell;
 use std::sync::Arc;

@@ -1,5 +1,5 @@
-//! Writes the list of files to cache for offline use, with their integrity hashes, into the built
-//! service worker.
+//! The playground's service worker caches files for offline use. This build step writes the list of
+//! those files, with their integrity hashes, into the service worker's script.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,6 +1,6 @@
-//! Tests the instructions for embedding the player in a documentation site (`docs/embed-docs.md`).
-//! It follows them with the real tools, such as mdBook and Sphinx, and opens the results in a
-//! browser.
+//! Tests `docs/embed-docs.md`, the guide to adding an interactive Raft cluster to a documentation
+//! site. The test follows the guide with the real tools, such as mdBook and Sphinx, and opens the
+//! resulting sites in a browser.
 //!
 //! The second word of a code block's info string says what to do with the block. A shell block is
 //! run in that directory, and any other block is appended to that file.

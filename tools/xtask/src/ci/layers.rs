@@ -1,4 +1,5 @@
-//! Checks that the top-level modules of a crate import each other in one direction only.
+//! Checks that a crate's top-level modules form layers: if module `a` imports module `b`, then `b`
+//! must not import `a`.
 //!
 //! The check works on tokens rather than on a syntax tree, so that it also sees paths inside macro
 //! calls such as `html!`. It follows `crate::` and `super::` paths, nested `use` groups, and names

@@ -1,4 +1,5 @@
-//! Checks that a release would work: the GitHub workflows and the crate packages.
+//! Checks that a release would work, by linting the GitHub workflows and verifying that each
+//! published crate can be packaged.
 
 use std::path::Path;
 use std::process::Command;

@@ -1,5 +1,6 @@
-//! Repository hygiene checks that the compiler does not cover: forbidden words, layering,
-//! determinism and unregistered tests.
+//! Checks the repository for mistakes that the compiler does not catch. Examples are leftover
+//! debugging macros, imports that break the module layering, and nondeterministic types such as
+//! `HashMap` in the simulator.
 
 use std::path::Path;
 use std::process::Command;

@@ -1,4 +1,5 @@
-//! On-demand installation of the programs that other tasks need.
+//! Installs external programs, such as build tools and browsers, when a `cargo xtask` command needs
+//! them.
 //!
 //! - [`tools`]: build tools and Rust components.
 //! - [`trunk`]: downloads of released binaries, verified by checksum.

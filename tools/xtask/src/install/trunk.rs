@@ -1,5 +1,5 @@
-//! Downloads official prebuilt tool binaries, which is much faster than compiling them, and
-//! verifies their checksums.
+//! Downloads the official binary of Trunk, the tool that builds the playground, and verifies its
+//! checksum. Downloading Trunk is much faster than compiling it.
 
 use std::fmt::Write as _;
 use std::io::Write as _;

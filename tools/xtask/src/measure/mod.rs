@@ -1,4 +1,4 @@
-//! Benchmarks and other long-running measurements.
+//! The `cargo xtask` commands that run benchmarks and other slow jobs.
 //!
 //! - [`bench`](mod@bench): benchmarks.
 //! - [`model_check`] and [`mutants`]: model checking and mutation testing of the core.

@@ -1,4 +1,5 @@
-//! `cargo xtask mutants`: introduces bugs into the core and checks that the tests find them.
+//! `cargo xtask mutants`: runs mutation testing. It introduces deliberate bugs into the core Raft
+//! library and checks that the tests catch them.
 
 use clap::Args;
 

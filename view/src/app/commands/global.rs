@@ -1,4 +1,5 @@
-//! The commands that need no selection, with their labels, keyboard shortcuts and categories.
+//! Lists the playground commands that work even when nothing is selected, such as Undo. Each has a
+//! label, a keyboard shortcut and a category.
 
 use raftworks_sim::Action;
 

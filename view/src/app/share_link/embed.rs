@@ -1,4 +1,5 @@
-//! The URL format of `embed.html`, such as `?scenario=clean-election&seed=3&start=1.2s`.
+//! Parses the URL of `embed.html`, the page that other sites use to embed a simulation. An example
+//! query is `?scenario=clean-election&seed=3&start=1.2s`.
 
 use std::sync::Arc;
 

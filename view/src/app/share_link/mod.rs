@@ -1,5 +1,5 @@
-//! Share links: a scenario, a seed, the user's actions and a playhead position, encoded in a URL
-//! fragment.
+//! Encodes and decodes share links, which are URLs that reopen a simulation run. The URL fragment
+//! holds the scenario, the seed, the user's actions and the playback position.
 //!
 //! Runs are deterministic, so this is enough to reproduce one. The format is human-readable:
 //! `#v=2&scenario=leader-crash&seed=11&at=812&do=…`.

@@ -1,5 +1,5 @@
-//! Text for the reasons why a server is unavailable, and labels for the actions that repair the
-//! cluster.
+//! Provides the localized text for the cluster's status summary. The text says why a server is
+//! unavailable, for example because its disk is full, and labels the suggested repairs.
 
 use raftworks_sim::{Action, DiskFault, Fault, MemberChange, Selector, ServerId};
 

@@ -1,5 +1,5 @@
-//! Analyzes the cluster from the perspective of one reference server, usually the leader, to
-//! determine which voters are unavailable and why.
+//! Determines which voting servers are unavailable and why, so that the UI can explain the
+//! cluster's status. Availability is judged from the viewpoint of one server, usually the leader.
 
 use raftworks_sim::check::availability::{Availability, Contribution, Obstacle, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Members, Quorums, Role, ServerId, World};

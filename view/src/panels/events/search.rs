@@ -1,4 +1,4 @@
-//! Incremental search for events in a run.
+//! Finds the events of a simulation run that match the user's search query.
 //!
 //! Most events can be accepted or rejected from their summary in the event index. The rest are
 //! replayed to recover the full event. The search runs in slices with a work budget, so that it

@@ -1,5 +1,6 @@
-//! Rows of the state panel that show the leader's replication progress and how accurately followers
-//! detect leader failures.
+//! Builds two groups of rows for the table of server state. One shows how far the leader has
+//! replicated its log to each follower. The other shows how accurately followers detect that the
+//! leader has failed.
 
 use raftworks_sim::{
     EventTag, FollowerProgress, Host, Role, RoleChange, Run, ServerId, Time, World,

@@ -1,4 +1,5 @@
-//! Drawing state of the sequence diagram: canvas, visible range, filter and highlight.
+//! Paints the sequence diagram on a canvas. The module keeps the state needed for painting, such as
+//! which part of the run is visible and what is highlighted.
 //!
 //! It is shared between the Yew component and the player's frame callback, hence the interior
 //! mutability.

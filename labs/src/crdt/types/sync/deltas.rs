@@ -1,4 +1,5 @@
-//! Delta-state synchronization (Almeida, Shoker and Baquero 2018, Algorithm 2).
+//! Synchronizes CRDT replicas by sending only the changes to their state, called *deltas*. It
+//! follows Algorithm 2 of Almeida, Shoker and Baquero (2018).
 //!
 //! Each replica buffers its most recent deltas and sends a peer those that the peer has not
 //! acknowledged. A peer that is too far behind receives the full state instead. A replica forwards

@@ -1,4 +1,5 @@
-//! Anti-entropy with Merkle trees (after Auvolat and Taïani 2019).
+//! Synchronizes two CRDT replicas by using Merkle trees to find where their states differ. The
+//! protocol is based on Auvolat and Taïani (2019).
 //!
 //! Two replicas compare the hashes of their whole states. If these differ, they recurse into
 //! smaller ranges, and finally exchange the contents of the leaves that differ. No per-peer state

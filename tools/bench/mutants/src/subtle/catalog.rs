@@ -1,5 +1,6 @@
-//! Handwritten mutants: plausible bugs that appear only when several events coincide, mostly in
-//! reads, leases and durability. Each replaces one expression in the core.
+//! A list of handwritten bugs (mutants) that the tests should catch. Each replaces one expression
+//! in `raftworks-core` and causes a failure only when several events coincide. Most affect reads,
+//! leases or durability.
 
 /// A bug, defined as a textual substitution in the core's source.
 pub struct HandwrittenMutant {

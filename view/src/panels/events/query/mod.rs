@@ -1,4 +1,5 @@
-//! The event filter language, as in `kind:vote-refused reason:log-behind server:3`.
+//! Parses and evaluates the search queries that filter the playground's event list. For example,
+//! `kind:vote-refused server:3` finds the refused votes that involve server 3.
 //!
 //! A query is a list of conditions that must all hold. A condition is either `key:value,…` or free
 //! text to find in the event's caption, and a leading `-` negates it. The syntax is documented in

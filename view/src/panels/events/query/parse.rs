@@ -1,4 +1,5 @@
-//! Parser and autocompletion for event filter queries.
+//! Parses the queries that filter the list of events, such as `kind:commit server:3`, and suggests
+//! completions while the user types.
 
 use super::{
     FILTER_KEYS, FilterCondition, FilterKey, FilterValue, Query, classes, decisions, reasons,
