@@ -55,6 +55,11 @@ const STEPS: &[TaskStep] = &[
         run: what_if,
     },
     TaskStep {
+        name: "labs",
+        description: "the labs' statements about 200 random clusters match independent oracles",
+        run: lab_claims,
+    },
+    TaskStep {
         name: "recipes",
         description: "the embedding recipes work with the real documentation tools",
         run: embedding_guide::check,
@@ -147,6 +152,10 @@ fn kills() -> TaskResult {
 
 fn what_if() -> TaskResult {
     run_extended_test("raftworks-labs", "what_if", "", ("WHAT_IFS", "10000"))
+}
+
+fn lab_claims() -> TaskResult {
+    run_extended_test("raftworks-labs", "claims", "", ("LAB_CLUSTERS", "200"))
 }
 
 fn model_check() -> TaskResult {
