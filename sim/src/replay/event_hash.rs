@@ -9,9 +9,9 @@ use raftworks_core::{Body, Configuration, Payload, ServerId};
 use crate::client::{Invocation, ResponseBody};
 use crate::net::message::{Address, MessageId, Packet};
 use crate::node::command::{Command, CommandResult};
+use crate::replay::action_hash::add_action;
 use crate::replay::digest::Digest;
 use crate::world::World;
-use crate::world::action::Action;
 use crate::world::event::EventKind;
 
 impl World {
@@ -105,7 +105,7 @@ fn server_of(address: Address) -> Option<ServerId> {
     }
 }
 
-fn add_message(digest: &mut Digest, id: MessageId) {
+pub(super) fn add_message(digest: &mut Digest, id: MessageId) {
     let endpoint = |address: Address| match address {
         Address::Server(server) => server.0,
         Address::Client(client) => u64::from(client.0) | 1 << 32,
@@ -265,41 +265,4 @@ pub(crate) fn configuration_hash(configuration: &Configuration) -> u64 {
         }
     }
     digest.value()
-}
-
-fn add_action(digest: &mut Digest, action: &Action) {
-    match action {
-        Action::Crash(_) => digest.add(1),
-        Action::Restart(_) => digest.add(2),
-        Action::Pause(_) => digest.add(3),
-        Action::Resume(_) => digest.add(4),
-        Action::TimeOut(_) => digest.add(5),
-        Action::Cut { .. } => digest.add(6),
-        Action::Restore { .. } => digest.add(7),
-        Action::Partition(_) => digest.add(9),
-        Action::Heal => digest.add(10),
-        Action::Write { key, value, .. } => {
-            digest.add(11);
-            digest.add_text(key);
-            digest.add_text(value);
-        }
-        Action::Drop(id) => {
-            digest.add(12);
-            add_message(digest, *id);
-        }
-        Action::Duplicate(id) => {
-            digest.add(13);
-            add_message(digest, *id);
-        }
-        Action::Hold(id) => {
-            digest.add(14);
-            add_message(digest, *id);
-        }
-        Action::Release(id) => {
-            digest.add(15);
-            add_message(digest, *id);
-        }
-        // These actions are hashed by their textual form.
-        _ => digest.add_text(&action.to_string()),
-    }
 }

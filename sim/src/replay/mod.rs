@@ -5,9 +5,11 @@
 //! - [`event_index`]: a compact summary of every event.
 //! - [`commit_metrics`]: commit latency and availability, recorded with the event index.
 //! - [`digest`] and `event_hash`: the hash that identifies a run, and each event's part in it.
+//! - `action_hash`: the stable codes by which actions and rules are hashed.
 //! - [`export`]: saves a run as a scenario file or a Rust test.
 //! - [`chunked_vec`]: a vector with cheap clones, which keeps checkpoints small.
 
+pub(crate) mod action_hash;
 pub mod chunked_vec;
 pub mod commit_metrics;
 pub mod digest;

@@ -69,6 +69,7 @@ use crate::net::queue::MessageQueue;
 use crate::node::command::Command;
 use crate::node::disk::Disk;
 use crate::node::host::{Host, initial_configuration, initial_members, start_node};
+use crate::replay::action_hash::add_rules;
 use crate::replay::digest::Digest;
 use crate::rng::KeyedRng;
 use crate::scenario::{Caption, Scenario, StepScheduler};
@@ -186,9 +187,7 @@ impl World {
             }
         }
         self.digest.add(self.rng.0);
-        for rule in self.disabled_rules() {
-            self.digest.add_text(rule.name());
-        }
+        add_rules(&mut self.digest, &self.settings.options.rules.disabled());
         self.init_transport_security();
         self.bind_names();
         self.timers.refresh_all(&self.hosts, &self.clients);
