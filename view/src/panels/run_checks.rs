@@ -447,19 +447,9 @@ mod tests {
             100_000,
         );
         assert_eq!(none.outcome, RecoveryOutcome::NotGuaranteed);
-        let view = recovery_after(
-            "servers 3\nrule random-timeouts off\nelection-timeout 150ms..300ms\n",
-            100_000,
-        );
-        assert!(
-            matches!(
-                view.outcome,
-                RecoveryOutcome::Failed(_)
-                    | RecoveryOutcome::NotGuaranteed
-                    | RecoveryOutcome::Recovered
-            ),
-            "{view:?}"
-        );
+        assert_eq!(none.requirements, []);
+        let randomized = recovery_after("servers 3\nelection-timeout 150ms..300ms\n", 100_000);
+        assert_eq!(randomized.outcome, RecoveryOutcome::Recovered);
     }
 
     #[test]

@@ -4,10 +4,6 @@
 //! [`Action::Settle`](crate::Action::Settle) permanently heals a quorum of servers, which must meet
 //! each [`LivenessRequirement`] within [`LivenessBounds`] derived from the cluster's settings.
 //!
-//! In the first phase, any fault may occur. Then [`Action::Settle`](crate::Action::Settle)
-//! permanently heals a quorum of servers, which must meet each [`LivenessRequirement`] within
-//! [`LivenessBounds`] derived from the cluster's settings.
-//!
 //! The guarantee covers only the healed quorum, and it relies on randomized election timeouts. If
 //! the settings do not guarantee recovery, nothing is required.
 //!
