@@ -170,6 +170,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             lacks_commands: self.lacks_commands,
         };
         self.send_after(after, leader, body);
+        if self.config.check_quorum && after > self.durability.durable() {
+            self.send_interim_ack(leader, verified, round);
+        }
     }
 
     #[inline(always)]
@@ -185,6 +188,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.last_leader_contact = self.now;
         self.has_campaigned = false;
+        self.unwritten_vote = None;
+        self.disk_delay_factor = 0;
         self.stop_campaigning_as_learner();
         if self.config.rule_enabled(Rule::TimerAfterAppend) {
             self.reset_election_timer(TimerReason::HeardFromLeader);

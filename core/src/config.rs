@@ -62,15 +62,24 @@ pub struct Config {
     /// Enables CheckQuorum (dissertation 6.2): a leader steps down if it has not heard from a
     /// quorum within the maximum election timeout, so that its clients retry elsewhere.
     ///
+    /// A follower with a slow disk keeps replying, until a write has been pending for 8 maximum
+    /// election timeouts.
+    ///
     /// Default: off. On in [`Config::recommended`].
     pub check_quorum: bool,
-    /// Makes a leader step down if a disk write has been pending for the maximum election timeout.
+    /// Makes a leader step down if its disk stalls.
     ///
     /// A leader whose disk hangs cannot apply entries or respond to clients, but its heartbeats
     /// still prevent an election. If a write fails outright or the disk is full, do not wait for
     /// this check: stop the server or [transfer leadership](Server::transfer_leadership).
     ///
-    /// Leave this off if all servers share one disk, because the next leader would stall too.
+    /// The leader steps down once a write has been pending for the maximum election timeout, if
+    /// followers that form a quorum without it have persisted the entries within the minimum
+    /// election timeout. It then multiplies its next election timeout by 8 so that one of them wins,
+    /// and by up to 64 if it keeps being re-elected.
+    ///
+    /// Without such followers, for example if all disks are slow, there may be no successor. The
+    /// leader then steps down only when a write has been pending for 8 maximum election timeouts.
     ///
     /// Default: off.
     pub check_disk: bool,
@@ -302,8 +311,10 @@ impl Config {
         if self.heartbeat_interval_us == 0 {
             return Err(ConfigError::HeartbeatIsZero);
         }
-        let candidate_timeout_is_zero = self.backoff.range().is_some_and(|(min, _)| min == 0);
-        if self.heartbeat_interval_us >= self.election_timeout_min_us || candidate_timeout_is_zero {
+        if self.backoff.range().is_some_and(|(min, _)| min == 0) {
+            return Err(ConfigError::BackoffIsZero);
+        }
+        if self.heartbeat_interval_us >= self.election_timeout_min_us {
             return Err(ConfigError::HeartbeatTooSlow);
         }
         if self.lease_reads && !self.leader_stickiness {
@@ -389,8 +400,9 @@ pub enum ConfigError {
     TimeoutsReversed,
     /// The heartbeat interval is zero.
     HeartbeatIsZero,
-    /// The heartbeat interval is not shorter than the minimum election timeout, or the candidates'
-    /// minimum timeout is zero.
+    /// The minimum timeout of the [`Backoff`] range is zero.
+    BackoffIsZero,
+    /// The heartbeat interval is not shorter than the minimum election timeout.
     HeartbeatTooSlow,
     /// Lease reads are enabled without leader stickiness, which leases depend on.
     LeaseWithoutStickiness,
@@ -408,6 +420,7 @@ impl fmt::Display for ConfigError {
                 "the shortest election timeout is longer than the longest"
             }
             ConfigError::HeartbeatIsZero => "the heartbeat interval must not be zero",
+            ConfigError::BackoffIsZero => "the minimum backoff timeout must not be zero",
             ConfigError::HeartbeatTooSlow => {
                 "the heartbeat interval must be shorter than the shortest election timeout"
             }

@@ -257,6 +257,12 @@ impl Durability {
         self.pending.front().map(|pending| pending.issued_at)
     }
 
+    /// Returns the time at which the first pending write that reaches `index` was issued.
+    pub(crate) fn issue_time_of(&self, index: Index) -> Option<Time> {
+        let write = self.pending.iter().find(|write| write.last_index >= index);
+        write.map(|write| write.issued_at)
+    }
+
     /// Returns the last index up to which the log on disk matches the log in memory.
     pub(crate) fn stable(&self) -> Index {
         self.stable
@@ -324,6 +330,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     fn writes_completed(&mut self, now: Time) {
         self.set_now(now);
+        self.check_vote_written();
         match self.role {
             RoleState::Candidate { .. } => self.count_own_vote(),
             RoleState::Leader(_) => {

@@ -79,6 +79,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.config.rule_enabled(Rule::VoteForSelf) {
             self.hard_state.voted_for = Some(self.config.id);
         }
+        self.unwritten_vote = Some(self.now);
         self.role = RoleState::Candidate { votes: Vec::new() };
         self.reset_election_timer(TimerReason::ElectionStarted);
 
@@ -342,6 +343,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if refusal.is_none() && self.hard_state.voted_for != Some(candidate) {
             self.hard_state.voted_for = Some(candidate);
             self.durability.hard_state_changed();
+            self.unwritten_vote = Some(self.now);
         }
         self.reply_to_vote(candidate, term, refusal);
         self.yield_to_rival(refusal, credentials);

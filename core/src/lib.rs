@@ -278,6 +278,7 @@ mod rule;
 #[cfg(feature = "serde")]
 mod serialization;
 mod server;
+mod slow_disk;
 mod snapshot;
 mod snapshot_transfer;
 mod status;

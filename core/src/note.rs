@@ -474,6 +474,12 @@ pub enum TimerReason {
     /// The server's vote for itself does not count, and it blocked a candidate whose log is at
     /// least as up to date. The server delays its next election to let that candidate win.
     GaveWay,
+    /// The server's vote is still being written, or the write took more than half of the election
+    /// timeout. The election cannot proceed until the vote is durable.
+    SlowVote,
+    /// The server stepped down because its disk stalled, and delays its next election so that a
+    /// faster server can win.
+    DiskStalled,
     /// The server refused a vote while [`Rule::TimerAfterGrant`](crate::Rule::TimerAfterGrant) was
     /// disabled.
     #[cfg(feature = "ablation")]
@@ -817,6 +823,8 @@ impl Display for TimerReason {
             TimerReason::SteppedDown => "it leads no more",
             TimerReason::CountedAsVoter => "it was asked for a vote, and has the newer log",
             TimerReason::GaveWay => "its vote for itself does not count, and another wanted it",
+            TimerReason::SlowVote => "persisting its vote delayed the election",
+            TimerReason::DiskStalled => "its disk stalled, so it lets a faster server win",
             #[cfg(feature = "ablation")]
             TimerReason::VoteRefused => "it refused its vote",
         })

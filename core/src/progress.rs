@@ -77,6 +77,9 @@ pub struct Progress {
     reset_round: Round,
     snapshot: Option<OutgoingSnapshot>,
     lacks_commands: bool,
+    /// Whether the follower persisted the entry at `match_index` promptly and before the leader.
+    /// Tracked only with `check_disk`.
+    outpaces_leader: bool,
     catch_up: CatchUp,
 }
 
@@ -130,6 +133,7 @@ impl Progress {
             reset_round: Round(0),
             snapshot: None,
             lacks_commands: false,
+            outpaces_leader: false,
             catch_up: CatchUp {
                 round: 1,
                 target: last,
@@ -194,6 +198,14 @@ impl Progress {
 
     pub(crate) fn set_lacks_commands(&mut self, lacks_commands: bool) {
         self.lacks_commands = lacks_commands;
+    }
+
+    pub(crate) fn outpaces_leader(&self) -> bool {
+        self.outpaces_leader
+    }
+
+    pub(crate) fn set_outpaces_leader(&mut self, outpaces_leader: bool) {
+        self.outpaces_leader = outpaces_leader;
     }
 
     /// Returns the follower's catch-up progress since it was added.

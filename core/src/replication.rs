@@ -144,17 +144,17 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.deadline = self.now.after_us(self.config.heartbeat_interval_us);
     }
 
-    /// Returns the reason for the leader to step down, if any: it has lost contact with a quorum
+    /// Sends heartbeats, unless the leader must step down because it has lost contact with a quorum
     /// (dissertation 6.2) or its disk has stalled.
-    pub(crate) fn step_down_reason(&self) -> Option<StepDownReason> {
+    pub(crate) fn heartbeat_timed_out(&mut self) {
         let timeout_us = self.config.election_timeout_max_us;
-        let has_expired = |since: Time| since.after_us(timeout_us) <= self.now;
-        if self.config.check_quorum && has_expired(self.last_quorum_contact()) {
-            return Some(StepDownReason::NoQuorum);
+        if self.config.check_quorum && self.last_quorum_contact().after_us(timeout_us) <= self.now {
+            self.become_follower(None, StepDownReason::NoQuorum);
+        } else if self.disk_has_stalled() {
+            self.step_down_for_disk();
+        } else {
+            self.send_heartbeats();
         }
-        let oldest_write = self.durability.oldest_pending_time();
-        let stalled = self.config.check_disk && oldest_write.is_some_and(has_expired);
-        stalled.then_some(StepDownReason::DiskStalled)
     }
 
     /// Sends each follower as much as flow control allows.
@@ -352,6 +352,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn update_match_index(&mut self, from: ServerId, match_index: Index) {
         let (now, last) = (self.now, self.log.last().index);
         let timeout_us = self.config.election_timeout_min_us;
+        let outpaces = self.config.check_disk && self.outpaces_own_disk(match_index);
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
@@ -360,6 +361,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
         let advanced = follower.on_accepted(match_index, current);
+        if advanced {
+            follower.set_outpaces_leader(outpaces);
+        }
         let caught_up = follower.advance_catch_up(now, last, timeout_us);
         let rounds = follower.catch_up().round;
         let transfers = leader.transfer.is_some();

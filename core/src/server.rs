@@ -73,6 +73,12 @@ pub struct Server<C, O = ()> {
     /// Whether the election timer has expired since the last known leader. If so, this server stops
     /// refusing lower-priority candidates.
     pub(crate) has_campaigned: bool,
+    /// Time at which this server voted in the current term, until the vote is durable or a leader
+    /// is known.
+    pub(crate) unwritten_vote: Option<Time>,
+    /// Factor by which this server last delayed an election because of its disk, or zero if another
+    /// server has been leader since.
+    pub(crate) disk_delay_factor: u64,
     pub(crate) rng: SplitMix64,
     pub(crate) durability: Durability,
     /// Whether the next poll must check for messages to send to followers.
@@ -188,6 +194,8 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             backoff_exponent: 0,
             refused_by_half: false,
             has_campaigned: false,
+            unwritten_vote: None,
+            disk_delay_factor: 0,
             rng: SplitMix64::new(seed),
             replication_due: false,
             restoring: restoring.map(|snapshot| PendingRestore {
@@ -224,12 +232,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.timer().is_none_or(|timer| self.now < timer) {
             return;
         }
-        if !self.is_leader() {
-            self.election_timed_out();
-        } else if let Some(reason) = self.step_down_reason() {
-            self.become_follower(None, reason);
+        if self.is_leader() {
+            self.heartbeat_timed_out();
+        } else if self.unwritten_vote.is_some() {
+            self.reset_election_timer(TimerReason::SlowVote);
         } else {
-            self.send_heartbeats();
+            self.election_timed_out();
         }
     }
 
@@ -455,6 +463,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let durable = self.durability.durable();
         self.outbox.retain(|&(after, _)| after <= durable);
         self.refused_by_half = false;
+        self.unwritten_vote = None;
     }
 
     /// Adopts a higher term and becomes a follower (§5.1).
@@ -503,13 +512,18 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Restarts the election timer with a new random timeout (§5.2).
     pub(crate) fn reset_election_timer(&mut self, reason: TimerReason) {
+        self.start_election_timer(1, reason);
+    }
+
+    /// Restarts the election timer with `factor` times a new random timeout.
+    pub(crate) fn start_election_timer(&mut self, factor: u64, reason: TimerReason) {
         let (min_us, max_us) = self.timeout_range();
         let max_us = if self.config.rule_enabled(Rule::RandomTimeouts) {
             max_us
         } else {
             min_us
         };
-        self.election_timeout_us = self.rng.between(min_us, max_us);
+        self.election_timeout_us = self.rng.between(min_us, max_us).saturating_mul(factor);
         self.deadline = self.now.after_us(self.election_timeout_us);
         self.note(Note::TimerReset {
             deadline: self.deadline,

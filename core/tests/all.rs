@@ -20,6 +20,7 @@ mod recovery;
 mod rounds;
 #[cfg(feature = "serde")]
 mod serial;
+mod slow_disk;
 mod snapshots;
 mod storage;
 mod transcripts;

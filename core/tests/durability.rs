@@ -6,7 +6,7 @@
 //! known bugs in the README of the transcript tests.
 
 use raftworks_core::{
-    Body, Config, Index, NewServerError, RestoreError, Role, Saved, Server, ServerId, Term, Time,
+    Body, Index, NewServerError, RestoreError, Role, Saved, Server, ServerId, Term, Time,
     WriteError, WriteId,
 };
 
@@ -53,7 +53,8 @@ fn candidate_requests_votes_only_after_its_own_vote_is_durable() {
 fn vote_write_from_an_earlier_election_is_not_counted() {
     let mut host = Host::start(1, 1, Saved::default());
     host.time_out();
-    host.time_out();
+    host.server.campaign(host.now);
+    host.poll();
     assert_eq!(host.server.term(), Term(2));
     host.complete_write();
     assert_eq!(host.server.role(), Role::Candidate);
@@ -327,27 +328,4 @@ fn a_log_that_is_ahead_of_the_saved_term_is_refused() {
     let (last, term) = (at(2, 2), Term(1));
     let refusal = NewServerError::Restore(RestoreError::TermAhead { last, term });
     assert_eq!(start.err(), Some(refusal));
-}
-
-#[test]
-fn check_disk_makes_a_leader_with_a_stalled_disk_step_down() {
-    for check_disk in [false, true] {
-        let config = Config {
-            check_disk,
-            ..Config::new(ServerId(1))
-        };
-        let timeout_us = config.election_timeout_max_us;
-        let mut leader = Host::new(config, 3, saved(0, &[]), 1).elected();
-        let wait = |leader: &mut Host| {
-            let end = leader.now.after_us(timeout_us);
-            while leader.now < end && leader.server.is_leader() {
-                leader.time_out();
-            }
-        };
-        wait(&mut leader);
-        assert!(leader.server.is_leader(), "it has nothing to write");
-        leader.propose(b"x");
-        wait(&mut leader);
-        assert_eq!(leader.server.is_leader(), !check_disk);
-    }
 }

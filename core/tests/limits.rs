@@ -303,7 +303,16 @@ type Adjust = fn(&mut Config);
 
 #[test]
 fn invalid_settings_are_refused() {
-    let table: [(Adjust, ConfigError); 8] = [
+    let table: [(Adjust, ConfigError); 9] = [
+        (
+            |c| {
+                c.backoff = raftworks_core::Backoff::CandidateRange {
+                    min_us: 0,
+                    max_us: 1,
+                }
+            },
+            ConfigError::BackoffIsZero,
+        ),
         (|c| c.id = ServerId(0), ConfigError::IdIsZero),
         (
             |c| c.election_timeout_max_us = 149_999,

@@ -31,6 +31,7 @@ mod scenarios;
 mod selectors;
 mod settings;
 mod shrink;
+mod slow_disk;
 mod support;
 mod swarm;
 mod trace_checker;

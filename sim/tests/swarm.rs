@@ -49,7 +49,7 @@ fn no_seed_fails() {
         };
         events += outcome.events;
         coverage.merge(&outcome.coverage);
-        not_guaranteed += u64::from(outcome.liveness.as_ref().is_some_and(|v| !v.guaranteed));
+        not_guaranteed += u64::from(outcome.liveness.as_ref().is_none_or(|v| !v.guaranteed));
         if !outcome.passed() {
             failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }

@@ -403,6 +403,8 @@ decisions! {
     TimerDown: Note::TimerReset { reason: TimerReason::SteppedDown, .. } => "timer-reset", "stepped-down";
     TimerCounted: Note::TimerReset { reason: TimerReason::CountedAsVoter, .. } => "timer-reset", "counted-as-voter";
     TimerGaveWay: Note::TimerReset { reason: TimerReason::GaveWay, .. } => "timer-reset", "gave-way";
+    TimerSlowVote: Note::TimerReset { reason: TimerReason::SlowVote, .. } => "timer-reset", "slow-vote";
+    TimerDiskStalled: Note::TimerReset { reason: TimerReason::DiskStalled, .. } => "timer-reset", "disk-stalled";
 }
 
 #[cfg(test)]

@@ -428,6 +428,7 @@ refusal-only-witnesses = mindestens ein Wähler muss die Befehle behalten
 refusal-quorum-size = ein Quorum braucht mindestens einen Wähler und höchstens alle
 refusal-timeouts-reversed = das kürzeste Wahl-Timeout ist länger als das längste
 refusal-heartbeat-is-zero = der Abstand der Heartbeats darf nicht null sein
+refusal-backoff-is-zero = das minimale Backoff-Timeout darf nicht null sein
 refusal-heartbeat-too-slow = der Abstand der Heartbeats muss kürzer sein als das kürzeste Wahl-Timeout
 refusal-lease-without-stickiness = Lesen mit Lease braucht Leader-Stickiness
 refusal-limit-is-zero = Grenzen dürfen nicht null sein

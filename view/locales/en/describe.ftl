@@ -428,6 +428,7 @@ refusal-only-witnesses = at least one voter must keep the commands
 refusal-quorum-size = a quorum needs at least one voter and at most all of them
 refusal-timeouts-reversed = the shortest election timeout is longer than the longest
 refusal-heartbeat-is-zero = the heartbeat interval must not be zero
+refusal-backoff-is-zero = the minimum backoff timeout must not be zero
 refusal-heartbeat-too-slow = the heartbeat interval must be shorter than the shortest election timeout
 refusal-lease-without-stickiness = lease reads need leader stickiness
 refusal-limit-is-zero = limits must not be zero

@@ -111,6 +111,7 @@ fn settings_error(error: ConfigError) -> &'static str {
         ConfigError::IdIsZero => t!("refusal-id-is-zero"),
         ConfigError::TimeoutsReversed => t!("refusal-timeouts-reversed"),
         ConfigError::HeartbeatIsZero => t!("refusal-heartbeat-is-zero"),
+        ConfigError::BackoffIsZero => t!("refusal-backoff-is-zero"),
         ConfigError::HeartbeatTooSlow => t!("refusal-heartbeat-too-slow"),
         ConfigError::LeaseWithoutStickiness => t!("refusal-lease-without-stickiness"),
         ConfigError::LimitIsZero => t!("refusal-limit-is-zero"),

@@ -73,7 +73,9 @@ impl LivenessBounds {
         let round_us = longest_us.max(timeout.max_us) + 4 * hop_us;
         // An old leader may first have to notice that it has lost its quorum, and a restarted
         // server must wait out its lease.
-        let start_us = 2 * timeout.max_us;
+        // A leader that stepped down because of its disk delays its next election.
+        let disk_delay = u64::from(settings.options.check_disk) * MAX_BACKOFF_FACTOR;
+        let start_us = (2 + disk_delay) * timeout.max_us;
         let steps = lag.entries + lag.snapshot_chunks + 16;
         let ApplyLatency { apply_us, load_us } = settings.options.apply_latency;
         // A server may load three snapshots: its own, one that was in flight, and the leader's

@@ -97,9 +97,9 @@ pub struct SwarmResult {
 
 impl SwarmResult {
     /// Returns whether the run passed: no violation, abort or equivocation, and a successful
-    /// recovery.
+    /// recovery if a quorum could be healed.
     pub fn passed(&self) -> bool {
-        let recovered = self.liveness.as_ref().is_some_and(LivenessVerdict::holds);
+        let recovered = self.liveness.as_ref().is_none_or(LivenessVerdict::holds);
         let failed = !self.violations.is_empty() || self.abort_reason.is_some();
         !failed && self.proofs.is_empty() && recovered
     }
