@@ -106,6 +106,10 @@ impl Player {
     /// The events of the run do not depend on where the frame boundaries fall.
     pub(super) fn advance(&self, by_us: f64, started: f64) {
         let target = self.0.time_us.get() + by_us;
+        if by_us > 0.0 {
+            // The clock keeps running between events.
+            self.0.throttled_due.set(true);
+        }
         let mut run = self.0.run.borrow_mut();
         let mut steps = 0_u32;
         while run.next_time().is_some_and(|time| time.0 as f64 <= target) {
