@@ -7,7 +7,7 @@ use crate::output::{LogWrite, Write};
 use crate::progress::Progress;
 use crate::role::{Role, RoleState};
 use crate::server::Server;
-use crate::types::{Index, ServerId, Term, Time, WriteId};
+use crate::types::{Index, Round, ServerId, Term, Time, WriteId};
 
 impl<C, O> Server<C, O> {
     /// Returns this server's ID.
@@ -144,6 +144,15 @@ impl<C, O> Server<C, O> {
         match &self.role {
             RoleState::Leader(leader) => &leader.followers,
             _ => &[],
+        }
+    }
+
+    /// Returns the latest heartbeat round that a quorum has acknowledged, or zero if this server is
+    /// not the leader. It increases for as long as the leader is in contact with a quorum.
+    pub fn confirmed_round(&self) -> Round {
+        match &self.role {
+            RoleState::Leader(leader) => leader.confirmed.0,
+            _ => Round(0),
         }
     }
 

@@ -65,7 +65,7 @@ pub use node::disk::{Disk, DiskState, PendingWrite};
 pub use node::host::Host;
 pub use node::kv_store::Store;
 pub use node::raft::{FollowerProgress, SimNode, SnapshotProgress};
-pub use replay::commit_metrics::{AvailabilityChange, CommitMetrics, CommitRecord, can_commit};
+pub use replay::commit_metrics::{CommitMetrics, CommitRecord, LeaderChange};
 pub use replay::digest::Digest;
 pub use replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange};
 pub use replay::run::{MarkKind, Run, RunAction, RunCursor, RunMark};

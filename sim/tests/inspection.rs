@@ -150,13 +150,7 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     let text = "servers 3\nclient pause 20ms\nat 1s partition leader | rest\nat 2s heal\nat 3s crash all\nuntil 4s\n";
     let mut run = run_of(text);
     run.seek_time(Time(4_000_000));
-    let services = || {
-        run.event_index()
-            .unwrap()
-            .metrics()
-            .availability_changes()
-            .iter()
-    };
+    let services = || run.event_index().unwrap().metrics().leader_changes().iter();
     let at = |us: u64| {
         services()
             .take_while(|s| s.time.0 <= us)
@@ -164,14 +158,21 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
             .copied()
             .unwrap()
     };
-    assert!(!at(0).has_leader && !at(0).available);
-    assert!(at(990_000).has_leader && at(990_000).available);
-    assert!(
-        at(1_000_000).has_leader && !at(1_000_000).available,
+    let state = |us| {
+        (
+            at(us).has_leader,
+            !run.downtime().was_unavailable_at(Time(us)),
+        )
+    };
+    assert_eq!(state(0), (false, false));
+    assert_eq!(state(990_000), (true, true));
+    assert_eq!(
+        state(1_000_000),
+        (true, false),
         "a leader without followers"
     );
-    assert!(at(2_500_000).available);
-    assert!(!at(3_500_000).has_leader && !at(3_500_000).available);
+    assert_eq!(state(2_500_000), (true, true));
+    assert_eq!(state(3_500_000), (false, false));
     for service in services().skip(1) {
         let world = run.world_at(service.number + 1);
         assert_eq!(world.leader().is_some(), service.has_leader);
@@ -180,7 +181,8 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     run.seek_time(Time(990_000));
     run.act(Time(990_000), parse_action("heal").unwrap());
     let pulse = run.event_index().unwrap().metrics();
-    assert!(pulse.availability_changes().last().unwrap().available);
+    assert!(pulse.leader_changes().last().unwrap().has_leader);
+    assert_eq!(run.downtime().outages().count(), 1);
     assert!(
         pulse
             .commits()

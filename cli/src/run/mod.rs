@@ -69,7 +69,7 @@ pub(crate) struct RunResult {
     /// The timeline for `--explain`.
     pub(crate) timeline: Option<Vec<TimelineEntry>>,
     /// The reports for `--reports`.
-    pub(crate) reports: Option<Vec<ImpactReport>>,
+    pub(crate) reports: Option<Vec<(String, ImpactReport)>>,
     /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.
     pub(crate) crdt: Option<comparison::CrdtComparison>,
     /// The liveness check that `settle` starts.
@@ -127,7 +127,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
             timeline.observe(&run);
         }
         if let Some(reports) = &mut reports {
-            reports.observe(run.world());
+            reports.observe(&run);
         }
         recovery.observe(run.world());
         let event = run.world().last_event();
@@ -142,7 +142,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     }
     let expectations = checker.finish(run.world());
     let timeline = timeline.map(|timeline| timeline.finish(&run, until));
-    let reports = reports.map(|reports| reports.finish(run.world(), until));
+    let reports = reports.map(|reports| reports.finish(&run, until));
     Ok(RunResult {
         run,
         until,

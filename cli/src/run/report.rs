@@ -2,11 +2,13 @@
 
 use std::fmt::Write as _;
 
+use raftworks_sim::analysis::action_impact::ImpactReport;
 use raftworks_sim::analysis::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
 };
 use raftworks_sim::check::liveness::NAME;
 use raftworks_sim::{Protection, Rule, World};
+use raftworks_view::explain::action_report::replicas_text;
 use raftworks_view::i18n::time;
 use serde::Serialize;
 
@@ -83,22 +85,26 @@ struct ActionReport<'a> {
     time_us: u64,
     action: &'a str,
     without_writes_us: u64,
+    still_unavailable: bool,
     caught_up_us: Option<u64>,
     servers_agree: bool,
+    replicas: String,
     violations: usize,
     answered: usize,
     slowest_answer_us: u64,
     waiting: usize,
 }
 
-impl<'a> From<&'a raftworks_sim::analysis::action_impact::ImpactReport> for ActionReport<'a> {
-    fn from(report: &'a raftworks_sim::analysis::action_impact::ImpactReport) -> ActionReport<'a> {
+impl<'a> From<&'a (String, ImpactReport)> for ActionReport<'a> {
+    fn from((action, report): &'a (String, ImpactReport)) -> ActionReport<'a> {
         ActionReport {
             time_us: report.at.0,
-            action: &report.action,
+            action,
             without_writes_us: report.downtime_us,
+            still_unavailable: report.is_unavailable,
             caught_up_us: report.caught_up_us,
-            servers_agree: report.consistent,
+            servers_agree: report.replicas.all_agree(),
+            replicas: replicas_text(&report.replicas),
             violations: report.violations,
             answered: report.answered,
             slowest_answer_us: report.max_latency_us,
@@ -109,23 +115,27 @@ impl<'a> From<&'a raftworks_sim::analysis::action_impact::ImpactReport> for Acti
 
 fn add_reports(out: &mut String, result: &RunResult) {
     let ms = |us: u64| us.div_ceil(1_000);
-    for report in result.reports.iter().flatten() {
-        let _ = writeln!(out, "{} ms: {}", ms(report.at.0), report.action);
+    for (action, report) in result.reports.iter().flatten() {
+        let _ = writeln!(out, "{} ms: {action}", ms(report.at.0));
         let downtime = match report.downtime_us {
-            0 => "no downtime".to_owned(),
+            0 if !report.is_unavailable => "no downtime".to_owned(),
             us => format!("writes unavailable for {} ms", ms(us)),
         };
-        let caught_up = report.caught_up_us.map_or_else(
-            || "some servers did not catch up".to_owned(),
-            |us| format!("running servers caught up after {} ms", ms(us)),
+        let recovery = match report.caught_up_us {
+            _ if report.is_unavailable => "they had not resumed".to_owned(),
+            Some(us) => format!("running members caught up after {} ms", ms(us)),
+            None => "not all running members had caught up".to_owned(),
+        };
+        let _ = writeln!(out, "  {downtime}; {recovery}");
+        let _ = writeln!(
+            out,
+            "  logs and values: {}",
+            replicas_text(&report.replicas)
         );
-        let _ = writeln!(out, "  {downtime}; {caught_up}");
-        let agree = if report.consistent { "agree" } else { "differ" };
         let violations = match report.violations {
             0 => "no violations".to_owned(),
             count => counted(count, "violation"),
         };
-        let _ = writeln!(out, "  logs and state machines {agree}; {violations}");
         let completed = match report.answered {
             0 => "no requests completed".to_owned(),
             count => format!(
@@ -134,7 +144,11 @@ fn add_reports(out: &mut String, result: &RunResult) {
                 ms(report.max_latency_us)
             ),
         };
-        let _ = writeln!(out, "  {completed}; {} pending\n", report.pending);
+        let _ = writeln!(
+            out,
+            "  {completed}; {} pending; {violations}\n",
+            report.pending
+        );
     }
 }
 

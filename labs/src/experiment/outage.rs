@@ -1,8 +1,8 @@
-//! Measures the periods in which a cluster has no working leader.
+//! Measures the periods in which a cluster has no leader or cannot complete writes.
 
 use std::sync::Arc;
 
-use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
+use raftworks_sim::check::downtime::Downtime;
 use raftworks_sim::{Host, Scenario, ServerId, World};
 use serde::{Deserialize, Serialize};
 
@@ -48,26 +48,13 @@ pub(super) fn first_election(
     }
 }
 
-/// Returns the length of each outage after the first election, in microseconds, or `None` for one
-/// that lasts until the scenario ends.
-///
-/// An outage starts when no leader can commit, and ends when all running members follow one that
-/// can.
+/// Returns the length of each [outage](raftworks_sim::check::downtime) after the first election, in
+/// microseconds, or `None` for one that lasts until the scenario ends.
 pub(super) fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
-    let (mut outages, mut start_us, mut had_leader) = (Vec::new(), None, false);
-    run_to_end(scenario, seed, |world| {
-        let now_us = world.now().0;
-        match start_us {
-            Some(from_us) if can_commit(world) && all_follow_leader(world) => {
-                outages.push(Some(now_us - from_us));
-                start_us = None;
-            }
-            None if had_leader && !can_commit(world) => start_us = Some(now_us),
-            _ => had_leader |= can_commit(world),
-        }
-    });
-    outages.extend(start_us.map(|_| None));
-    outages
+    let world = run_to_end(scenario, seed, |_| {});
+    let outages = world.downtime().into_iter().flat_map(Downtime::outages);
+    let lengths = outages.skip(1).map(|it| Some(it.end?.0 - it.start.0));
+    lengths.collect()
 }
 
 /// Returns the position of a run's fault within the heartbeat interval, from 0 to 1. Multiples of
@@ -95,6 +82,7 @@ pub(crate) fn run_to_end(
     mut observe: impl FnMut(&World),
 ) -> World {
     let mut world = new_world(scenario, seed);
+    world.record_downtime();
     while has_next_event(&world, scenario) {
         world.step();
         observe(&world);
@@ -102,12 +90,10 @@ pub(crate) fn run_to_end(
     world
 }
 
-/// Returns whether there is a leader that can commit writes.
+/// Returns whether a leader is completing writes. `world` must come from [`run_to_end`].
 pub(crate) fn can_commit(world: &World) -> bool {
-    matches!(
-        QuorumAnalysis::new(world).availability(),
-        Availability::Available(_)
-    )
+    let downtime = world.downtime();
+    downtime.is_some_and(|it| it.unavailable_since().is_none())
 }
 
 fn new_world(scenario: &Arc<Scenario>, seed: u64) -> World {
@@ -168,6 +154,9 @@ mod tests {
         assert_eq!(outages(&no_quorum, 1), [None]);
         let pause = scenario("servers 3\nuntil 3s\nwhen leader after 1s pause leader\n");
         assert_eq!(outages(&pause, 1).len(), 1);
+        // The isolated leader never follows its successor, but writes resume.
+        let isolate = scenario("servers 3\nuntil 3s\nwhen leader after 1s isolate leader\n");
+        assert!(matches!(outages(&isolate, 1)[..], [Some(..900_000)]));
     }
 
     #[test]

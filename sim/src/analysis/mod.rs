@@ -3,11 +3,13 @@
 //!
 //! - [`causes`]: causal explanations, such as why an election started.
 //! - [`action_impact`]: the downtime and other costs of one action.
+//! - [`replicas`]: the differences between the members' logs and state machines.
 //! - `remedies`: suggested actions that would restore availability.
 //! - `report`: a serializable snapshot of a cluster (requires the `report` feature).
 
 pub mod action_impact;
 pub mod causes;
 mod remedies;
+pub mod replicas;
 #[cfg(feature = "report")]
 pub mod report;

@@ -26,6 +26,7 @@ use crate::fault::{DiskFault, Fault};
 use crate::net::link::Link;
 use crate::node::disk::DiskState;
 use crate::node::host::Host;
+use crate::rng::MILLION;
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::rule::Rule;
@@ -90,8 +91,6 @@ pub struct QuorumAnalysis<'a> {
     /// Whether all cut links are assumed to be restored.
     healed: bool,
     unclogged: bool,
-    /// Whether a flapping link counts as cut during its down phase.
-    instantaneous: bool,
 }
 
 // `repaired` needs one bit per server ID, and IDs start at 1.
@@ -105,15 +104,6 @@ impl<'a> QuorumAnalysis<'a> {
             repaired: 0,
             healed: false,
             unclogged: false,
-            instantaneous: false,
-        }
-    }
-
-    /// Analyzes `world` at this instant, treating a flapping link in its down phase as cut.
-    pub(crate) fn instantaneous(world: &'a World) -> QuorumAnalysis<'a> {
-        QuorumAnalysis {
-            instantaneous: true,
-            ..QuorumAnalysis::new(world)
         }
     }
 
@@ -157,6 +147,23 @@ impl<'a> QuorumAnalysis<'a> {
         })
     }
 
+    /// Returns the server whose log and configuration best represent the cluster: a leader that can
+    /// commit or, failing that, the server with the most up-to-date log, preferring one that is up.
+    #[expect(
+        clippy::missing_panics_doc,
+        reason = "a cluster has at least one server"
+    )]
+    pub fn authority(&self) -> &'a Host {
+        let rank = |host: &&Host| {
+            let serves = self.can_commit(host).then(|| host.node().term());
+            let has_members = host.node().configuration().members().is_some();
+            let last = host.node().log().last();
+            (serves, has_members, last, host.is_leader(), host.is_up())
+        };
+        let hosts = self.world.hosts().iter().rev();
+        hosts.max_by_key(rank).expect("at least one server")
+    }
+
     /// Returns the server closest to having a quorum, whose view best shows what is missing.
     ///
     /// Prefers working servers, then leaders, voters, servers that reach more peers, and servers
@@ -184,9 +191,11 @@ impl<'a> QuorumAnalysis<'a> {
 
     /// Returns whether `leader` is a running leader that can commit client writes.
     pub fn can_commit(&self, leader: &Host) -> bool {
+        // A server in a later term rejects the leader's entries.
+        let accepts_leader = |host: &Host| host.node().term() <= leader.node().term();
         let stores = |id| {
-            self.obstacle(leader.id(), id, Contribution::Store)
-                .is_none()
+            let obstacle = self.obstacle(leader.id(), id, Contribution::Store);
+            obstacle.is_none() && self.world.host(id).is_some_and(accepts_leader)
         };
         // A leader with a full disk refuses commands regardless of its followers.
         let accepts = leader.disk().state() != DiskState::Full;
@@ -294,10 +303,12 @@ impl<'a> QuorumAnalysis<'a> {
 
     /// Returns whether messages from `from` can reach `to`.
     pub fn can_reach(&self, from: ServerId, to: ServerId) -> bool {
-        let now = self.world.now();
         let blocked = |link: &Link| {
-            let cut = link.cut || (self.instantaneous && link.is_cut(now));
-            (cut && !self.healed) || (link.clogged && !self.unclogged)
+            let never_up = link.flaps.is_some_and(|(cycle, _)| cycle.up_ppm == 0);
+            let loses_all = link.settings.loss_ppm.max(link.settings.corrupt_ppm) >= MILLION;
+            ((link.cut || never_up) && !self.healed)
+                || (link.clogged && !self.unclogged)
+                || loses_all
         };
         self.world.link(from, to).is_none_or(|link| !blocked(link))
     }

@@ -12,7 +12,7 @@ use crate::check::safety::{ObservedProgress, ObservedState};
 use crate::client::ClientId;
 use crate::node::clock::Clock;
 use crate::node::command::CommandResult;
-use crate::node::disk::Disk;
+use crate::node::disk::{Disk, DiskState};
 use crate::node::kv_store::Store;
 use crate::node::raft::{NodeInput, NodeReply, SimNode};
 use crate::rng::{KeyedRng, Purpose};
@@ -149,6 +149,16 @@ impl Host {
     /// Returns whether the host is up and its server considers itself leader.
     pub fn is_leader(&self) -> bool {
         self.up && self.node.role() == Role::Leader
+    }
+
+    /// Returns whether the host is a running leader that accepts writes and can persist them.
+    pub fn accepts_writes(&self) -> bool {
+        let node = &self.node;
+        self.is_leader()
+            && !self.paused
+            && !matches!(self.disk.state(), DiskState::Full | DiskState::Stuck)
+            && node.transfer_target().is_none()
+            && node.log().len() < node.config().max_log_entries
     }
 
     /// Returns the server's observable state, for the property checker.

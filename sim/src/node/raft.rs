@@ -176,6 +176,11 @@ impl SimNode {
         self.server.votes()
     }
 
+    /// Returns the latest heartbeat round of this leader that a quorum has acknowledged.
+    pub fn confirmed_round(&self) -> raftworks_core::Round {
+        self.server.confirmed_round()
+    }
+
     /// Returns the server to which this leader is transferring leadership.
     pub fn transfer_target(&self) -> Option<ServerId> {
         self.server.transfer_target()

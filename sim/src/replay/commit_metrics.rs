@@ -1,16 +1,13 @@
-//! Records how long log entries take to commit during a run, and when the cluster is able to commit
-//! writes.
+//! Records how long log entries take to commit during a run, and when the cluster has a leader.
 //!
 //! The metrics are updated incrementally with the event index, at a cost per event that does not
 //! grow with the length of the run.
 
 use raftworks_core::{CommitReason, Index, Note, ServerId, Time};
 
-use crate::check::availability::QuorumAnalysis;
 use crate::node::host::Host;
 use crate::replay::chunked_vec::ChunkedVec;
 use crate::world::World;
-use crate::world::event::EventKind;
 
 /// Maximum number of append records searched to find when a committed entry was appended.
 const MAX_APPENDS_SEARCHED: usize = 1_000;
@@ -29,17 +26,15 @@ pub struct CommitRecord {
     pub latency_us: Option<u64>,
 }
 
-/// A change in whether the cluster has a leader or can commit writes.
+/// A change in whether the cluster has a leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct AvailabilityChange {
+pub struct LeaderChange {
     /// Index of the event that caused the change.
     pub number: u64,
     /// Time of the change.
     pub time: Time,
     /// Whether there is a leader.
     pub has_leader: bool,
-    /// Whether a leader reaches a quorum and can commit.
-    pub available: bool,
 }
 
 /// An append by a leader to its own log.
@@ -51,25 +46,22 @@ struct LeaderAppend {
     last: Index,
 }
 
-/// History of commits and availability in a run.
+/// History of commits and leadership in a run.
 #[derive(Clone, Debug, Default)]
 pub struct CommitMetrics {
     commits: ChunkedVec<CommitRecord>,
-    availability_changes: ChunkedVec<AvailabilityChange>,
+    leader_changes: ChunkedVec<LeaderChange>,
     appends: ChunkedVec<LeaderAppend>,
-    /// Whether a link may be flapping, in which case availability can change at any event.
-    has_flapping_link: bool,
 }
 
 impl CommitMetrics {
     /// Creates the metrics for a run that has no events yet.
     pub(crate) fn new(world: &World) -> CommitMetrics {
         let mut metrics = CommitMetrics::default();
-        metrics.availability_changes.push(AvailabilityChange {
+        metrics.leader_changes.push(LeaderChange {
             number: 0,
             time: Time(0),
             has_leader: world.leader().is_some(),
-            available: can_commit(world),
         });
         metrics
     }
@@ -79,9 +71,9 @@ impl CommitMetrics {
         &self.commits
     }
 
-    /// Returns all availability changes in order, starting with the initial state.
-    pub fn availability_changes(&self) -> &ChunkedVec<AvailabilityChange> {
-        &self.availability_changes
+    /// Returns all changes in whether there is a leader, in order, starting with the initial state.
+    pub fn leader_changes(&self) -> &ChunkedVec<LeaderChange> {
+        &self.leader_changes
     }
 
     /// Records the latest event. `role_changed` is true if it changed any server's role, term or
@@ -91,7 +83,6 @@ impl CommitMetrics {
             return;
         };
         let (number, time) = (event.number, event.time);
-        let mut changed = role_changed;
         for &(server, ref note) in &event.notes {
             match *note {
                 Note::EntriesAppended { last, .. }
@@ -116,32 +107,18 @@ impl CommitMetrics {
                         latency_us: append_time.map(|at| time.0 - at.0),
                     });
                 }
-                Note::ConfigurationAppended { .. } | Note::ConfigurationFellBack { .. } => {
-                    changed = true;
-                }
                 _ => {}
             }
         }
-        if matches!(event.kind, EventKind::Acted { .. }) {
-            changed = true;
-            self.has_flapping_link = world.links().any(|link| link.flaps.is_some());
-        }
-        if changed || self.has_flapping_link {
-            self.update_availability(world, number, time);
-        }
-    }
-
-    fn update_availability(&mut self, world: &World, number: u64, time: Time) {
-        let (leader, available) = (world.leader().is_some(), can_commit(world));
-        let same =
-            |last: &AvailabilityChange| (last.has_leader, last.available) == (leader, available);
-        if !self.availability_changes.last().is_some_and(same) {
-            self.availability_changes.push(AvailabilityChange {
-                number,
-                time,
-                has_leader: leader,
-                available,
-            });
+        if role_changed {
+            let has_leader = world.leader().is_some();
+            if self.leader_changes.last().map(|it| it.has_leader) != Some(has_leader) {
+                self.leader_changes.push(LeaderChange {
+                    number,
+                    time,
+                    has_leader,
+                });
+            }
         }
     }
 
@@ -160,19 +137,8 @@ impl CommitMetrics {
         let appended = self.appends.partition_point(|it| it.number < moment);
         self.appends.truncate(appended);
         // The first record is the initial state and belongs to no event.
-        let availability_changes = self.availability_changes.iter().skip(1);
-        let kept = availability_changes
-            .take_while(|it| it.number < moment)
-            .count();
-        self.availability_changes.truncate(kept + 1);
-        // The flapping state at that point is unknown. Assume the worst until the next action.
-        self.has_flapping_link = true;
+        let leader_changes = self.leader_changes.iter().skip(1);
+        let kept = leader_changes.take_while(|it| it.number < moment).count();
+        self.leader_changes.truncate(kept + 1);
     }
-}
-
-/// Returns whether a client write could commit now, which takes a leader that reaches a quorum with
-/// working disks.
-pub fn can_commit(world: &World) -> bool {
-    let analysis = QuorumAnalysis::instantaneous(world);
-    world.hosts().iter().any(|host| analysis.can_commit(host))
 }

@@ -239,7 +239,7 @@ impl EventIndex {
         &self.role_changes
     }
 
-    /// Returns the commit latency and availability metrics.
+    /// Returns the commit latency and leadership metrics.
     pub fn metrics(&self) -> &CommitMetrics {
         &self.metrics
     }

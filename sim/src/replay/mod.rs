@@ -3,7 +3,7 @@
 //!
 //! - [`run`]: a seekable run, with its checkpoints and the user's actions.
 //! - [`event_index`]: a compact summary of every event.
-//! - [`commit_metrics`]: commit latency and availability, recorded with the event index.
+//! - [`commit_metrics`]: commit latency and leadership, recorded with the event index.
 //! - [`digest`] and `event_hash`: the hash that identifies a run, and each event's part in it.
 //! - `action_hash`: the stable codes by which actions and rules are hashed.
 //! - [`export`]: saves a run as a scenario file or a Rust test.

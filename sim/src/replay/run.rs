@@ -28,6 +28,7 @@ use std::sync::Arc;
 
 use raftworks_core::{Note, ServerId, Term, Time};
 
+use crate::check::downtime::Downtime;
 use crate::fault::Fault;
 use crate::replay::chunked_vec::ChunkedVec;
 use crate::replay::event_index::EventIndex;
@@ -131,7 +132,8 @@ impl Run {
             next = next.max(action.number.saturating_add(1));
             in_order
         });
-        let world = World::new(Arc::clone(&scenario), seed);
+        let mut world = World::new(Arc::clone(&scenario), seed);
+        world.record_downtime();
         Run {
             scenario,
             seed,
@@ -191,6 +193,13 @@ impl Run {
     /// Returns the cluster state at the playhead.
     pub fn world(&self) -> &World {
         &self.world
+    }
+
+    /// Returns the outages up to the frontier. For those up to the playhead, use
+    /// [`World::downtime`].
+    #[expect(clippy::missing_panics_doc, reason = "every run records its downtime")]
+    pub fn downtime(&self) -> &Downtime {
+        self.latest().downtime().expect("enabled in `Run::replay`")
     }
 
     /// Returns the number of events before the playhead.

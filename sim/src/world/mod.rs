@@ -58,6 +58,7 @@ pub use upcoming::{UpcomingEvent, UpcomingKind};
 use wake_up_cache::Timers;
 
 use crate::check::coverage::Coverage;
+use crate::check::downtime::Downtime;
 use crate::check::history::History;
 use crate::check::refinement::{RefinementChecker, RefinementViolation};
 use crate::check::safety::{Checker, Linearizability, PROPERTIES, Property, Suspicion, Violation};
@@ -98,6 +99,8 @@ pub struct World {
     pub(crate) coverage: Coverage,
     /// The specification that every step must refine, if refinement checking is enabled.
     spec: Option<Box<RefinementChecker>>,
+    /// The outages so far, if they are recorded.
+    downtime: Option<Box<Downtime>>,
     pub(crate) abort_reason: Option<AbortReason>,
     pub(crate) healed_quorum: Option<Arc<HealedQuorum>>,
     pub(crate) event: Event,
@@ -161,6 +164,7 @@ impl World {
             checker,
             coverage: Coverage::default(),
             spec: None,
+            downtime: None,
             abort_reason: None,
             healed_quorum: None,
             event: Event::placeholder(),
@@ -197,6 +201,17 @@ impl World {
     /// runs.
     pub fn omit_packets(&mut self) {
         self.records_packets = false;
+    }
+
+    /// Starts recording outages. Call this before the first event. A [`Run`](crate::Run) always
+    /// records them.
+    pub fn record_downtime(&mut self) {
+        self.downtime = Some(Box::new(Downtime::new(self)));
+    }
+
+    /// Returns the outages so far, or `None` unless they are [recorded](World::record_downtime).
+    pub fn downtime(&self) -> Option<&Downtime> {
+        self.downtime.as_deref()
     }
 
     /// Returns the current virtual time, which is the time of the last event.

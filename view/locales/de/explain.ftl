@@ -35,16 +35,6 @@ status-could-be-lost = Dann kann verloren gehen, was schon erledigt war.
 status-why-lost = Zwei Server könnten zugleich führen, oder einer, dem fehlt, was committet ist.
 status-first = Zuerst: { $remedy }
 status-anyway = Trotzdem: { $label }
-status-writes-stopped = Kein Schreiben
-status-so-long = { $duration } lang
-status-never = nie
-status-caught-up = Laufende Server gleichauf
-status-after = nach { $duration }
-status-at-once = sofort
-status-longest-wait = Längste Antwort
-status-logs-and-values = Logs und Werte
-status-agree = gleich
-status-differ = verschieden
 status-enough-left = Es bleiben genug.
 status-nobody-can-lead = Niemand kann führen.
 status-nothing-commits = Neues wird nicht committet.
@@ -151,6 +141,34 @@ status-stop = Server { $server } abschalten
 status-switch-on = Wieder einschalten
 status-end-joint = Den neuen Mitgliedern überlassen
 status-send-to-leader = An den aktuellen Leader senden
+
+## The report on the last action
+
+report-downtime = Ausfallzeit für Writes
+report-none = keine
+report-caught-up = Laufende Mitglieder aufgeholt
+report-not-yet = noch nicht
+report-immediately = sofort
+report-after = nach { $duration }
+report-max-latency = Langsamste Anfrage
+report-replicas = Logs und Werte
+report-agree = stimmen überein
+report-diverged = { $servers } haben verschiedene Befehle angewendet
+report-conflicting =
+    { $count ->
+        [one] { $servers } weicht von Server { $reference } ab, beginnend bei Eintrag { $index }
+       *[other] { $servers } weichen von Server { $reference } ab, beginnend bei Eintrag { $index }
+    }
+report-behind =
+    { $count ->
+        [one] { $servers } hat nicht alle committeten Einträge
+       *[other] { $servers } haben nicht alle committeten Einträge
+    }
+report-not-compared =
+    { $count ->
+        [one] { $servers } ist ausgefallen und wurde nicht verglichen
+       *[other] { $servers } sind ausgefallen und wurden nicht verglichen
+    }
 
 ## Questions and their answers
 

@@ -35,16 +35,6 @@ status-could-be-lost = Then writes that were done can be lost.
 status-why-lost = Two servers could lead at the same time, or one that lacks what is committed.
 status-first = { $remedy } first
 status-anyway = { $label } anyway
-status-writes-stopped = Writes stopped
-status-so-long = for { $duration }
-status-never = never
-status-caught-up = Live servers caught up
-status-after = after { $duration }
-status-at-once = at once
-status-longest-wait = Longest wait
-status-logs-and-values = Logs and values
-status-agree = agree
-status-differ = differ
 status-enough-left = Enough are left.
 status-nobody-can-lead = Nobody can lead.
 status-nothing-commits = Nothing new can be committed.
@@ -151,6 +141,34 @@ status-stop = Stop server { $server }
 status-switch-on = Switch it on again
 status-end-joint = Leave it to the new members
 status-send-to-leader = Send it to the current leader
+
+## The report on the last action
+
+report-downtime = Write downtime
+report-none = none
+report-caught-up = Running members caught up
+report-not-yet = not yet
+report-immediately = immediately
+report-after = after { $duration }
+report-max-latency = Slowest request
+report-replicas = Logs and values
+report-agree = agree
+report-diverged = { $servers } have applied different commands
+report-conflicting =
+    { $count ->
+        [one] { $servers } differs from server { $reference }, starting at entry { $index }
+       *[other] { $servers } differ from server { $reference }, starting at entry { $index }
+    }
+report-behind =
+    { $count ->
+        [one] { $servers } lacks committed entries
+       *[other] { $servers } lack committed entries
+    }
+report-not-compared =
+    { $count ->
+        [one] { $servers } is down and was not compared
+       *[other] { $servers } are down and were not compared
+    }
 
 ## Questions and their answers
 

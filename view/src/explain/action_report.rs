@@ -1,131 +1,106 @@
-//! Reports how the cluster recovered from the user's last fault or administrative action: write
-//! downtime, catch-up time, worst latency and whether the replicas agree.
+//! Reports the effect of the user's last fault or administrative action: write downtime, catch-up
+//! time, worst latency and the differences between the replicas.
 
 use std::cell::RefCell;
 
-use raftworks_sim::analysis::action_impact::{ImpactReport, ImpactWatcher};
-use raftworks_sim::{Action, EventKind, Run, RunAction};
+use raftworks_sim::analysis::action_impact::ImpactReport;
+use raftworks_sim::analysis::replicas::ReplicaComparison;
+use raftworks_sim::check::history::Moment;
+use raftworks_sim::{Action, Event, EventKind, Run, RunAction};
 
-use crate::describe::event_sentence;
+use crate::describe::{event_sentence, servers_or_count};
 use crate::i18n::duration;
 use crate::panels::inspector::{InfoCard, InspectorField};
 use crate::t;
 
-/// Cached state for [`action_report`]. Measurement resumes where it left off, so repeated calls are
-/// cheap.
+/// Caches the event of the last action for [`action_report`], because finding it takes a replay.
 #[derive(Default)]
-pub struct ActionReporter(RefCell<Option<Measurement>>);
+pub struct ActionReporter(RefCell<Option<(u64, Vec<RunAction>, Option<Event>)>>);
 
-/// The action whose effects are being measured.
-struct Measurement {
-    seed: u64,
-    /// The run's actions up to and including the measured one.
-    actions: Vec<RunAction>,
-    /// Total number of actions in the run when measurement began.
-    action_count: usize,
-    title: String,
-    watcher: ImpactWatcher,
-    /// The position at which recovery was seen to be complete, and the finished report.
-    finished: Option<(u64, InfoCard)>,
-}
-
-/// Returns the report on the user's last action before the playhead, or `None` until the cluster
-/// has recovered from it. Client requests do not count as actions here.
+/// Returns the report on the user's last action, from that action up to the playhead. Client
+/// requests do not count as actions here.
+///
+/// Returns `None` while writes are unavailable, because the cluster's status explains that.
 pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
-    let (moment, actions) = (run.moment(), run.actions());
+    let (world, actions) = (run.world(), run.actions());
     let is_intervention = |it: &RunAction| {
-        !it.action.is_request() && it.action != Action::TakeOver && it.number < moment
+        !it.action.is_request() && it.action != Action::TakeOver && it.number < run.moment()
     };
     let last = actions.iter().rposition(is_intervention)?;
     let prefix = actions.get(..=last)?;
-    let mut measurement = reporter.0.borrow_mut();
-    // Later actions affect an unfinished measurement, so they restart it.
-    let is_same = |it: &Measurement| {
-        let is_current = it.finished.is_some() || it.action_count == actions.len();
-        it.seed == run.seed() && it.actions == prefix && is_current
+    let mut cache = reporter.0.borrow_mut();
+    cache.take_if(|(seed, actions, _)| *seed != run.seed() || actions != prefix);
+    let (.., event) =
+        cache.get_or_insert_with(|| (run.seed(), prefix.to_vec(), first_event(run, prefix)));
+    let event = event.as_ref().filter(|it| it.time < world.now())?;
+    let action = Moment {
+        event: event.number,
+        time: event.time,
     };
-    if !measurement.as_ref().is_some_and(is_same) {
-        *measurement = start_measurement(run, prefix);
-    }
-    let measurement = measurement.as_mut()?;
-    if measurement.finished.is_none() {
-        let report = measurement.watcher.advance(moment)?;
-        measurement.finished = Some((moment, report_card(measurement.title.clone(), &report)));
-    }
-    let finished = measurement
-        .finished
-        .as_ref()
-        .filter(|(finished_at, _)| *finished_at <= moment);
-    finished.map(|(_, card)| card.clone())
+    let report = ImpactReport::measure(world, action, world.now());
+    // Drop the part of the sentence that describes the immediate effect.
+    let sentence = event_sentence(event).text;
+    let title = sentence.split(':').next().unwrap_or_default();
+    (!report.is_unavailable).then(|| report_card(title.trim_end_matches('.'), &report))
 }
 
-fn start_measurement(run: &Run, actions: &[RunAction]) -> Option<Measurement> {
-    // Actions with the same timestamp count as one.
+/// Returns the first event that was not skipped among the simultaneous actions that end `actions`.
+fn first_event(run: &Run, actions: &[RunAction]) -> Option<Event> {
     let last = actions.last()?;
     let is_simultaneous = |it: &&RunAction| it.time == last.time && it.action != Action::TakeOver;
-    let candidates = actions.iter().filter(is_simultaneous).filter_map(|it| {
-        let mut before = run.fork();
-        before.seek(it.number);
-        let watcher = ImpactWatcher::new(before.fork());
-        let event = before.step_forward()?;
-        let is_skipped = matches!(
-            event.kind,
-            EventKind::Acted {
-                skipped: Some(_),
-                ..
-            }
-        );
-        Some((is_skipped, event_sentence(event).text, watcher))
-    });
-    // The first action that was not skipped provides the title.
-    let (_, caption, watcher) = candidates.min_by_key(|(is_skipped, ..)| *is_skipped)?;
-    // Drop the part of the caption that describes the immediate effect.
-    let title = caption.split(':').next().unwrap_or_default();
-    Some(Measurement {
-        seed: run.seed(),
-        actions: actions.to_vec(),
-        action_count: run.actions().len(),
-        title: title.trim_end_matches('.').to_owned(),
-        watcher,
-        finished: None,
-    })
+    let simultaneous = actions.iter().filter(is_simultaneous);
+    let mut events = simultaneous.filter_map(|it| run.event_at(it.number));
+    events.find(|event| matches!(event.kind, EventKind::Acted { skipped: None, .. }))
 }
 
-fn report_card(title: String, report: &ImpactReport) -> InfoCard {
-    let mut fields = vec![
-        (
-            t!("status-writes-stopped"),
-            match report.downtime_us {
-                0 => t!("status-never").to_owned(),
-                us => t!("status-so-long", duration = duration(us)),
-            },
-        ),
-        (
-            t!("status-caught-up"),
-            match report.caught_up_us.unwrap_or(0) {
-                0 => t!("status-at-once").to_owned(),
-                us => t!("status-after", duration = duration(us)),
-            },
-        ),
-    ];
-    if report.answered > 0 {
-        fields.push((t!("status-longest-wait"), duration(report.max_latency_us)));
-    }
-    let agree = if report.consistent {
-        t!("status-agree")
-    } else {
-        t!("status-differ")
+fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
+    let downtime = match report.downtime_us {
+        0 => t!("report-none").to_owned(),
+        us => duration(us),
     };
-    fields.push((t!("status-logs-and-values"), agree.to_owned()));
+    let mut fields = vec![(t!("report-downtime"), downtime)];
+    let caught_up = match report.caught_up_us {
+        None => t!("report-not-yet").to_owned(),
+        Some(0) => t!("report-immediately").to_owned(),
+        Some(us) => t!("report-after", duration = duration(us)),
+    };
+    fields.push((t!("report-caught-up"), caught_up));
+    if report.answered > 0 {
+        fields.push((t!("report-max-latency"), duration(report.max_latency_us)));
+    }
+    fields.push((t!("report-replicas"), replicas_text(&report.replicas)));
     let fields = fields.into_iter().map(|(name, value)| InspectorField {
         name: name.into(),
         value,
     });
     InfoCard {
-        title,
+        title: title.to_owned(),
         term_class: String::new(),
         fields: fields.collect(),
     }
+}
+
+/// Describes the differences between the members in lowercase clauses, naming every exception.
+pub fn replicas_text(replicas: &ReplicaComparison) -> String {
+    let mut clauses = Vec::new();
+    let list = |ids: &[_]| (!ids.is_empty()).then(|| (ids.len(), servers_or_count(ids)));
+    if let Some((count, servers)) = list(&replicas.conflicting) {
+        let (reference, index) = (replicas.reference, replicas.first_conflict);
+        clauses.push(t!("report-conflicting", count, servers, reference, index));
+    }
+    if let Some((_, servers)) = list(&replicas.diverged) {
+        clauses.push(t!("report-diverged", servers));
+    }
+    if let Some((count, servers)) = list(&replicas.behind) {
+        clauses.push(t!("report-behind", count, servers));
+    }
+    if replicas.all_agree() {
+        clauses.push(t!("report-agree").to_owned());
+    }
+    if let Some((count, servers)) = list(&replicas.down) {
+        clauses.push(t!("report-not-compared", count, servers));
+    }
+    clauses.join("; ")
 }
 
 #[cfg(test)]
@@ -154,14 +129,39 @@ mod tests {
         assert!(stopped.value.ends_with(" ms"), "{stopped:?}");
         assert!(caught_up.value.starts_with("after "), "{caught_up:?}");
         assert!(longest.value.ends_with(" ms"), "{longest:?}");
-        assert_eq!(agree.value, "agree");
+        assert!(agree.value.ends_with("is down and was not compared"));
         run.seek_time(Time(1_050_000));
         assert_eq!(action_report(&run), None, "it is not known yet");
         run.seek_time(Time(3_000_000));
         // A client write does not start a new report.
         run.act(Time(3_000_000), parse_action("write x=1").unwrap());
         run.seek_time(Time(4_000_000));
-        assert_eq!(action_report(&run), Some(card));
+        assert_eq!(action_report(&run).unwrap().fields[0], card.fields[0]);
+    }
+
+    #[test]
+    fn report_compares_the_logs_at_the_playhead() {
+        let reporter = ActionReporter::default();
+        let mut run = run_of("servers 5\nat 10ms timeout 1\n", 1_000_000);
+        let mut values_after = |action: &str| {
+            let now = run.world().now();
+            run.act(now, parse_action(action).unwrap());
+            run.seek_time(now.after_us(1_000_000));
+            let fields = action_report(&reporter, &run).unwrap().fields;
+            (
+                fields[1].value.clone(),
+                fields.last().unwrap().value.clone(),
+            )
+        };
+        let (caught_up, replicas) = values_after("partition 1 2 | rest");
+        assert_eq!(caught_up, "not yet");
+        assert_eq!(replicas, "servers 1 and 2 lack committed entries");
+        let (_, replicas) = values_after("write x=1 to 1");
+        assert!(replicas.starts_with("servers 1 and 2 differ from server "));
+        assert!(replicas.ends_with(", starting at entry 2"), "{replicas}");
+        let (caught_up, replicas) = values_after("heal");
+        assert!(caught_up.starts_with("after "), "{caught_up}");
+        assert_eq!(replicas, "agree");
     }
 
     #[test]

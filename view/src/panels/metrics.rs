@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use raftworks_sim::{AvailabilityChange, EventFlags, EventTag, Run};
+use raftworks_sim::{EventFlags, EventTag, LeaderChange, Run, Time};
 
 use crate::i18n::{decimal, duration};
 use crate::markup::number::{Fixed, tenths};
@@ -184,20 +184,16 @@ impl MetricsCollector {
     /// Returns the charts for the time range `0..duration_us`, with the playhead at `now_us`. Call
     /// [`Self::update`] first.
     pub fn view(&self, run: &Run, duration_us: u64, now_us: u64) -> MetricsView {
-        let changes: Vec<AvailabilityChange> = run.event_index().map_or_else(Vec::new, |index| {
-            index
-                .metrics()
-                .availability_changes()
-                .iter()
-                .copied()
-                .collect()
+        let changes: Vec<LeaderChange> = run.event_index().map_or_else(Vec::new, |index| {
+            index.metrics().leader_changes().iter().copied().collect()
         });
         let frontier_us = run.frontier_time().0;
         let column_us = (duration_us / COLUMNS).max(self.bucket_us);
         let value = |metric: RunMetric, from_us: u64, to_us: u64| match metric {
-            RunMetric::Leader => Some(time_fraction(&changes, |it| it.has_leader, from_us, to_us)),
+            RunMetric::Leader => Some(leader_fraction(&changes, from_us, to_us)),
             RunMetric::Availability => {
-                Some(time_fraction(&changes, |it| it.available, from_us, to_us))
+                let downtime_us = run.downtime().between(Time(from_us), Time(to_us));
+                Some(1.0 - downtime_us as f64 / (to_us - from_us).max(1) as f64)
             }
             _ => {
                 let (sum, width_us) = self.sum(from_us, to_us);
@@ -246,13 +242,8 @@ impl MetricsCollector {
     }
 }
 
-/// Returns the fraction of the interval during which `holds` was true.
-fn time_fraction(
-    changes: &[AvailabilityChange],
-    holds: impl Fn(&AvailabilityChange) -> bool,
-    from_us: u64,
-    to_us: u64,
-) -> f64 {
+/// Returns the fraction of the interval during which there was a leader.
+fn leader_fraction(changes: &[LeaderChange], from_us: u64, to_us: u64) -> f64 {
     let first = changes.partition_point(|it| it.time.0 <= from_us);
     let mut sum = 0;
     for index in first.saturating_sub(1)..changes.len() {
@@ -263,7 +254,7 @@ fn time_fraction(
         let ends = changes
             .get(index + 1)
             .map_or(to_us, |next| next.time.0.min(to_us));
-        if holds(&changes[index]) {
+        if changes[index].has_leader {
             sum += ends.saturating_sub(begins);
         }
     }
@@ -407,12 +398,8 @@ mod tests {
         assert_eq!(at(7_500_000, RunMetric::Leader).current, "0 %");
         // The isolated leader cannot commit, so the cluster is unavailable until the others elect a
         // new one.
-        let changes = run.event_index().unwrap().metrics().availability_changes();
-        let gap = changes
-            .iter()
-            .find(|it| it.has_leader && !it.available)
-            .unwrap();
-        assert!(gap.time.0 >= 2_000_000);
+        let outage = run.downtime().outages().nth(1).unwrap();
+        assert_eq!(outage.start, Time(2_000_000));
         let whole = at(8_000_000, RunMetric::Availability);
         let percent: f64 = whole.overall.trim_end_matches(" %").parse().unwrap();
         assert!((40.0..75.0).contains(&percent), "{percent}");

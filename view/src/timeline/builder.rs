@@ -32,9 +32,8 @@ pub struct TimelineBuilder {
     processed: usize,
     last: Option<RunMark>,
     bands: Vec<TermBand>,
-    /// Highest term that had a leader, and highest term that has a band.
+    /// Highest term that had a leader.
     last_led_term: Term,
-    highest_term: Term,
     /// Ongoing outages: the server (`None` for a partition) and the start position.
     open_outages: Vec<(Option<ServerId>, f64)>,
     outages: Vec<OutageSpan>,
@@ -103,14 +102,24 @@ impl TimelineBuilder {
             offset_us as f64 / (end_us - start_us) as f64 * WIDTH
         };
         for mark in run.marks_from(self.processed) {
-            self.add_mark(run, mark, x_of(mark.time.0));
+            self.add_mark(mark, x_of(mark.time.0));
             self.processed += 1;
             self.last = Some(*mark);
         }
-        self.view(run, x_of(run.frontier_time().0))
+        let mut view = self.view(run, x_of(run.frontier_time().0));
+        for outage in run.downtime().outages() {
+            let from = x_of(outage.start.0);
+            let to = outage.end.map_or(view.frontier, |end| x_of(end.0));
+            match view.downtime.last_mut() {
+                Some(last) if from - last.end < MIN_BAND_WIDTH => last.end = to,
+                _ if to - from >= MIN_BAND_WIDTH => view.downtime.push(from..to),
+                _ => {}
+            }
+        }
+        view
     }
 
-    fn add_mark(&mut self, run: &Run, mark: &RunMark, x: f64) {
+    fn add_mark(&mut self, mark: &RunMark, x: f64) {
         if (self.clip.start_us..=self.end_us).contains(&mark.time.0) {
             if let Some(lane) = LANES.iter().position(|kind| *kind == mark.kind) {
                 self.lanes[lane].add(x);
@@ -119,10 +128,7 @@ impl TimelineBuilder {
         }
         let target = mark.server;
         match mark.kind {
-            // Ignore elections while a leader can still commit: an isolated candidate deposes no
-            // one.
-            MarkKind::Election if !is_available(run, mark) => self.begin_band(mark.term, false, x),
-            MarkKind::Leader => self.begin_band(mark.term, true, x),
+            MarkKind::Leader => self.begin_band(mark.term, x),
             MarkKind::Crash | MarkKind::Pause => self.open_outages.push((target, x)),
             MarkKind::Partition
                 if !self.open_outages.iter().any(|(server, _)| server.is_none()) =>
@@ -157,21 +163,17 @@ impl TimelineBuilder {
         self.milestones.push_back(Milestone { number, x, kind });
     }
 
-    fn begin_band(&mut self, term: Term, has_leader: bool, x: f64) {
-        if term < self.last_led_term || (term <= self.highest_term && !has_leader) {
+    fn begin_band(&mut self, term: Term, x: f64) {
+        if term < self.last_led_term {
             return;
         }
-        self.highest_term = term.max(self.highest_term);
-        if has_leader {
-            self.last_led_term = term;
-        }
+        self.last_led_term = term;
         self.end_band(x);
         self.bands.push(TermBand {
             term: term.0,
             term_class: term_class(term),
             x,
             width: 0.0,
-            has_leader,
         });
     }
 
@@ -210,6 +212,7 @@ impl TimelineBuilder {
         TimelineView {
             milestones: self.milestones.iter().copied().collect(),
             bands,
+            downtime: Vec::new(),
             outages: self.outages.iter().cloned().chain(ongoing).collect(),
             servers: run.world().hosts().len() as u64,
             commits,
@@ -222,19 +225,6 @@ impl TimelineBuilder {
             frontier: end,
         }
     }
-}
-
-/// Returns whether a leader could commit a write after this event.
-fn is_available(run: &Run, mark: &RunMark) -> bool {
-    let Some(changes) = run
-        .event_index()
-        .map(|index| index.metrics().availability_changes())
-    else {
-        return false;
-    };
-    let count = changes.partition_point(|change| change.number <= mark.number);
-    let latest = changes.get(count.saturating_sub(1));
-    latest.is_some_and(|change| change.available)
 }
 
 fn outage(server: Option<ServerId>, x: f64, to: f64) -> OutageSpan {
@@ -284,12 +274,7 @@ mod tests {
         let text = "servers 5\nclient pause 20ms\nat 1s crash leader\nat 2s restart down\n\
                     at 3s partition 1 2 | rest\nat 4s heal\nuntil 5s\n";
         let view = timeline(&run_of(text, 5_000_000));
-        let led: Vec<u64> = view
-            .bands
-            .iter()
-            .filter(|b| b.has_leader)
-            .map(|b| b.term)
-            .collect();
+        let led: Vec<u64> = view.bands.iter().map(|band| band.term).collect();
         assert!(led.len() >= 2 && led.is_sorted(), "{led:?}");
         for pair in view.bands.windows(2) {
             assert!(pair[0].x + pair[0].width <= pair[1].x + 0.01);
@@ -299,6 +284,17 @@ mod tests {
         assert!(view.outages.iter().any(|outage| outage.server.is_none()));
         assert!(view.commits.starts_with('M') && view.elections.starts_with('M'));
         assert_eq!(view.violations, "");
+    }
+
+    #[test]
+    fn downtime_starts_at_the_crash_and_outlasts_the_election() {
+        let run = run_of("servers 3\nuntil 2s\nat 1s crash leader\n", 2_000_000);
+        let view = timeline(&run);
+        let [startup, failover] = &view.downtime[..] else {
+            panic!("{view:?}");
+        };
+        assert!(startup.start < 0.01 && (failover.start - WIDTH / 2.0).abs() < 0.01);
+        assert!(failover.end > view.bands[1].x && failover.end < 0.9 * WIDTH);
     }
 
     #[test]
@@ -316,12 +312,7 @@ mod tests {
         for clients in ["", "client pause 20ms\n"] {
             let text = format!("servers 3\nuntil 3s\n{clients}at 500ms isolate follower\n");
             let bands = timeline(&run_of(&text, 3_000_000)).bands;
-            assert!(
-                bands
-                    .iter()
-                    .any(|it| it.has_leader && it.width > 0.8 * WIDTH),
-                "{bands:?}"
-            );
+            assert!(bands.iter().any(|it| it.width > 0.8 * WIDTH), "{bands:?}");
         }
     }
 }

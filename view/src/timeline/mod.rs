@@ -24,7 +24,7 @@ const INITIAL_SPAN_US: u64 = 1_000_000;
 /// Minimum time span, in microseconds. It is small so that the steps of a shrunk run stay apart.
 const MIN_SPAN_US: u64 = 1_000;
 
-/// A period during which a term had a leader or an election in progress.
+/// The period from the election of one leader to the election of the next.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TermBand {
     /// The term number.
@@ -35,8 +35,6 @@ pub struct TermBand {
     pub x: f64,
     /// Width, in timeline units.
     pub width: f64,
-    /// Whether the term had a leader, as opposed to an election in progress.
-    pub has_leader: bool,
 }
 
 /// A period during which a server was crashed or paused, or the network was partitioned.
@@ -87,6 +85,8 @@ pub struct TimelineView {
     pub milestones: Vec<Milestone>,
     /// Term bands, in chronological order.
     pub bands: Vec<TermBand>,
+    /// The [outages](raftworks_sim::check::downtime), in timeline units and chronological order.
+    pub downtime: Vec<std::ops::Range<f64>>,
     /// Crashes, pauses and partitions.
     pub outages: Vec<OutageSpan>,
     /// Number of servers, for assigning rows to `outages`.

@@ -1,4 +1,4 @@
-//! Renders the timeline of a run as SVG: a band for each term, labels for notable events, and a
+//! Renders the timeline of a run as SVG: a band for each term, hatching for outages, labels for notable events, and a
 //! tick for each commit. The marker for the current playback position is drawn separately.
 
 use crate::markup::svg::{Anchor, Drawing, Point};
@@ -33,15 +33,25 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     drawing.rectangle("whole", at, size, 6.0);
     for band in &view.bands {
         let (at, size) = bar(px(band.x), px(band.width).max(1.0));
-        let class = if band.has_leader {
-            ["band ", &band.term_class].concat()
-        } else {
-            "band nobody".to_owned()
-        };
-        drawing.rectangle(&class, at, size, 0.0);
+        drawing.rectangle(&["band ", &band.term_class].concat(), at, size, 0.0);
+    }
+    for outage in &view.downtime {
+        let (at, size) = bar(px(outage.start), px(outage.end - outage.start).max(1.0));
+        drawing.rectangle("band downtime", at, size, 0.0);
+        drawing.rectangle("band nobody", at, size, 0.0);
+    }
+    for band in &view.bands {
+        // The label goes on the first part of the band that is not hatched.
+        let covering = view.downtime.iter().find(|it| it.contains(&band.x));
+        let from = covering.map_or(band.x, |outage| outage.end);
+        let next = view.downtime.iter().find(|it| it.start >= from);
+        let to = next
+            .map_or(f64::MAX, |it| it.start)
+            .min(band.x + band.width);
         let label = t!("picture-term", term = band.term);
-        if band.has_leader && size.0 > label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
+        if px(to - from) > label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
             let class = ["band-n ", &band.term_class].concat();
+            let (at, _) = bar(px(from), 0.0);
             drawing.text(&class, at.offset(8.0, 14.5), 12.0, Anchor::Start, label);
         }
     }
@@ -61,12 +71,12 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
             draw_label(&mut drawing, class, x, milestone_label(milestone.kind));
         }
     } else {
-        let end_us = view.end_us.max(1) as f64;
+        let span_us = view.end_us.saturating_sub(view.start_us).max(1) as f64;
         // Merge numbers that would overlap into one label.
         let mut marks: Vec<(f64, bool, String)> = Vec::new();
         for (index, step) in steps.iter().enumerate() {
             let (x, number) = (
-                step.time_us as f64 / end_us * width,
+                step.time_us.saturating_sub(view.start_us) as f64 / span_us * width,
                 (index + 1).to_string(),
             );
             match marks.last_mut() {

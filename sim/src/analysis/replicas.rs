@@ -1,0 +1,89 @@
+//! Compares the logs and state machines of a cluster's members at one moment.
+
+use raftworks_core::{Index, ServerId};
+
+use crate::check::availability::QuorumAnalysis;
+use crate::node::host::Host;
+use crate::world::World;
+
+/// The members that differ from a reference server. Each is in at most one list.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ReplicaComparison {
+    /// The [authoritative](QuorumAnalysis::authority) server.
+    pub reference: ServerId,
+    /// Members that have a different entry than the reference at some index.
+    pub conflicting: Vec<ServerId>,
+    /// The lowest index at which any of `conflicting` differs, or 0 if there are none.
+    pub first_conflict: Index,
+    /// Members whose state machine differs from another member's, although both have applied the
+    /// same number of entries.
+    pub diverged: Vec<ServerId>,
+    /// Members that lack committed entries.
+    pub behind: Vec<ServerId>,
+    /// Members that are down, and were not compared.
+    pub down: Vec<ServerId>,
+}
+
+impl ReplicaComparison {
+    /// Compares the members of the reference server's configuration.
+    pub fn new(world: &World) -> ReplicaComparison {
+        let reference = QuorumAnalysis::new(world).authority();
+        let members = reference.node().configuration().all();
+        let members = || members.iter().filter_map(|&id| world.host(id));
+        let committed = members().map(Host::committed).max().unwrap_or_default();
+        let mut result = ReplicaComparison {
+            reference: reference.id(),
+            conflicting: Vec::new(),
+            first_conflict: Index::ZERO,
+            diverged: Vec::new(),
+            behind: Vec::new(),
+            down: Vec::new(),
+        };
+        for host in members() {
+            if !host.is_up() {
+                result.down.push(host.id());
+            } else if let Some(index) = first_conflict(reference, host) {
+                if result.conflicting.is_empty() || index < result.first_conflict {
+                    result.first_conflict = index;
+                }
+                result.conflicting.push(host.id());
+            } else if members().any(|other| have_diverged(host, other)) {
+                result.diverged.push(host.id());
+            } else if lacks_entries(host, reference, committed) {
+                result.behind.push(host.id());
+            }
+        }
+        result
+    }
+
+    /// Returns whether every member that is up has all committed entries, and none conflicts with
+    /// another.
+    pub fn all_agree(&self) -> bool {
+        self.conflicting.is_empty() && self.diverged.is_empty() && self.behind.is_empty()
+    }
+}
+
+/// Returns the first index at which both logs have an entry, but of different terms.
+fn first_conflict(one: &Host, other: &Host) -> Option<Index> {
+    let (one, other) = (one.node().log(), other.node().log());
+    let first = one.base().index.max(other.base().index);
+    let last = one.last().index.min(other.last().index);
+    // By Log Matching (§5.3), logs that differ at one index differ at all later ones.
+    let indexes = (first.0..=last.0).rev().map(Index);
+    let differing = indexes.take_while(|&index| one.term_at(index) != other.term_at(index));
+    differing.last()
+}
+
+fn have_diverged(one: &Host, other: &Host) -> bool {
+    // Witnesses store no commands, so they have no state to compare.
+    let has_state = |host: &Host| host.is_up() && host.node().has_commands();
+    has_state(one)
+        && has_state(other)
+        && one.node().last_applied() == other.node().last_applied()
+        && one.store().digest() != other.store().digest()
+}
+
+fn lacks_entries(host: &Host, reference: &Host, committed: Index) -> bool {
+    // A log that ends in the reference's snapshot cannot be compared, but it is too short.
+    host.node().log().last().index < committed.max(reference.node().log().base().index)
+}

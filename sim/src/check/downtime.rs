@@ -1,0 +1,284 @@
+//! Measures downtime. Reports, labs and the playground's timeline all use this definition.
+//!
+//! An **outage** is a period in which no leader completes writes, that is, commits and applies
+//! them so that it can respond to the client.
+//!
+//! - It starts when the serving leader crashes, is paused or deposed, loses its quorum or stops
+//!   accepting writes. If the leader instead makes no progress for a maximum election timeout, for
+//!   whatever reason, the outage is backdated to its last progress.
+//! - It ends when a leader makes progress: it applies a new entry of its own term or, if it has no
+//!   entry to commit, a quorum acknowledges a heartbeat.
+//!
+//! The **failover time** of a leader's failure is the length of the outage that it starts.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use raftworks_sim::{Run, Scenario, Time};
+//!
+//! let scenario = Scenario::parse("servers 3\nat 1s crash leader\n").unwrap();
+//! let mut run = Run::new(Arc::new(scenario), 1);
+//! run.seek_time(Time(2_000_000));
+//!
+//! // The first outage is the election at startup.
+//! let outage = run.downtime().outages().nth(1).unwrap();
+//! assert_eq!(outage.start, Time(1_000_000));
+//! assert!(outage.end.is_some());
+//! ```
+
+use raftworks_core::{Index, Round, ServerId, Term, Time};
+
+use crate::check::availability::QuorumAnalysis;
+use crate::node::host::Host;
+use crate::replay::chunked_vec::ChunkedVec;
+use crate::world::World;
+use crate::world::action::Action;
+use crate::world::event::EventKind;
+
+/// A period in which no leader completed writes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Outage {
+    /// The time at which writes stopped.
+    pub start: Time,
+    /// The time at which writes resumed, or `None` if they have not.
+    pub end: Option<Time>,
+}
+
+/// The outages of a run so far, and the time at which its members last caught up.
+#[derive(Clone, Debug)]
+pub struct Downtime {
+    outages: ChunkedVec<Outage>,
+    /// The leader that completes writes, and the time of its last progress.
+    serving: Option<(ServerId, Time)>,
+    /// The last progress of each server as leader, by host index.
+    progress: Vec<LeaderProgress>,
+    /// A summary of the state that quorums depend on, so that they are not analyzed at every event.
+    epoch: u64,
+    last_commit: Time,
+    /// The commit index that the running members must apply next, and the time when it was chosen.
+    catch_up_target: Option<(Index, Time)>,
+    caught_up_at: Option<Time>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct LeaderProgress {
+    term: Term,
+    commit: Index,
+    applied: Index,
+    round: Round,
+}
+
+impl Downtime {
+    /// Creates the record of a cluster that has no leader yet.
+    pub(crate) fn new(world: &World) -> Downtime {
+        let mut outages = ChunkedVec::default();
+        let start = world.now();
+        outages.push(Outage { start, end: None });
+        Downtime {
+            outages,
+            serving: None,
+            progress: vec![LeaderProgress::default(); world.hosts().len()],
+            epoch: 0,
+            last_commit: start,
+            catch_up_target: None,
+            caught_up_at: None,
+        }
+    }
+
+    /// Returns all outages in order. The first one lasts from the start of the run until its first
+    /// leader commits.
+    pub fn outages(&self) -> impl DoubleEndedIterator<Item = Outage> + '_ {
+        self.outages.iter().copied()
+    }
+
+    /// Returns the start of the outage in progress, if there is one.
+    pub fn unavailable_since(&self) -> Option<Time> {
+        let ongoing = self.outages.last().filter(|outage| outage.end.is_none());
+        ongoing.map(|outage| outage.start)
+    }
+
+    /// Returns whether `time` is within an outage.
+    pub fn was_unavailable_at(&self, time: Time) -> bool {
+        self.between(time, time.after_us(1)) > 0
+    }
+
+    /// Returns the total downtime between `from` and `to`, in microseconds. An outage in progress
+    /// counts as lasting until `to`.
+    pub fn between(&self, from: Time, to: Time) -> u64 {
+        let is_over = |outage: &Outage| outage.end.is_some_and(|end| end <= from);
+        let later = self
+            .outages
+            .iter_from(self.outages.partition_point(is_over));
+        let overlap = |outage: &Outage| {
+            let end = outage.end.map_or(to, |end| end.min(to));
+            end.0.saturating_sub(outage.start.max(from).0)
+        };
+        later.take_while(|it| it.start < to).map(overlap).sum()
+    }
+
+    /// Returns the last time at which a leader advanced its commit index, or the start of the run.
+    pub fn last_commit(&self) -> Time {
+        self.last_commit
+    }
+
+    /// Returns the time at which every running member had applied the entries that were committed
+    /// by the latest fault, administrative action or outage.
+    ///
+    /// Returns `None` if that has not happened yet, or if a member has since fallen more than an
+    /// election timeout behind.
+    pub fn caught_up_at(&self) -> Option<Time> {
+        self.caught_up_at
+    }
+
+    /// Records the latest event of `world`.
+    pub(crate) fn observe(&mut self, world: &World) {
+        let now = world.now();
+        let intervened = matches!(
+            &world.event.kind,
+            EventKind::Acted { action, skipped: None, .. }
+                if !action.is_request() && *action != Action::TakeOver
+        );
+        let mut epoch = 0_u64;
+        for host in world.hosts() {
+            let node = host.node();
+            let state = node.term().0.wrapping_add(node.configuration_index().0);
+            epoch = epoch
+                .wrapping_mul(31)
+                .wrapping_add(state ^ u64::from(host.up) << 63);
+            if host.is_leader() && self.has_progressed(host, now) {
+                match &mut self.serving {
+                    Some((leader, since)) if *leader == host.id => *since = now,
+                    None if is_able(world, host) => self.end_outage(host.id, now),
+                    _ => {}
+                }
+            }
+        }
+        let has_changed = std::mem::replace(&mut self.epoch, epoch) != epoch || intervened;
+        if let Some((id, last_progress)) = self.serving {
+            let leader = &world.hosts[World::host_index(id)];
+            let timeout_us = leader.node().config().election_timeout_max_us;
+            if now > last_progress.after_us(timeout_us) {
+                self.start_outage(last_progress);
+            } else if !leader.accepts_writes() || (has_changed && !is_able(world, leader)) {
+                self.start_outage(now);
+            }
+        }
+        if intervened || self.serving.is_none() {
+            (self.catch_up_target, self.caught_up_at) = (None, None);
+        }
+        if let Some((leader, _)) = self.serving {
+            self.observe_catch_up(world, &world.hosts[World::host_index(leader)]);
+        }
+    }
+
+    /// Returns whether `leader` has made progress since the previous event.
+    fn has_progressed(&mut self, leader: &Host, now: Time) -> bool {
+        let node = leader.node();
+        let new = LeaderProgress {
+            term: node.term(),
+            commit: node.commit_index(),
+            applied: node.last_applied(),
+            round: node.confirmed_round(),
+        };
+        let old = std::mem::replace(&mut self.progress[World::host_index(leader.id)], new);
+        let is_own = |index| node.log().term_at(index) == Some(new.term);
+        if (new.term, new.commit) > (old.term, old.commit) && is_own(new.commit) {
+            self.last_commit = now;
+        }
+        let last = node.log().last();
+        let is_idle = last.term < new.term || last.index <= new.applied;
+        ((new.term, new.applied) > (old.term, old.applied) && is_own(new.applied))
+            || (is_idle && new.term == old.term && new.round > old.round)
+    }
+
+    fn start_outage(&mut self, start: Time) {
+        self.serving = None;
+        self.outages.push(Outage { start, end: None });
+    }
+
+    fn end_outage(&mut self, leader: ServerId, now: Time) {
+        self.serving = Some((leader, now));
+        if let Some(outage) = self.outages.get_mut(self.outages.len() - 1) {
+            outage.end = Some(now);
+        }
+    }
+
+    fn observe_catch_up(&mut self, world: &World, leader: &Host) {
+        let (now, node) = (world.now(), leader.node());
+        let (target, since) = *self
+            .catch_up_target
+            .get_or_insert((node.commit_index(), now));
+        let lags = |host: &Host| {
+            host.node().last_applied() < target
+                && host.is_running()
+                && node.configuration().contains(host.id)
+        };
+        if !world.hosts().iter().any(lags) {
+            self.catch_up_target = None;
+            self.caught_up_at.get_or_insert(now);
+        } else if now > since.after_us(node.config().election_timeout_max_us) {
+            self.caught_up_at = None;
+        }
+    }
+}
+
+/// Returns whether nothing visibly prevents `leader` from completing writes.
+fn is_able(world: &World, leader: &Host) -> bool {
+    // With a rule disabled, a leader may commit without a quorum, so only its progress counts.
+    let needs_quorum = world.settings().options.rules.never_disabled();
+    leader.accepts_writes() && (!needs_quorum || QuorumAnalysis::new(world).can_commit(leader))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::{Run, Scenario};
+
+    /// Returns the start and length in milliseconds of each outage after the first election.
+    fn outages(steps: &str) -> Vec<(u64, Option<u64>)> {
+        let text = format!(
+            "servers 3\nat 10ms timeout 1\n{}\n",
+            steps.replace("; ", "\n")
+        );
+        let mut run = Run::new(Arc::new(Scenario::parse(&text).unwrap()), 1);
+        run.seek_time(Time(5_000_000));
+        let in_ms = |Outage { start, end }| {
+            let length = end.map(|end: Time| (end.0 - start.0) / 1_000);
+            (start.0 / 1_000, length)
+        };
+        run.downtime().outages().skip(1).map(in_ms).collect()
+    }
+
+    #[test]
+    fn tolerated_faults_cause_no_outage() {
+        for steps in ["", "at 1s crash 2", "at 1s isolate 3", "at 1s disk 2 stuck"] {
+            for load in ["", "client pause 0ms; "] {
+                assert_eq!(outages(&format!("{load}{steps}")), [], "{steps}");
+            }
+        }
+    }
+
+    #[test]
+    fn failover_lasts_from_the_fault_until_the_next_commit() {
+        for fault in ["crash 1", "pause 1", "isolate 1"] {
+            let found = outages(&format!("at 1s {fault}"));
+            assert!(matches!(found[..], [(1_000, Some(140..700))]), "{found:?}");
+        }
+    }
+
+    #[test]
+    fn leader_that_cannot_complete_writes_is_an_outage() {
+        for fault in ["set 2 3 -> 1 loss 100%", "disk 1 stuck", "disk 1 full"] {
+            assert_eq!(outages(&format!("at 1s {fault}")), [(1_000, None)]);
+        }
+        let full_log = outages("option limit log-entries 5; client pause 20ms");
+        assert!(matches!(full_log[..], [(_, None)]), "{full_log:?}");
+    }
+
+    #[test]
+    fn stall_without_a_visible_cause_is_backdated() {
+        let found = outages("client pause 0ms; at 1s disk 2 3 takes 1min");
+        assert!(matches!(found[..], [(950..1_050, None)]), "{found:?}");
+    }
+}
