@@ -22,6 +22,7 @@ mod interactive_steps;
 mod language;
 mod language_roundtrip;
 mod linearizability;
+mod liveness;
 mod properties_document;
 mod rare_faults;
 mod refinement;

@@ -22,7 +22,10 @@ impl World {
             disk.is_lying(),
         );
         match fault {
-            DiskFault::Latency(latency) => disk.latency = Some(latency),
+            DiskFault::Latency(latency) => {
+                disk.latency = Some(latency);
+                disk.max_latency_us = None;
+            }
             DiskFault::Stuck => disk.set_state(DiskState::Stuck),
             DiskFault::Full => disk.set_state(DiskState::Full),
             DiskFault::Failing => disk.set_state(DiskState::Failing),

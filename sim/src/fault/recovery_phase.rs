@@ -15,7 +15,7 @@ use raftworks_core::{Body, Configuration, Entry, Index, Members, Payload, Server
 use crate::net::link::LinkSettings;
 use crate::net::message::{Address, DeliveryOutcome, Packet};
 use crate::node::command::Command;
-use crate::node::host::{Host, initial_configuration};
+use crate::node::host::initial_configuration;
 use crate::rng::Purpose;
 use crate::world::World;
 use crate::world::action::{FailedPrecondition, SkipReason};
@@ -34,6 +34,9 @@ pub struct HealedQuorum {
     pub servers: Vec<ServerId>,
     /// The upper bound on message and disk latency for these servers, in microseconds.
     pub max_latency_us: u64,
+    /// Whether `settle all` healed every server, including those that are not voters. They then
+    /// need not form a quorum.
+    pub whole_cluster: bool,
 }
 
 /// The kind of partition between an unhealed server and the healed quorum.
@@ -59,27 +62,10 @@ impl World {
         let active = self.active_configurations();
         let voters = |members: &Members| members.voters().to_vec();
         let mut quorum: Vec<ServerId> = active.iter().flat_map(voters).collect();
-        // Exclude servers that never campaign. One of them could have the most up-to-date log and
-        // block every other candidate.
-        let campaigns = |host: &Host| host.node().config().campaigns;
-        quorum.retain(|&id| self.host(id).is_some_and(campaigns));
+        quorum.retain(|&id| self.campaigns(id));
         quorum.sort_unstable();
         quorum.dedup();
-        // A current or former witness lacks commands and cannot lead, so the quorum needs a server
-        // that has them.
-        let could_lead = |quorum: &[ServerId]| {
-            let mut hosts = quorum.iter().filter_map(|&id| self.host(id));
-            hosts.any(|host| host.node().has_commands())
-        };
-        // If a server without commands counts as a full voter, although its disk was not wiped, it
-        // may be the only one with the most up-to-date log. Liveness is then not guaranteed.
-        let has_voter_without_commands = active.iter().any(|members| {
-            let is_full_voter = |id: &&ServerId| !members.witnesses().contains(id);
-            let mut hosts = members.voters().iter().filter(is_full_voter);
-            hosts.any(|id| !could_lead(&[*id]))
-        });
-        if !is_viable_quorum(&quorum, &active) || !could_lead(&quorum) || has_voter_without_commands
-        {
+        if !self.can_make_progress(&quorum, &active) {
             return Err(SkipReason::NotPossible(FailedPrecondition::NoViableQuorum));
         }
         let key = |id: ServerId, choice: u64| [id.0, self.events, choice, 0];
@@ -91,11 +77,38 @@ impl World {
             let keep = !self
                 .rng
                 .chance(Purpose::Recovery, key(id, 1), LEAVE_UNHEALED_PPM);
-            if !keep && is_viable_quorum(&smaller, &active) && could_lead(&smaller) {
+            if !keep && self.can_make_progress(&smaller, &active) {
                 quorum = smaller;
             }
         }
         Ok(quorum)
+    }
+
+    /// Returns whether `servers`, if healthy and connected, are sure to be able to elect a leader
+    /// and commit entries in all `active` configurations.
+    pub(crate) fn can_make_progress(&self, servers: &[ServerId], active: &[Members]) -> bool {
+        // Do not count servers that never campaign. One of them could have the most up-to-date log
+        // and block every other candidate.
+        let mut quorum = servers.to_vec();
+        quorum.retain(|&id| self.campaigns(id));
+        // A former witness that counts as a full voter cannot lead, but it may be the only server
+        // with the most up-to-date log.
+        let has_commands =
+            |&id: &ServerId| self.host(id).is_some_and(|it| it.node().has_commands());
+        let full_voters_can_lead = active.iter().all(|members| {
+            let is_full_voter = |id: &&ServerId| !members.witnesses().contains(id);
+            members
+                .voters()
+                .iter()
+                .filter(is_full_voter)
+                .all(has_commands)
+        });
+        full_voters_can_lead && is_viable_quorum(&quorum, active)
+    }
+
+    fn campaigns(&self, id: ServerId) -> bool {
+        self.host(id)
+            .is_some_and(|host| host.node().config().campaigns)
     }
 
     /// Returns the members of every configuration that could still decide an election or a commit.
@@ -103,7 +116,7 @@ impl World {
     /// These are the latest configuration that any server knows to be committed, and all later
     /// ones. Configurations in in-flight messages count too, because their sender may have lost
     /// them.
-    fn active_configurations(&self) -> Vec<Members> {
+    pub(crate) fn active_configurations(&self) -> Vec<Members> {
         let mut all: BTreeMap<Index, Vec<Arc<Configuration>>> = BTreeMap::new();
         let mut committed = Index::ZERO;
         for host in &self.hosts {
@@ -146,7 +159,7 @@ impl World {
 
     /// Starts the recovery phase: permanently heals `quorum` and partitions the other servers from
     /// it.
-    pub(crate) fn start_recovery_phase(&mut self, quorum: &[ServerId]) {
+    pub(crate) fn start_recovery_phase(&mut self, quorum: &[ServerId], whole_cluster: bool) {
         let hosts = self.hosts.iter();
         let timeouts_us = hosts.map(|host| host.node.config().election_timeout_min_us);
         let max_latency_us = (timeouts_us.min().unwrap_or(0) / 100).max(1);
@@ -183,6 +196,7 @@ impl World {
             since: self.now,
             servers: quorum.to_vec(),
             max_latency_us,
+            whole_cluster,
         }));
     }
 

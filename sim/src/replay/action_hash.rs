@@ -47,6 +47,7 @@ pub(super) fn add_action(digest: &mut Digest, action: &Action) {
         Action::Release(id) => add_message(tagged(digest, 15), *id),
         Action::Campaign(_) => digest.add(16),
         Action::Settle => digest.add(17),
+        Action::SettleAll => digest.add(40),
         Action::Read { key, mode, .. } => {
             digest.add_all(&[18, *mode as u64]);
             digest.add_text(key);

@@ -77,6 +77,10 @@ pub enum Action {
     ///
     /// The simulator chooses a quorum and heals it permanently. The other servers stay faulty.
     Settle,
+    /// Starts a recovery phase in which every server is healed.
+    ///
+    /// Liveness is then also checked under later faults, if the options guarantee progress.
+    SettleAll,
     /// Submits a write from the user's client.
     Write {
         /// The key to set.
@@ -197,6 +201,7 @@ macro_rules! selectors_of {
             Action::Partition(_)
             | Action::Heal
             | Action::Settle
+            | Action::SettleAll
             | Action::Abandon
             | Action::Switch(_)
             | Action::Drop(_)

@@ -69,6 +69,7 @@ impl World {
             }
             Action::Partition(groups) => self.resolve_groups(groups),
             Action::Settle => Ok(vec![self.choose_healed_quorum()?]),
+            Action::SettleAll => Ok(vec![self.resolve(&Selector::All)]),
             Action::Fault(fault) => self.resolve_fault(fault),
             Action::Attack(attack) => self.resolve_attack(attack),
             _ => {
@@ -161,8 +162,8 @@ impl World {
             }),
             Action::Partition(_) => self.partition(groups),
             Action::Heal => require_change(self.heal_links() | self.remove_taps()),
-            Action::Settle => {
-                self.start_recovery_phase(first);
+            Action::Settle | Action::SettleAll => {
+                self.start_recovery_phase(first, *action == Action::SettleAll);
                 Ok(())
             }
             Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. } => {

@@ -302,6 +302,7 @@ action-isolate = Von allen anderen abgeschnitten: { $sides }.
 action-and = { " " }und{ " " }
 action-heal = Alle Verbindungen sind wiederhergestellt.
 action-settle = Kein Fehler trifft mehr { $servers }; der Rest bleibt gestört.
+action-settle-all = Alle Server werden repariert.
 action-take-over = Übernommen: das Szenario tut und sagt nichts mehr.
 action-write = Geschrieben wird { $key } = { $value }.
 action-write-to = Geschrieben wird { $key } = { $value }, über { $servers }.

@@ -248,6 +248,7 @@ verdict-liveness-leader = ein Leader, den alle anerkennen
 verdict-liveness-stable-leader = er führt weiter
 verdict-liveness-answers = Clients erhalten Antworten
 verdict-liveness-convergence = alle wenden dasselbe an
+verdict-liveness-operations = Schreiben, Lesen und Verwaltungsbefehle gelingen
 verdict-liveness-leaves-joint = keine Konfiguration bleibt gemeinsam
 verdict-met = nach { $duration } (Schranke: { $bound })
 verdict-late = nicht innerhalb von { $duration }

@@ -302,6 +302,7 @@ action-isolate = Cut off from all others: { $sides }.
 action-and = { " " }and{ " " }
 action-heal = All links are restored.
 action-settle = No fault reaches { $servers } any more; the rest stays broken.
+action-settle-all = All servers are healed.
 action-take-over = You take over: the scenario does and says nothing any more.
 action-write = You write { $key } = { $value }.
 action-write-to = You write { $key } = { $value }, asking { $servers }.

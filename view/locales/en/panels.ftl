@@ -248,6 +248,7 @@ verdict-liveness-leader = a leader that all of them acknowledge
 verdict-liveness-stable-leader = it goes on leading
 verdict-liveness-answers = clients are answered
 verdict-liveness-convergence = all apply the same
+verdict-liveness-operations = writes, reads and administrative operations succeed
 verdict-liveness-leaves-joint = no configuration stays joint
 verdict-met = after { $duration } (bound: { $bound })
 verdict-late = not within { $duration }

@@ -68,6 +68,7 @@ pub(super) fn action_text(
         Action::Partition(_) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),
         Action::Partition(_) => t!("action-partition", sides = sides.join(t!("action-and"))),
         Action::Heal => t!("action-heal").to_owned(),
+        Action::SettleAll => t!("action-settle-all").to_owned(),
         Action::Settle => t!("action-settle", servers = first),
         Action::TakeOver => t!("action-take-over").to_owned(),
         Action::Write { key, value, to } => match to {

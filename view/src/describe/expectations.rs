@@ -1,7 +1,7 @@
 //! Localized error messages for two kinds of failed run. Either an assertion in the scenario (an
 //! `expect` line) did not hold, or the cluster did not recover after the faults stopped.
 
-use raftworks_sim::check::liveness::LivenessFailure;
+use raftworks_sim::check::liveness::{LivenessFailure, Operation};
 use raftworks_sim::scenario::{
     ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
 };
@@ -70,6 +70,15 @@ pub fn liveness_failure(failure: &LivenessFailure) -> String {
             t!("outcome-applied-list", problem, servers)
         }
         LivenessFailure::LeavesJoint(leader) => t!("outcome-still-joint", leader),
+        LivenessFailure::Disrupted(leader) => t!("liveness-disrupted", leader),
+        LivenessFailure::Operation(operation) => match operation {
+            Operation::CatchUp(server) => t!("liveness-replication-failed", server),
+            Operation::Write(server) => t!("liveness-write-failed", server),
+            Operation::Read(server) => t!("liveness-read-failed", server),
+            Operation::ChangeMembers(server) => t!("liveness-change-failed", server),
+            Operation::AbortTransfer(server) => t!("liveness-transfer-not-aborted", server),
+            Operation::Transfer(server) => t!("liveness-transfer-failed", server),
+        },
     }
 }
 

@@ -211,6 +211,8 @@ fn deadline_us(requirement: LivenessRequirement, bounds: &LivenessBounds) -> u64
         LivenessRequirement::Responses => bounds.response_us,
         LivenessRequirement::Convergence => bounds.convergence_us,
         LivenessRequirement::LeavesJoint => bounds.convergence_us + bounds.response_us,
+        // The operations are tried as soon as the other requirements are met.
+        LivenessRequirement::Operations => bounds.convergence_us + 2 * bounds.response_us,
     };
     bounds.leader_us + after_leader
 }
@@ -337,6 +339,7 @@ pub fn requirement_label(requirement: LivenessRequirement) -> &'static str {
         LivenessRequirement::Responses => t!("verdict-liveness-answers"),
         LivenessRequirement::Convergence => t!("verdict-liveness-convergence"),
         LivenessRequirement::LeavesJoint => t!("verdict-liveness-leaves-joint"),
+        LivenessRequirement::Operations => t!("verdict-liveness-operations"),
     }
 }
 
@@ -432,7 +435,7 @@ mod tests {
         );
         assert_eq!(view.outcome, RecoveryOutcome::Recovered);
         assert!(
-            view.healed.len() >= 3 && view.requirements.len() == 5,
+            view.healed.len() >= 3 && view.requirements.len() == 6,
             "{view:?}"
         );
         for (requirement, bound, took) in view.requirements {

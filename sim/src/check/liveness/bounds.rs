@@ -29,6 +29,9 @@ const MAX_BACKOFF_FACTOR: u64 = 64;
 pub struct LivenessBounds {
     /// Maximum time from healing until the whole healed quorum acknowledges a leader.
     pub leader_us: u64,
+    /// Time after which an acknowledged leader is established: every election that began earlier has
+    /// ended, so it must not be disrupted any more.
+    pub established_us: u64,
     /// Minimum time for which that leader must remain leader.
     pub stable_leader_us: u64,
     /// Maximum time from a client's request to its response.
@@ -87,6 +90,9 @@ impl LivenessBounds {
         let max_latency_us = settings.link.latency.max_us;
         Some(LivenessBounds {
             leader_us: start_us + rounds * round_us,
+            // One heartbeat may come too late to stop a follower's timer, and the next one reveals
+            // the follower's higher term.
+            established_us: 2 * settings.heartbeat_us + 8 * hop_us,
             stable_leader_us: 2 * timeout.max_us,
             response_us: max_attempts * client_timeouts.max().unwrap_or(0)
                 + 16 * max_latency_us
@@ -96,6 +102,15 @@ impl LivenessBounds {
                 + load_us,
             convergence_us: timeout.max_us + steps * step_us + load_us,
         })
+    }
+
+    /// Extends the election deadline by the time for which a server with a faulty disk may lead.
+    /// `write_us` is the latency of its writes, or zero if they never complete.
+    pub(super) fn allow_for_faulty_disk(&mut self, config: &Config, write_us: u64) {
+        // Each time, it leads until a client's write has stalled for up to 8 timeouts. It can be
+        // re-elected until it has delayed its elections by 8, 16, 32 and 64 timeouts.
+        let tenure_us = 2 * (self.response_us + write_us) + 9 * config.election_timeout_max_us;
+        self.leader_us += 5 * tenure_us + 2 * MAX_BACKOFF_FACTOR * config.election_timeout_max_us;
     }
 }
 

@@ -1,11 +1,12 @@
 //! Checks that a cluster recovers in time once its faults have ended: it elects a leader, commits
 //! entries and brings its followers up to date.
 
-use raftworks_core::{Index, ServerId, Term, Time};
+use raftworks_core::{Index, Leave, ServerId, Term, Time};
 
+use super::guarantee::Guarantee;
 use super::{
     LivenessBounds, LivenessFailure, LivenessRequirement, LivenessVerdict, REQUIREMENTS,
-    ReplicationLag, RequirementResult,
+    ReplicationLag, RequirementResult, operations,
 };
 use crate::client::{Client, ClientId};
 use crate::fault::HealedQuorum;
@@ -16,12 +17,18 @@ use crate::world::World;
 /// Number of times a leaderless cluster must return to the same state to count as livelocked.
 const LIVELOCK_RETURNS: u32 = 3;
 
+/// Number of times that the election deadline starts over because a stable leader was lost for a
+/// legitimate reason, such as its removal.
+const MAX_RESTARTS: u32 = 3;
+
 /// A leader that the healed quorum acknowledges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct AcknowledgedLeader {
     leader: ServerId,
     term: Term,
     since: Time,
+    /// Time since which the leader has not been transferring leadership.
+    undisturbed_since: Time,
     /// Last log index of the leader at the time it was acknowledged.
     last: Index,
 }
@@ -29,8 +36,10 @@ struct AcknowledgedLeader {
 /// Checks that a cluster recovers, starting from the time its quorum is healed.
 #[derive(Clone, Debug)]
 pub struct LivenessChecker {
-    healed: HealedQuorum,
+    guarantee: Guarantee,
     bounds: Option<LivenessBounds>,
+    /// Time from which the election deadline counts, and the number of times it has started over.
+    election_start: (Time, u32),
     tenure: Option<AcknowledgedLeader>,
     /// Time from which client requests count, and the number of operations each client must
     /// complete to be sure that one was sent after that time.
@@ -47,12 +56,17 @@ impl LivenessChecker {
     /// Starts checking a cluster whose quorum has just been healed. Returns `None` if no quorum is
     /// healed.
     pub fn new(world: &World) -> Option<LivenessChecker> {
-        let healed = world.healed_quorum()?.clone();
-        let replication_lag = replication_lag(world, &healed);
-        let bounds = LivenessBounds::compute(world.settings(), &healed, &replication_lag);
+        let healed = world.healed_quorum()?;
+        let guarantee = Guarantee::of(world, healed);
+        let bounds = guarantee.as_ref().and_then(|it| bounds_for(world, it));
         let mut liveness = LivenessChecker {
-            healed,
+            guarantee: guarantee.unwrap_or_else(|| Guarantee {
+                healthy: healed.clone(),
+                faulty_disks: Vec::new(),
+                keeps_leader: false,
+            }),
             bounds,
+            election_start: (world.now(), 0),
             tenure: None,
             client_targets: None,
             met_at: [None; REQUIREMENTS.len()],
@@ -66,7 +80,7 @@ impl LivenessChecker {
 
     /// Returns the time at which the quorum was healed.
     pub fn since(&self) -> Time {
-        self.healed.since
+        self.guarantee.healthy.since
     }
 
     /// Returns the time limits for recovery, or `None` if recovery is not guaranteed.
@@ -92,16 +106,19 @@ impl LivenessChecker {
             return self.decide(None);
         };
         let now = world.now();
-        self.track_leader(world);
+        if let Err(failure) = self.track_leader(world, bounds) {
+            self.met_at[LivenessRequirement::StableLeader as usize] = None;
+            return self.fail(world, LivenessRequirement::StableLeader, failure);
+        }
         let Some(tenure) = self.tenure else {
             self.record_election_state(world);
-            if now > self.healed.since.after_us(bounds.leader_us) {
+            if now > self.election_start.0.after_us(bounds.leader_us) {
                 let failure = self.no_leader_failure(world, bounds.leader_us);
                 self.fail(world, LivenessRequirement::Leader, failure);
             }
             return;
         };
-        if now >= tenure.since.after_us(bounds.stable_leader_us) {
+        if now >= tenure.undisturbed_since.after_us(bounds.stable_leader_us) {
             self.mark_met(LivenessRequirement::StableLeader, now);
         }
         if self.is_unmet(LivenessRequirement::Responses) && self.clients_progressed(world) {
@@ -111,8 +128,8 @@ impl LivenessChecker {
             self.mark_met(LivenessRequirement::Convergence, now);
         }
         let leader = world.host(tenure.leader);
-        let joint = leader.is_some_and(|host| host.node().configuration().is_joint());
-        if !joint {
+        let configuration = leader.map(|host| host.node().configuration());
+        if !configuration.is_some_and(|it| it.is_joint() && it.leave() == Leave::Automatic) {
             self.mark_met(LivenessRequirement::LeavesJoint, now);
         }
         self.conclude(world, tenure, bounds);
@@ -121,8 +138,11 @@ impl LivenessChecker {
     /// Decides the verdict if every requirement is met or one is overdue.
     fn conclude(&mut self, world: &World, tenure: AcknowledgedLeader, bounds: LivenessBounds) {
         let now = world.now();
-        if self.met_at.iter().all(Option::is_some) {
-            return self.decide(None);
+        let mut observed = REQUIREMENTS
+            .into_iter()
+            .filter(|&it| it != LivenessRequirement::Operations);
+        if !observed.any(|requirement| self.is_unmet(requirement)) {
+            return self.check_operations(world, tenure);
         }
         let late = |from: Time, us: u64| now > from.after_us(us);
         let asked = self
@@ -149,7 +169,8 @@ impl LivenessChecker {
         } else if self.is_unmet(LivenessRequirement::Convergence)
             && late(tenure.since, bounds.convergence_us)
         {
-            let hosts = self.healed.servers.iter().filter_map(|&id| world.host(id));
+            let leader = world.host(tenure.leader).into_iter();
+            let hosts = leader.flat_map(|leader| self.guarantee.followers(world, leader));
             let applied = hosts.map(|host| (host.id(), host.node().last_applied()));
             let failure = LivenessFailure::Convergence {
                 last: tenure.last,
@@ -161,42 +182,80 @@ impl LivenessChecker {
         {
             let failure = LivenessFailure::LeavesJoint(tenure.leader);
             self.fail(world, LivenessRequirement::LeavesJoint, failure);
+        } else if self.is_unmet(LivenessRequirement::StableLeader)
+            && late(tenure.since, 2 * bounds.stable_leader_us)
+            && let Some(target) = world
+                .host(tenure.leader)
+                .and_then(|it| it.node().transfer_target())
+        {
+            let failure = LivenessFailure::Operation(super::Operation::AbortTransfer(target));
+            self.fail(world, LivenessRequirement::StableLeader, failure);
         }
     }
 
-    /// Tracks the leader that the healed quorum acknowledges. A leader may be lost again, as long
-    /// as a new one emerges before the deadline.
-    fn track_leader(&mut self, world: &World) {
-        let now = world.now();
-        match self.tenure {
-            Some(tenure) if leads_term(world, tenure.leader, tenure.term) => {}
-            Some(_) if self.is_unmet(LivenessRequirement::StableLeader) => {
-                self.tenure = None;
-                self.met_at = [None; REQUIREMENTS.len()];
-                self.client_targets = None;
+    /// Checks the last requirement, if the cluster is sure to keep its leader in the meantime.
+    fn check_operations(&mut self, world: &World, tenure: AcknowledgedLeader) {
+        let leader = world
+            .host(tenure.leader)
+            .filter(|it| self.must_stay_leader(it));
+        // The followers' lag may have changed since the check began.
+        if let Some((leader, bounds)) = leader.zip(bounds_for(world, &self.guarantee)) {
+            let limit_us = bounds.convergence_us + bounds.stable_leader_us;
+            if let Err(failure) = operations::check(world, &self.guarantee, leader, limit_us) {
+                return self.fail(world, LivenessRequirement::Operations, failure);
             }
-            // The leader was stable for long enough, so its successor takes over the remaining
-            // requirements.
-            Some(tenure) => {
-                if let Some(leader) = acknowledged_leader(world, &self.healed.servers) {
-                    self.tenure = Some(AcknowledgedLeader {
-                        leader: leader.0,
-                        term: leader.1,
-                        ..tenure
-                    });
-                }
-            }
-            None => {}
+            self.mark_met(LivenessRequirement::Operations, world.now());
         }
-        if self.tenure.is_none()
-            && let Some((leader, term)) = acknowledged_leader(world, &self.healed.servers)
-        {
-            let host = world.host(leader);
+        self.decide(None);
+    }
+
+    /// Returns whether an established leader has no legitimate reason to step down.
+    fn must_stay_leader(&self, leader: &Host) -> bool {
+        let members = leader.node().configuration().members();
+        let id = leader.id();
+        self.guarantee.keeps_leader
+            && members.is_some_and(|it| it.voters().contains(&id) && !it.witnesses().contains(&id))
+    }
+
+    /// Tracks the leader that the healthy servers acknowledge. Until it is established, a leader may
+    /// be lost again, as long as a new one emerges before the deadline.
+    fn track_leader(
+        &mut self,
+        world: &World,
+        bounds: LivenessBounds,
+    ) -> Result<(), LivenessFailure> {
+        let now = world.now();
+        let mut hosts = world.hosts().iter();
+        let current = hosts.find(|host| self.guarantee.acknowledges(world, host));
+        if let Some(tenure) = &mut self.tenure {
+            let continues =
+                |it: &&Host| (it.id(), it.node().term()) == (tenure.leader, tenure.term);
+            if let Some(leader) = current.filter(continues) {
+                if leader.node().transfer_target().is_some() {
+                    tenure.undisturbed_since = now;
+                }
+                return Ok(());
+            }
+            let (id, since) = (tenure.leader, tenure.undisturbed_since);
+            let is_established = now >= since.after_us(bounds.established_us);
+            if is_established && world.host(id).is_some_and(|it| self.must_stay_leader(it)) {
+                return Err(LivenessFailure::Disrupted(id));
+            }
+            let restarts = self.election_start.1;
+            if !self.is_unmet(LivenessRequirement::StableLeader) && restarts < MAX_RESTARTS {
+                self.election_start = (now, restarts + 1);
+            }
+            self.tenure = None;
+            self.met_at = [None; REQUIREMENTS.len()];
+            self.client_targets = None;
+        }
+        if let Some(leader) = current {
             self.tenure = Some(AcknowledgedLeader {
-                leader,
-                term,
+                leader: leader.id(),
+                term: leader.node().term(),
                 since: now,
-                last: host.map_or(Index::ZERO, |host| host.node().log().last().index),
+                undisturbed_since: now,
+                last: leader.node().log().last().index,
             });
             self.mark_met(LivenessRequirement::Leader, now);
             let target = |client: &Client| {
@@ -205,6 +264,7 @@ impl LivenessChecker {
             };
             self.client_targets = Some((now, world.clients().iter().map(target).collect()));
         }
+        Ok(())
     }
 
     /// Returns whether every automatic client has completed an operation that it sent after the
@@ -218,7 +278,8 @@ impl LivenessChecker {
     }
 
     fn converged(&self, world: &World, tenure: AcknowledgedLeader) -> bool {
-        let members = members(world, &self.healed.servers, tenure.leader);
+        let leader = world.host(tenure.leader).into_iter();
+        let members = leader.flat_map(|leader| self.guarantee.followers(world, leader));
         let hosts: Vec<&Host> = members.filter(|host| has_state_machine(host)).collect();
         let states = hosts.iter().map(|host| {
             let mut digest = Digest::new();
@@ -249,7 +310,7 @@ impl LivenessChecker {
     /// Fails an overdue requirement, unless a removed server is disrupting the cluster and no
     /// option protects against that.
     fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
-        if has_disruptive_server(world, &self.healed.servers) {
+        if has_disruptive_server(world, &self.guarantee.healthy.servers) {
             self.bounds = None;
             return self.decide(None);
         }
@@ -271,8 +332,8 @@ impl LivenessChecker {
             }
         }
         self.verdict = Some(LivenessVerdict {
-            since: self.healed.since,
-            quorum: self.healed.servers.clone(),
+            since: self.guarantee.healthy.since,
+            quorum: self.guarantee.healthy.servers.clone(),
             results,
             guaranteed,
         });
@@ -313,7 +374,12 @@ impl LivenessChecker {
 
     fn no_leader_failure(&self, world: &World, within_us: u64) -> LivenessFailure {
         let returns = self.election_states.iter().map(|(_, times)| *times).max();
-        let hosts = self.healed.servers.iter().filter_map(|&id| world.host(id));
+        let hosts = self
+            .guarantee
+            .healthy
+            .servers
+            .iter()
+            .filter_map(|&id| world.host(id));
         let roles = hosts.map(|host| (host.id(), host.node().role(), host.node().term()));
         LivenessFailure::Leader {
             within_us,
@@ -325,39 +391,19 @@ impl LivenessChecker {
     }
 }
 
-fn leads_term(world: &World, leader: ServerId, term: Term) -> bool {
-    let host = world.host(leader);
-    host.is_some_and(|host| host.is_leader() && host.node().term() == term)
-}
-
-/// Returns the healed servers that are in the leader's configuration.
-fn members<'a>(
-    world: &'a World,
-    quorum: &'a [ServerId],
-    leader: ServerId,
-) -> impl Iterator<Item = &'a Host> {
-    let is_member = move |id: &ServerId| {
-        let host = world.host(leader);
-        host.is_some_and(|host| host.node().configuration().contains(*id))
-    };
-    let ids = quorum.iter().copied().filter(is_member);
-    ids.filter_map(|id| world.host(id))
-}
-
-/// Returns the healed leader with the highest term, if all healed members of its configuration
-/// follow it.
-fn acknowledged_leader(world: &World, quorum: &[ServerId]) -> Option<(ServerId, Term)> {
-    let leaders = quorum
+/// Computes the time limits for the cluster's current state.
+fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
+    let lag = replication_lag(world, &guarantee.healthy);
+    let mut bounds = LivenessBounds::compute(world.settings(), &guarantee.healthy, &lag)?;
+    for host in guarantee
+        .faulty_disks
         .iter()
-        .filter(|id| world.host(**id).is_some_and(Host::is_leader));
-    let &leader = leaders.max_by_key(|id| world.host(**id).map(|host| host.node().term()))?;
-    let term = world.host(leader)?.node().term();
-    let follows = |host: &Host| {
-        let node = host.node();
-        node.term() == term && node.leader() == Some(leader)
-    };
-    let all = members(world, quorum, leader).all(|host| host.id() == leader || follows(host));
-    all.then_some((leader, term))
+        .filter_map(|&id| world.host(id))
+    {
+        let write_us = host.disk().latency().map_or(0, |latency| latency.max_us);
+        bounds.allow_for_faulty_disk(host.node().config(), write_us);
+    }
+    Some(bounds)
 }
 
 /// Returns whether a removed server keeps starting elections, with neither pre-vote nor leader

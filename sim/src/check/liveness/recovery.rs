@@ -1,18 +1,27 @@
 //! Checks that the cluster recovers from faults. The check starts when a `settle` action repairs
 //! the faults of a quorum of servers. Those servers must then elect a leader and answer clients
 //! within a time limit.
+//!
+//! After `settle all`, a scenario can inject lasting faults. The check then starts over with each
+//! action, and applies if the options guarantee progress despite those faults.
 
 use super::{LivenessChecker, LivenessVerdict};
+use crate::fault::{DiskFault, Fault};
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::EventKind;
 
 /// Watches a run from its start, and checks liveness once a quorum is healed.
 #[derive(Clone, Debug, Default)]
-pub struct RecoveryMonitor(Option<LivenessChecker>);
+pub struct RecoveryMonitor {
+    checker: Option<LivenessChecker>,
+    /// Whether the whole cluster was healed, and the check understands every fault since.
+    allows_faults: bool,
+}
 
 impl RecoveryMonitor {
     /// Inspects the cluster after an event.
+    #[inline]
     pub fn observe(&mut self, world: &World) {
         let kind = world.last_event().map(|event| &event.kind);
         if let Some(EventKind::Acted {
@@ -20,31 +29,61 @@ impl RecoveryMonitor {
             skipped: None,
             ..
         }) = kind
+            && !action.is_request()
+            && self.verdict().is_none_or(LivenessVerdict::holds)
         {
-            match action {
-                Action::Settle => self.0 = LivenessChecker::new(world),
-                Action::Write { .. }
-                | Action::Read { .. }
-                | Action::CompareAndSet { .. }
-                | Action::SendAgain { .. }
-                | Action::Abandon => {}
-                // Any other action may inject a new fault, which voids the guarantee.
-                _ if self.verdict().is_none() => self.0 = None,
-                _ => {}
-            }
+            self.on_action(world, action);
         }
-        if let Some(liveness) = &mut self.0 {
-            liveness.observe(world);
+        if let Some(checker) = &mut self.checker {
+            checker.observe(world);
+        }
+    }
+
+    fn on_action(&mut self, world: &World, action: &Action) {
+        self.allows_faults =
+            *action == Action::SettleAll || (self.allows_faults && is_understood(action));
+        if self.allows_faults || *action == Action::Settle {
+            self.checker = LivenessChecker::new(world);
+        } else if self.verdict().is_none() {
+            // The action may inject a new fault, which voids the guarantee.
+            self.checker = None;
         }
     }
 
     /// Returns whether a quorum has been healed and the verdict is still undecided.
     pub fn is_pending(&self) -> bool {
-        self.0.is_some() && self.verdict().is_none()
+        self.checker.is_some() && self.verdict().is_none()
     }
 
     /// Returns the verdict, if a quorum was healed and the run has continued for long enough.
     pub fn verdict(&self) -> Option<&LivenessVerdict> {
-        self.0.as_ref().and_then(LivenessChecker::verdict)
+        self.checker.as_ref().and_then(LivenessChecker::verdict)
     }
+}
+
+/// Returns whether the check takes the effect of `action` into account.
+fn is_understood(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Crash(_)
+            | Action::Restart(_)
+            | Action::Pause(_)
+            | Action::Resume(_)
+            | Action::TimeOut(_)
+            | Action::Campaign(_)
+            | Action::Cut { .. }
+            | Action::Restore { .. }
+            | Action::Partition(_)
+            | Action::Heal
+            | Action::Transfer { .. }
+            | Action::Change { .. }
+            | Action::Snapshot(_)
+            | Action::Fault(
+                Fault::Shape(_)
+                    | Fault::Disk {
+                        fault: DiskFault::Stuck | DiskFault::Full | DiskFault::Latency(_),
+                        ..
+                    }
+            )
+    )
 }

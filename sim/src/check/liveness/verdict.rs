@@ -16,23 +16,26 @@ pub const NAME: &str = "Liveness";
 pub enum LivenessRequirement {
     /// All healed servers acknowledge one leader.
     Leader,
-    /// The leader stays in office for a minimum time.
+    /// The leader stays in office for a minimum time, and no follower starts a needless election.
     StableLeader,
     /// Requests sent after the leader was acknowledged receive responses.
     Responses,
     /// The healed servers catch up and their state machines agree.
     Convergence,
-    /// The leader leaves any joint configuration.
+    /// The leader leaves any joint configuration, unless that waits for a request.
     LeavesJoint,
+    /// Every [`Operation`] succeeds in an idle copy of the recovered cluster.
+    Operations,
 }
 
 /// All requirements, in the order in which they are reported.
-pub const REQUIREMENTS: [LivenessRequirement; 5] = [
+pub const REQUIREMENTS: [LivenessRequirement; 6] = [
     LivenessRequirement::Leader,
     LivenessRequirement::StableLeader,
     LivenessRequirement::Responses,
     LivenessRequirement::Convergence,
     LivenessRequirement::LeavesJoint,
+    LivenessRequirement::Operations,
 ];
 
 impl fmt::Display for LivenessRequirement {
@@ -43,6 +46,7 @@ impl fmt::Display for LivenessRequirement {
             LivenessRequirement::Responses => "responses to clients",
             LivenessRequirement::Convergence => "the same state on all healed servers",
             LivenessRequirement::LeavesJoint => "no joint configuration",
+            LivenessRequirement::Operations => "working operations once the clients stop",
         })
     }
 }
@@ -75,6 +79,42 @@ pub enum LivenessFailure {
     },
     /// This leader is still in a joint configuration.
     LeavesJoint(ServerId),
+    /// This established leader stepped down or lost a follower, although no fault explains it.
+    Disrupted(ServerId),
+    /// An operation was refused or did not complete.
+    Operation(Operation),
+}
+
+/// An operation that a recovered cluster must complete.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Operation {
+    /// This server applies the leader's whole log, and the leader learns that it has it.
+    CatchUp(ServerId),
+    /// This leader completes a write.
+    Write(ServerId),
+    /// This server serves a linearizable read.
+    Read(ServerId),
+    /// This leader completes a membership change.
+    ChangeMembers(ServerId),
+    /// The leader gives up a transfer to this unreachable server.
+    AbortTransfer(ServerId),
+    /// This server takes over after a leadership transfer.
+    Transfer(ServerId),
+}
+
+impl fmt::Display for Operation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Operation::CatchUp(id) => write!(f, "replication to server {id}"),
+            Operation::Write(id) => write!(f, "a write on server {id}"),
+            Operation::Read(id) => write!(f, "a read on server {id}"),
+            Operation::ChangeMembers(id) => write!(f, "a membership change on server {id}"),
+            Operation::AbortTransfer(id) => {
+                write!(f, "aborting a leadership transfer to server {id}")
+            }
+            Operation::Transfer(id) => write!(f, "a leadership transfer to server {id}"),
+        }
+    }
 }
 
 impl fmt::Display for LivenessFailure {
@@ -120,6 +160,11 @@ impl fmt::Display for LivenessFailure {
                 })
             }
             LivenessFailure::LeavesJoint(leader) => write!(f, "server {leader} is still joint"),
+            LivenessFailure::Disrupted(leader) => write!(
+                f,
+                "leader {leader} stepped down or lost a follower without a new fault"
+            ),
+            LivenessFailure::Operation(operation) => write!(f, "{operation} did not complete"),
         }
     }
 }
@@ -138,7 +183,7 @@ pub struct RequirementResult {
 /// Result of the liveness check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LivenessVerdict {
-    /// Time at which the quorum was healed.
+    /// Time at which the quorum was healed, or of the last lasting fault.
     pub since: Time,
     /// Servers in the healed quorum.
     pub quorum: Vec<ServerId>,
@@ -167,7 +212,7 @@ impl fmt::Display for LivenessVerdict {
         let quorum: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
         write!(
             f,
-            "servers {} were healed at {}; ",
+            "servers {} are healthy from {}; ",
             quorum.join(" "),
             DisplayMicros(self.since.0)
         )?;

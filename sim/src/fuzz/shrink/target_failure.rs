@@ -168,7 +168,12 @@ impl ShrinkTarget {
 /// Returns the liveness failure of `scenario`, if it has a recovery phase and does not recover in
 /// time.
 fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint> {
-    let heals = |step: &ScenarioStep| step.directive.action() == Some(&Action::Settle);
+    let heals = |step: &ScenarioStep| {
+        matches!(
+            step.directive.action(),
+            Some(Action::Settle | Action::SettleAll)
+        )
+    };
     if !scenario.steps.iter().any(heals) {
         return None;
     }

@@ -26,6 +26,7 @@
 mod cluster_settings;
 pub(super) mod faults;
 mod power_outage;
+mod recovery;
 pub(super) mod rng;
 mod stale_leader;
 
@@ -36,15 +37,13 @@ use raftworks_core::Time;
 use self::faults::FaultKind;
 use self::rng::SwarmRng;
 use crate::check::coverage::Coverage;
-use crate::check::liveness::{LivenessChecker, LivenessVerdict};
+use crate::check::liveness::{LivenessVerdict, RecoveryMonitor};
 use crate::check::safety::{Property, Violation};
 use crate::replay::digest::Digest;
 use crate::scenario::{Scenario, ScenarioStep};
 use crate::security::equivocation::EquivocationProof;
 use crate::world::World;
 use crate::world::abort::AbortReason;
-use crate::world::action::Action;
-use crate::world::event::EventKind;
 
 /// Event limit for one run, far above what the busiest run needs.
 const MAX_EVENTS: u64 = 5_000_000;
@@ -128,7 +127,7 @@ pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
         let steps = faults::generate(rng, profile.chaos_us, is_enabled, &cluster);
         (profile.chaos_us, cluster_settings::links(rng), steps)
     };
-    steps.push((chaos_us, Action::Settle));
+    steps.extend(recovery::steps(rng, chaos_us, &cluster));
     steps.sort_by_key(|(time, _)| *time);
     Scenario {
         title: format!("Swarm {seed}"),
@@ -167,26 +166,21 @@ pub fn run_scenario_until(
     let until = scenario.until;
     let mut world = World::new(scenario, seed);
     world.omit_packets();
-    let mut liveness: Option<LivenessChecker> = None;
+    let mut recovery = RecoveryMonitor::default();
     while world.events() < MAX_EVENTS {
         let Some(event) = world.step() else {
             break;
         };
-        let acted = matches!(event.kind, EventKind::Acted { .. });
         let late = event.time > until;
         let mut failed = world.violations().iter();
         if failed.any(|violation| target.is_none_or(|target| violation.property == target)) {
             break;
         }
-        let decided = match &mut liveness {
-            Some(liveness) => liveness.observe(&world).is_some(),
-            None if acted && world.healed_quorum().is_some() => {
-                liveness = LivenessChecker::new(&world);
-                false
-            }
-            None => late,
-        };
-        if decided {
+        recovery.observe(&world);
+        // A later step may inject a lasting fault, which restarts the check.
+        let is_final =
+            |verdict: &LivenessVerdict| !verdict.holds() || world.script.next_time().is_none();
+        if recovery.verdict().is_some_and(is_final) || (late && !recovery.is_pending()) {
             break;
         }
     }
@@ -198,7 +192,7 @@ pub fn run_scenario_until(
         violations: world.violations().to_vec(),
         abort_reason: world.abort_reason().copied(),
         proofs: world.proofs().to_vec(),
-        liveness: liveness.and_then(|liveness| liveness.verdict().cloned()),
+        liveness: recovery.verdict().cloned(),
         coverage: world.coverage(),
     }
 }

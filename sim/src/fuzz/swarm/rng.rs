@@ -40,6 +40,7 @@ pub(super) enum SwarmPurpose {
     StaleLeader = 33,
     Outage = 34,
     Heterogeneous = 35,
+    Recovery = 60,
 }
 
 /// The source of all random decisions for one fuzzer seed.

@@ -88,6 +88,7 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
             Action::ForceMembers { members, on }
         }
         "switch" => Action::Switch(runtime_setting(line)?),
+        "settle" if line.take_word("all") => Action::SettleAll,
         "settle" => Action::Settle,
         "take-over" => Action::TakeOver,
         "tap" | "replay" | "redirect" | "alter" | "forge" | "steal-keys" | "renew-keys" => {
@@ -357,6 +358,7 @@ impl Display for Action {
             }
             Action::Heal => f.write_str("heal"),
             Action::Settle => f.write_str("settle"),
+            Action::SettleAll => f.write_str("settle all"),
             Action::TakeOver => f.write_str("take-over"),
             Action::Write { key, value, to } => {
                 write!(f, "write {}={}", MaybeQuoted(key), MaybeQuoted(value))?;

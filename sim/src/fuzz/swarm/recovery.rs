@@ -1,0 +1,121 @@
+//! Generates the recovery phase that ends a fuzzed scenario.
+//!
+//! Some seeds heal only a quorum. The others heal the whole cluster, and most of them then inject
+//! faults that are never repaired, after enabling the options that are meant to tolerate those
+//! faults. The liveness check decides by itself whether progress is guaranteed, so any subset of
+//! these steps is a valid test.
+
+use raftworks_core::ServerId;
+
+use super::rng::{SwarmPurpose, SwarmRng};
+use crate::fault::{DiskFault, Fault};
+use crate::world::action::{Action, Selector};
+use crate::world::settings::{ClusterSettings, DelayDistribution, Setting};
+
+/// Longest time from healing to the lasting faults, in microseconds. A new leader usually exists by
+/// then.
+const MAX_DELAY_US: u64 = 800_000;
+
+/// Generates the recovery phase, which starts at `start_us` and injects its faults within as much
+/// time again. Returns `(time_us, action)` pairs in order.
+pub(super) fn steps(rng: SwarmRng, start_us: u64, cluster: &ClusterSettings) -> Vec<(u64, Action)> {
+    let mut generator = Generator {
+        rng,
+        count: 0,
+        servers: cluster.servers,
+    };
+    let kind = generator.between(0, 9);
+    let (options, faults) = match kind {
+        0..=2 => return vec![(start_us, Action::Settle)],
+        // A smaller cluster tolerates no fault.
+        _ if kind == 3 || cluster.servers < 3 => (Vec::new(), Vec::new()),
+        4..=5 => (
+            vec![Setting::PreVote(true), Setting::CheckQuorum(true)],
+            generator.partial_connectivity(),
+        ),
+        6..=7 => (vec![Setting::CheckDisk(true)], generator.faulty_disk()),
+        _ => (Vec::new(), generator.lost_server()),
+    };
+    let faults_us = start_us + generator.between(0, 2) * MAX_DELAY_US.min(start_us) / 2;
+    let healing = options
+        .into_iter()
+        .map(Action::Switch)
+        .chain([Action::SettleAll]);
+    let healing = healing.map(|action| (start_us, action));
+    healing
+        .chain(faults.into_iter().map(|action| (faults_us, action)))
+        .collect()
+}
+
+struct Generator {
+    rng: SwarmRng,
+    count: u64,
+    servers: u64,
+}
+
+impl Generator {
+    /// Cuts random links of a minority of the servers, in one or both directions.
+    fn partial_connectivity(&mut self) -> Vec<Action> {
+        let mut cuts = Vec::new();
+        for _ in 0..self.between(1, (self.servers - 1) / 2) {
+            let victim = self.target();
+            // Use one kind of cut for most links, so that a server often loses a whole direction.
+            let usual = self.between(1, 3);
+            for peer in (1..=self.servers).map(|id| Selector::Server(ServerId(id))) {
+                let directions = if self.between(0, 1) == 0 {
+                    usual
+                } else {
+                    self.between(0, 3)
+                };
+                let links = [(victim.clone(), peer.clone()), (peer, victim.clone())];
+                let cut = links
+                    .into_iter()
+                    .zip([1, 2])
+                    .filter(|(_, bit)| directions & bit != 0);
+                cuts.extend(cut.map(|((from, to), _)| Action::Cut { from, to }));
+            }
+        }
+        cuts
+    }
+
+    fn faulty_disk(&mut self) -> Vec<Action> {
+        let fault = match self.between(0, 2) {
+            0 => DiskFault::Stuck,
+            1 => DiskFault::Full,
+            _ => DiskFault::Latency(DelayDistribution::exactly(self.between(401, 1_500) * 1_000)),
+        };
+        let target = self.target();
+        self.with_transfer(target.clone(), Action::Fault(Fault::Disk { target, fault }))
+    }
+
+    fn lost_server(&mut self) -> Vec<Action> {
+        let target = self.target();
+        let fault = match self.between(0, 2) {
+            0 => Action::Crash(target.clone()),
+            1 => Action::Pause(target.clone()),
+            _ => Action::Partition(vec![vec![target.clone()], vec![Selector::Rest]]),
+        };
+        self.with_transfer(target, fault)
+    }
+
+    /// Returns `fault`, sometimes followed by a leadership transfer to its victim.
+    fn with_transfer(&mut self, to: Selector, fault: Action) -> Vec<Action> {
+        let transfers = to != Selector::Leader && self.between(0, 1) == 0;
+        let transfer = transfers.then_some(Action::Transfer { to, by: None });
+        std::iter::once(fault).chain(transfer).collect()
+    }
+
+    /// Picks the leader, where a fault has the most effect, or a random server.
+    fn target(&mut self) -> Selector {
+        if self.between(0, 1) == 0 {
+            return Selector::Leader;
+        }
+        Selector::Server(ServerId(self.between(1, self.servers)))
+    }
+
+    fn between(&mut self, low: u64, high: u64) -> u64 {
+        self.count += 1;
+        self.rng
+            .between(SwarmPurpose::Recovery, self.count, low, high)
+    }
+}
