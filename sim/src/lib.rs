@@ -46,8 +46,8 @@ pub use check::coverage::{Coverage, CoverageItem};
 pub use check::history::{History, KeyAnalysis, LinearizabilityResult, OperationRecord};
 pub use check::refinement::{RefinementViolation, UnjustifiedChange};
 pub use check::safety::{
-    ConfigurationRule, Linearizability, PROPERTIES, Property, Severity, SnapshotFault, Suspicion,
-    Violation, ViolationDetail,
+    ConfigurationRule, Linearizability, PROPERTIES, Promise, Property, Severity, SnapshotFault,
+    Suspicion, Violation, ViolationDetail,
 };
 pub use client::workload::{ClientSettings, KeyDistribution};
 pub use client::{

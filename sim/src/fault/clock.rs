@@ -6,6 +6,7 @@ use crate::world::World;
 
 impl World {
     pub(super) fn clock_fault(&mut self, host_index: usize, fault: ClockFault) -> bool {
+        self.checker.on_timing_changed();
         let now = self.now;
         let clock = &mut self.hosts[host_index].clock;
         let rate = clock.rate_permille();

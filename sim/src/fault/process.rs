@@ -82,6 +82,8 @@ impl World {
             self.rng,
             host.clock.local_time(self.now),
         );
+        host.monitor
+            .restart(&host.node, &host.disk, host.clock.local_time(self.now));
         host.applying = None;
         host.set_apply_latency(self.now, settings.server_apply_latency(host.id));
         self.checker

@@ -58,7 +58,7 @@ impl World {
         let mut synced = false;
         loop {
             let host = &mut self.hosts[host_index];
-            let Some(output) = host.node.poll() else {
+            let Some(output) = host.poll() else {
                 if host.start_applying(self.now) {
                     continue;
                 }
@@ -106,6 +106,9 @@ impl World {
             configuration,
             host.follower_progress(),
         );
+        if self.settings.options.rules.never_disabled() {
+            self.checker.check_promises(&mut self.hosts, host_index);
+        }
         self.hosts[host_index]
             .node
             .drain_notes(&mut self.event.notes);

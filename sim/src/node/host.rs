@@ -8,10 +8,10 @@ use raftworks_core::{
     Configuration, Index, Members, Mode, Output, ReadId, Role, ServerId, Term, Time,
 };
 
-use crate::check::safety::{ObservedProgress, ObservedState};
+use crate::check::safety::{Monitor, ObservedProgress, ObservedState};
 use crate::client::ClientId;
 use crate::node::clock::Clock;
-use crate::node::command::CommandResult;
+use crate::node::command::{Command, CommandResult};
 use crate::node::disk::{Disk, DiskState};
 use crate::node::kv_store::Store;
 use crate::node::raft::{NodeInput, NodeReply, SimNode};
@@ -45,6 +45,8 @@ pub struct Host {
     pub(crate) paused: bool,
     pub(crate) incarnation: u32,
     pub(crate) node: SimNode,
+    /// Checks every input and output of `node`.
+    pub(crate) monitor: Monitor,
     pub(crate) disk: Disk,
     pub(crate) store: Store,
     pub(crate) pending_commands: BTreeMap<Index, PendingClientCommand>,
@@ -73,6 +75,7 @@ impl Host {
             up: true,
             paused: false,
             incarnation: 0,
+            monitor: Monitor::new(&node, &disk, Time(0)),
             node,
             disk,
             store: Store::default(),
@@ -123,7 +126,19 @@ impl Host {
     /// Passes `input` to the node, converting the virtual time `now` to the host's clock.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
-        self.node.step(self.clock.local_time(now), input)
+        let now = self.clock.local_time(now);
+        let seen = self.monitor.before_input(&self.node, &input);
+        let reply = self.node.step(now, input);
+        self.monitor.after_input(&self.node, now, seen, &reply);
+        reply
+    }
+
+    /// Returns the node's next output.
+    #[inline]
+    pub(crate) fn poll(&mut self) -> Option<Output<Command>> {
+        let output = self.node.poll();
+        self.monitor.after_poll(&self.node, output.as_ref());
+        output
     }
 
     /// Returns the server's commit index or, if the host is down, its commit index at the time of

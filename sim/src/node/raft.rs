@@ -201,6 +201,11 @@ impl SimNode {
         self.server.commit_status(index)
     }
 
+    /// Returns the number of pending reads, including those forwarded by followers.
+    pub fn pending_reads(&self) -> usize {
+        self.server.pending_reads()
+    }
+
     /// Explains what a pending read is waiting for.
     pub fn read_status(&self, read: ReadId) -> ReadStatus {
         self.server.read_status(read)

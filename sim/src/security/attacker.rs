@@ -158,6 +158,12 @@ impl World {
         attack: &Attack,
         groups: &[Vec<ServerId>],
     ) -> Result<(), SkipReason> {
+        if !matches!(
+            attack,
+            Attack::Tap { .. } | Attack::Hold(_) | Attack::Release(_)
+        ) {
+            self.checker.on_attack();
+        }
         let now = self.now;
         let protection = self.settings.options.protection;
         let security = self.security.get_or_insert_default();

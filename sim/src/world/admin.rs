@@ -127,6 +127,7 @@ impl World {
             result.map_err(|error| SkipReason::Refused(AdminRefusal::Settings(error)))?;
         }
         self.settings = Arc::new(settings);
+        self.checker.on_timing_changed();
         self.init_transport_security();
         for host in &mut self.hosts {
             let config = self.settings.server_config(host.id);

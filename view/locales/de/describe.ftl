@@ -487,6 +487,16 @@ property-linearizability = Ein Lesen sieht alles Schreiben und Lesen, das beantw
     .also = veraltete Antwort, alter Wert, nicht linearisierbar, inkonsistent
 property-runs-on = Kein Server versagt, keine Verbindung wird überflutet, und die Zeit vergeht.
     .also = steckt fest, Absturz, Endlosschleife, Überflutung
+property-election-rules = Terms, Stimmen und Rollen ändern sich nur so, wie es die Wahlregeln verlangen (§5.2).
+    .also = PreVote, Stickiness, Priorität, Leader-Übergabe
+property-replication-rules = Server speichern, bestätigen und committen genau das, was ihre Nachrichten belegen (§5.3).
+    .also = falsche Antwort, unbelegter Commit, Witness
+property-read-and-lease-rules = Jeder Lesezugriff ist durch ein Quorum oder eine gültige Lease gedeckt (§8).
+    .also = ReadIndex, Lease, unbestätigter Lesezugriff
+property-storage-rules = Ein Server schreibt jede Änderung auf die Platte und verlässt sich nur auf abgeschlossene Schreibvorgänge.
+    .also = verlorener Schreibvorgang, Dauerhaftigkeit, Wiederherstellung, Kompaktierung
+property-timers-and-limits = Timer laufen pünktlich ab, und die eingestellten Limits werden eingehalten.
+    .also = Timeout, Heartbeat, CheckQuorum, Flusskontrolle
 
 ## Violations
 
@@ -538,6 +548,39 @@ violation-write-out-of-order = Befehl { $sequence } von Client { $client } wirkt
 violation-wrong-answer = Client { $client } erfuhr über seine Operation { $sequence } etwas anderes, als das Log bei Eintrag { $index } sagt
 violation-no-order = keine Reihenfolge der Operationen auf dem Schlüssel erklärt alle Antworten, seit Client { $client } die Antwort auf seine Operation { $sequence } hat
 violation-stale-read = Client { $client } hat den Zustand nach Eintrag { $applied } gelesen, obwohl Eintrag { $missed }, der den Schlüssel ändert, schon beantwortet war, bevor er fragte
+violation-promise-term = Server { $server } ist nicht in den Term gewechselt, den die Eingabe verlangt
+violation-promise-role = Server { $server } hat die falsche Rolle oder folgt dem falschen Leader
+violation-promise-vote = Server { $server } hat eine Stimme oder PreVote-Stimme gegeben, die er verweigern musste, oder umgekehrt
+violation-promise-campaign = Server { $server } hat ohne Anlass eine Wahl begonnen oder eine fällige Wahl nicht begonnen
+violation-promise-vote-request = Server { $server } hat in einer Stimmanfrage sein Log, seinen Term oder den Anlass falsch angegeben
+violation-promise-eligibility = Server { $server } irrt sich darin, ob er Leader werden darf
+violation-promise-transfer = Server { $server } hat eine Regel der Leader-Übergabe verletzt
+violation-promise-log = Server { $server } hat nicht das Log, das die Eingabe verlangt
+violation-promise-follower-commit = Server { $server } hat einen anderen Commit-Index als den, den die Anfrage des Leaders belegt
+violation-promise-leader-commit = Server { $server } hat einen anderen Commit-Index als den, den ein Quorum bestätigt hat
+violation-promise-match-index = Server { $server } hat einen matchIndex, der von den erhaltenen Bestätigungen abweicht
+violation-promise-response = Server { $server } hat eine Antwort gesendet, die zu keiner Anfrage passt, oder eine Anfrage nicht beantwortet
+violation-promise-regression = Server { $server } irrt sich darin, ob ein Follower Daten verloren hat
+violation-promise-witness = Server { $server } hat einem Witness zu viel gesendet oder einem anderen Server Befehle vorenthalten
+violation-promise-membership = Server { $server } hat eine Regel für Mitgliedschaftsänderungen verletzt
+violation-promise-read-quorum = Server { $server } hat einen Lesezugriff ohne gültige Lease und ohne Bestätigung des Leaders zugelassen
+violation-promise-read-index = Server { $server } hat einen Lesezugriff bei einem zu niedrigen Index zugelassen
+violation-promise-read-outcome = Server { $server } hat eine Lese-ID wiederverwendet oder einen Lesezugriff zweimal abgeschlossen
+violation-promise-lease-length = Server { $server } beansprucht eine längere Lease, als ein Quorum gewährt hat
+violation-promise-lease-transfer = Server { $server } beansprucht trotz einer Leader-Übergabe eine Lease
+violation-promise-lease-exclusive = Server { $server } wurde gewählt, während die Lease eines früheren Leaders noch galt
+violation-promise-write = Server { $server } hat Term, Stimme, Log oder Snapshot geändert, ohne die Änderung zu schreiben
+violation-promise-durable = Server { $server } irrt sich darin, wie viel von seinem Log dauerhaft gespeichert ist
+violation-promise-recovery = Server { $server } ist mit einem Zustand gestartet, der von seiner Platte abweicht
+violation-promise-chunk = Server { $server } hat einen empfangenen Snapshot falsch gespeichert
+violation-promise-compaction = Server { $server } hat den falschen Teil seines Logs kompaktiert
+violation-promise-apply = Server { $server } hat Einträge zu früh angewendet oder bereite Einträge nicht angewendet
+violation-promise-timer = Server { $server } hat seinen Wahl- oder Heartbeat-Timer auf die falsche Zeit gestellt
+violation-promise-heartbeat = Server { $server } hat nicht jedem Mitglied einen Heartbeat gesendet
+violation-promise-step-down = Server { $server } ist ohne Anlass zurückgetreten oder nicht zurückgetreten, als er es musste
+violation-promise-timeout = Server { $server } hat einen Lesezugriff oder eine Leader-Übergabe zu früh oder zu spät abgebrochen
+violation-promise-admission = Server { $server } hat eine Anfrage angenommen, die er ablehnen musste, oder umgekehrt
+violation-promise-flow-control = Server { $server } hat mehr gesendet, als seine Limits erlauben
 
 ## Rules; docs/rules.md has the same sentences
 

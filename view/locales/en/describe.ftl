@@ -488,6 +488,16 @@ property-linearizability = A read sees every write and read that was answered be
     .also = stale read, old value, not linearizable, inconsistent
 property-runs-on = No server fails, no link is flooded, and time goes on.
     .also = stuck, crash, panic, endless loop, flood
+property-election-rules = Terms, votes and roles change only as the election rules require (§5.2).
+    .also = pre-vote, stickiness, priority, leadership transfer
+property-replication-rules = Servers store, acknowledge and commit exactly what their messages justify (§5.3).
+    .also = wrong response, unverified commit, witness
+property-read-and-lease-rules = Every read is backed by a quorum or a valid lease (§8).
+    .also = ReadIndex, lease, unconfirmed read
+property-storage-rules = A server writes every change to disk and relies only on completed writes.
+    .also = lost write, durability, recovery, compaction
+property-timers-and-limits = Timers expire on time, and the configured limits hold.
+    .also = timeout, heartbeat, CheckQuorum, flow control
 
 ## Violations
 
@@ -539,6 +549,39 @@ violation-write-out-of-order = command { $sequence } of client { $client } took 
 violation-wrong-answer = the response to client { $client } for operation { $sequence } contradicts the log at entry { $index }
 violation-no-order = the key's history is not linearizable once client { $client } receives the response to operation { $sequence }
 violation-stale-read = client { $client } read the state after entry { $applied }, although entry { $missed }, which changed the key, was acknowledged before the read began
+violation-promise-term = server { $server } did not move to the term that its input calls for
+violation-promise-role = server { $server } has the wrong role or follows the wrong leader
+violation-promise-vote = server { $server } granted a vote or pre-vote that it had to refuse, or the reverse
+violation-promise-campaign = server { $server } started an election without cause, or did not start one that was due
+violation-promise-vote-request = server { $server } misstated its log, term or reason in a vote request
+violation-promise-eligibility = server { $server } is wrong about whether it may lead
+violation-promise-transfer = server { $server } broke a rule of leadership transfer
+violation-promise-log = server { $server } does not have the log that its input calls for
+violation-promise-follower-commit = server { $server } has a commit index other than the one that the leader's request verified
+violation-promise-leader-commit = server { $server } has a commit index other than the one that a quorum acknowledged
+violation-promise-match-index = server { $server } has a match index that differs from the acknowledgements it received
+violation-promise-response = server { $server } sent a response that matches no request, or left a request unanswered
+violation-promise-regression = server { $server } is wrong about whether a follower has lost data
+violation-promise-witness = server { $server } sent a witness too much, or withheld commands from another server
+violation-promise-membership = server { $server } broke a rule of membership changes
+violation-promise-read-quorum = server { $server } allowed a read without a valid lease or a confirmation of leadership
+violation-promise-read-index = server { $server } allowed a read at too low an index
+violation-promise-read-outcome = server { $server } reused a read ID, or finished a read twice
+violation-promise-lease-length = server { $server } claims a longer lease than a quorum granted
+violation-promise-lease-transfer = server { $server } claims a lease despite a leadership transfer
+violation-promise-lease-exclusive = server { $server } was elected while an earlier leader's lease was valid
+violation-promise-write = server { $server } changed its term, vote, log or snapshot without writing the change
+violation-promise-durable = server { $server } is wrong about how much of its log is durable
+violation-promise-recovery = server { $server } started with a state that differs from its disk
+violation-promise-chunk = server { $server } stored a received snapshot incorrectly
+violation-promise-compaction = server { $server } compacted the wrong part of its log
+violation-promise-apply = server { $server } applied entries too early, or did not apply entries that were ready
+violation-promise-timer = server { $server } set its election or heartbeat timer to the wrong time
+violation-promise-heartbeat = server { $server } did not send a heartbeat to every member
+violation-promise-step-down = server { $server } stepped down without cause, or did not step down when it had to
+violation-promise-timeout = server { $server } timed out a read or leadership transfer too early or too late
+violation-promise-admission = server { $server } accepted a request that it had to refuse, or the reverse
+violation-promise-flow-control = server { $server } sent more than its limits allow
 
 ## Rules; docs/rules.md has the same sentences
 

@@ -51,5 +51,10 @@ pub fn property_text(property: Property) -> PropertyText {
         Property::RealTimeOrder => property_text!("property-real-time-order"),
         Property::Linearizability => property_text!("property-linearizability"),
         Property::RunsOn => property_text!("property-runs-on"),
+        Property::ElectionRules => property_text!("property-election-rules"),
+        Property::ReplicationRules => property_text!("property-replication-rules"),
+        Property::ReadRules => property_text!("property-read-and-lease-rules"),
+        Property::StorageRules => property_text!("property-storage-rules"),
+        Property::TimersAndLimits => property_text!("property-timers-and-limits"),
     }
 }

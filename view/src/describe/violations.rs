@@ -2,7 +2,7 @@
 //! two leaders in one term. Also explains why the simulator aborted a run.
 
 use raftworks_sim::{
-    AbortReason, ConfigurationRule, Property, SnapshotFault, Violation, ViolationDetail,
+    AbortReason, ConfigurationRule, Promise, Property, SnapshotFault, Violation, ViolationDetail,
 };
 
 use super::address;
@@ -18,6 +18,7 @@ pub fn violation(violation: &Violation) -> String {
 pub fn detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::Aborted(reason) => abort_text(reason),
+        ViolationDetail::PromiseBroken { server, promise } => promise_detail(*server, *promise),
         ViolationDetail::TwoLeaders { .. }
         | ViolationDetail::TwoVotes { .. }
         | ViolationDetail::VoteNotDurable { .. }
@@ -53,6 +54,44 @@ pub fn detail(detail: &ViolationDetail) -> String {
         | ViolationDetail::WrongResponse { .. }
         | ViolationDetail::NotLinearizable { .. }
         | ViolationDetail::StaleRead { .. } => client_detail(detail),
+    }
+}
+
+fn promise_detail(server: raftworks_sim::ServerId, promise: Promise) -> String {
+    match promise {
+        Promise::Term => t!("violation-promise-term", server),
+        Promise::Role => t!("violation-promise-role", server),
+        Promise::Vote => t!("violation-promise-vote", server),
+        Promise::Campaign => t!("violation-promise-campaign", server),
+        Promise::VoteRequest => t!("violation-promise-vote-request", server),
+        Promise::Eligibility => t!("violation-promise-eligibility", server),
+        Promise::Transfer => t!("violation-promise-transfer", server),
+        Promise::Log => t!("violation-promise-log", server),
+        Promise::FollowerCommit => t!("violation-promise-follower-commit", server),
+        Promise::LeaderCommit => t!("violation-promise-leader-commit", server),
+        Promise::MatchIndex => t!("violation-promise-match-index", server),
+        Promise::Response => t!("violation-promise-response", server),
+        Promise::Regression => t!("violation-promise-regression", server),
+        Promise::Witness => t!("violation-promise-witness", server),
+        Promise::Membership => t!("violation-promise-membership", server),
+        Promise::ReadQuorum => t!("violation-promise-read-quorum", server),
+        Promise::ReadIndex => t!("violation-promise-read-index", server),
+        Promise::ReadOutcome => t!("violation-promise-read-outcome", server),
+        Promise::LeaseLength => t!("violation-promise-lease-length", server),
+        Promise::LeaseTransfer => t!("violation-promise-lease-transfer", server),
+        Promise::LeaseExclusive => t!("violation-promise-lease-exclusive", server),
+        Promise::Write => t!("violation-promise-write", server),
+        Promise::Durable => t!("violation-promise-durable", server),
+        Promise::Recovery => t!("violation-promise-recovery", server),
+        Promise::Chunk => t!("violation-promise-chunk", server),
+        Promise::Compaction => t!("violation-promise-compaction", server),
+        Promise::Apply => t!("violation-promise-apply", server),
+        Promise::Timer => t!("violation-promise-timer", server),
+        Promise::Heartbeat => t!("violation-promise-heartbeat", server),
+        Promise::StepDown => t!("violation-promise-step-down", server),
+        Promise::Timeout => t!("violation-promise-timeout", server),
+        Promise::Admission => t!("violation-promise-admission", server),
+        Promise::FlowControl => t!("violation-promise-flow-control", server),
     }
 }
 

@@ -86,7 +86,7 @@ pub struct EntryReport {
 /// A property violation.
 #[derive(Serialize, Debug)]
 pub struct ViolationReport {
-    /// The property's number, `I1` to `I24`.
+    /// The property's number, such as `I1`.
     pub number: &'static str,
     /// The property's name, taken from the Raft paper where it has one.
     pub property: &'static str,

@@ -15,6 +15,7 @@ use super::{Checker, server_slot};
 impl Checker {
     /// Records that `server` is about to start with a forced configuration.
     pub(crate) fn on_forced_reconfiguration(&mut self, server: ServerId) {
+        self.faults.data_lost = true;
         let durable = &self.servers[server_slot(server)].durable;
         let forced = durable.last().index;
         if let Some(record) = durable.get(forced) {

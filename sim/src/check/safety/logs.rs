@@ -65,6 +65,7 @@ impl Checker {
         snapshot: Option<&Snapshot>,
         entries: &[Entry<Command>],
     ) {
+        self.faults.data_lost = true;
         self.wipe_disk(server);
         if let Some(snapshot) = snapshot {
             self.on_snapshot_persisted(server, snapshot);
@@ -79,6 +80,7 @@ impl Checker {
 
     /// Records that a starting server discards its log from `first` onwards.
     pub(crate) fn on_startup_truncation(&mut self, server: ServerId, first: Index) {
+        self.faults.data_lost = true;
         let term = self.record(server).hard_state.term;
         self.truncate_log(server, term, first);
     }

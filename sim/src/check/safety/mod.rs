@@ -1,4 +1,4 @@
-//! The invariant checker. It checks 24 properties during a simulation run, such as "each term has
+//! The invariant checker. It checks 29 properties during a simulation run, such as "each term has
 //! at most one leader". A `Property` is checked whenever an event could violate it.
 //!
 //! The checker shares no logic with the Raft implementation. It observes servers from the outside
@@ -28,6 +28,8 @@ mod linearizability_fast_path;
 mod logs;
 mod membership;
 mod messages;
+mod monitor;
+mod promises;
 mod property;
 mod quorum;
 mod results;
@@ -45,6 +47,9 @@ use exactly_once::SessionChecker;
 use ghost_log::GhostLog;
 use hashed_log::GhostEntries;
 use linearizability_fast_path::ResponseChecker;
+pub(crate) use monitor::Monitor;
+pub use monitor::Promise;
+use promises::Faults;
 pub use property::{PROPERTIES, Property, Severity};
 use quorum::QuorumConfig;
 use raftworks_core::{Configuration, Index, ServerId, Term, Time};
@@ -69,6 +74,7 @@ pub(crate) struct Checker {
     sessions: SessionChecker,
     responses: ResponseChecker,
     suspicions: Suspicions,
+    faults: Faults,
     results: CheckResults,
 }
 
@@ -93,6 +99,7 @@ impl Checker {
             sessions: SessionChecker::default(),
             responses: ResponseChecker::default(),
             suspicions: Suspicions::default(),
+            faults: Faults::default(),
             results: CheckResults::new(),
         }
     }

@@ -1,4 +1,4 @@
-//! The 24 properties (invariants) that the simulator checks during every run.
+//! The properties (invariants) that the simulator checks during every run.
 //!
 //! A test keeps the book's list of properties in sync with the table in this file.
 
@@ -24,10 +24,10 @@ macro_rules! properties {
         }
 
         /// All properties, ordered by number.
-        pub const PROPERTIES: [Property; 24] = [$(Property::$variant,)*];
+        pub const PROPERTIES: [Property; [$($number,)*].len()] = [$(Property::$variant,)*];
 
         impl Property {
-            /// Returns the stable number, from `I1` to `I24`.
+            /// Returns the stable number, such as `I1`.
             pub fn number(self) -> &'static str {
                 match self { $(Property::$variant => $number,)* }
             }
@@ -308,6 +308,58 @@ properties! {
         cost: "O(1)",
         statement: "No server panics, no link exceeds its message limit, and virtual time keeps \
                     advancing.",
+    }
+    ElectionRules {
+        number: "I25",
+        name: "Election Rules",
+        key: "election-rules",
+        source: "§5.1, §5.2, dissertation 3.10, 4.2.3, 9.6",
+        checked_at: "Server input or output",
+        cost: "O(servers)",
+        statement: "A server changes its term, vote and role, and grants votes and pre-votes, \
+                    exactly when its inputs and settings call for it.",
+    }
+    ReplicationRules {
+        number: "I26",
+        name: "Replication Rules",
+        key: "replication-rules",
+        source: "§5.3, §6, §7",
+        checked_at: "Server input or output",
+        cost: "O(servers)",
+        statement: "A follower stores, commits and acknowledges exactly what a request verified. \
+                    A leader commits exactly what a quorum acknowledged, and observes the rules \
+                    for witnesses and new members.",
+    }
+    ReadRules {
+        number: "I27",
+        name: "Read and Lease Rules",
+        key: "read-and-lease-rules",
+        source: "§8, dissertation 6.4",
+        checked_at: "Server input or output",
+        cost: "O(servers)",
+        statement: "A read is served only under a valid lease, or after a quorum has answered \
+                    requests sent after the read arrived. No later leader is elected while a \
+                    lease is valid.",
+    }
+    StorageRules {
+        number: "I28",
+        name: "Storage Rules",
+        key: "storage-rules",
+        source: "Figure 2, dissertation 10.2.1",
+        checked_at: "Server input or output",
+        cost: "O(servers)",
+        statement: "A server writes every change to its persistent state, treats only completed \
+                    writes as durable, and restarts with the state on its disk.",
+    }
+    TimersAndLimits {
+        number: "I29",
+        name: "Timers and Limits",
+        key: "timers-and-limits",
+        source: "§5.2, dissertation 6.2",
+        checked_at: "Server input or output",
+        cost: "O(servers)",
+        statement: "On a server's own clock, its timers expire neither early nor late. It stays \
+                    within its configured limits, and refuses no proposal that they allow.",
     }
 }
 

@@ -101,6 +101,11 @@ impl QuorumConfig {
         self.outgoing.is_some()
     }
 
+    /// Returns the voters of both sets.
+    pub(super) fn voters(&self) -> ServerSet {
+        self.sets().fold(0, |voters, set| voters | set.bits)
+    }
+
     fn sets(&self) -> impl Iterator<Item = VoterSet> {
         self.members.into_iter().chain(self.outgoing)
     }

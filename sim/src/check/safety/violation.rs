@@ -5,6 +5,7 @@ use std::fmt;
 
 use raftworks_core::{Index, Position, ServerId, Term, Time};
 
+use super::monitor::Promise;
 use super::property::Property;
 use crate::client::ClientId;
 use crate::world::abort::AbortReason;
@@ -329,6 +330,13 @@ pub enum ViolationDetail {
         /// Index of the write that it should have followed.
         after: Index,
     },
+    /// A server did not behave as the Raft library documents.
+    PromiseBroken {
+        /// Server that broke the promise.
+        server: ServerId,
+        /// Promise that was broken.
+        promise: Promise,
+    },
     /// The run was aborted.
     Aborted(AbortReason),
     /// A response contradicts the committed log.
@@ -466,6 +474,9 @@ impl fmt::Display for ViolationDetail {
             | ViolationDetail::NotLinearizable { .. }
             | ViolationDetail::StaleRead { .. } => fmt_client(self, f),
             ViolationDetail::Aborted(reason) => reason.fmt(f),
+            ViolationDetail::PromiseBroken { server, promise } => {
+                write!(f, "server {server} {}", promise.breach())
+            }
         }
     }
 }

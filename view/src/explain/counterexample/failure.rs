@@ -51,7 +51,12 @@ fn impact(property: Property) -> Impact {
         | Property::AppendsFromLeaders
         | Property::ConfigurationRules
         | Property::OverlapHazard
-        | Property::SnapshotConsistency => Impact::Precursor,
+        | Property::SnapshotConsistency
+        | Property::ElectionRules
+        | Property::ReplicationRules
+        | Property::ReadRules
+        | Property::StorageRules
+        | Property::TimersAndLimits => Impact::Precursor,
     }
 }
 

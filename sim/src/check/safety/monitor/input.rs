@@ -1,0 +1,236 @@
+//! Summarizes an input for the monitor. The server consumes the input, so anything that depends on
+//! its contents or on the previous log is computed in advance.
+
+use raftworks_core::{
+    Body, Command as _, Entry, Index, Message, Payload, Position, ReadId, ReadKind, Round,
+    ServerId, Term, WriteId,
+};
+
+use crate::check::safety::quorum::{ServerSet, server_bit};
+use crate::node::command::Command;
+use crate::node::raft::{NodeInput, SimNode};
+
+/// A summary of a [`NodeInput`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Input {
+    Timer,
+    Message(Received),
+    Written(WriteId),
+    Propose {
+        size_bytes: u64,
+    },
+    Read(ReadKind),
+    TimeOut,
+    Campaign,
+    Transfer(ServerId),
+    /// A request to change the given members.
+    ChangeMembership(MemberSets),
+    Compact(Index),
+    /// An input that tells the server no time and must not change its term, role or log.
+    Other,
+}
+
+/// The servers that a configuration names, by kind.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MemberSets {
+    pub(super) witnesses: ServerSet,
+    /// The members that store commands.
+    pub(super) replicas: ServerSet,
+    pub(super) locked_out: ServerSet,
+}
+
+impl MemberSets {
+    pub(super) fn of(node: &SimNode) -> MemberSets {
+        let configuration = node.configuration();
+        let add = |set, id| set | server_bit(id);
+        let members = || configuration.all().into_iter();
+        let witnesses = members()
+            .filter(|&id| configuration.is_witness(id))
+            .fold(0, add);
+        MemberSets {
+            witnesses,
+            replicas: members().fold(0, add) & !witnesses,
+            locked_out: configuration.locked_out().fold(0, add),
+        }
+    }
+}
+
+/// A summary of a received message.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Received {
+    pub(super) from: ServerId,
+    pub(super) term: Term,
+    pub(super) locked_out: bool,
+    pub(super) rpc: Rpc,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Rpc {
+    VoteRequest(VoteRequest),
+    PreVote {
+        term: Term,
+        granted: bool,
+    },
+    Vote,
+    Append(Append),
+    /// A chunk of the snapshot that ends at `last`. `in_log` is set if the log has that entry.
+    Chunk {
+        last: Position,
+        in_log: bool,
+        round: Round,
+    },
+    /// A follower's response to a request of this round.
+    Response(Round, Outcome),
+    TimeoutNow,
+    ReadIndex(ReadId),
+    ReadIndexReply(ReadId, Option<Index>),
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Outcome {
+    /// The follower has stored the log up to this index, and may report that it lacks commands.
+    Stored(Index, Option<bool>),
+    /// The follower lacks the entry at this index.
+    Lacks(Index),
+    /// The follower has only part of a snapshot.
+    Partial,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct VoteRequest {
+    /// The proposed term, if this is a request for a pre-vote.
+    pub(super) proposed: Option<Term>,
+    pub(super) last: Position,
+    pub(super) priority: u64,
+    pub(super) transfer: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Append {
+    pub(super) previous: Index,
+    /// Whether the log passes the consistency check.
+    pub(super) matches: bool,
+    /// Index of the first entry that the log lacks.
+    pub(super) first_new: Option<Index>,
+    /// The request's last entry or, if it has none, the previous one.
+    pub(super) last: Position,
+    /// Whether any of the new entries lacks its command.
+    pub(super) omits_commands: bool,
+    pub(super) commit: Index,
+    pub(super) round: Round,
+}
+
+impl Input {
+    #[inline]
+    pub(super) fn of(node: &SimNode, input: &NodeInput) -> Input {
+        match input {
+            NodeInput::Timer => Input::Timer,
+            NodeInput::Message(message) => Input::Message(Received {
+                from: message.from,
+                term: message.term,
+                locked_out: node
+                    .configuration()
+                    .locked_out()
+                    .any(|id| id == message.from),
+                rpc: Rpc::of(node, message),
+            }),
+            NodeInput::Written(write) => Input::Written(*write),
+            NodeInput::Propose(command) => Input::Propose {
+                size_bytes: command.size_bytes(),
+            },
+            NodeInput::Read(kind) => Input::Read(*kind),
+            NodeInput::TimeOut => Input::TimeOut,
+            NodeInput::Campaign => Input::Campaign,
+            NodeInput::TransferLeadership(target) => Input::Transfer(*target),
+            NodeInput::ChangeMembership(_) => Input::ChangeMembership(MemberSets::of(node)),
+            NodeInput::Compact { index, .. } => Input::Compact(*index),
+            NodeInput::Readmit(_)
+            | NodeInput::DiscardUnwritten { .. }
+            | NodeInput::ApplyUpTo(_)
+            | NodeInput::SetConfig(_) => Input::Other,
+        }
+    }
+}
+
+impl Rpc {
+    fn of(node: &SimNode, message: &Message<Command>) -> Rpc {
+        let log = node.log();
+        // Compacted entries are committed, so they match the log of every later leader.
+        let has =
+            |at: Position| at.index < log.base().index || log.term_at(at.index) == Some(at.term);
+        match message.body {
+            Body::RequestPreVote {
+                term,
+                last,
+                priority,
+            } => Rpc::VoteRequest(VoteRequest {
+                proposed: Some(term),
+                last,
+                priority,
+                transfer: false,
+            }),
+            Body::RequestVote {
+                last,
+                priority,
+                transfer,
+            } => Rpc::VoteRequest(VoteRequest {
+                proposed: None,
+                last,
+                priority,
+                transfer,
+            }),
+            Body::RequestPreVoteReply { term, granted } => Rpc::PreVote { term, granted },
+            Body::RequestVoteReply { .. } => Rpc::Vote,
+            Body::AppendEntries {
+                previous,
+                ref entries,
+                commit,
+                round,
+            } => {
+                let known = entries.iter().take_while(|entry| has(entry.position()));
+                let new = &entries[known.count()..];
+                Rpc::Append(Append {
+                    previous: previous.index,
+                    matches: has(previous),
+                    first_new: new.first().map(|entry| entry.index),
+                    last: entries.last().map_or(previous, Entry::position),
+                    omits_commands: new.iter().any(is_omitted),
+                    commit,
+                    round,
+                })
+            }
+            Body::InstallSnapshot {
+                ref snapshot,
+                round,
+                ..
+            } => Rpc::Chunk {
+                last: snapshot.last,
+                in_log: has(snapshot.last),
+                round,
+            },
+            Body::AppendEntriesAccepted {
+                match_index,
+                round,
+                lacks_commands,
+            } => Rpc::Response(round, Outcome::Stored(match_index, Some(lacks_commands))),
+            Body::AppendEntriesRejected { probed, round, .. } => {
+                Rpc::Response(round, Outcome::Lacks(probed))
+            }
+            Body::InstallSnapshotReply {
+                last,
+                installed: true,
+                round,
+                ..
+            } => Rpc::Response(round, Outcome::Stored(last.index, None)),
+            Body::InstallSnapshotReply { round, .. } => Rpc::Response(round, Outcome::Partial),
+            Body::TimeoutNow => Rpc::TimeoutNow,
+            Body::ReadIndex { read } => Rpc::ReadIndex(read),
+            Body::ReadIndexReply { read, index } => Rpc::ReadIndexReply(read, index),
+        }
+    }
+}
+
+/// Returns whether `entry` is a witness's placeholder for a command.
+pub(super) fn is_omitted(entry: &Entry<Command>) -> bool {
+    matches!(entry.payload, Payload::Omitted)
+}

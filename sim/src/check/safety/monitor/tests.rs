@@ -1,0 +1,186 @@
+//! Tests that the monitor notices each kind of misbehavior.
+//!
+//! A correct server is made to misbehave by disabling a rule, or to appear so by falsifying the
+//! monitor's records.
+
+use std::sync::Arc;
+
+use raftworks_core::{Body, Index, Message, Position, ReadId, ServerId, Term, Time};
+
+use super::{Monitor, Promise};
+use crate::node::command::Command;
+use crate::{Scenario, ViolationDetail, World};
+
+/// Runs a scenario, calling `tamper` before each event.
+fn run(text: &str, tamper: impl Fn(&mut World)) -> World {
+    let scenario = Arc::new(Scenario::parse(text).expect("a valid scenario"));
+    let mut world = World::new(Arc::clone(&scenario), scenario.seed);
+    loop {
+        tamper(&mut world);
+        if world.next_event_by(scenario.until).is_none() {
+            return world;
+        }
+    }
+}
+
+fn broken(world: &World) -> Vec<Promise> {
+    world
+        .hosts
+        .iter()
+        .flat_map(|host| host.monitor.broken().to_vec())
+        .collect()
+}
+
+#[test]
+fn disabled_rules_break_promises_without_being_reported() {
+    let mut missed = Vec::new();
+    for (rule, promise) in [
+        ("terms-in-answers", Promise::Term),
+        ("one-vote", Promise::Vote),
+        ("lease-outlives-restart", Promise::Vote),
+        ("removed-campaigns", Promise::Eligibility),
+        ("keep-matching", Promise::Log),
+        ("noop", Promise::Log),
+        ("commit-verified", Promise::FollowerCommit),
+        ("commit-own-term", Promise::LeaderCommit),
+        ("match-answered", Promise::MatchIndex),
+        ("ack-verified", Promise::Response),
+        ("one-change", Promise::Membership),
+        ("confirm-reads", Promise::ReadQuorum),
+        ("lease-ends", Promise::ReadQuorum),
+        ("read-own-term", Promise::ReadIndex),
+        ("lease-ends-with-transfer", Promise::LeaseTransfer),
+        ("save-vote", Promise::Write),
+        ("restart-uncommitted", Promise::Recovery),
+        ("apply-committed", Promise::Apply),
+        ("timer-after-append", Promise::Timer),
+        ("timer-after-grant", Promise::Timer),
+    ] {
+        let path = format!(
+            "{}/../scenarios/rules/{rule}.raft",
+            env!("CARGO_MANIFEST_DIR")
+        );
+        let world = run(&std::fs::read_to_string(path).expect("a scenario"), |_| {});
+        if !broken(&world).contains(&promise) {
+            missed.push((rule, broken(&world)));
+        }
+        let mut details = world.violations().iter().map(|it| it.detail);
+        assert!(!details.any(|it| matches!(it, ViolationDetail::PromiseBroken { .. })));
+    }
+    assert_eq!(missed, []);
+}
+
+fn message(body: Body<Command>) -> Message<Command> {
+    Message {
+        from: ServerId(1),
+        to: ServerId(2),
+        term: Term(1),
+        body,
+    }
+}
+
+const BUSY: &str = "servers 3
+option lease drift 1%
+until 2s
+client pause 1ms..2ms timeout 300ms
+client pause 1ms..2ms timeout 300ms
+at 700ms snapshot leader
+at 800ms transfer 1
+at 1000ms transfer 2
+at 1200ms isolate leader
+";
+
+#[test]
+fn correct_servers_keep_every_promise() {
+    let world = run(BUSY, |_| {});
+    assert_eq!(world.violations(), []);
+    for property in super::MONITORED {
+        assert!(world.evaluations(property) > 0, "{property:?}");
+    }
+}
+
+#[test]
+fn behavior_that_contradicts_the_records_is_a_breach() {
+    type Tamper = fn(&mut Monitor);
+    let cases: [(Promise, Tamper); 10] = [
+        (Promise::VoteRequest, |it| {
+            it.check_vote_request(&message(Body::RequestPreVote {
+                term: Term(9),
+                last: Position::default(),
+                priority: 0,
+            }))
+        }),
+        (Promise::Timeout, |it| it.state.transfer = None),
+        (Promise::Campaign, |it| it.config.pre_vote = true),
+        (Promise::Role, |it| it.state.leader = None),
+        (Promise::LeaseLength, |it| {
+            it.config.max_clock_drift_ppm = 500_000
+        }),
+        (Promise::Compaction, |it| it.config.trailing_entries = 3),
+        (Promise::StepDown, |it| it.config.check_quorum = true),
+        (Promise::Admission, |it| it.config.max_command_bytes = 0),
+        (Promise::FlowControl, |it| {
+            it.config.max_entries_per_message = 0
+        }),
+        (Promise::ReadOutcome, |it| {
+            it.check_read_index(it.config.id, ReadId(1), Some(Index(1)))
+        }),
+    ];
+    for (promise, tamper) in cases {
+        let world = run(BUSY, |world| {
+            world
+                .hosts
+                .iter_mut()
+                .for_each(|host| tamper(&mut host.monitor))
+        });
+        assert!(
+            broken(&world).contains(&promise),
+            "{promise:?}: {:?}",
+            broken(&world)
+        );
+        assert!(!world.violations().is_empty());
+    }
+}
+
+#[test]
+fn unrequested_timeout_now_is_a_breach() {
+    let mut world = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
+    let host = &mut world.hosts[0];
+    host.monitor
+        .check_sent(&host.node, &message(Body::TimeoutNow));
+    assert_eq!(broken(&world), [Promise::Transfer]);
+}
+
+#[test]
+fn lost_heartbeat_is_a_breach() {
+    let mut world = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
+    let host = &mut world.hosts[0];
+    host.step(Time(200_000), crate::node::raft::NodeInput::Timer);
+    host.monitor.after_poll(&host.node, None);
+    assert_eq!(broken(&world), [Promise::Heartbeat]);
+}
+
+/// The followers' clocks are fast, so they elect a successor while the lease is valid.
+#[test]
+fn overlapping_lease_is_reported_only_if_clocks_are_assumed_accurate() {
+    let text = "servers 3\nlatency 1ms\nelection-timeout 1s..1200ms\nserver 1 election-timeout 1s..1s\noption lease drift 1%\nuntil 3s\nat 1500ms isolate 1\n";
+    for fault_is_known in [false, true] {
+        let world = run(text, |world| {
+            let now = world.now;
+            if now > Time(1_200_000) {
+                world.hosts[1..]
+                    .iter_mut()
+                    .for_each(|host| host.clock.set_rate(now, 2_500));
+                if fault_is_known {
+                    world.checker.on_timing_changed();
+                }
+            }
+        });
+        let expected: &[Promise] = if fault_is_known {
+            &[]
+        } else {
+            &[Promise::LeaseExclusive]
+        };
+        assert_eq!(broken(&world), expected);
+    }
+}
