@@ -7,8 +7,8 @@ use std::sync::Arc;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use raftworks_labs::crdt::comparison::{
-    APPS, CrdtComparison, DisplayValue, ExampleApp, RequestCounts, SyncTraffic, SystemReport,
-    compare, compare_sync_protocols,
+    APPS, CrdtComparison, DisplayValue, ExampleApp, RequestCounts, SyncTraffic, SystemHistory,
+    SystemReport, compare, compare_sync_protocols,
 };
 use raftworks_sim::{Run, Scenario, ServerId, World};
 use serde_json::{Value, json};
@@ -17,7 +17,7 @@ use super::table::{cells, table};
 use super::{format_set, join, raw_ids};
 use crate::diagnostic::with_help;
 use crate::input;
-use crate::output::{SUCCESS, print, print_data};
+use crate::output::{FAILURE, SUCCESS, error, print, print_data, warning};
 
 /// Arguments of `raftworks crdt`.
 #[derive(Args)]
@@ -28,7 +28,7 @@ pub(crate) struct CrdtArguments {
     /// Use the cluster, faults and clients from a scenario file
     #[arg(long, value_name = "FILE")]
     scenario: Option<PathBuf>,
-    /// Use only the servers, links, disks, timeouts and options from a scenario file
+    /// Use only the voters, links, disks, timeouts and options from a scenario file
     #[arg(long, value_name = "FILE", conflicts_with = "scenario")]
     cluster: Option<PathBuf>,
     /// Compare the cost of four protocols for synchronizing CRDTs
@@ -56,7 +56,25 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
         .as_deref()
         .map(input::scenario)
         .transpose()?;
+    if let Some(unused) = cluster
+        .as_ref()
+        .map(unused_settings)
+        .filter(|it| !it.is_empty())
+    {
+        warning(&format!(
+            "--cluster does not use the file's {}; use --scenario to run the file as it is",
+            unused.join(", ")
+        ));
+    }
+    if custom
+        .as_ref()
+        .is_some_and(|it| !it.expectations.is_empty())
+    {
+        warning("the scenario's expectations are not checked");
+    }
+    let seed = arguments.seed.or(cluster.as_ref().map(|it| it.seed));
     let cluster = cluster.map(|it| World::new(Arc::new(it), 1));
+    let mut exit_code = SUCCESS;
     let named = custom
         .as_ref()
         .and_then(|custom| custom.cluster.application);
@@ -72,7 +90,7 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
                 .ok_or("--cluster: at least three voters are needed to partition off a minority")?,
             _ => Scenario::parse(app.scenario_text()).map_err(|error| error.to_string())?,
         };
-        let seed = arguments.seed.unwrap_or(scenario.seed);
+        let seed = seed.unwrap_or(scenario.seed);
         (scenario.seed, scenario.cluster.application) = (seed, Some(name));
         let run = Run::new(Arc::new(scenario), seed);
         if index > 0 && !arguments.json {
@@ -80,15 +98,69 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
         }
         if arguments.print_scenario {
             print_data(&run.scenario().to_string())?;
-        } else if arguments.compare_sync {
+            continue;
+        }
+        let comparison = compare(app, run.fork());
+        if arguments.compare_sync {
             compare_sync(app, &run, arguments.json)?;
         } else if arguments.json {
-            print_data(&format!("{}\n", as_json(&compare(app, run))))?;
+            print_data(&format!("{}\n", as_json(&comparison)))?;
         } else {
-            print(&text(&compare(app, run)))?;
+            print(&text(&comparison))?;
+        }
+        let raft = &comparison.histories[0];
+        if raft.requests.is_empty() {
+            error(&format!(
+                "{name}: nothing was measured, because no client sent a write"
+            ));
+            exit_code = FAILURE;
+        } else if unanswered(raft) == raft.requests.len() && !arguments.compare_sync {
+            error(&format!(
+                "{name}: nothing was compared, because Raft answered no request"
+            ));
+            exit_code = FAILURE;
         }
     }
-    Ok(SUCCESS)
+    Ok(exit_code)
+}
+
+/// Names the parts of a `--cluster` file that the built-in workload replaces or leaves out.
+fn unused_settings(scenario: &Scenario) -> Vec<&'static str> {
+    let (cluster, options) = (&scenario.cluster, &scenario.cluster.options);
+    let members = cluster.members.as_ref();
+    let parts = [
+        (
+            members.is_some_and(|it| (it.voters.len() as u64) < cluster.servers),
+            "non-voting servers",
+        ),
+        (
+            members.is_some_and(|it| !it.witnesses.is_empty()),
+            "witness roles",
+        ),
+        (
+            members.is_some_and(|it| it.quorums.is_some()),
+            "quorum sizes",
+        ),
+        (!options.priorities.is_empty(), "priorities"),
+        (!options.overrides.is_empty(), "per-server settings"),
+        (!options.rules.disabled().is_empty(), "disabled rules"),
+        (!cluster.logs.is_empty(), "initial logs"),
+        (!cluster.clients.is_empty(), "clients"),
+        (cluster.application.is_some(), "application"),
+        (
+            Scenario::parse("").is_ok_and(|it| it.until != scenario.until),
+            "duration",
+        ),
+        (!scenario.steps.is_empty(), "steps"),
+        (!scenario.expectations.is_empty(), "expectations"),
+    ];
+    let present = parts.into_iter().filter(|(is_present, _)| *is_present);
+    present.map(|(_, name)| name).collect()
+}
+
+fn unanswered(history: &SystemHistory) -> usize {
+    let requests = history.requests.iter();
+    requests.filter(|it| it.responded_at.is_none()).count()
 }
 
 /// Prints the cost of each synchronization protocol.
@@ -175,6 +247,11 @@ pub(crate) fn text(comparison: &CrdtComparison) -> String {
         let label = format!("Requests in partition {}", format_set(&raw_ids(side)));
         rows.push(vec![label, raft, crdt]);
     }
+    let unanswered = comparison.histories.each_ref().map(unanswered);
+    if unanswered != [0, 0] {
+        let [raft, crdt] = unanswered.map(|count| count.to_string());
+        rows.push(vec!["Never answered".to_owned(), raft, crdt]);
+    }
     let [raft, crdt] = &comparison.reports;
     let mut row = |label: &str, cell: fn(&SystemReport) -> String| {
         rows.push(vec![label.to_owned(), cell(raft), cell(crdt)]);
@@ -234,6 +311,7 @@ pub(crate) fn as_json(comparison: &CrdtComparison) -> Value {
         let conflicts: Vec<Value> = report.conflicts.iter().map(conflict).collect();
         json!({
             "linearizable": report.is_linearizable,
+            "unanswered": unanswered(history),
             "converged": report.converged,
             "catch_up_us": report.catch_up_us,
             "invariant_holds": report.invariant_holds,

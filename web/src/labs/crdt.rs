@@ -70,12 +70,16 @@ impl ComparisonCache {
 /// Starts an application on a new branch.
 fn start_application(player: &Player, app: ExampleApp) {
     let adapted = player.with(|run, _| app.adapt_to(run.world()));
+    let is_adapted = adapted.is_some();
     if let Some(scenario) = adapted.map(Arc::new).or_else(|| app.scenario().ok()) {
         let title = scenario.localize(i18n::language().code(), &scenario.title);
         player.open_on_new_branch((*scenario).clone(), title);
         // Start shortly before the network partition.
         player.seek_time(scenario.until.0 / 12);
         player.set_playing(!prefers_reduced_motion());
+        if !is_adapted {
+            player.notify(|| raftworks_labs::t!("crdt-default-cluster").to_owned());
+        }
     }
 }
 

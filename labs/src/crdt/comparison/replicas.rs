@@ -134,8 +134,9 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     }
 
     /// Records the join of all current states as the target for measuring catch-up time.
-    pub(super) fn set_catch_up_target(&mut self) {
+    pub(super) fn set_catch_up_target(&mut self, world: &World) {
         self.catch_up_target = Some(self.joined_state());
+        self.track_catch_up(world, world.now());
     }
 
     /// Returns the join of all replicas' states.
@@ -263,6 +264,10 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         if self.history.value_at(server, now) != Some(&value) {
             self.history.values.push((now, server, value));
         }
+        self.track_catch_up(world, now);
+    }
+
+    fn track_catch_up(&mut self, world: &World, now: Time) {
         let Some(catch_up_target) = self
             .catch_up_target
             .as_ref()

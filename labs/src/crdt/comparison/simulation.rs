@@ -5,10 +5,11 @@
 //! to that event's time, so both systems see the same requests, faults and link conditions.
 
 use std::collections::BTreeMap;
+use std::mem::replace;
 
 use raftworks_sim::{
-    ClientId, CommandKind, Effect, EventKind, Index, Invocation, Run, Selector, ServerId, Time,
-    World,
+    ClientId, CommandKind, Effect, EventKind, Index, Invocation, OperationRecord, Run, Selector,
+    ServerId, Time, World,
 };
 use serde::Serialize;
 
@@ -101,6 +102,13 @@ fn applying_servers(world: &World) -> impl Iterator<Item = ServerId> {
     running_servers(world).filter(move |id| members.contains(id) && !witnesses.contains(id))
 }
 
+fn record_of<'a>(world: &'a World, request: &RequestRecord) -> Option<&'a OperationRecord> {
+    let input = &request.input;
+    world
+        .history()
+        .get_by_sequence(input.client, input.sequence)
+}
+
 struct Lockstep<P: SyncProtocol<AppData>> {
     run: Run,
     raft: RaftSystem,
@@ -137,6 +145,9 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
         };
         let (now, effects) = (event.time, event.effects.clone());
         let acted = matches!(event.kind, EventKind::Acted { .. });
+        if acted {
+            self.raft.on_action(self.run.world());
+        }
         for effect in effects {
             match effect {
                 Effect::Invoked {
@@ -191,6 +202,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
         let raft = request(self.raft.data(server));
         let crdt = request(self.replicas.data(server));
         self.raft.request_indexes.insert((client, sequence), index);
+        self.raft.unapplied.push(index);
         self.raft.history.requests.push(raft);
         self.replicas.submit(self.run.world(), crdt);
     }
@@ -209,7 +221,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
             Some(partition) if partition.until.is_none() && sides.len() == 1 => {
                 partition.until = Some(now);
                 self.raft.catch_up_target = self.raft.servers.iter().map(|it| it.applied).max();
-                self.replicas.set_catch_up_target();
+                self.replicas.set_catch_up_target(self.run.world());
             }
             _ => {}
         }
@@ -236,6 +248,10 @@ struct RaftSystem {
     /// Index of the request in each log entry, omitting entries that are retries.
     request_at_index: BTreeMap<Index, usize>,
     request_indexes: BTreeMap<(ClientId, u64), usize>,
+    /// Indexes of the requests that have not taken effect yet.
+    unapplied: Vec<usize>,
+    /// Last observed incarnation of each server, used to detect restarts.
+    incarnations: Vec<u32>,
     /// Highest index that any server had applied when the partition healed.
     catch_up_target: Option<Index>,
     history: SystemHistory,
@@ -254,6 +270,8 @@ impl RaftSystem {
             servers: vec![AppStateMachine::default(); servers],
             request_at_index: BTreeMap::new(),
             request_indexes: BTreeMap::new(),
+            unapplied: Vec::new(),
+            incarnations: vec![0; servers],
             catch_up_target: None,
             history: SystemHistory::default(),
         }
@@ -270,6 +288,7 @@ impl RaftSystem {
     /// Applies the entries up to `last` to the server's state machine. If `last` is not ahead of
     /// it, the server has restarted and the state is rebuilt from scratch.
     fn advance(&mut self, world: &World, server: ServerId, last: Index) {
+        self.locate_requests(world);
         let slot = (server.0 as usize).checked_sub(1);
         let Some(machine) = slot.and_then(|slot| self.servers.get_mut(slot)) else {
             return;
@@ -280,7 +299,6 @@ impl RaftSystem {
         }
         while machine.applied < last {
             machine.applied = machine.applied.next();
-            self.record_entry(world, server, machine.applied);
             let Some(request) = self.request_at_index.get(&machine.applied) else {
                 continue;
             };
@@ -302,14 +320,36 @@ impl RaftSystem {
         self.servers[server.0 as usize - 1] = machine;
     }
 
-    /// Records which request the entry at `index` contains, unless that request has already been
-    /// executed.
-    fn record_entry(&mut self, world: &World, server: ServerId, index: Index) {
-        let log = world.host(server).map(|host| host.node().log());
-        let command = log.and_then(|log| log.get(index)?.command());
-        let slot = command.and_then(|it| self.request_indexes.get(&(it.client(), it.sequence())));
-        if let Some(slot) = slot.filter(|slot| self.history.requests[**slot].execution.is_none()) {
-            self.request_at_index.insert(index, *slot);
+    /// Looks up the log indexes at which requests have taken effect. They come from the client
+    /// history, because a snapshot may already have replaced the entries.
+    fn locate_requests(&mut self, world: &World) {
+        self.unapplied.retain(|&slot| {
+            let record = record_of(world, &self.history.requests[slot]);
+            let effect = record.and_then(|record| record.effect.as_ref());
+            if let Some(effect) = effect {
+                self.request_at_index.insert(effect.index, slot);
+            }
+            record.is_some() && effect.is_none()
+        });
+    }
+
+    /// Follows an action: a restart resets a state machine, and a forced reconfiguration can
+    /// discard entries that were applied.
+    fn on_action(&mut self, world: &World) {
+        self.request_at_index.retain(|_, &mut slot| {
+            let request = &mut self.history.requests[slot];
+            let is_discarded = record_of(world, request).is_some_and(|it| it.effect.is_none());
+            if is_discarded && request.responded_at.is_none() {
+                request.execution = None;
+                self.unapplied.push(slot);
+            }
+            !is_discarded
+        });
+        for (slot, host) in world.hosts().iter().enumerate() {
+            let incarnation = host.incarnation();
+            if host.is_up() && replace(&mut self.incarnations[slot], incarnation) != incarnation {
+                self.advance(world, host.id(), Index(0));
+            }
         }
     }
 

@@ -21,7 +21,6 @@ pub use verdicts::conflicts;
 pub use crate::crdt::comparison::{CrdtComparison, ExampleApp};
 use crate::crdt::comparison::{DisplayValue, PartitionPeriod, RequestCounts, compare};
 use crate::crdt::labels;
-use crate::crdt::labels::AppTexts;
 use crate::t;
 
 /// The applications in display order, starting with one that needs Raft and one that does not.
@@ -141,10 +140,15 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         comparison.counts_at(now),
         is_partitioned_at(comparison.partition.as_ref(), now),
     );
+    // A client's later requests can be of another kind, such as a deposit.
+    let mut requests = comparison.histories[0].requests.iter();
+    let success = app
+        .success
+        .filter(|_| requests.all(|it| it.input.sequence == 1));
     let response_cell = |side: usize, system: usize| {
         let counts = counts.get(side).map(|(_, counts)| counts[system]);
         ComparisonCell {
-            text: summarize_responses(app, counts.unwrap_or_default(), is_partitioned),
+            text: summarize_responses(success, counts.unwrap_or_default(), is_partitioned),
             is_violation: has_conflict(
                 comparison,
                 system,
@@ -223,6 +227,7 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
     let clients_compete = app.success.is_some() && clients.starts_with(&[1, 2]);
     let is_standard_setup =
         sides.len() == 2 && (clients_compete || app.success.is_none() && !clients.is_empty());
+    let has_healed = comparison.partition.iter().any(|it| it.until.is_some());
     let matches_lesson = is_standard_setup
         && if clients_compete {
             clients.len() == 2 && !crdt.invariant_holds
@@ -249,15 +254,39 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
         DemoStage::After if !crdt.converged && crdt.conflicts.is_empty() => {
             (t!("crdt-not-equal"), t!("crdt-the-difference"))
         }
-        DemoStage::After if matches_lesson && crdt.converged => (app.after, app.lesson),
+        DemoStage::After if matches_lesson && supports_lesson(comparison) => {
+            (app.after, app.lesson)
+        }
         DemoStage::After if !crdt.invariant_holds => {
             let first = conflicts(comparison).into_iter().next();
             return (t!("crdt-rule-broken"), first.unwrap_or_default());
         }
-        DemoStage::After if is_standard_setup => (t!("crdt-in-time"), t!("crdt-nothing-lost")),
+        DemoStage::After if is_standard_setup && clients_compete && has_healed => {
+            (t!("crdt-in-time"), t!("crdt-nothing-lost"))
+        }
         DemoStage::After => (t!("crdt-rule-held"), t!("crdt-nothing-lost")),
     };
     (headline, explanation.to_owned())
+}
+
+/// Returns whether the run bears out what the application's lesson says about Raft and about the
+/// final state.
+fn supports_lesson(comparison: &CrdtComparison) -> bool {
+    let [raft, crdt] = &comparison.reports;
+    let responses = comparison.histories[0].requests.iter();
+    let accepted = responses.map(|it| Some(it.response_by(Time(u64::MAX))?.accepted));
+    let holds_for_app = match comparison.app {
+        ExampleApp::Likes => {
+            let mut sides = comparison.counts().into_iter();
+            sides.any(|(_, [raft, _])| raft.pending > 0)
+        }
+        ExampleApp::Configuration => {
+            accepted.eq([Some(false), Some(true)])
+                && crdt.final_value == DisplayValue::Owners(vec![ClientId(2)])
+        }
+        _ => true,
+    };
+    holds_for_app && raft.invariant_holds && crdt.converged
 }
 
 /// Returns each caption's start time in microseconds, and the time needed to read its new text in
@@ -401,11 +430,15 @@ fn has_conflict(
 }
 
 /// Summarizes the responses on one side of the partition as localized text.
-fn summarize_responses(app: &AppTexts, counts: RequestCounts, is_partitioned: bool) -> String {
+fn summarize_responses(
+    success: Option<&str>,
+    counts: RequestCounts,
+    is_partitioned: bool,
+) -> String {
     match (counts.pending, counts.accepted, counts.rejected) {
         (0, 0, 0) => t!("crdt-nobody").to_owned(),
         (0, 0, _) => t!("crdt-refused").to_owned(),
-        (0, 1, _) if app.success.is_some() => app.success.unwrap_or_default().to_owned(),
+        (0, 1, _) if success.is_some() => success.unwrap_or_default().to_owned(),
         (0, accepted, _) => t!("crdt-answered", count = accepted),
         (1, ..) if is_partitioned => t!("crdt-waits").to_owned(),
         (pending, ..) if is_partitioned => t!("crdt-wait", count = pending),
@@ -474,7 +507,8 @@ fn format_value(value: &DisplayValue) -> String {
         DisplayValue::Owners(clients) => match &clients[..] {
             [] => t!("crdt-nobody").to_owned(),
             [one] => client_label(*one),
-            _ => t!("crdt-both").to_owned(),
+            [_, _] => t!("crdt-both").to_owned(),
+            _ => t!("crdt-several", count = clients.len()),
         },
     }
 }

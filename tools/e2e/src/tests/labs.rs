@@ -364,7 +364,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
     browser.click("[data-does=next-application]")?;
-    wait_for_caption(browser, "People like something, at every server.")?;
+    wait_for_caption(browser, "Clients send likes to their nearest server.")?;
     browser.click("[data-room=explore]")?;
     let own = "return !raftworks.link().includes('application')";
     browser.wait("the user's cluster to be restored", own)?;
