@@ -420,6 +420,42 @@ fn crdt_needs_a_scenario_with_clients() {
 }
 
 #[test]
+fn crdt_reports_the_raft_side_correctly_with_snapshots() {
+    let cluster = crate::common::file("snapshots.raft", b"servers 3\noption snapshots 2\n");
+    let bank = json(&["crdt", "bank", "--cluster", &cluster, "--json"]);
+    assert_eq!(bank["sides"][1]["raft"]["accepted"], 1);
+    assert_eq!(bank["sides"][1]["raft"]["pending"], 0);
+    assert_eq!(bank["raft"]["final_value"], 20);
+    let seats = json(&["crdt", "seats", "--cluster", &cluster, "--json"]);
+    assert_eq!(seats["raft"]["invariant_holds"], true);
+    assert_eq!(seats["raft"]["converged"], true);
+}
+
+#[test]
+fn crdt_says_what_it_did_not_use_or_measure() {
+    for (option, text, message, code) in [
+        (
+            "--cluster",
+            "members 1 2 3 witnesses 3\n",
+            "non-voting servers, witness roles",
+            0,
+        ),
+        ("--cluster", "latency 2s\n", "Raft answered no request", 1),
+        (
+            "--scenario",
+            "until 1s\nclient reads 100%\n",
+            "no client sent a write",
+            1,
+        ),
+    ] {
+        let path = crate::common::file("unusual.raft", text.as_bytes());
+        let output = raftworks(&["crdt", "bank", option, &path]);
+        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+        assert_eq!(output.status.code(), Some(code));
+    }
+}
+
+#[test]
 fn attacks_have_their_expected_outcomes() {
     let out = stdout(&raftworks(&["attack", "--json"]));
     assert_eq!(out.lines().count(), THREATS.len() * PROTECTIONS.len());
@@ -428,7 +464,7 @@ fn attacks_have_their_expected_outcomes() {
         assert_eq!(line["outcome"], line["expected"], "{line}");
     }
     let no_culprit = raftworks(&["attack", "silent", "--evidence", "none.json"]);
-    assert_eq!(no_culprit.status.code(), Some(2));
+    assert_eq!(no_culprit.status.code(), Some(1));
 }
 
 #[test]
@@ -445,25 +481,91 @@ fn attack_runs_on_a_custom_cluster() {
     });
     let outcomes: Vec<String> = outcomes.collect();
     assert_eq!(outcomes, ["broken", "broken", "broken", "broken", "caught"]);
-    for (text, attack, expected) in [
-        (three, "alter-commit", "needs 4 running servers"),
+    for (text, attack, reason) in [
+        (three, "alter-commit", "does not form a commit quorum"),
         (
             "servers 4\nuntil 2s\n",
             "double-vote",
-            "an odd number of servers",
+            "only one server in common",
         ),
         (
-            "servers 3\nuntil 1ms\n",
+            "servers 3\nuntil 1s\nat 0s crash 1 2\n",
+            "reflect",
+            "No leader committed",
+        ),
+        (
+            "servers 1\nuntil 1s\n",
+            "eavesdrop",
+            "needs a running follower",
+        ),
+        (
+            "servers 2\nuntil 1s\n",
             "replay-heartbeat",
-            "needs a leader",
+            "even without the attacker",
         ),
     ] {
-        let refused = try_on(text, &[attack]);
-        assert_eq!(refused.status.code(), Some(2));
-        assert!(stderr(&refused).contains(expected), "{}", stderr(&refused));
+        let output = try_on(text, &[attack]);
+        let out = stdout(&output);
+        assert_eq!(output.status.code(), Some(1), "{out}");
+        assert!(out.contains("n/a") && out.contains(reason), "{out}");
     }
-    let all = try_on(three, &[]);
-    assert!(stderr(&all).contains("skipping alter-commit: This attack needs 4 running servers."));
+    let all = try_on(
+        "servers 3\nuntil 1s\noption protection keys\nat 2s heal\n",
+        &[],
+    );
+    assert!(stdout(&all).contains("sybil: This attack needs 4 running servers"));
+    for warning in ["\"protection keys\" is replaced", "steps after the start"] {
+        assert!(stderr(&all).contains(warning), "{}", stderr(&all));
+    }
+}
+
+#[test]
+fn attacks_break_a_fast_cluster_without_clients() {
+    let cluster = crate::common::file("fast.raft", b"servers 3\nuntil 5s\nlatency 1ms\n");
+    for (attack, outcome) in [
+        ("double-vote", "broken"),
+        ("ignore-logs", "broken"),
+        ("eavesdrop", "read"),
+    ] {
+        let arguments = [
+            "attack",
+            attack,
+            "--cluster",
+            &cluster,
+            "--protection",
+            "off",
+        ];
+        let with = |option| [&arguments[..], &[option]].concat();
+        assert_eq!(json(&with("--json"))["outcome"], outcome);
+        let printed = raftworks(&with("--print-scenario")).stdout;
+        let printed = crate::common::file("adapted.raft", &printed);
+        let replayed = json(&[
+            "attack",
+            "--scenario",
+            &printed,
+            "--protection",
+            "off",
+            "--json",
+        ]);
+        assert_eq!(replayed["outcome"], outcome);
+    }
+}
+
+#[test]
+fn a_forged_vote_breaks_a_fast_cluster_only_if_it_arrives() {
+    let try_with = |steps: &str| {
+        let text = format!("servers 3\nuntil 2s\nlatency 1ms\n{steps}");
+        let path = crate::common::file("forged-vote.raft", text.as_bytes());
+        raftworks(&["attack", "--scenario", &path, "--protection", "off"])
+    };
+    let attack = "at 1s steal-keys 2\nthen bridge 2\nthen after 15ms campaign 1\nthen campaign 3\n\
+                  then after 500us forge vote-reply from 2 to candidates\n";
+    assert!(stdout(&try_with(attack)).contains("unsafe"));
+    for steps in ["", "at 1s forge vote-reply from 2 to candidates\n"] {
+        let output = try_with(steps);
+        assert!(stdout(&output).contains("did not reach its target"));
+        assert_eq!(output.status.code(), Some(1));
+    }
 }
 
 #[test]

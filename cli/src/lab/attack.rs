@@ -11,17 +11,18 @@ use clap::Args;
 use clap::builder::PossibleValuesParser;
 use raftworks_labs::security;
 use raftworks_labs::security::view::{
-    AlertScore, AttackResult, Attacker, Evidence, THREATS, Threat, describe_claim,
-    describe_precondition, run_attack_from, run_with_crypto, score_alerts, view, with_protection,
+    AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, THREATS, Threat, describe_claim,
+    describe_not_applicable, run_attack, run_with_crypto, score_alerts, view, with_protection,
 };
-use raftworks_sim::{PROTECTIONS, Property, Protection, Run, Scenario, Time};
+use raftworks_sim::scenario::Directive;
+use raftworks_sim::{Action, PROTECTIONS, Property, Protection, Run, Scenario, Setting};
 use raftworks_view::describe;
 use serde_json::{Value, json};
 
 use super::table::{cell, cells, table};
 use crate::check::counted;
 use crate::diagnostic::with_help;
-use crate::output::{SUCCESS, print, print_data, verdict, warning};
+use crate::output::{FAILURE, SUCCESS, error, print, print_data, verdict, warning};
 use crate::{input, time_argument};
 
 /// Maximum number of bytes read from an evidence file.
@@ -70,7 +71,8 @@ pub(crate) struct AttackArguments {
 struct AttackRow {
     /// `None` for a custom attack.
     threat: Option<Threat>,
-    scenarios: Vec<Arc<Scenario>>,
+    /// `None` where the attack does not apply to the user's cluster.
+    scenarios: Vec<Option<Arc<Scenario>>>,
     results: Vec<AttackResult>,
 }
 
@@ -83,68 +85,65 @@ pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
         print(&alerts(runs, &scores, arguments.json))?;
         return Ok(SUCCESS);
     }
-    let levels = PROTECTIONS.into_iter();
-    let levels = levels.filter(|level| {
-        arguments
-            .protection
-            .is_none_or(|selected| selected == *level)
-    });
-    let levels: Vec<Protection> = levels.collect();
-    let cluster = cluster(arguments)?;
-    let scenarios = match &cluster {
-        Some((run, start)) => adapt_to_cluster(arguments, run, *start)?,
-        None => scenarios(arguments)?,
-    };
-    if let [(_, scenarios)] = &scenarios[..] {
-        // Evidence needs signatures, so it comes from the strongest level.
-        let [weakest, strongest] = [levels.first(), levels.last()].map(|level| {
-            let index = level.copied().unwrap_or_default() as usize;
-            &scenarios[index]
-        });
-        if let Some(path) = &arguments.evidence {
-            return evidence(strongest, path);
-        }
-        if arguments.print_scenario {
-            print_data(&weakest.to_string())?;
-            return Ok(SUCCESS);
-        }
-    } else if arguments.evidence.is_some() {
+    let is_single = arguments.attack.is_some() || arguments.scenario.is_some();
+    if arguments.evidence.is_some() && !is_single {
         return Err(with_help(
             "--evidence needs a single attack",
             "name an attack, or use --scenario FILE",
         ));
     }
-    let start = cluster.map_or(Time(0), |(_, start)| start);
-    let run_attack = |it: &Arc<Scenario>| run_attack_from(it, it.seed, start);
-    let rows = scenarios.into_iter().map(|(threat, scenarios)| AttackRow {
-        threat,
-        results: scenarios.iter().map(run_attack).collect(),
-        scenarios,
-    });
-    let rows: Vec<AttackRow> = rows.collect();
+    let levels = arguments
+        .protection
+        .map_or(PROTECTIONS.to_vec(), |it| vec![it]);
+    let rows = match &arguments.cluster {
+        Some(path) => attack_cluster(arguments, path)?,
+        None => run_scenarios(arguments)?,
+    };
+    if arguments.print_scenario || arguments.evidence.is_some() {
+        return export(arguments, &rows[0]);
+    }
+    let is_own_cluster = arguments.cluster.is_some();
     if arguments.json {
         for row in &rows {
             for level in &levels {
-                print(&format!("{}\n", as_json(row, *level)))?;
+                print(&format!("{}\n", as_json(row, *level, is_own_cluster)))?;
             }
         }
+    } else if is_single {
+        print(&format_details(&rows[0], &levels))?;
+    } else if is_own_cluster {
+        print(&(format_matrix(&rows, &levels) + &format_skipped(&rows, &levels)))?;
+    } else {
+        let lesson = raftworks_labs::t!("security-lesson");
+        print(&format!("{}\n{lesson}\n", format_matrix(&rows, &levels)))?;
+    }
+    let applies = |row: &AttackRow| levels.iter().any(|it| skip_reason(row, *it).is_none());
+    if rows.iter().any(applies) {
         return Ok(SUCCESS);
     }
-    match &rows[..] {
-        [row] => print(&format_details(row, &levels))?,
-        _ => print(&format_matrix(&rows, &levels))?,
-    }
-    Ok(SUCCESS)
+    error("nothing was measured, because no attack was applicable");
+    Ok(FAILURE)
 }
 
-/// An attack (`None` if it is custom) and its scenario for each protection level.
-type AttackScenarios = (Option<Threat>, Vec<Arc<Scenario>>);
+/// Prints the attack's scenario or saves its evidence.
+fn export(arguments: &AttackArguments, row: &AttackRow) -> Result<u8, String> {
+    let level = arguments.protection.unwrap_or(match arguments.evidence {
+        Some(_) => Protection::Signatures,
+        None => Protection::Off,
+    });
+    match (&row.scenarios[level as usize], &arguments.evidence) {
+        (Some(scenario), Some(path)) => evidence(scenario, path),
+        (Some(scenario), None) => print_data(&scenario.to_string()).map(|()| SUCCESS),
+        (None, _) => {
+            let reason = skip_reason(row, level).unwrap_or_default();
+            error(&format!("the attack is not applicable. {reason}"));
+            Ok(FAILURE)
+        }
+    }
+}
 
-/// Runs the `--cluster` scenario, if there is one, up to the start of the attack.
-fn cluster(arguments: &AttackArguments) -> Result<Option<(Run, Time)>, String> {
-    let Some(path) = &arguments.cluster else {
-        return Ok(None);
-    };
+/// Runs the `--cluster` scenario up to the start of the attack, and then the selected attacks.
+fn attack_cluster(arguments: &AttackArguments, path: &Path) -> Result<Vec<AttackRow>, String> {
     let scenario = Arc::new(input::scenario(path)?);
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let mut run = Run::new(Arc::clone(&scenario), seed);
@@ -153,30 +152,36 @@ fn cluster(arguments: &AttackArguments) -> Result<Option<(Run, Time)>, String> {
         None => scenario.until,
     };
     run.seek_time(start);
-    Ok(Some((run, start)))
+    warn_about_protection(run.world().settings().options.protection);
+    if run.world().has_script() {
+        warning("the scenario's steps after the start of the attack are not used");
+    }
+    if !scenario.expectations.is_empty() {
+        warning("the scenario's expectations are not checked");
+    }
+    let row = |threat: Threat| {
+        let attack = |level| match threat.adapt_to(&run, start, level) {
+            Ok(attack) => (Some(attack.scenario), attack.result),
+            Err(reason) => (None, reason.into()),
+        };
+        let (scenarios, results) = PROTECTIONS.into_iter().map(attack).unzip();
+        AttackRow {
+            threat: Some(threat),
+            scenarios,
+            results,
+        }
+    };
+    Ok(selected_threats(arguments).map(row).collect())
 }
 
-/// Adapts the selected attacks to a cluster. When all attacks are selected, those that do not
-/// apply are skipped with a warning.
-fn adapt_to_cluster(
-    arguments: &AttackArguments,
-    run: &Run,
-    start: Time,
-) -> Result<Vec<AttackScenarios>, String> {
-    let mut all = Vec::new();
-    for threat in selected_threats(arguments) {
-        let protected = PROTECTIONS.map(|level| threat.adapt_to(run, start, level).map(Arc::new));
-        match protected.into_iter().collect() {
-            Ok(protected) => all.push((Some(threat), protected)),
-            Err(it) if arguments.attack.is_some() => return Err(describe_precondition(it)),
-            Err(it) => warning(&format!(
-                "skipping {}: {}",
-                threat.name(),
-                describe_precondition(it)
-            )),
-        }
+fn warn_about_protection(protection: Protection) {
+    if protection != Protection::Off {
+        let name = protection.name();
+        warning(&format!(
+            "\"protection {name}\" is replaced by each level in turn; \
+             use --protection {name} to report only that level"
+        ));
     }
-    Ok(all)
 }
 
 fn selected_threats(arguments: &AttackArguments) -> impl Iterator<Item = Threat> {
@@ -185,22 +190,61 @@ fn selected_threats(arguments: &AttackArguments) -> impl Iterator<Item = Threat>
     all.filter(move |threat| named.is_none_or(|name| name == threat.name()))
 }
 
-/// Returns the scenarios of the selected attacks.
-fn scenarios(arguments: &AttackArguments) -> Result<Vec<AttackScenarios>, String> {
-    let at_each_level = |mut scenario: Scenario| {
+/// Runs the `--scenario` file, or else the built-in scenarios of the selected attacks.
+fn run_scenarios(arguments: &AttackArguments) -> Result<Vec<AttackRow>, String> {
+    let row = |threat, mut scenario: Scenario| {
         scenario.seed = arguments.seed.unwrap_or(scenario.seed);
-        let protected = PROTECTIONS.map(|level| with_protection(&scenario, level));
-        protected.to_vec()
+        let scenarios = PROTECTIONS.map(|level| with_protection(&scenario, level));
+        AttackRow {
+            threat,
+            results: scenarios.iter().map(|it| run_attack(it, it.seed)).collect(),
+            scenarios: scenarios.map(Some).into(),
+        }
     };
     if let Some(path) = &arguments.scenario {
-        return Ok(vec![(None, at_each_level(input::scenario(path)?))]);
+        let scenario = input::scenario(path)?;
+        warn_about_protection(scenario.cluster.options.protection);
+        let mut directives = scenario.steps.iter().map(|step| &step.directive);
+        if directives.any(|it| matches!(it, Directive::Act(Action::Switch(Setting::Protection(_)))))
+        {
+            warning("\"switch protection\" overrides the reported level from that step on");
+        }
+        if !scenario.expectations.is_empty() {
+            warning("the scenario's expectations are not checked");
+        }
+        return Ok(vec![row(None, scenario)]);
     }
     let each = selected_threats(arguments).map(|threat| {
-        let scenario = threat.scenario(Protection::Off);
-        let scenario = scenario.map_err(|error| error.to_string())?;
-        Ok((Some(threat), at_each_level((*scenario).clone())))
+        let scenario = Scenario::parse(threat.text()).map_err(|error| error.to_string())?;
+        Ok(row(Some(threat), scenario))
     });
     each.collect()
+}
+
+/// Returns the reason why an attack is not applicable at `level`, if it is not.
+fn skip_reason(row: &AttackRow, level: Protection) -> Option<String> {
+    match row.results[level as usize].outcome {
+        AttackOutcome::NotApplicable(reason) => Some(describe_not_applicable(reason)),
+        _ => None,
+    }
+}
+
+/// Lists the reasons for the cells of the matrix that are not applicable.
+fn format_skipped(rows: &[AttackRow], levels: &[Protection]) -> String {
+    let mut out = String::new();
+    for row in rows {
+        let reasons = levels.iter().filter_map(|level| skip_reason(row, *level));
+        let mut reasons: Vec<String> = reasons.collect();
+        reasons.dedup();
+        for reason in reasons {
+            let name = row.threat.map_or("", Threat::name);
+            let _ = writeln!(out, "  {name}: {reason}");
+        }
+    }
+    if out.is_empty() {
+        return out;
+    }
+    format!("\nNot applicable (n/a):\n{out}")
 }
 
 /// Formats the outcome of every attack at every protection level.
@@ -232,18 +276,15 @@ fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
                 .chain(levels.iter().map(outcome)),
         ));
     }
-    format!(
-        "{}\n{}\n",
-        table(&lines),
-        raftworks_labs::t!("security-lesson")
-    )
+    table(&lines)
 }
 
 /// Formats one attack, with the reason for its outcome at each protection level.
 fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
     let mut out = String::new();
-    let scenario = &row.scenarios[0];
-    let texts = [&scenario.title, &scenario.description].into_iter();
+    let built_in = row.threat.and_then(|it| it.scenario(Protection::Off).ok());
+    let scenario = built_in.as_ref().or(row.scenarios[0].as_ref());
+    let texts = scenario.iter().flat_map(|it| [&it.title, &it.description]);
     for text in texts.filter(|text| !text.is_empty()) {
         let _ = writeln!(out, "{text}");
     }
@@ -253,8 +294,11 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
         let view = row
             .threat
             .and_then(|threat| view(threat, *level, &row.results));
-        let reason = match (&view, result.violated) {
-            (Some(view), _) => view.reason.to_owned(),
+        let reason = view
+            .map(|it| it.reason)
+            .or_else(|| skip_reason(row, *level));
+        let reason = match (reason, result.violated) {
+            (Some(reason), _) => reason,
             (None, Some(property)) => format!("{} is violated.", property.name()),
             (None, None) => match result.rejected.iter().sum::<u64>() {
                 0 => String::new(),
@@ -270,7 +314,7 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
     format!("{out}\n{}", table(&lines))
 }
 
-fn as_json(row: &AttackRow, protection: Protection) -> Value {
+fn as_json(row: &AttackRow, protection: Protection, is_own_cluster: bool) -> Value {
     let result = &row.results[protection as usize];
     let [forged, replayed, expired, rate_limited] = result.rejected;
     let equivocators = result.proofs.iter().map(|proof| proof.culprit.0);
@@ -278,12 +322,13 @@ fn as_json(row: &AttackRow, protection: Protection) -> Value {
         "attack": row.threat.map(Threat::name),
         "protection": protection.name(),
         "outcome": result.outcome.name(),
-        "expected": row.threat.map(|threat| threat.expected()[protection as usize].name()),
+        "reason": skip_reason(row, protection),
+        "expected": row.threat.filter(|_| !is_own_cluster).map(|threat| threat.expected()[protection as usize].name()),
         "violated": result.violated.map(Property::key),
         "rejected": { "forged": forged, "replayed": replayed, "expired": expired, "rate_limited": rate_limited },
         "commands_read": result.commands_read,
         "equivocators": equivocators.collect::<Vec<_>>(),
-        "digest": result.digest.to_string(),
+        "digest": result.digest.map(|digest| digest.to_string()),
     })
 }
 
@@ -339,7 +384,7 @@ fn evidence(scenario: &Arc<Scenario>, path: &Path) -> Result<u8, String> {
     let (world, crypto) = run_with_crypto(scenario, scenario.seed);
     let proof = world.proofs().first();
     let Some(evidence) = proof.and_then(|proof| crypto.evidence(proof)) else {
-        return Err("no evidence to save: no server signed two conflicting messages".to_owned());
+        return verdict(false, "no server signed two conflicting messages");
     };
     let written = std::fs::write(path, evidence.to_json());
     written.map_err(|error| input::io_error("write", path, &error))?;

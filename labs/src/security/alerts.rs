@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use raftworks_sim::fuzz::swarm;
 use raftworks_sim::{
-    Action, Attack, Event, EventKind, FailedPrecondition, Fault, LossReason, Protection, Scenario,
-    SkipReason, SwarmProfile, World,
+    Action, Attack, Event, EventKind, FailedPrecondition, Fault, Host, LossReason, Protection,
+    Scenario, SkipReason, SwarmProfile, World,
 };
 
-use super::{LEADERLESS_LIMIT_US, THREATS, majority_follows_leader, with_protection};
+use super::{LEADERLESS_LIMIT_US, THREATS, with_protection};
 use crate::experiment::outage::{can_commit, run_to_end};
 
 /// A suspicious condition that can be reported to an operator as soon as it occurs.
@@ -141,6 +141,23 @@ fn current_alert(world: &World, without_leader_us: u64) -> Option<Alert> {
     let equivocation = equivocated.then_some(Alert::Equivocation);
     let no_leader = (without_leader_us > LEADERLESS_LIMIT_US).then_some(Alert::NoLeader);
     rejected.or(equivocation).or(no_leader)
+}
+
+/// Returns whether a majority of the voters is running and follows the current leader.
+fn majority_follows_leader(world: &World) -> bool {
+    let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
+        return false;
+    };
+    let configuration = leader.node().configuration();
+    let voters = world.hosts().iter();
+    let voters: Vec<_> = voters
+        .filter(|host| configuration.is_voter(host.id()))
+        .collect();
+    let follows = |host: &&&Host| {
+        let is_running = host.is_up() && !host.is_paused();
+        is_running && host.node().leader() == Some(leader.id())
+    };
+    2 * voters.iter().filter(follows).count() > voters.len()
 }
 
 /// Returns whether `event` is an attack itself, as opposed to preparation for one.

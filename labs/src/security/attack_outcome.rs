@@ -1,16 +1,24 @@
 //! Runs an attack on a simulated cluster and classifies the result. For example, the attack may be
 //! blocked, leave the cluster without a leader, or break one of Raft's safety properties.
+//!
+//! Every outcome needs evidence. Damage counts only if a control run without the attack does not
+//! show it, and a cluster counts as safe only if the attack reached it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
-use raftworks_sim::{Digest, EquivocationProof, Host, Property, Scenario, Time, World};
+use raftworks_sim::{
+    Action, Attack, Configuration, Digest, EquivocationProof, Event, EventKind, FailedPrecondition,
+    Fault, Host, Index, LossReason, MessageId, Property, Scenario, ServerId, SkipReason, Time,
+    World,
+};
 
-use super::alerts;
-use crate::experiment::outage::{can_commit, run_to_end};
+use super::Threat;
+use crate::experiment::outage::run_to_end;
 
-/// Time without a leader after which an attack counts as a denial of service. A normal election
-/// takes about a third of this.
+/// Time without a leader after which a scripted attack counts as a denial of service. A normal
+/// election takes about a third of this.
 pub(super) const LEADERLESS_LIMIT_US: u64 = 2_000_000;
 
 /// Time after the start of an attack at which a cluster that is still available is considered to
@@ -24,14 +32,54 @@ pub enum AttackOutcome {
     Broken,
     /// A Raft property was violated, and two signed messages prove which server equivocated.
     Caught,
-    /// No leader was followed by a majority for more than two seconds.
+    /// No leader could commit for two seconds, or for the equivalent with the cluster's timeouts.
     NoLeader,
     /// The attacker read commands that clients wrote.
     Read,
     /// The attack failed because its messages were rejected or the traffic was encrypted.
     Stopped,
-    /// The attack had no effect, although nothing blocked it.
+    /// The attack reached its target and had no effect.
     Harmless,
+    /// The run shows neither that the attack does damage nor that the cluster withstands it.
+    NotApplicable(NotApplicable),
+}
+
+/// The reason why an attack says nothing about a cluster.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NotApplicable {
+    /// No leader committed a write before the attack.
+    NoLeader,
+    /// A safety property is violated even without the attack.
+    AlreadyUnsafe,
+    /// The cluster has an outage even without the attack.
+    AlreadyUnavailable,
+    /// The leader has no follower that the attack could use.
+    NoFollower,
+    /// Too few voters may campaign.
+    NoCandidates,
+    /// No two quorums of running voters have only one server in common.
+    QuorumsOverlap,
+    /// The leader is a commit quorum by itself.
+    LeaderCommitsAlone,
+    /// The leader and any follower that stores commands are a commit quorum.
+    PairCommits,
+    /// The attack needs this many running servers that are not members.
+    SpareServers(usize),
+    /// The leader refused to remove a server.
+    RemovalRefused,
+    /// The attack exceeds the limits on the size of a scenario or a run.
+    TooLong,
+    /// The attack did not reach its target.
+    Missed,
+    /// The attack can do damage, but did none in this run, although nothing stopped it.
+    Inconclusive,
+}
+
+impl NotApplicable {
+    /// Returns whether the same attack may apply if it starts at another time.
+    pub(super) fn depends_on_timing(self) -> bool {
+        matches!(self, NotApplicable::Missed | NotApplicable::Inconclusive)
+    }
 }
 
 impl AttackOutcome {
@@ -44,6 +92,7 @@ impl AttackOutcome {
             Read => "read",
             Stopped => "stopped",
             Harmless => "harmless",
+            AttackOutcome::NotApplicable(_) => "not-applicable",
         }
     }
 }
@@ -53,9 +102,10 @@ impl AttackOutcome {
 pub struct AttackResult {
     /// The most severe effect observed.
     pub outcome: AttackOutcome,
-    /// The first property that was violated after the attack started.
+    /// The first property that was violated.
     pub violated: Option<Property>,
-    /// Number of messages rejected as forged, replayed, expired and rate-limited, in that order.
+    /// Number of the attacker's messages that were rejected as forged, replayed, expired and
+    /// rate-limited, in that order.
     pub rejected: [u64; 4],
     /// Number of commands that the attacker read.
     pub commands_read: u64,
@@ -64,89 +114,304 @@ pub struct AttackResult {
     pub evident_at: Option<Time>,
     /// Proofs of equivocation found during the run.
     pub proofs: Vec<EquivocationProof>,
-    /// Hash of all events in the run.
-    pub digest: Digest,
+    /// Hash of all events in the run, or `None` if the attack was not run.
+    pub digest: Option<Digest>,
 }
 
-/// Returns whether a majority of the voters is running and follows the current leader.
-pub(super) fn majority_follows_leader(world: &World) -> bool {
-    let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
-        return false;
-    };
-    let configuration = leader.node().configuration();
-    let voters = world.hosts().iter();
-    let voters: Vec<_> = voters
-        .filter(|host| configuration.is_voter(host.id()))
-        .collect();
-    let follows = |host: &&&Host| {
-        let is_running = host.is_up() && !host.is_paused();
-        is_running && host.node().leader() == Some(leader.id())
-    };
-    2 * voters.iter().filter(follows).count() > voters.len()
-}
-
-/// Runs an attack scenario to its end and classifies the outcome.
-pub fn run_attack(scenario: &Arc<Scenario>, seed: u64) -> AttackResult {
-    run_attack_from(scenario, seed, Time(0))
-}
-
-/// Runs a scenario whose attack begins at `start`, ignoring earlier violations and earlier time
-/// without a leader.
-pub fn run_attack_from(scenario: &Arc<Scenario>, seed: u64, start: Time) -> AttackResult {
-    let (mut last_available_us, mut longest_outage_us) = (start.0, 0);
-    let mut attacked_at = None;
-    let mut first_seen = [None; 4];
-    let world = run_to_end(scenario, seed, |world| {
-        let now = world.now();
-        longest_outage_us = longest_outage_us.max(now.0.saturating_sub(last_available_us));
-        if world.last_event().is_some_and(alerts::is_attack_event) {
-            attacked_at.get_or_insert(now);
+impl From<NotApplicable> for AttackResult {
+    fn from(reason: NotApplicable) -> AttackResult {
+        AttackResult {
+            outcome: AttackOutcome::NotApplicable(reason),
+            violated: None,
+            rejected: [0; 4],
+            commands_read: 0,
+            evident_at: None,
+            proofs: Vec::new(),
+            digest: None,
         }
-        let is_available = can_commit(world) && majority_follows_leader(world);
-        if is_available {
-            last_available_us = now.0.max(start.0);
-        }
-        let withstands =
-            is_available && attacked_at.is_some_and(|at| at.after_us(SURVIVAL_PERIOD_US) < now);
-        let resists = world.rejected_message_counts() != [0; 4] || thwarted_attempts(world) > 0;
-        let was_read = world.commands_read() > 0;
-        let seen = [
-            longest_outage_us > LEADERLESS_LIMIT_US,
-            was_read,
-            resists,
-            withstands,
-        ];
-        for (first, _) in first_seen.iter_mut().zip(seen).filter(|(_, seen)| *seen) {
-            first.get_or_insert(now);
-        }
-    });
-    let [leaderless_at, read_at, resisted_at, withstood_at] = first_seen;
-    let mut violations = world.violations().iter();
-    let violated = violations.find(|violation| violation.time >= start);
-    let violated = violated.map(|violation| violation.property);
-    let (outcome, evident_at) = match violated {
-        Some(_) if !world.proofs().is_empty() => (Caught, None),
-        Some(_) => (Broken, None),
-        None if leaderless_at.is_some() => (NoLeader, leaderless_at),
-        None if read_at.is_some() => (Read, read_at),
-        None if resisted_at.is_some() => (Stopped, resisted_at),
-        None => (Harmless, withstood_at),
-    };
-    AttackResult {
-        outcome,
-        violated,
-        rejected: world.rejected_message_counts(),
-        commands_read: world.commands_read(),
-        evident_at,
-        proofs: world.proofs().to_vec(),
-        digest: world.digest(),
     }
 }
 
-/// Returns the number of commands hidden by encryption plus the number of unsigned membership
-/// changes rejected.
-fn thwarted_attempts(world: &World) -> u64 {
-    world.commands_hidden() + world.changes_refused()
+/// Runs a scenario whose steps are an attack, and classifies the outcome.
+pub fn run_attack(scenario: &Arc<Scenario>, seed: u64) -> AttackResult {
+    let scenario = Scenario {
+        seed,
+        ..Scenario::clone(scenario)
+    };
+    let control = Scenario {
+        steps: Vec::new(),
+        ..scenario.clone()
+    };
+    let trial = Trial {
+        scenario: Arc::new(scenario),
+        control: Arc::new(control),
+        threat: None,
+        start: Time(0),
+        outage_limit_us: Some(LEADERLESS_LIMIT_US),
+    };
+    trial.run()
+}
+
+/// Scales [`LEADERLESS_LIMIT_US`] from the default election timeout to `timeout_us`.
+pub(super) fn outage_limit_us(timeout_us: u64) -> u64 {
+    timeout_us * 20 / 3
+}
+
+/// Returns whether the servers for which `has` holds can commit an entry.
+pub(super) fn is_commit_quorum(
+    configuration: &Configuration,
+    has: impl Fn(ServerId) -> bool,
+) -> bool {
+    configuration.quorum_index(|id| Index(has(id).into())) > Index(0)
+}
+
+/// An attack and its control run.
+pub(super) struct Trial {
+    pub(super) scenario: Arc<Scenario>,
+    /// The scenario without the attack.
+    pub(super) control: Arc<Scenario>,
+    /// The attack, if it is known. Only the kind of damage that it aims for counts.
+    pub(super) threat: Option<Threat>,
+    /// Time before which nothing counts.
+    pub(super) start: Time,
+    /// Length of an outage that counts as damage, or `None` to ignore outages.
+    pub(super) outage_limit_us: Option<u64>,
+}
+
+impl Trial {
+    pub(super) fn run(&self) -> AttackResult {
+        let not_applicable = |reason| (AttackOutcome::NotApplicable(reason), None);
+        let (world, seen) = self.observe(&self.scenario);
+        let control = || self.observe(&self.control);
+        let violated = world.violations().first().map(|it| it.property);
+        let mut proofs = world.proofs().to_vec();
+        proofs.retain(|proof| proof.event >= seen.first_event);
+        let counts_commands = self.threat.is_none_or(|it| it == Threat::Eavesdrop);
+        let rejected: u64 = seen.rejected.iter().sum();
+        let is_stopped = rejected > seen.delivered
+            || seen.is_change_refused
+            || (counts_commands && world.commands_hidden() > seen.hidden_before);
+        let is_tolerable = self.threat.is_none_or(|it| it.expected()[0] == Harmless);
+        let (outcome, evident_at) = match violated {
+            Some(_) if !control().0.violations().is_empty() => {
+                not_applicable(NotApplicable::AlreadyUnsafe)
+            }
+            Some(_) if !proofs.is_empty() => (Caught, None),
+            Some(_) => (Broken, None),
+            None if seen.outage_at.is_some() && control().1.outage_at.is_some() => {
+                not_applicable(NotApplicable::AlreadyUnavailable)
+            }
+            None if seen.outage_at.is_some() => (NoLeader, seen.outage_at),
+            None if counts_commands && seen.read_at.is_some() => (Read, seen.read_at),
+            None if world.abort_reason().is_some()
+                || world
+                    .next_time()
+                    .is_some_and(|it| it <= self.scenario.until) =>
+            {
+                not_applicable(NotApplicable::TooLong)
+            }
+            None if !is_stopped && !seen.has_reached_target() => {
+                not_applicable(NotApplicable::Missed)
+            }
+            None if self.ends_in_outage(&world, &seen) => {
+                not_applicable(NotApplicable::Inconclusive)
+            }
+            None if is_stopped => (Stopped, seen.resisted_at),
+            None if is_tolerable => (Harmless, seen.withstood_at),
+            None => not_applicable(NotApplicable::Inconclusive),
+        };
+        AttackResult {
+            outcome,
+            violated,
+            rejected: seen.rejected,
+            commands_read: world.commands_read() - seen.read_before,
+            evident_at,
+            proofs,
+            digest: Some(world.digest()),
+        }
+    }
+
+    /// Returns whether the run ended during an outage that is longer than a normal election.
+    fn ends_in_outage(&self, world: &World, seen: &Observations) -> bool {
+        let election_us = 2 * world.settings().election_timeout.max_us;
+        let outage_us = world.now().0.saturating_sub(seen.available_at.0);
+        self.outage_limit_us.is_some() && (outage_us > election_us || !seen.was_available)
+    }
+
+    fn observe(&self, scenario: &Arc<Scenario>) -> (World, Observations) {
+        let mut seen = Observations {
+            available_at: self.start,
+            ..Observations::default()
+        };
+        let world = run_to_end(scenario, scenario.seed, |world| {
+            let Some(event) = world.last_event() else {
+                return;
+            };
+            if event.time <= self.start && self.threat.is_some() {
+                seen.first_event = event.number;
+                seen.read_before = world.commands_read();
+                seen.hidden_before = world.commands_hidden();
+                return;
+            }
+            seen.track_attack(world, event);
+            if let Some(limit_us) = self.outage_limit_us {
+                seen.track_availability(world, limit_us);
+            }
+        });
+        (world, seen)
+    }
+}
+
+/// The evidence collected during one run.
+#[derive(Default)]
+#[allow(clippy::struct_excessive_bools, reason = "independent observations")]
+struct Observations {
+    /// The last event before the attack, and the numbers of commands read and hidden until then.
+    first_event: u64,
+    read_before: u64,
+    hidden_before: u64,
+    /// The messages in flight that the attacker injected, altered or withheld.
+    tampered: BTreeSet<MessageId>,
+    /// Whether the attack is one that works through such messages.
+    tampers: bool,
+    /// Whether it alters genuine messages.
+    alters: bool,
+    /// The numbers of such messages that servers accepted and rejected.
+    delivered: u64,
+    rejected: [u64; 4],
+    is_change_refused: bool,
+    /// Whether a cut link lost a message, a disk was rolled back or a forged change was accepted.
+    has_interfered: bool,
+    was_available: bool,
+    /// The last time at which the cluster was available.
+    available_at: Time,
+    /// The number of requests that client 0 has completed, and the time since which it has been
+    /// trying to complete another.
+    wait: Option<(u64, Time)>,
+    /// The last time at which client 0 had a request pending.
+    waited_until: Time,
+    attacked_at: Option<Time>,
+    outage_at: Option<Time>,
+    read_at: Option<Time>,
+    resisted_at: Option<Time>,
+    withstood_at: Option<Time>,
+}
+
+impl Observations {
+    fn has_reached_target(&self) -> bool {
+        self.delivered > 0 || (self.has_interfered && !self.tampers)
+    }
+
+    fn track_attack(&mut self, world: &World, event: &Event) {
+        match &event.kind {
+            EventKind::Acted {
+                action, skipped, ..
+            } => self.track_action(world, action, skipped.as_ref()),
+            EventKind::Delivered { message, .. } => {
+                self.delivered += u64::from(self.tampered.remove(message));
+            }
+            EventKind::Lost {
+                message, reason, ..
+            } => {
+                self.has_interfered |= *reason == LossReason::Cut;
+                let reasons = [
+                    LossReason::Forged,
+                    LossReason::Replayed,
+                    LossReason::TooOld,
+                    LossReason::RateLimited,
+                ];
+                let slot = reasons.iter().position(|it| it == reason);
+                if let (true, Some(slot)) = (self.tampered.remove(message), slot) {
+                    self.rejected[slot] += 1;
+                }
+            }
+            _ => {}
+        }
+        if super::alerts::is_attack_event(event) {
+            self.attacked_at.get_or_insert(event.time);
+        }
+        if self.alters {
+            let sent = event.sent.iter();
+            let sent = sent.filter_map(|id| world.in_flight_message(*id));
+            let tampered = sent.filter(|message| message.tampering.is_some());
+            self.tampered.extend(tampered.map(|message| message.id));
+        }
+        if world.commands_read() > self.read_before {
+            self.read_at.get_or_insert(event.time);
+        }
+        let has_hidden = world.commands_hidden() > self.hidden_before;
+        if self.rejected != [0; 4] || self.is_change_refused || has_hidden {
+            self.resisted_at.get_or_insert(event.time);
+        }
+    }
+
+    fn track_action(&mut self, world: &World, action: &Action, skipped: Option<&SkipReason>) {
+        match (action, skipped) {
+            (_, Some(SkipReason::NotPossible(FailedPrecondition::NotSigned))) => {
+                self.is_change_refused = true;
+            }
+            (Action::Attack(Attack::ForgeChange(_)) | Action::Fault(Fault::RollBack(_)), None) => {
+                self.has_interfered = true;
+            }
+            (Action::Attack(Attack::Hold(_)), _) => {
+                self.tampers = true;
+                let messages = world.in_flight_messages();
+                let held = messages.filter(|message| message.held_at == Some(world.now()));
+                self.tampered.extend(held.map(|message| message.id));
+            }
+            (Action::Attack(Attack::Alter { .. }), _) => (self.tampers, self.alters) = (true, true),
+            (Action::Attack(attack), _) if attack.is_tampering() => {
+                self.tampers = true;
+                let sent = world.last_event().into_iter().flat_map(|event| &event.sent);
+                self.tampered.extend(sent);
+            }
+            _ => {}
+        }
+    }
+
+    fn track_availability(&mut self, world: &World, limit_us: u64) {
+        let now = world.now();
+        // An overloaded cluster can keep its leader and still answer nothing.
+        let (client, mut waiting_since) = (&world.clients()[0], now);
+        if client.current().is_some() {
+            let has_paused = self.waited_until.after_us(limit_us / 2) < now;
+            let wait = self
+                .wait
+                .filter(|it| it.0 == client.completed() && !has_paused);
+            waiting_since = wait.map_or(now, |(_, since)| since);
+            (self.wait, self.waited_until) = (Some((client.completed(), waiting_since)), now);
+        }
+        if self.available_at.min(waiting_since).after_us(limit_us) < now {
+            self.outage_at.get_or_insert(now);
+        }
+        if quorum_follows_leader(world) {
+            (self.was_available, self.available_at) = (true, now);
+            let has_survived = |at: Time| at.after_us(SURVIVAL_PERIOD_US) < now;
+            if self.attacked_at.is_some_and(has_survived) {
+                self.withstood_at.get_or_insert(now);
+            }
+        }
+    }
+}
+
+/// Returns whether a commit quorum is running, follows a leader and is connected to it.
+fn quorum_follows_leader(world: &World) -> bool {
+    let is_open = |from, to| from == to || world.link(from, to).is_some_and(|link| !link.cut);
+    let mut leaders = world.hosts().iter();
+    leaders.any(|leader| {
+        let follows = |host: &Host| {
+            let (node, id) = (host.node(), host.id());
+            host.is_running()
+                && (node.leader(), node.term()) == (Some(leader.id()), leader.node().term())
+                && is_open(id, leader.id())
+                && is_open(leader.id(), id)
+        };
+        leader.is_leader()
+            && leader.is_running()
+            && is_commit_quorum(leader.node().configuration(), |id| {
+                world.host(id).is_some_and(follows)
+            })
+    })
 }
 
 #[cfg(test)]

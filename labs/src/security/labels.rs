@@ -42,6 +42,7 @@ pub fn outcome_name(outcome: AttackOutcome) -> &'static str {
         AttackOutcome::Read => t!("security-outcomes-read"),
         AttackOutcome::Stopped => t!("security-outcomes-stopped"),
         AttackOutcome::Harmless => t!("security-outcomes-harmless"),
+        AttackOutcome::NotApplicable(_) => t!("security-outcomes-not-applicable"),
     }
 }
 

@@ -26,10 +26,10 @@ pub mod view;
 
 use std::sync::Arc;
 
-pub use adapt_attack::UnmetPrecondition;
+pub use adapt_attack::AdaptedAttack;
 pub use alerts::{ALERTS, Alert, AlertScore, score_alerts};
-pub use attack_outcome::{AttackOutcome, AttackResult, run_attack, run_attack_from};
-use attack_outcome::{LEADERLESS_LIMIT_US, majority_follows_leader};
+use attack_outcome::LEADERLESS_LIMIT_US;
+pub use attack_outcome::{AttackOutcome, AttackResult, NotApplicable, run_attack};
 pub use attacks::{Attacker, THREATS, Threat, with_protection};
 pub use crypto_verifier::CryptoVerifier;
 pub use cryptography::Keyring;

@@ -8,8 +8,8 @@ use raftworks_view::i18n;
 
 use crate::security::labels;
 pub use crate::security::{
-    AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, SignedClaim, THREATS, Threat,
-    UnmetPrecondition, run_attack, run_attack_from, run_with_crypto, score_alerts, with_protection,
+    AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, NotApplicable, SignedClaim,
+    THREATS, Threat, run_attack, run_with_crypto, score_alerts, with_protection,
 };
 use crate::t;
 
@@ -57,7 +57,7 @@ pub struct ThreatView {
     /// A description of the attack.
     pub description: String,
     /// The reason for the outcome.
-    pub reason: &'static str,
+    pub reason: String,
     /// A stronger defense that improves the outcome, if there is one, and the label of its button.
     pub mitigation: Option<(AttackCase, &'static str)>,
 }
@@ -74,7 +74,8 @@ pub fn view(
     let index = PROTECTIONS.iter().position(|it| *it == protection)?;
     let result = results.get(index)?;
     let stronger = PROTECTIONS.into_iter().zip(results).skip(index + 1);
-    let mut stronger = stronger.filter(|(_, other)| rank(other.outcome) > rank(result.outcome));
+    let own_rank = rank(result.outcome);
+    let mut stronger = stronger.filter(|(_, it)| own_rank.is_some() && rank(it.outcome) > own_rank);
     let stronger = stronger.next().map(|(protection, _)| {
         let case = AttackCase { threat, protection };
         (case, labels::protection_button(protection))
@@ -99,7 +100,9 @@ pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Sce
     let AttackCase { threat, protection } = case;
     let mut scenario = (*threat.scenario(protection).ok()?).clone();
     let summary = match result.outcome {
-        AttackOutcome::Broken | AttackOutcome::Caught => return Some(scenario),
+        AttackOutcome::Broken | AttackOutcome::Caught | AttackOutcome::NotApplicable(_) => {
+            return Some(scenario);
+        }
         AttackOutcome::NoLeader => t!("security-is-stuck"),
         AttackOutcome::Read => t!("security-was-read"),
         AttackOutcome::Stopped | AttackOutcome::Harmless => t!("security-fails"),
@@ -121,16 +124,24 @@ pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Sce
     Some(scenario)
 }
 
-/// Returns a localized description of an unmet precondition.
-pub fn describe_precondition(precondition: UnmetPrecondition) -> String {
-    match precondition {
-        UnmetPrecondition::Leader => t!("security-needs-leader").to_owned(),
-        UnmetPrecondition::Servers(min_servers) => {
-            t!("security-needs-servers", count = min_servers)
-        }
-        UnmetPrecondition::Bridge => t!("security-needs-odd").to_owned(),
-        UnmetPrecondition::SpareServers => t!("security-needs-strangers").to_owned(),
+/// Explains why an attack says nothing about a cluster.
+pub fn describe_not_applicable(reason: NotApplicable) -> String {
+    match reason {
+        NotApplicable::NoLeader => t!("security-skipped-no-leader"),
+        NotApplicable::AlreadyUnsafe => t!("security-skipped-already-unsafe"),
+        NotApplicable::AlreadyUnavailable => t!("security-skipped-already-unavailable"),
+        NotApplicable::NoFollower => t!("security-skipped-no-follower"),
+        NotApplicable::NoCandidates => t!("security-skipped-no-candidates"),
+        NotApplicable::QuorumsOverlap => t!("security-skipped-quorums-overlap"),
+        NotApplicable::LeaderCommitsAlone => t!("security-skipped-leader-commits-alone"),
+        NotApplicable::PairCommits => t!("security-skipped-pair-commits"),
+        NotApplicable::SpareServers(count) => return t!("security-skipped-spare-servers", count),
+        NotApplicable::RemovalRefused => t!("security-skipped-removal-refused"),
+        NotApplicable::TooLong => t!("security-skipped-too-long"),
+        NotApplicable::Missed => t!("security-skipped-missed"),
+        NotApplicable::Inconclusive => t!("security-skipped-inconclusive"),
     }
+    .to_owned()
 }
 
 /// Returns a signed claim as a localized sentence from the signer's point of view.
@@ -147,19 +158,22 @@ pub fn describe_claim(claim: &SignedClaim) -> String {
 }
 
 /// Ranks an outcome from the defender's point of view. Higher is better.
-fn rank(outcome: AttackOutcome) -> u8 {
+fn rank(outcome: AttackOutcome) -> Option<u8> {
     match outcome {
-        AttackOutcome::Broken => 0,
-        AttackOutcome::Caught => 1,
-        AttackOutcome::NoLeader | AttackOutcome::Read => 2,
-        AttackOutcome::Stopped | AttackOutcome::Harmless => 3,
+        AttackOutcome::Broken => Some(0),
+        AttackOutcome::Caught => Some(1),
+        AttackOutcome::NoLeader | AttackOutcome::Read => Some(2),
+        AttackOutcome::Stopped | AttackOutcome::Harmless => Some(3),
+        AttackOutcome::NotApplicable(_) => None,
     }
 }
 
-fn outcome_reason(threat: Threat, protection: Protection, result: &AttackResult) -> &'static str {
+fn outcome_reason(threat: Threat, protection: Protection, result: &AttackResult) -> String {
     let insider = threat.attacker() == Attacker::Insider;
     let signed = protection == Protection::Signatures;
+    let replays = matches!(threat, Threat::ReplayHeartbeat | Threat::DelayHeartbeats);
     match result.outcome {
+        AttackOutcome::NotApplicable(reason) => return describe_not_applicable(reason),
         AttackOutcome::Stopped if threat == Threat::Sybil => t!("security-not-signed"),
         _ if threat == Threat::Sybil => t!("security-nobody-signs"),
         AttackOutcome::Harmless => t!("security-tolerated"),
@@ -179,11 +193,16 @@ fn outcome_reason(threat: Threat, protection: Protection, result: &AttackResult)
         AttackOutcome::Broken if insider => t!("security-insider-may"),
         AttackOutcome::Read if protection == Protection::Off => t!("security-unhidden"),
         _ if protection == Protection::Off => t!("security-nothing-protects"),
-        AttackOutcome::Broken => t!("security-insider-may"),
         AttackOutcome::Read => t!("security-readable"),
-        AttackOutcome::NoLeader if protection == Protection::Mac => t!("security-genuine"),
-        AttackOutcome::NoLeader => t!("security-never-arrived"),
+        AttackOutcome::NoLeader if replays && protection == Protection::Mac => {
+            t!("security-genuine")
+        }
+        AttackOutcome::NoLeader if threat == Threat::DelayHeartbeats => {
+            t!("security-never-arrived")
+        }
+        AttackOutcome::Broken | AttackOutcome::NoLeader => t!("security-not-stopped"),
     }
+    .to_owned()
 }
 
 #[cfg(test)]
@@ -208,7 +227,7 @@ mod tests {
         assert_eq!(mac.mitigation, mitigation);
         let anti_replay = view(Threat::ReplayHeartbeat, Protection::AntiReplay, &results).unwrap();
         assert_eq!(
-            (anti_replay.reason, anti_replay.mitigation),
+            (&*anti_replay.reason, anti_replay.mitigation),
             (t!("security-repeated"), None)
         );
     }

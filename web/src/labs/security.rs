@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use raftworks_labs::security::view::{
     AttackCase, AttackOutcome, AttackResult, Attacker, FEATURED_THREATS, THREATS, Threat,
-    captioned_scenario, describe_precondition, run_attack, view,
+    captioned_scenario, describe_not_applicable, run_attack, view,
 };
 use raftworks_labs::{LabParameters, security};
 use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
@@ -141,7 +141,7 @@ fn ThreatLab(ui: &UiContext) -> Html {
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(&details.headline) }
                         <p class="more">{ &details.description }</p>
-                        <p class="more">{ details.reason }</p>
+                        <p class="more">{ &details.reason }</p>
                     </div>
                 }
                 <LabNotice ..ui.clone() />
@@ -175,8 +175,8 @@ fn play_on_own_cluster(ui: &UiContext, AttackCase { threat, protection }: Attack
     let now_us = ui.player.playhead().time_us;
     let adapt = |run: &Run, _| threat.adapt_to(run, Time(now_us), protection);
     match ui.player.with(adapt) {
-        Ok(scenario) => play_from(ui, &scenario, Some(now_us)),
-        Err(it) => ui.player.notify(move || describe_precondition(it)),
+        Ok(attack) => play_from(ui, &attack.scenario, Some(now_us)),
+        Err(it) => ui.player.notify(move || describe_not_applicable(it)),
     }
 }
 
