@@ -2,4 +2,6 @@
 //!
 //! Set the `LAB_CLUSTERS` environment variable to change the number of clusters.
 
-mod clusters;
+pub mod clusters;
+mod crdt;
+mod security;

@@ -1,0 +1,163 @@
+//! Checks that the Raft side of the CRDT lab equals the client history of the same run, simulated
+//! on its own.
+
+use std::sync::Arc;
+
+use raftworks_labs::crdt::comparison::{
+    APPS, CrdtComparison, DisplayValue, ExampleApp, RequestRecord, compare,
+};
+use raftworks_sim::check::history::OperationStatus;
+use raftworks_sim::{CommandKind, Invocation, OperationRecord, Run, Scenario, Time, World};
+
+use crate::clusters::{cluster_count, random_cluster};
+
+fn completed_at(record: &OperationRecord) -> Option<Time> {
+    match record.status {
+        OperationStatus::Completed { at, .. } => Some(at.time),
+        _ => None,
+    }
+}
+
+/// Returns whether each write is accepted, in log order, and the final value, for the applications
+/// whose state is a number.
+fn model(app: ExampleApp, log: &[&OperationRecord]) -> Option<(Vec<bool>, DisplayValue)> {
+    let count = log.len() as u64;
+    match app {
+        ExampleApp::Likes => Some((vec![true; log.len()], DisplayValue::Number(count))),
+        ExampleApp::Seats => Some((
+            (0..count).map(|sold| sold < 100).collect(),
+            DisplayValue::Number(100_u64.saturating_sub(count)),
+        )),
+        ExampleApp::Bank => {
+            let mut balance = 100;
+            let accepted = log.iter().map(|record| {
+                let is_deposit = record.invocation.sequence().is_multiple_of(3);
+                let next = balance + if is_deposit { 80 } else { -80 };
+                balance = if next < 0 { balance } else { next };
+                next >= 0
+            });
+            Some((accepted.collect(), DisplayValue::Money(balance)))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the number of requests that were checked.
+fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
+    let (seed, until) = (scenario.seed, scenario.until);
+    let scenario = Arc::new(scenario);
+    let comparison = compare(app, Run::new(Arc::clone(&scenario), seed));
+    let (requests, report) = (&comparison.histories[0].requests, &comparison.reports[0]);
+    let case = format!("{case}, {app:?}:\n{scenario}");
+
+    // The comparison continues for a while after the scenario has ended.
+    let executed = requests.iter().filter_map(|it| it.execution.as_ref());
+    let times = requests.iter().filter_map(|it| it.responded_at);
+    let end = times.chain(executed.map(|it| it.at)).fold(until, Time::max);
+    let mut world = World::new(scenario, seed);
+    while world.next_event_by(end).is_some() {}
+    let is_write = |record: &&OperationRecord| matches!(&record.invocation, Invocation::Command(it) if *it.kind() != CommandKind::Get);
+    let writes = world.history().records().filter(is_write);
+    let writes: Vec<_> = writes.filter(|it| it.invoked.time <= until).collect();
+
+    assert_eq!(requests.len(), writes.len(), "{case}");
+    for (request, write) in requests.iter().zip(&writes) {
+        let index = request.execution.as_ref().map(|it| it.order);
+        assert_eq!(
+            (request.input.client, request.sent_at, request.responded_at),
+            (write.client, write.invoked.time, completed_at(write)),
+            "{case}"
+        );
+        assert_eq!(index, write.effect.as_ref().map(|it| it.index.0), "{case}");
+    }
+    let mut log = writes.clone();
+    log.retain(|it| it.effect.is_some());
+    log.sort_by_key(|it| it.effect.as_ref().map(|effect| effect.index));
+    if let Some((accepted, final_value)) = model(app, &log) {
+        let executions = requests.iter().filter_map(|it| it.execution.as_ref());
+        let mut responses: Vec<_> = executions
+            .map(|it| (it.order, it.response.accepted))
+            .collect();
+        responses.sort_unstable();
+        assert!(responses.iter().map(|it| it.1).eq(accepted), "{case}");
+        assert_eq!(report.final_value, final_value, "{case}");
+    }
+    assert!(
+        report.invariant_holds && report.conflicts.is_empty(),
+        "{case}"
+    );
+    assert_ne!(report.is_linearizable, Some(false), "{case}");
+    let latency_us = |it: &&OperationRecord| Some(completed_at(it)?.0 - it.invoked.time.0);
+    assert_eq!(
+        report.max_latency_us,
+        writes.iter().filter_map(latency_us).max(),
+        "{case}"
+    );
+    check_counts(&comparison, &writes, &case);
+    check_convergence(&comparison, &world, &case);
+    requests.len()
+}
+
+fn check_counts(comparison: &CrdtComparison, writes: &[&OperationRecord], case: &str) {
+    let Some(partition) = &comparison.partition else {
+        return;
+    };
+    let during = partition.from..partition.until.unwrap_or(Time(u64::MAX));
+    for (side, [raft, _]) in comparison.counts() {
+        let is_counted =
+            |it: &RequestRecord| side.contains(&it.server) && during.contains(&it.sent_at);
+        let sent = comparison.histories[0].requests.iter().zip(writes);
+        let (answered, pending): (Vec<_>, Vec<_>) = sent
+            .filter(|(request, _)| is_counted(request))
+            .partition(|(_, write)| completed_at(write).is_some_and(|at| at <= during.end));
+        // The book says that the last 100 ms of a partition do not count towards this.
+        let is_late = |it: &OperationRecord| it.invoked.time.after_us(100_000) <= during.end;
+        let pending = pending.iter().filter(|(_, write)| is_late(write)).count();
+        let reported = (raft.accepted + raft.rejected, raft.pending);
+        assert_eq!(reported, (answered.len(), pending), "{case}");
+    }
+}
+
+/// Servers that have applied every write of the comparison must be reported as equal.
+fn check_convergence(comparison: &CrdtComparison, world: &World, case: &str) {
+    let (requests, report) = (&comparison.histories[0].requests, &comparison.reports[0]);
+    let executions = requests.iter().filter_map(|it| it.execution.as_ref());
+    let last = executions.map(|it| it.order).max().unwrap_or(0);
+    let mut hosts = report.servers.iter().filter_map(|id| world.host(*id));
+    let have_all = hosts.all(|host| host.node().last_applied().0 >= last);
+    assert!(report.converged || !have_all, "{case}");
+}
+
+#[test]
+fn the_raft_side_equals_the_client_history() {
+    let (mut runs, mut requests) = (0, 0);
+    for seed in 0..cluster_count(12) {
+        let cluster = random_cluster(seed);
+        let (name, app) = APPS[usize::try_from(seed).unwrap() % APPS.len()];
+        let case = format!("cluster {seed}");
+        // As with `--cluster`.
+        let world = World::new(Arc::new(cluster.clone()), 1);
+        for app in [ExampleApp::Bank, app] {
+            if let Some(scenario) = app.adapt_to(&world) {
+                requests += check(scenario, app, &case);
+                runs += 1;
+            }
+        }
+        // As with `--scenario`, which keeps the members and the per-server settings.
+        let step_us = cluster.until.0 / 8;
+        let faults = format!(
+            "application {name}\nclient near 1 every {}us\nat {}us isolate 1\nat {}us heal\n\
+             at {}us crash leader\nat {}us restart down\n",
+            step_us / 3,
+            2 * step_us,
+            4 * step_us,
+            5 * step_us,
+            6 * step_us,
+        );
+        let scenario = Scenario::parse(&format!("{cluster}{faults}")).unwrap();
+        requests += check(scenario, app, &case);
+        runs += 1;
+    }
+    println!("{requests} requests in {runs} runs");
+    assert!(requests > runs);
+}
