@@ -83,3 +83,61 @@ fn refused_reconfiguration_leaves_the_cluster_running() {
     );
     assert!(world.leader().is_some());
 }
+
+/// Server 2 has the write `x=2`, and server 1 does not.
+const UNEQUAL_SURVIVORS: &str = "\
+servers 5
+until 6s
+at 10ms timeout 5
+at 500ms write x=1
+at 700ms cut 5 -> 1
+at 720ms write x=2
+at 800ms crash 3 4 5
+";
+
+/// Returns the violations, and the final value of `x` on servers 1 and 2.
+fn force_on_unequal_survivors(steps: &str, seed: u64) -> (Vec<String>, [Option<String>; 2]) {
+    let scenario = Scenario::parse(&format!("{UNEQUAL_SURVIVORS}{steps}")).expect("a scenario");
+    let mut run = Run::new(Arc::new(scenario), seed);
+    run.seek_time(raftworks_sim::Time(6_000_000));
+    let world = run.world();
+    let value = |index: usize| world.hosts()[index].store().get("x").map(str::to_owned);
+    let violations = world.violations().iter().map(ToString::to_string);
+    (violations.collect(), [0, 1].map(value))
+}
+
+#[test]
+fn nothing_is_lost_if_the_complete_log_wins() {
+    for steps in [
+        "at 1500ms force members 1 2 on 1\nat 1500ms force members 1 2 on 2\n",
+        "at 1500ms force members 1 2 on 2\nat 1500ms force members 1 2 on 1\n",
+        // Server 1 is forced first, but cannot commit without server 2. PreVote keeps the terms
+        // equal, so that the longer log wins.
+        "option pre-vote on\nat 1400ms crash 2\nat 1500ms force members 1 2 on 1\n\
+         at 3s force members 1 2 on 2\n",
+    ] {
+        for seed in 0..10 {
+            let (violations, values) = force_on_unequal_survivors(steps, seed);
+            let is_lost = values != [Some("2".to_owned()), Some("2".to_owned())];
+            let context = format!("seed {seed}: {steps}{violations:?} {values:?}");
+            assert!(!is_lost && violations.is_empty(), "{context}");
+        }
+    }
+}
+
+#[test]
+fn nothing_is_lost_while_the_forced_configuration_cannot_commit() {
+    let steps = "at 1400ms crash 2\nat 1500ms force members 1 2 on 1\n";
+    assert_eq!(force_on_unequal_survivors(steps, 1).0, [""; 0]);
+}
+
+#[test]
+fn loss_is_reported_once_if_the_incomplete_log_wins() {
+    for seed in 0..10 {
+        let steps = "at 1500ms force members 1 2 on 1\nat 1500ms crash 2\nat 1600ms restart 2\n";
+        let (violations, values) = force_on_unequal_survivors(steps, seed);
+        assert_eq!(values, [Some("1".to_owned()), Some("1".to_owned())]);
+        assert_eq!(violations.len(), 1, "seed {seed}: {violations:?}");
+        assert!(violations[0].contains("after 2 up to 3 are lost"));
+    }
+}

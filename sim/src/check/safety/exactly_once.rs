@@ -7,6 +7,7 @@ use super::write_once_map::WriteOnceMap;
 use crate::client::ClientId;
 use crate::node::command::{Command, CommandResult};
 use crate::node::kv_store::{ApplyResult, hash_of_outcome};
+use crate::replay::chunked_vec::ChunkedVec;
 
 /// Summary of how a state machine handled a command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -38,14 +39,37 @@ pub(super) enum DuplicateError {
     DifferentResponse,
 }
 
+/// Lowest sequence number that a client still awaits a response to, according to the log so far.
+///
+/// Each increase is stored with its log index, so that it can be undone if that entry is lost.
+#[derive(Clone, Debug, Default)]
+pub(super) struct FirstPending(ChunkedVec<(Index, u64)>);
+
+impl FirstPending {
+    pub(super) fn get(&self) -> u64 {
+        self.0.last().map_or(0, |&(_, sequence)| sequence)
+    }
+
+    /// Records the acknowledgements that `command`, the entry at `index`, carries.
+    pub(super) fn raise(&mut self, index: Index, command: &Command) {
+        if command.first_pending() > self.get() {
+            self.0.push((index, command.first_pending()));
+        }
+    }
+
+    /// Undoes the increases after index `kept`.
+    pub(super) fn discard_after(&mut self, kept: Index) {
+        let retained = self.0.partition_point(|&(index, _)| index <= kept);
+        self.0.truncate(retained);
+    }
+}
+
 /// The checker's record of one client session.
 #[derive(Clone, Debug, Default)]
 struct SessionRecord {
     /// Log index and result hash of each command that took effect, by sequence number.
     effects: WriteOnceMap<u64, (Index, u64)>,
-    /// Lowest sequence number that the client still awaits a response to, according to the log so
-    /// far.
-    first_pending: u64,
+    first_pending: FirstPending,
 }
 
 /// Sessions of all clients, indexed by client id.
@@ -67,6 +91,7 @@ impl SessionChecker {
     pub(super) fn discard_after(&mut self, kept: Index) {
         for session in &mut self.clients {
             session.effects.retain(|&(index, _)| index <= kept);
+            session.first_pending.discard_after(kept);
         }
     }
 
@@ -83,7 +108,7 @@ impl SessionChecker {
             return Ok(());
         }
         let session = self.session_mut(command.client());
-        session.first_pending = session.first_pending.max(command.first_pending());
+        session.first_pending.raise(index, command);
         if effect.executed {
             let (first, _) = session
                 .effects
@@ -95,7 +120,7 @@ impl SessionChecker {
             };
         }
         let same_response = match session.effects.get(sequence) {
-            _ if effect.expired => sequence < session.first_pending,
+            _ if effect.expired => sequence < session.first_pending.get(),
             Some((_, hash)) => hash == effect.result_hash,
             None => false,
         };

@@ -14,6 +14,7 @@ use std::sync::Arc;
 use raftworks_core::{Index, ServerId};
 
 use super::ViolationDetail;
+use super::exactly_once::FirstPending;
 use crate::check::history::{CommandEffect, History, Moment, OperationStatus};
 use crate::client::{ClientId, Invocation, ResponseBody};
 use crate::node::command::{Command, CommandKind, CommandResult};
@@ -26,7 +27,7 @@ pub(super) struct ResponseChecker {
     keys: BTreeMap<Arc<str>, KeyVersions>,
     /// Lowest sequence number that each client still awaits a response to, according to the
     /// commands applied so far.
-    first_pending: Vec<u64>,
+    first_pending: Vec<FirstPending>,
     /// Highest log index of any command whose client has received a response.
     answered: Index,
     /// Commands that were applied before their clients sent them, which indicates a serious bug.
@@ -135,7 +136,7 @@ impl ResponseChecker {
     /// Applies a command to the reference store. Called the first time any server applies the
     /// entry.
     pub(super) fn apply(&mut self, index: Index, command: &Command, at: Moment) {
-        if self.is_duplicate(command) {
+        if self.is_duplicate(index, command) {
             return;
         }
         let key = match self.keys.get_mut(command.key()) {
@@ -180,6 +181,9 @@ impl ResponseChecker {
             let retained = key.versions.partition_point(|(at, _)| *at <= kept);
             key.versions.truncate(retained);
         }
+        for first_pending in &mut self.first_pending {
+            first_pending.discard_after(kept);
+        }
         self.answered = self.answered.min(kept);
         self.premature.retain(|(_, _, effect)| effect.index <= kept);
         self.history.discard_after(kept);
@@ -187,18 +191,19 @@ impl ResponseChecker {
 
     /// Returns whether the command has already taken effect, or its client no longer awaits a
     /// response to it.
-    fn is_duplicate(&mut self, command: &Command) -> bool {
+    fn is_duplicate(&mut self, index: Index, command: &Command) -> bool {
         let (client, sequence) = (command.client(), command.sequence());
         if sequence == 0 {
             return false;
         }
         let slot = client.0 as usize;
         if self.first_pending.len() <= slot {
-            self.first_pending.resize(slot + 1, 0);
+            self.first_pending
+                .resize_with(slot + 1, FirstPending::default);
         }
         let first_pending = &mut self.first_pending[slot];
-        *first_pending = command.first_pending().max(*first_pending);
-        if sequence < *first_pending {
+        first_pending.raise(index, command);
+        if sequence < first_pending.get() {
             return true;
         }
         match self.history.get_by_sequence(client, sequence) {
@@ -354,5 +359,25 @@ impl ReceivedResponse<'_> {
             order: (!in_order).then_some(out_of_order),
             state: wrong.or_else(|| (!recent_enough).then_some(out_of_order)),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lost_command_takes_effect_again_when_its_duplicate_is_committed() {
+        let write = |sequence, value| Command::new(ClientId(1), sequence, "x", value);
+        let at = Moment {
+            event: 0,
+            time: raftworks_core::Time(0),
+        };
+        let mut checker = ResponseChecker::default();
+        checker.apply(Index(2), &write(1, "a"), at);
+        checker.apply(Index(3), &write(2, "b"), at);
+        checker.discard_after(Index(1));
+        checker.apply(Index(4), &write(1, "a"), at);
+        assert_eq!(checker.keys["x"].current(), Some(&Arc::from("a")));
     }
 }

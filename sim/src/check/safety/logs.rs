@@ -143,8 +143,8 @@ impl Checker {
 
     /// Resynchronizes the record of a server's in-memory log with the entries it now holds.
     ///
-    /// This is needed when the disk is so backlogged that the server changed its log without
-    /// issuing a write.
+    /// This is needed when the server has changed its log without issuing a write, because it has
+    /// not been polled yet or its disk is backlogged.
     pub(crate) fn resync_log<'a>(
         &mut self,
         server: ServerId,
@@ -175,8 +175,10 @@ impl Checker {
         let committed = self.committed.log();
         // Checking the first entry is enough: if it is not committed, no later one is. An entry
         // committed in a term after the server's own may be removed, because a message from an
-        // earlier leader can be delayed arbitrarily.
+        // earlier leader can be delayed arbitrarily. Entries that a forced reconfiguration
+        // overwrites are reported when it commits.
         let is_committed = committed.agrees_with(&record.memory, first)
+            && !self.forced.precede(term)
             && self
                 .committed
                 .commit_term_at(first)
@@ -370,6 +372,11 @@ impl Checker {
     /// Marks the log of `server` as committed up to `index`, now that a quorum has persisted that
     /// entry in its term.
     pub(super) fn commit(&mut self, server: ServerId, index: Index, term: Term) {
+        let durable = &self.record(server).durable;
+        if let Some(origin) = self.forced.origin_in(durable, index) {
+            self.discard_lost_entries(origin, &durable.clone());
+        }
+        self.forced.on_commit(term);
         let record = &self.servers[server_slot(server)];
         let (log, configurations) = if record.durable.len() >= index.0 {
             (&record.durable, &record.durable_configurations)
@@ -457,6 +464,11 @@ impl Checker {
     }
 
     fn check_completeness(&mut self, election: &WonElection) {
+        let last = election.log.last().index;
+        if self.forced.origin_in(&election.log, last).is_some() {
+            // Any entries that this leader lacks are reported when its forced entry commits.
+            return;
+        }
         let missing = self.committed.first_missing(&election.log, election.term);
         self.results
             .check(Property::LeaderCompleteness, missing.is_none(), || {

@@ -44,6 +44,7 @@ pub use clients::{Linearizability, Suspicion};
 use election_history::ElectionHistory;
 pub(crate) use exactly_once::ApplySummary;
 use exactly_once::SessionChecker;
+use forced_reconfiguration::ForcedEntries;
 use ghost_log::GhostLog;
 use hashed_log::GhostEntries;
 use linearizability_fast_path::ResponseChecker;
@@ -69,6 +70,7 @@ pub(crate) struct Checker {
     ghost_entries: GhostEntries,
     committed: GhostLog,
     elections: ElectionHistory,
+    forced: ForcedEntries,
     /// Result of the first application of each log index.
     applied: ChunkedVec<AppliedEntry>,
     sessions: SessionChecker,
@@ -95,6 +97,7 @@ impl Checker {
             ghost_entries: GhostEntries::default(),
             committed: GhostLog::new(QuorumConfig::new(Index::ZERO, cluster)),
             elections: ElectionHistory::default(),
+            forced: ForcedEntries::default(),
             applied: ChunkedVec::default(),
             sessions: SessionChecker::default(),
             responses: ResponseChecker::default(),
