@@ -36,6 +36,8 @@ struct PendingWrite {
     last_index: Index,
     /// Last index of the snapshot that this write installs, or zero.
     installs: Index,
+    /// Last index of the locally taken snapshot that this write makes current, if any.
+    takes: Option<Index>,
     done: bool,
 }
 
@@ -45,6 +47,15 @@ struct SnapshotChange {
     write: Box<SnapshotWrite>,
     compact: Option<Index>,
     installs: Option<Index>,
+}
+
+impl SnapshotChange {
+    fn takes(&self) -> Option<Index> {
+        match &*self.write {
+            SnapshotWrite::Taken(snapshot) => Some(snapshot.last.index),
+            SnapshotWrite::Part { .. } => None,
+        }
+    }
 }
 
 /// Tracks the unwritten changes and pending writes of a server since it last started.
@@ -121,7 +132,7 @@ impl Durability {
 
     /// Queues the write of a received chunk or a locally taken snapshot. Returns the barrier for
     /// it, or `None` if the queue is full.
-    pub(crate) fn snapshot_changed(
+    fn snapshot_changed(
         &mut self,
         write: SnapshotWrite,
         compact: Option<Index>,
@@ -191,6 +202,7 @@ impl Durability {
             issued_at: now,
             last_index: log.map_or(Index::ZERO, |log| log.last),
             installs: installs.unwrap_or_default(),
+            takes: change.as_ref().and_then(SnapshotChange::takes),
             done: false,
         });
         let compact = change.as_ref().and_then(|change| change.compact);
@@ -282,6 +294,16 @@ impl Durability {
         }
     }
 
+    /// Returns the write after which the snapshot that this server took at `last` is durable.
+    pub(crate) fn snapshot_barrier(&self, last: Index) -> WriteId {
+        if self.snapshots.iter().any(|it| it.takes() == Some(last)) {
+            return self.barrier();
+        }
+        let position = self.pending.iter().position(|it| it.takes == Some(last));
+        let writes = position.map_or(0, |position| (position as u64).saturating_add(1));
+        WriteId(self.durable.0.saturating_add(writes))
+    }
+
     /// Returns the write after which all current in-memory state is durable.
     pub(crate) fn barrier(&self) -> WriteId {
         // Predict how many writes `issue` will need: the hard state goes in the first one, and the
@@ -341,6 +363,25 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             RoleState::Follower { .. } | RoleState::PreCandidate { .. } => {}
         }
+    }
+
+    /// Queues a snapshot change and returns its barrier, or `None` if the queue is full.
+    ///
+    /// Unwritten entries go with the last queued snapshot change, so the acknowledgements that wait
+    /// for them must now wait for this one.
+    pub(crate) fn queue_snapshot_write(
+        &mut self,
+        write: SnapshotWrite,
+        compact: Option<Index>,
+    ) -> Option<WriteId> {
+        let log_write = self.durability.unwritten.map(|_| self.durability.barrier());
+        let barrier = self.durability.snapshot_changed(write, compact)?;
+        for (after, _) in &mut self.outbox {
+            if Some(*after) == log_write {
+                *after = barrier;
+            }
+        }
+        Some(barrier)
     }
 
     /// Returns the outbox position of the first message whose barrier is durable.

@@ -22,11 +22,23 @@ impl<C> Saved<C> {
     pub fn last(&self) -> Position {
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last);
         let covered = covered.unwrap_or_default();
-        let last = self.entries.last().map_or(covered, Entry::position);
-        if last.index < covered.index {
-            covered
+        self.valid_entries().last().map_or(covered, Entry::position)
+    }
+
+    /// Returns the stored entries, or none if they end before the snapshot or conflict with it. A
+    /// crash leaves such entries behind if it interrupts the installation of a snapshot.
+    fn valid_entries(&self) -> &[Entry<C>] {
+        let Some(snapshot) = &self.snapshot else {
+            return &self.entries;
+        };
+        let covered = self
+            .entries
+            .partition_point(|entry| entry.index <= snapshot.last.index);
+        let last_covered = covered.checked_sub(1).and_then(|at| self.entries.get(at));
+        if last_covered.is_none_or(|entry| entry.position() == snapshot.last) {
+            &self.entries
         } else {
-            last
+            &[]
         }
     }
 
@@ -78,11 +90,11 @@ impl<C> Saved<C> {
     ) -> Result<(Write, Entry<C>), ConfigurationError> {
         let snapshot = self.snapshot.as_ref();
         let lacks = |entry: &Entry<C>| matches!(entry.payload, Payload::Omitted);
-        if snapshot.is_some_and(|it| it.omitted) || self.entries.iter().any(lacks) {
+        if snapshot.is_some_and(|it| it.omitted) || self.valid_entries().iter().any(lacks) {
             return Err(ConfigurationError::OnlyWitnesses);
         }
         let first = snapshot.map_or(initial_configuration, |snapshot| &*snapshot.configuration);
-        let later = self.entries.iter().filter_map(Entry::configuration);
+        let later = self.valid_entries().iter().filter_map(Entry::configuration);
         let known = || core::iter::once(first).chain(later.clone().map(|known| &**known));
         let former = known().flat_map(Configuration::all);
         let locked_out = known().flat_map(Configuration::locked_out);

@@ -235,6 +235,10 @@ impl Progress {
         self.heartbeat_pending || self.can_send_data(last, window)
     }
 
+    pub(crate) fn is_heartbeat_pending(&self) -> bool {
+        self.heartbeat_pending
+    }
+
     /// Returns whether there are entries or snapshot chunks to send and flow control allows it.
     pub(crate) fn can_send_data(&self, last: Index, window: InFlightLimits) -> bool {
         match self.mode {

@@ -25,8 +25,8 @@ use crate::types::{Index, Position, Round, ServerId, Term, WriteId};
 
 /// Metadata for a snapshot of the state machine. The application stores the data.
 ///
-/// A server takes at most one snapshot per index, so `last` and `taken_by` together make a unique
-/// file name.
+/// A server records at most one snapshot per index, and sends none before that record is durable.
+/// `last` and `taken_by` together therefore make a unique file name.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Snapshot {
@@ -134,7 +134,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let to = Index(index.0.saturating_sub(self.config.trailing_entries));
         let to = to.max(self.log.base().index);
         let write = SnapshotWrite::Taken(Arc::clone(&snapshot));
-        if self.durability.snapshot_changed(write, Some(to)).is_none() {
+        if self.queue_snapshot_write(write, Some(to)).is_none() {
             return Err(SnapshotError::DiskBusy);
         }
         self.snapshot = Some(Arc::clone(&snapshot));
@@ -196,10 +196,17 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
             follower.send_snapshot(self.snapshot_for(follower.id(), snapshot));
         }
+        let is_heartbeat = follower.is_heartbeat_pending();
         let chunk = follower.next_chunk(self.config.snapshot_chunk_bytes, round);
         let Some((snapshot, offset, done)) = chunk else {
             return;
         };
+        // Until the snapshot is recorded on disk, a crash could make this server take another at the
+        // same index. Its bytes may differ, but the follower would resume the transfer.
+        let after = self.durability.snapshot_barrier(snapshot.last.index);
+        if is_heartbeat && after > self.durability.durable() {
+            self.send_bare_heartbeat(follower, round);
+        }
         let body = Body::InstallSnapshot {
             snapshot,
             offset,
@@ -207,7 +214,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             done,
             round,
         };
-        self.send(follower.id(), body);
+        self.send_after(after, follower.id(), body);
     }
 
     /// Returns the snapshot to send to `follower`, which is metadata only for a witness.
@@ -348,7 +355,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 data,
                 installs: done.then_some(on_disk),
             };
-            let taken = self.durability.snapshot_changed(write, None);
+            let taken = self.queue_snapshot_write(write, None);
             taken.ok_or(SnapshotError::DiskBusy)?;
             incoming.received = end;
             if done {
@@ -455,10 +462,18 @@ impl<C, O> Server<C, O> {
             _ => &[],
         };
         let sent = followers.iter().filter_map(Progress::snapshot);
+        let queued = self
+            .outbox
+            .iter()
+            .filter_map(|(_, message)| match &message.body {
+                Body::InstallSnapshot { snapshot, .. } => Some(snapshot),
+                _ => None,
+            });
         let received = self.incoming.iter().map(|incoming| &incoming.snapshot);
         self.snapshot
             .iter()
             .chain(sent.map(|(snapshot, _)| snapshot))
+            .chain(queued)
             .chain(received)
     }
 }

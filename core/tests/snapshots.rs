@@ -282,3 +282,47 @@ fn snapshot_of_unwritten_entries_leaves_no_gap_on_disk() {
     let again = Host::start(2, 3, host.disk);
     assert_eq!(again.server.log().last(), at(2, 4));
 }
+
+/// The entries are written together with the last queued chunk, not with the first write.
+#[test]
+fn acknowledgement_waits_for_entries_that_are_batched_with_chunks() {
+    let mut host = follower();
+    let snapshot = snapshot(2, 9, SIZE);
+    let chunks = [0, 1].map(|offset| chunk_of(&snapshot, offset, 1));
+    for body in [append(at(1, 1), &[2], 1)].into_iter().chain(chunks) {
+        host.try_receive(1, 2, body).expect("a valid message");
+    }
+    host.poll();
+    let mut is_acknowledged = false;
+    while !host.pending_writes.is_empty() {
+        host.complete_write();
+        is_acknowledged |= host.take_sent().contains(&(1, 2, accepted(2)));
+        assert_eq!(is_acknowledged, host.disk.last() == at(2, 2));
+    }
+    assert!(is_acknowledged);
+}
+
+/// After a crash, the server could take another snapshot at the same index with different bytes,
+/// and a follower would mix the chunks of both.
+#[test]
+fn snapshot_is_not_sent_until_it_is_recorded_on_disk() {
+    let mut host = leader(voters(3));
+    host.take_sent();
+    host.server.snapshot_taken(Index(3), SIZE).expect("applied");
+    host.time_out();
+    let is_chunk = |(_, _, body): &(_, _, _)| matches!(body, Body::InstallSnapshot { .. });
+    assert!(!host.take_sent().iter().any(is_chunk));
+    assert!(host.flush_and_take_sent().iter().any(is_chunk));
+}
+
+/// A crash interrupted the installation of a snapshot, before the conflicting log was deleted.
+#[test]
+fn forced_reconfiguration_ignores_a_log_that_the_snapshot_supersedes() {
+    let mut disk = saved(2, &[1, 1, 1, 1]);
+    disk.snapshot = Some(snapshot(2, 2, SIZE));
+    assert_eq!(disk.last(), at(2, 2));
+    let alone = Members::new(vec![ServerId(2)]).expect("a voter");
+    let (write, entry) = disk.force_members(&voters(3), alone).expect("a full log");
+    disk.apply(&write, [entry.clone()]);
+    assert_eq!((entry.index, disk.entries), (Index(3), vec![entry]));
+}
