@@ -10,7 +10,7 @@ use clap::Args;
 use crate::TaskResult;
 use crate::ci::test::{TaskStep, run_steps};
 use crate::ci::{embedding_guide, fuzz_deployment, reproducible};
-use crate::measure::{model_check, mutants, pgo};
+use crate::measure::{coverage, model_check, mutants, pgo};
 use crate::process::{cargo, run as run_command};
 
 const STEPS: &[TaskStep] = &[
@@ -68,6 +68,11 @@ const STEPS: &[TaskStep] = &[
         name: "states",
         description: "model checking of a three-server cluster with larger bounds",
         run: model_check,
+    },
+    TaskStep {
+        name: "coverage",
+        description: "line coverage of the core under the fuzzer alone",
+        run: coverage::measure,
     },
     TaskStep {
         name: "subtle",

@@ -1,0 +1,30 @@
+//! Measures which lines of the core the fuzzer reaches, without any tests or scenario files.
+
+use crate::TaskResult;
+use crate::install::tools;
+use crate::process::run;
+
+const CARGO_LLVM_COV: &str = "0.8.5";
+
+/// Fuzzes for `COVERAGE_SECONDS` (60 by default), then prints the line coverage of each file of the
+/// core and the lines that were not reached.
+pub(crate) fn measure() -> TaskResult {
+    let reason = "needed to measure coverage";
+    // `cargo llvm-cov` takes the LLVM tools from these variables, or else from rustup.
+    if std::env::var_os("LLVM_COV").is_none() || std::env::var_os("LLVM_PROFDATA").is_none() {
+        tools::rustup("component", "llvm-tools", reason)?;
+    }
+    let name = "cargo-llvm-cov";
+    let folder = tools::install_crate(name, CARGO_LLVM_COV, name, reason, &["--locked"])?;
+    let seconds = std::env::var("COVERAGE_SECONDS").unwrap_or_else(|_| "60".to_owned());
+    let mut command = std::process::Command::new(folder.join(name));
+    command.args([
+        "llvm-cov",
+        "run",
+        "--package",
+        "fuzzer",
+        "--show-missing-lines",
+    ]);
+    command.args(["--ignore-filename-regex", "(sim|scenarios|fuzzer)/src/"]);
+    run(command.args(["--", "0", &seconds]))
+}
