@@ -51,6 +51,7 @@ fn run_both_checkers(
             Property::RealTimeOrder,
             Property::Linearizability,
             Property::RunsOn,
+            Property::ApiContract,
         ];
         let violations = world.violations().iter().map(|v| v.property);
         let incremental = violations.filter(|property| !excluded.contains(property));

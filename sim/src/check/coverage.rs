@@ -47,7 +47,7 @@ const ROLES: [Role; 4] = [
     Role::Leader,
 ];
 
-const EVENTS: [&str; 9] = [
+const EVENTS: [&str; 10] = [
     "delivered",
     "lost",
     "deadline",
@@ -57,6 +57,7 @@ const EVENTS: [&str; 9] = [
     "acted",
     "write-failed",
     "applied-late",
+    "polled",
 ];
 
 const EFFECTS: [&str; 10] = [
@@ -151,6 +152,7 @@ impl Coverage {
             }
             EventKind::WriteFailed { .. } => 7,
             EventKind::Applied { .. } => 8,
+            EventKind::Polled { .. } => 9,
         };
         self.counts[EVENTS_OFFSET + kind] += 1;
     }

@@ -56,12 +56,14 @@ impl World {
         let Some(first) = host.disk.pending().next() else {
             return;
         };
-        // A torn write loses at least its last entry.
-        let max_intact = (first.entries.len() as u64).saturating_sub(1);
+        // A torn write loses at least its last step.
+        let steps = host.disk.write_steps();
+        let max_intact = (steps.len() as u64).saturating_sub(1);
         let key = [host.id.0, u64::from(host.incarnation), first.id.0, 0];
         let intact = self.rng.between(Purpose::TornWrite, key, 0, max_intact);
+        host.disk.tear(&steps[..intact as usize]);
         let on_write = |write: &_| self.checker.on_write_completed(host.id, write);
-        host.disk.tear(intact as usize, on_write);
+        host.disk.finish(on_write);
     }
 
     /// Fails the oldest pending write and crashes the server, which would otherwise acknowledge
@@ -155,7 +157,11 @@ impl World {
         let host = &self.hosts[host_index];
         let id = host.id;
         let snapshot = host.disk.snapshot().cloned();
-        let entries: Vec<Entry<Command>> = host.disk.entries().cloned().collect();
+        let entries: Vec<Entry<Command>> = if host.disk.has_stale_log() {
+            Vec::new()
+        } else {
+            host.disk.entries().cloned().collect()
+        };
         let hard_state = host.disk.hard_state();
         self.checker
             .on_disk_replaced(id, hard_state, snapshot.as_deref(), &entries);

@@ -4,6 +4,7 @@ use raftworks_core::Time;
 
 use crate::fault::SurvivingWrites;
 use crate::net::message::{Address, DeliveryOutcome};
+use crate::node::caller::Caller;
 use crate::node::host::start_node;
 use crate::node::kv_store::Store;
 use crate::world::World;
@@ -11,15 +12,15 @@ use crate::world::World;
 impl World {
     pub(crate) fn crash(&mut self, host_index: usize) -> bool {
         let now = self.now;
-        let host = &mut self.hosts[host_index];
-        if !host.up {
+        if !self.hosts[host_index].up {
             return false;
         }
+        self.maybe_persist_state_machine(host_index);
+        let host = &mut self.hosts[host_index];
         host.commit_at_crash = host.committed();
         host.up = false;
         host.paused = false;
         let lost_acked_writes = host.disk.lose_pending();
-        host.store = Store::default();
         host.pending_commands.clear();
         host.pending_reads.clear();
         // Buffered messages are released below and lost, because the receiver is down.
@@ -84,10 +85,15 @@ impl World {
         );
         host.monitor
             .restart(&host.node, &host.disk, host.clock.local_time(self.now));
+        let state_machine = host.disk.state_machine();
+        host.store = state_machine.map_or_else(Store::default, |(_, store)| Store::clone(store));
+        host.caller = Caller::default();
         host.applying = None;
         host.set_apply_latency(self.now, settings.server_apply_latency(host.id));
         self.checker
             .on_restart(host.id, host.observed_state(), host.node.configuration());
+        self.checker
+            .on_state_recovered(host.id, host.disk.applied());
     }
 
     pub(crate) fn pause(&mut self, host_index: usize) -> bool {

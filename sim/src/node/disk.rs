@@ -1,7 +1,7 @@
 //! A simulated disk: a server's durable state and its queue of pending writes.
 //!
 //! Each write has its own latency, but writes complete in the order in which they were issued. A
-//! write is atomic unless a fault tears it. A crash discards pending writes.
+//! write is atomic unless a fault tears it between two of its steps. A crash discards pending writes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,6 +13,7 @@ use raftworks_core::{
 
 use crate::client::ClientId;
 use crate::node::command::Command;
+use crate::node::kv_store::Store;
 use crate::replay::chunked_vec::ChunkedVec;
 use crate::rng::lognormal::LogNormalCache;
 use crate::world::settings::{DelayDistribution, InitialLog};
@@ -38,6 +39,8 @@ pub struct PendingWrite {
     pub(crate) term: Term,
     /// The index of the event that issued the write.
     pub(crate) issued_in: u64,
+    /// Whether `log` only deletes a [stale log](Disk::has_stale_log).
+    pub(crate) removes_stale_log: bool,
 }
 
 impl PendingWrite {
@@ -54,6 +57,21 @@ impl PendingWrite {
     }
 }
 
+/// An atomic step of a write.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum WriteStep {
+    StoreChunk,
+    /// Makes a taken or received snapshot the current one.
+    SwitchSnapshot,
+    /// Deletes the log that a received snapshot supersedes.
+    DropLog,
+    Compact,
+    /// Deletes the entries that the write replaces.
+    Truncate,
+    /// Appends one entry.
+    Append,
+}
+
 /// A server's simulated disk.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
@@ -68,6 +86,8 @@ pub struct Disk {
     images: Vec<(Arc<Snapshot>, Arc<[u8]>)>,
     /// A partially received snapshot.
     partial: Option<(Arc<Snapshot>, Vec<u8>)>,
+    /// A durable copy of the state machine, with its last applied index.
+    state_machine: Option<(Index, Arc<Store>)>,
     pending: VecDeque<PendingWrite>,
     /// The upper bound on write latency, if any.
     pub(crate) max_latency_us: Option<u64>,
@@ -134,10 +154,60 @@ impl Disk {
         self.snapshot.as_ref()
     }
 
+    /// Returns the last applied index of the durable state machine, or zero if there is none.
+    pub fn applied(&self) -> Index {
+        self.state_machine()
+            .map_or(Index::ZERO, |(applied, _)| *applied)
+    }
+
+    /// Returns the durable state machine, unless a fault has removed entries that it applied.
+    pub(crate) fn state_machine(&self) -> Option<&(Index, Arc<Store>)> {
+        let stored = self.state_machine.as_ref();
+        stored.filter(|(applied, _)| *applied <= self.last().index)
+    }
+
+    pub(crate) fn store_state_machine(&mut self, applied: Index, store: Store) {
+        self.state_machine = Some((applied, Arc::new(store)));
+    }
+
+    /// Returns the position of the snapshot's last entry, or the default if there is no snapshot.
+    pub(crate) fn covered(&self) -> Position {
+        self.snapshot.as_ref().map(|it| it.last).unwrap_or_default()
+    }
+
+    /// Returns the entry at `index`, unless it is compacted.
+    pub(crate) fn entry(&self, index: Index) -> Option<&Entry<Command>> {
+        let offset = index.0.checked_sub(self.origin.0 + 1)?;
+        self.log
+            .get(offset as usize)
+            .filter(|_| index > self.compacted)
+    }
+
+    fn last_entry(&self) -> Option<&Entry<Command>> {
+        self.log.last().filter(|entry| entry.index > self.compacted)
+    }
+
+    /// Returns whether the log ends before the snapshot or conflicts with it. A crash leaves such a
+    /// log behind if it interrupts the installation of a snapshot.
+    pub(crate) fn has_stale_log(&self) -> bool {
+        let covered = self.covered();
+        match self.entry(covered.index) {
+            Some(entry) => entry.term != covered.term,
+            None => self.last_entry().is_some_and(|it| it.index < covered.index),
+        }
+    }
+
+    /// Returns the position of the last entry that a restart recovers, counting the snapshot.
+    pub(crate) fn last(&self) -> Position {
+        let last = self.last_entry().filter(|_| !self.has_stale_log());
+        last.map_or(self.covered(), Entry::position)
+    }
+
     /// Returns the serialized data of `snapshot`, if it is on this disk.
     pub(crate) fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
         let mut images = self.images.iter();
-        let found = images.find(|(other, _)| other.last == snapshot.last)?;
+        let name = |it: &Snapshot| (it.last, it.taken_by);
+        let found = images.find(|(other, _)| name(other) == name(snapshot))?;
         Some(&found.1)
     }
 
@@ -179,7 +249,7 @@ impl Disk {
                 .as_ref()
                 .map(|(snapshot, bytes)| (Arc::clone(snapshot), bytes.len() as u64)),
             entries: self.entries().cloned().collect(),
-            applied: Index::ZERO,
+            applied: self.applied(),
         }
     }
 
@@ -236,6 +306,7 @@ impl Disk {
     /// Deletes the entries from `first` onwards. If the log would then end before the snapshot,
     /// discards the whole log, since the snapshot supersedes it.
     pub(crate) fn truncate_from(&mut self, first: Index) {
+        self.state_machine = None;
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
         if let Some(covered) = covered.filter(|&covered| first <= covered) {
             return self.drop_log(covered);
@@ -280,23 +351,55 @@ impl Disk {
         Some(damaged)
     }
 
-    /// Completes the oldest pending write partially, persisting only its hard state and its first
-    /// `entries` entries. Incomplete records are discarded.
-    pub(crate) fn tear(&mut self, entries: usize, on_write: impl FnOnce(&PendingWrite)) {
+    /// Returns the steps of the oldest pending write that follow its hard state, in the order that
+    /// the core prescribes. A crash can happen between any two of them.
+    pub(crate) fn write_steps(&self) -> Vec<WriteStep> {
+        let Some(write) = self.pending.front() else {
+            return Vec::new();
+        };
+        let (has_chunk, has_snapshot, install) = match write.snapshot.as_deref() {
+            Some(SnapshotWrite::Taken(_)) => (false, true, None),
+            Some(SnapshotWrite::Part { installs, .. }) => (true, installs.is_some(), *installs),
+            None => (false, false, None),
+        };
+        let truncates = |log: LogWrite| self.entry(log.first).is_some();
+        let optional = [
+            (has_chunk, WriteStep::StoreChunk),
+            (has_snapshot, WriteStep::SwitchSnapshot),
+            (install == Some(Install::DropLog), WriteStep::DropLog),
+            (write.compact.is_some(), WriteStep::Compact),
+            (write.log.is_some_and(truncates), WriteStep::Truncate),
+        ];
+        let steps = optional.into_iter().filter(|(is_needed, _)| *is_needed);
+        let appends = write.entries.iter().map(|_| WriteStep::Append);
+        steps.map(|(_, step)| step).chain(appends).collect()
+    }
+
+    /// Reduces the oldest pending write to its hard state and `steps`, which must be a prefix of
+    /// [`Disk::write_steps`].
+    pub(crate) fn tear(&mut self, steps: &[WriteStep]) {
         let Some(write) = self.pending.front_mut() else {
             return;
         };
-        write.snapshot = None;
-        write.compact = None;
-        write.entries.truncate(entries);
-        write.log = match (write.log, write.entries.last()) {
-            (Some(log), Some(last)) => Some(LogWrite {
-                last: last.index,
-                ..log
-            }),
-            _ => None,
-        };
-        self.finish(on_write);
+        let done = |step| steps.contains(&step);
+        if let Some(SnapshotWrite::Part { installs, .. }) = write.snapshot.as_deref_mut()
+            && !done(WriteStep::DropLog)
+        {
+            *installs = done(WriteStep::SwitchSnapshot).then_some(Install::KeepLog);
+        }
+        if !done(WriteStep::StoreChunk) && !done(WriteStep::SwitchSnapshot) {
+            write.snapshot = None;
+        }
+        write.compact = write.compact.filter(|_| done(WriteStep::Compact));
+        let appended = steps.iter().filter(|&&it| it == WriteStep::Append).count();
+        write.entries.truncate(appended);
+        let log = write
+            .log
+            .filter(|_| done(WriteStep::Truncate) || appended > 0);
+        write.log = log.map(|LogWrite { first, .. }| LogWrite {
+            first,
+            last: first.plus(appended as u64).previous(),
+        });
     }
 
     /// Queues a write, delaying it if necessary so that writes complete in order.
@@ -439,6 +542,7 @@ mod tests {
                 entries: Vec::new(),
                 term: Term(1),
                 issued_in: 0,
+                removes_stale_log: false,
             });
             if index < 9 {
                 disk.finish(|_| {});

@@ -3,7 +3,8 @@
 //!
 //! After every input, the driver polls the server until it has no more output. It routes writes to
 //! the disk, messages to the network and committed entries to the state machine, and reports each
-//! change to the property checker.
+//! change to the property checker. With a poll delay, the driver passes in several inputs before it
+//! polls, but the checker still sees the server's state after each of them.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -11,9 +12,9 @@ use std::sync::Arc;
 use raftworks_core::{Index, Message, Output, Role, ServerId, Snapshot, Term, Write};
 
 use crate::check::safety::ApplySummary;
+use crate::node::caller::load_image;
 use crate::node::command::Command;
 use crate::node::disk::{DiskState, PendingWrite};
-use crate::node::kv_store::Store;
 use crate::node::raft::{NodeInput, NodeReply};
 use crate::rng::Purpose;
 use crate::world::World;
@@ -53,43 +54,13 @@ impl World {
         if node.is_leader() && led_term != Some(node.term()) {
             self.checker.on_elected(id, node.term());
         }
-        // The server emits writes first. After them, the checker's copy of the log is current and
-        // can be used to validate sent messages and applied entries.
-        let mut synced = false;
-        loop {
-            let host = &mut self.hosts[host_index];
-            let Some(output) = host.poll() else {
-                if host.start_applying(self.now) {
-                    continue;
-                }
-                break;
-            };
-            if !synced && !matches!(output, Output::Write(_)) {
-                self.sync_checker_log(host_index, led_term);
-                synced = true;
-            }
-            match output {
-                Output::Write(write) => self.begin_write(host_index, write, led_term),
-                Output::Send(message) => self.send_message(message),
-                Output::SendSnapshot {
-                    message,
-                    snapshot,
-                    offset,
-                    size_bytes,
-                } => {
-                    let chunk = offset..offset.saturating_add(size_bytes);
-                    self.send_snapshot_chunk(host_index, message, &snapshot, chunk);
-                }
-                Output::Restore(snapshot) => self.restore_store(host_index, &snapshot),
-                Output::Apply { first, last } => self.apply(host_index, first, last),
-                Output::Read { read, .. } => self.finish_read(host_index, read, None),
-                Output::ReadRefused { read, reason } => {
-                    self.finish_read(host_index, read, Some(reason));
-                }
-            }
+        if let Some(snapshot) = self.hosts[host_index].node.installed_snapshot() {
+            self.checker.on_snapshot_installed(id, snapshot);
         }
-        if !synced {
+        if self.delays_poll(host_index) {
             self.sync_checker_log(host_index, led_term);
+        } else {
+            self.poll_node(host_index, led_term);
         }
         let new_role = self.hosts[host_index].node.role();
         if new_role != old_role {
@@ -112,10 +83,68 @@ impl World {
         self.hosts[host_index]
             .node
             .drain_notes(&mut self.event.notes);
+        if self.settings.options.api_fuzzing {
+            self.check_api(host_index);
+        }
     }
 
-    /// Reports log changes that no write has revealed. A server stops issuing writes while too many
-    /// are pending, so its log can change without one.
+    /// Polls a node and handles its outputs, until none is left or the loop is interrupted.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn poll_node(&mut self, host_index: usize, led_term: Option<Term>) {
+        if self.hosts[host_index].caller.unreported_snapshot.is_some() {
+            self.maybe_report_snapshot(host_index);
+        }
+        // The server emits writes first. After them, the checker's copy of the log is current and
+        // can be used to validate sent messages and applied entries.
+        let mut synced = false;
+        loop {
+            let host = &mut self.hosts[host_index];
+            let Some(output) = host.poll() else {
+                if host.start_applying(self.now) {
+                    continue;
+                }
+                break;
+            };
+            if !synced && !matches!(output, Output::Write(_)) {
+                self.sync_checker_log(host_index, led_term);
+                synced = true;
+            }
+            match output {
+                Output::Write(write) => self.begin_write(host_index, write, led_term),
+                // Messages are checked against the sender's log, which another input could change.
+                // The loop is therefore never interrupted between two messages.
+                Output::Send(message) => {
+                    self.send_message(message);
+                    continue;
+                }
+                Output::SendSnapshot {
+                    message,
+                    snapshot,
+                    offset,
+                    size_bytes,
+                } => {
+                    let chunk = offset..offset.saturating_add(size_bytes);
+                    self.send_snapshot_chunk(host_index, message, &snapshot, chunk);
+                    continue;
+                }
+                Output::Restore(snapshot) => self.restore_store(host_index, &snapshot),
+                Output::Apply { first, last } => self.apply(host_index, first, last),
+                Output::Read { read, .. } => self.finish_read(host_index, read, None),
+                Output::ReadRefused { read, reason } => {
+                    self.finish_read(host_index, read, Some(reason));
+                }
+            }
+            if self.interrupts_poll(host_index) {
+                break;
+            }
+        }
+        if !synced {
+            self.sync_checker_log(host_index, led_term);
+        }
+    }
+
+    /// Reports log changes that no write has revealed. A server issues writes only when it is
+    /// polled and not too many are pending, so its log can change without one.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn sync_checker_log(&mut self, host_index: usize, led_term: Option<Term>) {
         let host = &self.hosts[host_index];
@@ -129,28 +158,30 @@ impl World {
         let log = host.node.log();
         let term = host.node.term();
         let still_leader = led_term == Some(term) && host.node.is_leader();
-        let entries: Vec<_> = log
-            .range(log.base().index.next(), log.last().index)
-            .collect();
+        let indexes = log.base().index.next().0..=log.last().index.0;
+        let entries = indexes.filter_map(|index| log.get(Index(index)));
         self.checker
-            .resync_log(host.id, term, still_leader, entries.into_iter());
+            .resync_log(host.id, term, still_leader, entries);
     }
 
     /// Queues a write on the server's disk. `led_term` is the term in which the server was leader
     /// before the current input, if any.
     fn begin_write(&mut self, host_index: usize, write: Write, led_term: Option<Term>) {
+        let compact = write.compact.filter(|_| !self.skips_compaction(host_index));
+        let slowdown = self.write_slowdown(host_index, &write);
         let host = &mut self.hosts[host_index];
         let term = host.node.term();
         let mut entries = self.entry_buffers.pop().unwrap_or_default();
-        if let Some(log) = write.log {
-            entries.extend(host.node.log().range(log.first, log.last).cloned());
-        }
+        entries.extend(host.node.entries_of(&write).cloned());
+        let base = host.node.log().base().index;
+        let removes_stale_log = entries.is_empty() && write.log.is_some_and(|it| it.first <= base);
         let latency = host.disk.latency.unwrap_or(self.settings.disk);
         let key = [host.id.0, u64::from(host.incarnation), write.id.0, 0];
         let cache = &mut host.disk.latency_cache;
         let latency_us = self
             .rng
-            .sample_delay_us(Purpose::DiskLatency, key, latency, cache);
+            .sample_delay_us(Purpose::DiskLatency, key, latency, cache)
+            .saturating_mul(slowdown);
         let latency_us = host
             .disk
             .max_latency_us
@@ -159,17 +190,15 @@ impl World {
             id: write.id,
             hard_state: write.hard_state,
             snapshot: write.snapshot,
-            compact: write.compact,
+            compact,
             log: write.log,
             done_at: self.now.after_us(latency_us),
             entries,
             term,
             issued_in: self.events,
+            removes_stale_log,
         };
-        if let Some(snapshot) = write.installed() {
-            self.checker.on_snapshot_installed(host.id, snapshot);
-        }
-        if let Some(log) = write.log {
+        if let Some(log) = write.log.filter(|_| !removes_stale_log) {
             let still_leader = led_term == Some(term) && host.node.is_leader();
             self.checker
                 .on_log_changed(host.id, term, still_leader, log.first, &write.entries);
@@ -181,6 +210,9 @@ impl World {
         if self.hosts[host_index].disk.state() == DiskState::Failing {
             return self.fail_write(host_index);
         }
+        if self.settings.options.api_fuzzing {
+            self.check_crash_recovery(host_index);
+        }
         let host = &mut self.hosts[host_index];
         let on_write = |write: &_| self.checker.on_write_completed(host.id, write);
         let Some(write) = host.disk.finish(on_write) else {
@@ -191,23 +223,22 @@ impl World {
             server: self.hosts[host_index].id,
             write: write.id,
         };
-        let reply = self.drive(host_index, NodeInput::Written(write.id));
-        debug_assert_eq!(
-            reply,
-            NodeReply::Accepted,
-            "the disk reports writes that were issued"
-        );
+        self.report_write(host_index, write.id);
         self.entry_buffers.push(write.entries);
     }
 
-    /// Handles a host's deadline: completes the state machine's work if that is due, and otherwise
-    /// fires the server's timer.
+    /// Handles a host's deadline: completes the state machine's work or a delayed poll if one is
+    /// due, and otherwise fires the server's timer.
     pub(crate) fn on_deadline(&mut self, host_index: usize) {
         let now = self.now;
         let host = &mut self.hosts[host_index];
         if let Some((_, last)) = host.applying.take_if(|(done_at, _)| *done_at <= now) {
             self.event.kind = EventKind::Applied { server: host.id };
             host.apply_up_to(now, last);
+            return self.drain_outputs(host_index);
+        }
+        if host.caller.poll_at.is_some_and(|poll_at| poll_at <= now) {
+            self.event.kind = EventKind::Polled { server: host.id };
             return self.drain_outputs(host_index);
         }
         self.event.kind = EventKind::DeadlinePassed {
@@ -227,8 +258,9 @@ impl World {
         let image = self.hosts[host_index].disk.image(snapshot);
         let bytes = image.and_then(|image| image.get(chunk.start as usize..chunk.end as usize));
         if bytes.is_none() && !chunk.is_empty() {
-            debug_assert!(false, "snapshots in use stay on the disk");
-            return;
+            return self
+                .checker
+                .check_contract(message.from, "Server::snapshots_in_use", false);
         }
         self.send_message(message.with_data(bytes.unwrap_or_default().to_vec()));
     }
@@ -238,7 +270,7 @@ impl World {
         let host = &mut self.hosts[host_index];
         let image = host.disk.image(snapshot);
         host.store = image
-            .and_then(|image| Store::from_image(image))
+            .and_then(|image| load_image(image))
             .unwrap_or_default();
         // The results of commands covered by the snapshot are unknown, so their clients get no
         // response.
@@ -254,26 +286,36 @@ impl World {
     /// Takes a snapshot of a server's state machine. Returns `false` if there is nothing new to
     /// include.
     pub(crate) fn take_snapshot(&mut self, host_index: usize) -> bool {
-        let host = &mut self.hosts[host_index];
-        let witness = !host.node.has_commands();
-        let image: Arc<[u8]> = if witness {
-            Arc::default()
-        } else {
-            let sessions = self
-                .settings
-                .options
-                .rules
-                .is_enabled(Rule::SessionsInSnapshot);
-            host.store.image(sessions).into()
-        };
+        let (index, image) = self.serialize_store(host_index);
+        self.report_snapshot(host_index, index, image)
+    }
+
+    /// Returns a server's last applied index and the serialized state machine at that index.
+    pub(super) fn serialize_store(&self, host_index: usize) -> (Index, Arc<[u8]>) {
+        let host = &self.hosts[host_index];
         let index = host.node.last_applied();
+        if !host.node.has_commands() {
+            return (index, Arc::default());
+        }
+        let rules = self.settings.options.rules;
+        let image = host.store.image(rules.is_enabled(Rule::SessionsInSnapshot));
+        (index, self.vary_image(host, image).into())
+    }
+
+    /// Tells a server about the snapshot `image` at `index`. Returns whether it accepted it.
+    pub(super) fn report_snapshot(
+        &mut self,
+        host_index: usize,
+        index: Index,
+        image: Arc<[u8]>,
+    ) -> bool {
+        let host = &mut self.hosts[host_index];
         let size_bytes = image.len() as u64;
         let reply = host.step(self.now, NodeInput::Compact { index, size_bytes });
         let NodeReply::Compacted(snapshot) = reply else {
             return false;
         };
-        let digest = Store::from_image(&image).map(|store| store.digest());
-        let digest = digest.filter(|_| !witness);
+        let digest = load_image(&image).map(|store| store.digest());
         self.checker.on_snapshot_taken(host.id, &snapshot, digest);
         let in_use: Vec<Arc<Snapshot>> = host.node.snapshots_in_use().cloned().collect();
         host.disk.store_image(snapshot, image, |old| {
@@ -309,7 +351,9 @@ impl World {
             .snapshot()
             .map_or(0, |snapshot| snapshot.last.index.0);
         let interval = self.settings.options.snapshot_every;
-        if interval.is_some_and(|interval| last.0.saturating_sub(covered) >= interval) {
+        if interval.is_some_and(|interval| last.0.saturating_sub(covered) >= interval)
+            && !self.snapshots_in_background(host_index)
+        {
             self.take_snapshot(host_index);
         }
     }

@@ -10,6 +10,7 @@ use raftworks_core::{
 
 use crate::check::safety::{Monitor, ObservedProgress, ObservedState};
 use crate::client::ClientId;
+use crate::node::caller::Caller;
 use crate::node::clock::Clock;
 use crate::node::command::{Command, CommandResult};
 use crate::node::disk::{Disk, DiskState};
@@ -62,6 +63,7 @@ pub struct Host {
     /// entries or snapshot that it is working on.
     pub(crate) apply_latency: ApplyLatency,
     pub(crate) applying: Option<(Time, Index)>,
+    pub(crate) caller: Caller,
     pub(crate) backup: Option<Box<Disk>>,
     /// The server's commit index when it last crashed.
     pub(crate) commit_at_crash: Index,
@@ -87,6 +89,7 @@ impl Host {
             busy_until: Time(0),
             apply_latency: ApplyLatency::default(),
             applying: None,
+            caller: Caller::default(),
             backup: None,
             commit_at_crash: Index(0),
         }
@@ -258,17 +261,27 @@ impl Host {
         false
     }
 
-    /// Returns the host's next timer: a disk write completion, or a deadline of the server or its
-    /// state machine.
+    /// Returns the time at which the oldest pending write completes. Completions wait while a poll
+    /// loop is interrupted, so that the checker compares each message with the disk contents that
+    /// released it.
+    pub(crate) fn next_write_at(&self) -> Option<Time> {
+        self.disk
+            .next_done_at()
+            .filter(|_| !self.caller.interrupted)
+    }
+
+    /// Returns the host's next timer: a disk write completion, a delayed poll, or a deadline of the
+    /// server or its state machine.
     pub(crate) fn next_timer(&self) -> Option<(Time, TimerKind)> {
         if !self.up || self.paused {
             return None;
         }
-        let write = self.disk.next_done_at();
+        let write = self.next_write_at();
         let write = write.map(|at| (at.after_us(self.slow_us), TimerKind::Write));
-        let deadline = match (self.deadline(), self.applying) {
-            (Some(at), Some((done_at, _))) => Some(at.min(done_at)),
-            (at, applying) => at.or(applying.map(|(done_at, _)| done_at)),
+        let applied = self.applying.map(|(done_at, _)| done_at);
+        let deadline = match (self.deadline(), applied, self.caller.poll_at) {
+            (deadline, None, None) => deadline,
+            (deadline, applied, poll) => [deadline, applied, poll].into_iter().flatten().min(),
         };
         let deadline = deadline.map(|at| (at, TimerKind::Deadline));
         match (write, deadline) {

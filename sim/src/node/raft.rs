@@ -1,5 +1,5 @@
-//! Wraps the Raft library's `Server` so that it can run on a simulated machine (a host). No other
-//! module of the simulator has access to the `Server`.
+//! Wraps the Raft library's `Server` so that it can run on a simulated machine (a host). Apart
+//! from the checks of its API, no other module of the simulator has access to the `Server`.
 //!
 //! The rest of the simulator treats a [`SimNode`] as a black box with two interfaces:
 //!
@@ -26,9 +26,9 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    Change, CommitStatus, Config, Configuration, Index, Log, Message, Mode, Note, Observer, Output,
-    Position, Progress, ReadId, ReadKind, ReadStatus, Role, Saved, Server, ServerId, Snapshot,
-    Term, Time, WriteId,
+    Change, CommitStatus, Config, Configuration, Entry, Index, Log, Message, Mode, Note, Observer,
+    Output, Position, Progress, ReadId, ReadKind, ReadStatus, Role, Saved, Server, ServerId,
+    Snapshot, Term, Time, Write, WriteId,
 };
 
 use crate::node::command::Command;
@@ -38,7 +38,9 @@ use crate::world::event::RequestRefusal;
 /// A Raft server in the simulated cluster. Read-only outside the simulator.
 #[derive(Clone, Debug)]
 pub struct SimNode {
-    server: Server<Command, NoteBuffer>,
+    pub(super) server: Server<Command, NoteBuffer>,
+    /// The latest time passed to the server.
+    pub(super) latest: Time,
 }
 
 /// A leader's replication state for one follower.
@@ -221,6 +223,8 @@ pub(crate) enum NodeInput {
     Message(Message<Command>),
     /// A disk write has become durable.
     Written(WriteId),
+    /// A disk write and all earlier ones have become durable.
+    WrittenUpTo(WriteId),
     /// Appends a client's command to the log.
     Propose(Command),
     /// Starts a linearizable read.
@@ -281,13 +285,17 @@ impl SimNode {
             server.expect("the settings are validated and the disk holds only what a server wrote");
         // Notes from startup, such as the first timer reset, belong to no event.
         *server.observer_mut() = NoteBuffer::new(server.id());
-        SimNode { server }
+        SimNode {
+            server,
+            latest: now,
+        }
     }
 
     /// Handles one input. Every input to a node goes through this function.
     // Callers pass a fixed variant, so inlining removes the `match`.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
+        self.latest = self.latest.max(now);
         let server = &mut self.server;
         let accepted = match input {
             NodeInput::Timer => {
@@ -296,6 +304,7 @@ impl SimNode {
             }
             NodeInput::Message(message) => server.receive(now, message).is_ok(),
             NodeInput::Written(write) => server.written(now, write).is_ok(),
+            NodeInput::WrittenUpTo(write) => server.written_up_to(now, write).is_ok(),
             NodeInput::Propose(command) => {
                 return match server.propose(now, command) {
                     Ok(position) => NodeReply::Proposed(position),
@@ -360,6 +369,19 @@ impl SimNode {
         self.server.poll()
     }
 
+    /// Returns the entries that `write` appends.
+    pub(crate) fn entries_of(&self, write: &Write) -> impl Iterator<Item = &Entry<Command>> {
+        self.server.entries_of(write)
+    }
+
+    /// Returns the snapshot that the node has installed since its notes were last drained.
+    #[inline]
+    pub(crate) fn installed_snapshot(&mut self) -> Option<&Arc<Snapshot>> {
+        let mut notes = self.server.observer_mut().notes.iter();
+        let installed = notes.any(|(_, note)| matches!(note, Note::SnapshotInstalled { .. }));
+        self.server.snapshot().filter(|_| installed)
+    }
+
     /// Appends the notes recorded since the last call to `notes`.
     pub(crate) fn drain_notes(&mut self, notes: &mut Vec<(ServerId, Note)>) {
         let buffered = &mut self.server.observer_mut().notes;
@@ -402,7 +424,7 @@ fn snapshot_progress((snapshot, received_bytes): (&Arc<Snapshot>, u64)) -> Snaps
 
 /// An observer that buffers a server's notes until they are attached to an event.
 #[derive(Clone, Debug)]
-struct NoteBuffer {
+pub(super) struct NoteBuffer {
     server: ServerId,
     notes: Vec<(ServerId, Note)>,
 }

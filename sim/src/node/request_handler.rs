@@ -181,11 +181,10 @@ impl World {
         refusal: Option<ReadRefusal>,
     ) {
         let host = &mut self.hosts[host_index];
-        let Some(position) = host
-            .pending_reads
-            .iter()
-            .position(|pending| pending.read == read)
-        else {
+        let position = host.pending_reads.iter().position(|it| it.read == read);
+        self.checker
+            .check_contract(host.id, "Server::read", position.is_some());
+        let Some(position) = position else {
             return;
         };
         let pending = host.pending_reads.remove(position);

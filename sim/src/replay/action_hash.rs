@@ -171,6 +171,8 @@ fn add_setting(digest: &mut Digest, setting: Setting) {
         Setting::Protection(protection) => digest.add_all(&[20, protection as u64]),
         Setting::ElectionTimeout(timeout) => add_delay(tagged(digest, 21), timeout),
         Setting::Heartbeat(us) => digest.add_all(&[22, us]),
+        Setting::PollDelay(us) => digest.add_all(&[23, us]),
+        Setting::ApiFuzzing(on) => digest.add_all(&[24, on.into()]),
     }
 }
 

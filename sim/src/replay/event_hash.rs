@@ -49,6 +49,10 @@ impl World {
                 digest.add_all(&[time, 8, write.0]);
                 Some(*server)
             }
+            EventKind::Polled { server } => {
+                digest.add_all(&[time, 10]);
+                Some(*server)
+            }
             EventKind::Applied { server } => {
                 digest.add_all(&[time, 9]);
                 Some(*server)

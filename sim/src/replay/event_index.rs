@@ -345,7 +345,9 @@ fn summarize(event: &Event, world: &World) -> EventSummary {
             };
             summarize_message(&mut summary, world, *message, packet);
         }
-        EventKind::DeadlinePassed { server } | EventKind::Applied { server } => {
+        EventKind::DeadlinePassed { server }
+        | EventKind::Applied { server }
+        | EventKind::Polled { server } => {
             summary.tag = EventTag::Deadline;
             summary.lane = lane_of(world, Address::Server(*server));
         }

@@ -36,6 +36,8 @@ pub(crate) enum Purpose {
     OverflowDrop = 34,
     /// Portion of a torn write that survives a crash.
     TornWrite = 35,
+    /// A host's choices in how it calls the core's API.
+    ApiUsage = 36,
     /// Choice of the quorum to heal in the recovery phase, and of the other servers' faults.
     Recovery = 40,
     /// Scenario generation by the fuzzer.

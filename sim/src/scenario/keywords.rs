@@ -155,7 +155,7 @@ pub(super) const CLOCK_FAULTS: [(&str, u8); 4] =
     [("rate", 0), ("ahead", 1), ("back", 2), ("right", 3)];
 
 /// Raft options.
-pub(super) const OPTIONS: [&str; 18] = [
+pub(super) const OPTIONS: [&str; 20] = [
     "pre-vote",
     "check-quorum",
     "check-disk",
@@ -172,6 +172,8 @@ pub(super) const OPTIONS: [&str; 18] = [
     "read-timeout",
     "apply",
     "load",
+    "poll-delay",
+    "api-fuzzing",
     "limit",
     "protection",
 ];

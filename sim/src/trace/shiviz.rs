@@ -72,7 +72,8 @@ fn hosts_of(event: &Event) -> Vec<Address> {
         EventKind::Delivered { message, .. } => hosts.push(message.to),
         EventKind::DeadlinePassed { server }
         | EventKind::Written { server, .. }
-        | EventKind::Applied { server } => {
+        | EventKind::Applied { server }
+        | EventKind::Polled { server } => {
             hosts.push(Address::Server(*server));
         }
         EventKind::ClientActed { client } => hosts.push(Address::Client(*client)),
@@ -101,6 +102,7 @@ fn description(event: &Event, host: Address) -> String {
         EventKind::Lost { message, .. } => format!("loses {message}"),
         EventKind::DeadlinePassed { .. } => "its timer runs out".to_owned(),
         EventKind::Written { write, .. } => format!("has finished write {}", write.0),
+        EventKind::Polled { .. } => "handles a batch of outputs".to_owned(),
         EventKind::Applied { .. } => "has applied what it worked on".to_owned(),
         EventKind::Acted { action, .. } => action.to_string(),
         _ => "acts".to_owned(),

@@ -87,6 +87,7 @@ impl World {
             // No leader created this entry, so the write counts toward no quorum.
             term: Term(0),
             issued_in: self.event.number,
+            removes_stale_log: false,
         });
         disk.finish(|write| self.checker.on_write_completed(id, write));
         self.checker.on_forced_reconfiguration(id);

@@ -92,6 +92,11 @@ pub enum EventKind {
         /// The server that owns the state machine.
         server: ServerId,
     },
+    /// A server was polled for the outputs of a batch of inputs.
+    Polled {
+        /// The server that was polled.
+        server: ServerId,
+    },
     /// A client's timer fired, starting a new operation or timing out a pending one.
     ClientActed {
         /// The client whose timer fired.

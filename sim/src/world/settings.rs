@@ -152,6 +152,11 @@ pub struct Options {
     pub limits: Vec<(ResourceLimit, u64)>,
     /// The latency of the state machines.
     pub apply_latency: ApplyLatency,
+    /// The maximum time from an input until the server is polled for its outputs, in microseconds.
+    /// Inputs that arrive in the meantime are batched.
+    pub poll_delay_us: u64,
+    /// Whether hosts use the freedoms of the core's API at random, and check its results.
+    pub api_fuzzing: bool,
     /// Per-server overrides of cluster-wide settings.
     pub overrides: Vec<(ServerId, ServerOverride)>,
     /// The Raft rules that are disabled. With any rule disabled, Raft's guarantees no longer apply.
@@ -264,6 +269,8 @@ impl Default for Options {
             read_timeout_us: None,
             limits: Vec::new(),
             apply_latency: ApplyLatency::default(),
+            poll_delay_us: 0,
+            api_fuzzing: false,
             overrides: Vec::new(),
             rules: Rules::default(),
             protection: Protection::Off,
@@ -308,6 +315,10 @@ pub enum Setting {
     Apply(u64),
     /// Sets [`ApplyLatency::load_us`] for all servers.
     Load(u64),
+    /// Sets [`Options::poll_delay_us`].
+    PollDelay(u64),
+    /// Sets [`Options::api_fuzzing`].
+    ApiFuzzing(bool),
     /// Sets one of [`Options::overrides`].
     Override(ServerId, ServerOverride),
     /// Enables (`true`) or disables one of [`Options::rules`].
@@ -350,6 +361,8 @@ impl ClusterSettings {
             }
             Setting::Apply(us) => options.apply_latency.apply_us = us,
             Setting::Load(us) => options.apply_latency.load_us = us,
+            Setting::PollDelay(us) => options.poll_delay_us = us,
+            Setting::ApiFuzzing(on) => options.api_fuzzing = on,
             Setting::Override(server, custom) => {
                 let replaced = |other: &(ServerId, ServerOverride)| {
                     other.0 == server && custom.replaces(other.1)
@@ -396,6 +409,8 @@ impl ClusterSettings {
             Setting::Chunk(options.chunk_bytes),
             Setting::Apply(options.apply_latency.apply_us),
             Setting::Load(options.apply_latency.load_us),
+            Setting::PollDelay(options.poll_delay_us),
+            Setting::ApiFuzzing(options.api_fuzzing),
             Setting::Protection(options.protection),
         ];
         let priorities = options.priorities.iter();

@@ -19,6 +19,8 @@ pub enum UpcomingKind {
     Write(ServerId, WriteId),
     /// A state machine finishes applying an entry or loading a snapshot.
     Applied(ServerId),
+    /// A server is polled for the outputs of a batch of inputs.
+    Poll(ServerId),
     /// A server's election or heartbeat timer fires.
     Deadline(ServerId),
     /// A message is delivered or lost.
@@ -124,7 +126,7 @@ impl World {
 /// with deadlines.
 fn push_host_events(index: u64, host: &Host, events: &mut Vec<PendingEvent>) {
     let running = !host.paused;
-    let mut earliest = host.disk.next_done_at().filter(|_| running);
+    let mut earliest = host.next_write_at().filter(|_| running);
     for write in host.disk.pending() {
         earliest = earliest.map(|time| time.max(write.done_at));
         let time = earliest.map(|time| time.after_us(host.slow_us));
@@ -133,6 +135,10 @@ fn push_host_events(index: u64, host: &Host, events: &mut Vec<PendingEvent>) {
     if let Some((done_at, _)) = host.applying {
         let time = Some(done_at).filter(|_| running);
         events.push((time, 1, 1, index, UpcomingKind::Applied(host.id)));
+    }
+    if let Some(poll_at) = host.caller.poll_at {
+        let time = Some(poll_at).filter(|_| running);
+        events.push((time, 1, 1, index, UpcomingKind::Poll(host.id)));
     }
     let deadline = host.deadline();
     if deadline.is_some() || !running {

@@ -287,7 +287,7 @@ impl NaiveChecker {
         if !new.is_same_incarnation(old) {
             if old.incarnation != new.incarnation || old.up != new.up {
                 self.check(Property::TermMonotonicity, new.term == new.disk_term);
-                self.last_applied.insert(new.id, 0);
+                self.last_applied.insert(new.id, new.disk_applied);
             }
             return;
         }

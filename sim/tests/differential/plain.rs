@@ -14,6 +14,7 @@ pub(crate) fn affects(event: &Event, server: ServerId) -> bool {
         EventKind::DeadlinePassed { server: other }
         | EventKind::Written { server: other, .. }
         | EventKind::Applied { server: other }
+        | EventKind::Polled { server: other }
         | EventKind::WriteFailed { server: other, .. } => *other == server,
         EventKind::Lost { .. } | EventKind::ClientActed { .. } | EventKind::Narrated => false,
         EventKind::Acted { .. } => true,

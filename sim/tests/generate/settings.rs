@@ -32,6 +32,8 @@ pub(super) fn setting() -> impl Strategy<Value = Setting> {
         (1..9_000_u64).prop_map(Setting::ReadTimeout),
         (0..9_000_u64).prop_map(Setting::Apply),
         (0..9_000_u64).prop_map(Setting::Load),
+        (0..9_000_u64).prop_map(Setting::PollDelay),
+        any::<bool>().prop_map(Setting::ApiFuzzing),
         (prop::sample::select(&LIMITS[..]), 1..=99_u64)
             .prop_map(|(limit, max)| Setting::Limit(limit, max)),
         prop::sample::select(&PROTECTIONS[..]).prop_map(Setting::Protection),

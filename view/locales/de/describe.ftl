@@ -15,6 +15,9 @@ event-write-failed = Auf der Platte von Server { $server } ist ein Schreiben mis
 event-applied = Server { $server } hat fertig angewendet, woran er gearbeitet hat.
     .paper = Zustandsmaschine
     .section = §5.3
+event-polled = Server { $server } verarbeitet die Ausgaben zu einem Bündel von Eingaben.
+    .paper = Batching
+    .section = Dissertation 10.2.2
 event-narrated = Die Geschichte geht weiter.
     .paper = Szenario
     .section = { "" }
@@ -497,6 +500,8 @@ property-storage-rules = Ein Server schreibt jede Änderung auf die Platte und v
     .also = verlorener Schreibvorgang, Dauerhaftigkeit, Wiederherstellung, Kompaktierung
 property-timers-and-limits = Timer laufen pünktlich ab, und die eingestellten Limits werden eingehalten.
     .also = Timeout, Heartbeat, CheckQuorum, Flusskontrolle
+property-api-contract = Die Bibliothek beantwortet Abfragen korrekt, lehnt ungültige Aufrufe ab und übersteht unvollständige Schreibvorgänge.
+    .also = API, Vertrag, Wiederherstellung
 
 ## Violations
 
@@ -538,6 +543,7 @@ violation-configuration = seine Konfiguration ist nicht die an diesem Eintrag
 violation-state = sein Zustand ist nicht, was das Log bis dorthin ergibt
 violation-lowers-indices = er bringt den Server hinter das zurück, was er angewendet hatte
 violation-suffix = das Log, das danach weitergeht, hat eine andere Geschichte
+violation-api-contract = { $item } verhält sich auf Server { $server } nicht wie dokumentiert
 violation-applied-differently = Server { $server } hat einen anderen Eintrag { $index } angewendet als ein Server vor ihm
 violation-states-differ = die Zustandsmaschine von Server { $server } ist nach Eintrag { $index } eine andere als die eines Servers vor ihm
 violation-applied-out-of-turn = Server { $server } hat Eintrag { $index } nach Eintrag { $before } angewendet

@@ -52,6 +52,7 @@ panel-waits = wartet
 panel-more-comes = Später noch { $count }.
 panel-coming-write = Die Platte von Server { $server } beendet ein Schreiben.
 panel-coming-applied = Server { $server } hat etwas fertig angewendet.
+panel-coming-poll = Server { $server } verarbeitet seine ausstehenden Ausgaben.
 panel-coming-heartbeats = Server { $server }, der Leader, sendet Heartbeats.
 panel-coming-timeout = Das Wahl-Timeout von Server { $server } läuft ab.
 panel-coming-retry = { $client } stellt die nächste Anfrage oder verliert die Geduld.

@@ -15,6 +15,9 @@ event-write-failed = A write on server { $server }'s disk failed. It stops: what
 event-applied = Server { $server } is done with what it had to apply.
     .paper = state machine
     .section = §5.3
+event-polled = Server { $server } handles the outputs of a batch of inputs.
+    .paper = batching
+    .section = dissertation 10.2.2
 event-narrated = The story goes on.
     .paper = scenario
     .section = { "" }
@@ -498,6 +501,8 @@ property-storage-rules = A server writes every change to disk and relies only on
     .also = lost write, durability, recovery, compaction
 property-timers-and-limits = Timers expire on time, and the configured limits hold.
     .also = timeout, heartbeat, CheckQuorum, flow control
+property-api-contract = The library answers queries correctly, refuses invalid calls and recovers from torn writes.
+    .also = API, contract, crash recovery
 
 ## Violations
 
@@ -539,6 +544,7 @@ violation-configuration = its configuration is not the one at that entry
 violation-state = its state differs from the result of applying the log
 violation-lowers-indices = it rolls back entries that the server had applied
 violation-suffix = the entries after it belong to a conflicting log
+violation-api-contract = { $item } does not behave as documented on server { $server }
 violation-applied-differently = server { $server } applied a different entry at index { $index } than another server did
 violation-states-differ = the state machine of server { $server } differs from another server's after entry { $index }
 violation-applied-out-of-turn = server { $server } applied entry { $index } after entry { $before }

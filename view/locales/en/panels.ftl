@@ -52,6 +52,7 @@ panel-waits = waits
 panel-more-comes = { $count } more later.
 panel-coming-write = Server { $server }'s disk finishes a write.
 panel-coming-applied = Server { $server } is done applying something.
+panel-coming-poll = Server { $server } handles its pending outputs.
 panel-coming-heartbeats = Server { $server }, the leader, sends heartbeats.
 panel-coming-timeout = Server { $server }'s election timeout runs out.
 panel-coming-retry = { $client } asks its next request, or loses its patience.

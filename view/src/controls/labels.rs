@@ -238,6 +238,8 @@ pub fn option_text(setting: Setting) -> OptionText {
         Setting::Heartbeat(_) => option_text!("option-heartbeat"),
         Setting::Apply(_) => option_text!("option-apply"),
         Setting::Load(_) => option_text!("option-load"),
+        Setting::PollDelay(_) => option_text!("option-poll-delay"),
+        Setting::ApiFuzzing(_) => option_text!("option-api-fuzzing"),
         Setting::Protection(_) => option_text!("option-protection"),
         Setting::Override(_, server_override) => match server_override {
             ServerOverride::ElectionTimeout(_) => option_text!("option-election-timeout"),

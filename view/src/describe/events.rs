@@ -46,6 +46,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
         EventKind::DeadlinePassed { server } => sentence!("event-sends-heartbeats", server),
         EventKind::Written { server, .. } => sentence!("event-written", server),
         EventKind::WriteFailed { server, .. } => sentence!("event-write-failed", server),
+        EventKind::Polled { server } => sentence!("event-polled", server),
         EventKind::Applied { server } => sentence!("event-applied", server),
         EventKind::ClientActed { .. } => client_acted(event),
         EventKind::Narrated => sentence!("event-narrated"),

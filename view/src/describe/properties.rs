@@ -56,5 +56,6 @@ pub fn property_text(property: Property) -> PropertyText {
         Property::ReadRules => property_text!("property-read-and-lease-rules"),
         Property::StorageRules => property_text!("property-storage-rules"),
         Property::TimersAndLimits => property_text!("property-timers-and-limits"),
+        Property::ApiContract => property_text!("property-api-contract"),
     }
 }

@@ -19,6 +19,9 @@ pub fn detail(detail: &ViolationDetail) -> String {
     match detail {
         ViolationDetail::Aborted(reason) => abort_text(reason),
         ViolationDetail::PromiseBroken { server, promise } => promise_detail(*server, *promise),
+        &ViolationDetail::ContractBroken { server, item } => {
+            t!("violation-api-contract", item, server)
+        }
         ViolationDetail::TwoLeaders { .. }
         | ViolationDetail::TwoVotes { .. }
         | ViolationDetail::VoteNotDurable { .. }

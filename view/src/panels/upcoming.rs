@@ -128,6 +128,12 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
             row.selection = Selection::Server(*server);
             row
         }
+        UpcomingKind::Poll(server) => {
+            let mut row = empty_row(format!("poll-{server}"), "write");
+            row.text = t!("panel-coming-poll", server);
+            row.selection = Selection::Server(*server);
+            row
+        }
         UpcomingKind::Deadline(server) => deadline(run, *server),
         UpcomingKind::Message(id) => message(run, *id),
         UpcomingKind::Client(client) => {

@@ -84,8 +84,8 @@ fn restart_allowed(new: &AbstractState, host: &Host) -> bool {
     let covered = disk.snapshot().map_or(Index::ZERO, |s| s.last.index);
     new.hard_state == disk.hard_state()
         && new.role == Role::Follower
-        && new.commit == covered
-        && new.applied <= covered
+        && new.commit == covered.max(disk.applied())
+        && new.applied <= new.commit
         && new.log.len() as u64 >= covered.0
 }
 

@@ -279,7 +279,7 @@ impl Checker {
         if let Some(snapshot) = write.installed() {
             self.on_snapshot_persisted(server, snapshot);
         }
-        if let Some(log) = write.log {
+        if let Some(log) = write.log.filter(|_| !write.removes_stale_log) {
             self.on_log_persisted(server, write.term, log.first, &write.entries);
         }
     }

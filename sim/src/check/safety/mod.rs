@@ -1,4 +1,4 @@
-//! The invariant checker. It checks 29 properties during a simulation run, such as "each term has
+//! The invariant checker. It checks 30 properties during a simulation run, such as "each term has
 //! at most one leader". A `Property` is checked whenever an event could violate it.
 //!
 //! The checker shares no logic with the Raft implementation. It observes servers from the outside
@@ -135,6 +135,13 @@ impl Checker {
                     *abort_reason.expect("the check fails only after an abort"),
                 )
             });
+    }
+
+    /// Records whether `item`, a part of the core's API, behaved as documented.
+    pub(crate) fn check_contract(&mut self, server: ServerId, item: &'static str, holds: bool) {
+        self.results.check(Property::ApiContract, holds, || {
+            ViolationDetail::ContractBroken { server, item }
+        });
     }
 
     fn record(&self, server: ServerId) -> &ServerRecord {

@@ -29,7 +29,7 @@ impl Checker {
         self.faults.attacked = true;
     }
 
-    /// Checks the promises of a server whose outputs have all been handled.
+    /// Checks the promises of a server after an input or a poll.
     ///
     /// Does nothing after the run's first violation, because the promises assume correct peers.
     pub(crate) fn check_promises(&mut self, hosts: &mut [Host], host_index: usize) {

@@ -361,6 +361,16 @@ properties! {
         statement: "On a server's own clock, its timers expire neither early nor late. It stays \
                     within its configured limits, and refuses no proposal that they allow.",
     }
+    ApiContract {
+        number: "I30",
+        name: "API Contract",
+        key: "api-contract",
+        source: "-",
+        checked_at: "Read finished; with API fuzzing, also write completion and end of event",
+        cost: "O(1); O(log length) for a trial recovery",
+        statement: "The library's queries agree with the server's state and disk, invalid calls \
+                    are refused, and a server can recover from a crash at any step of a write.",
+    }
 }
 
 /// The severity of a failed check.

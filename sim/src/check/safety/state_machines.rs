@@ -132,6 +132,16 @@ impl Checker {
             });
     }
 
+    /// Returns whether a server's state machine reflects every command up to its applied index.
+    pub(crate) fn has_complete_state(&self, server: ServerId) -> bool {
+        !self.record(server).lacks_state
+    }
+
+    /// Records that a server restarted with a durable state machine, as of index `applied`.
+    pub(crate) fn on_state_recovered(&mut self, server: ServerId, applied: Index) {
+        self.record_mut(server).applied = applied;
+    }
+
     /// Checks a snapshot that a server has just taken. `digest` is the hash of its state machine,
     /// if it has one.
     pub(crate) fn on_snapshot_taken(

@@ -337,6 +337,13 @@ pub enum ViolationDetail {
         /// Promise that was broken.
         promise: Promise,
     },
+    /// A part of the core's API did not behave as documented.
+    ContractBroken {
+        /// Server on which it was used.
+        server: ServerId,
+        /// Name of the method or output.
+        item: &'static str,
+    },
     /// The run was aborted.
     Aborted(AbortReason),
     /// A response contradicts the committed log.
@@ -473,6 +480,9 @@ impl fmt::Display for ViolationDetail {
             | ViolationDetail::WrongResponse { .. }
             | ViolationDetail::NotLinearizable { .. }
             | ViolationDetail::StaleRead { .. } => fmt_client(self, f),
+            ViolationDetail::ContractBroken { server, item } => {
+                write!(f, "{item} does not behave as documented on server {server}")
+            }
             ViolationDetail::Aborted(reason) => reason.fmt(f),
             ViolationDetail::PromiseBroken { server, promise } => {
                 write!(f, "server {server} {}", promise.breach())

@@ -11,7 +11,8 @@ use crate::net::link::{LinkChange, LinkSettings};
 use crate::scenario::InitialLink;
 use crate::world::action::Selector;
 use crate::world::settings::{
-    ClusterSettings, DelayDistribution, MemberSettings, Options, ServerOverride, Setting,
+    ClusterSettings, DelayDistribution, MemberSettings, Options, ResourceLimit, ServerOverride,
+    Setting,
 };
 
 /// Cluster sizes to sample from, weighted toward those common in practice.
@@ -28,7 +29,8 @@ pub(super) fn generate(rng: SwarmRng, profile: &SwarmProfile) -> ClusterSettings
         &[3_000, 10_000, 40_000, 150_000, 400_000],
     );
     let max_write_us = rng.choose(SwarmPurpose::Disk, 0, &[0, 2_000, 2_000, 20_000, 100_000]);
-    let options = options(rng);
+    let mut options = options(rng);
+    vary_api_usage(rng, &mut options);
     // A leader gives up its lease once it attempts a leadership transfer.
     let leases = options.lease_drift_ppm.is_some() && !faults::transfers_enabled(rng);
     ClusterSettings {
@@ -60,8 +62,52 @@ pub(super) fn generate(rng: SwarmRng, profile: &SwarmProfile) -> ClusterSettings
     }
 }
 
-/// For some seeds, adds slow state machines, leader disk checks and overrides for one server.
+/// For some seeds, batches inputs, enables API fuzzing and tightens resource limits.
+fn vary_api_usage(rng: SwarmRng, options: &mut Options) {
+    let percent = |count, percent| rng.percent(SwarmPurpose::ApiUsage, count, percent);
+    options.api_fuzzing = percent(0, 50);
+    if percent(1, 40) {
+        let delays_us = [1_000, 5_000, 20_000, 60_000];
+        options.poll_delay_us = rng.choose(SwarmPurpose::ApiUsage, 1, &delays_us);
+    }
+    if !percent(2, 30) {
+        return;
+    }
+    // A command has about 25 bytes.
+    let limits = [
+        (ResourceLimit::MessageBytes, 1, 100),
+        (ResourceLimit::InFlightBytes, 1, 200),
+        (ResourceLimit::UncommittedEntries, 1, 8),
+        (ResourceLimit::UncommittedBytes, 1, 200),
+        (ResourceLimit::Reads, 1, 4),
+        (ResourceLimit::Snapshots, 1, 1),
+        (ResourceLimit::SnapshotParts, 1, 4),
+    ];
+    for ((limit, low, high), count) in limits.into_iter().zip(3..) {
+        if percent(count, 40) {
+            let max = rng.between(SwarmPurpose::ApiUsage, count, low, high);
+            options.limits.push((limit, max));
+        }
+    }
+}
+
+/// For some seeds, limits the log to little more than it needs between two snapshots.
+fn limit_log(rng: SwarmRng, cluster: &mut ClusterSettings) {
+    let options = &cluster.options;
+    // With API fuzzing, compaction can be postponed, so the log could stay full.
+    if let Some(interval) = options.snapshot_every
+        && !options.api_fuzzing
+        && rng.percent(SwarmPurpose::ApiUsage, 20, 15)
+    {
+        let max = interval + options.trailing + rng.between(SwarmPurpose::ApiUsage, 20, 1, 8);
+        cluster.set(Setting::Limit(ResourceLimit::LogEntries, max));
+    }
+}
+
+/// For some seeds, adds a log limit, slow state machines, leader disk checks and overrides for one
+/// server.
 pub(super) fn make_heterogeneous(rng: SwarmRng, cluster: &mut ClusterSettings) {
+    limit_log(rng, cluster);
     if !rng.percent(SwarmPurpose::Heterogeneous, 0, 15) {
         return;
     }

@@ -24,6 +24,7 @@ pub(super) enum SwarmPurpose {
     Priority = 13,
     Members = 14,
     Workload = 15,
+    ApiUsage = 19,
     Enabled = 20,
     Weight = 21,
     Period = 22,

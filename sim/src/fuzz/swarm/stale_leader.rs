@@ -95,6 +95,9 @@ pub(super) fn cluster(rng: SwarmRng, profile: &SwarmProfile, cluster: &mut Clust
     // Send one chunk at a time, so that a follower hears from the leader only through a long series
     // of snapshot chunks.
     if options.chunk_bytes == 1 {
+        options
+            .limits
+            .retain(|(limit, _)| *limit != ResourceLimit::SnapshotParts);
         options.limits.push((ResourceLimit::SnapshotParts, 1));
     }
     if profile.membership {

@@ -164,6 +164,8 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         "read-timeout" => Setting::ReadTimeout(positive_time_us(line)?),
         "apply" => Setting::Apply(time(line)?.0),
         "load" => Setting::Load(time(line)?.0),
+        "poll-delay" => Setting::PollDelay(time(line)?.0),
+        "api-fuzzing" => Setting::ApiFuzzing(on_or_off(line)?),
         "limit" => {
             let limit = line.require_one_of(SyntaxElement::LimitName, &LIMITS)?;
             let is_valid = |n: &u64| (1..1 << 32).contains(n);
@@ -278,6 +280,8 @@ impl Display for Setting {
             }
             Setting::Apply(us) => write!(f, "apply {}", DisplayMicros(us)),
             Setting::Load(us) => write!(f, "load {}", DisplayMicros(us)),
+            Setting::PollDelay(us) => write!(f, "poll-delay {}", DisplayMicros(us)),
+            Setting::ApiFuzzing(on) => write!(f, "api-fuzzing {}", on_off_keyword(on)),
             Setting::Override(server, server_override) => {
                 write!(f, "server {server} {server_override}")
             }

@@ -104,6 +104,7 @@ fn kind_and_fields(event: &Event) -> (&'static str, Value) {
             "write-failed",
             json!({ "server": server.0, "write": write.0 }),
         ),
+        EventKind::Polled { server } => ("polled", json!({ "server": server.0 })),
         EventKind::Applied { server } => ("applied", json!({ "server": server.0 })),
         EventKind::ClientActed { client } => ("client", json!({ "client": client.0 })),
         EventKind::Narrated => ("narrated", json!({})),

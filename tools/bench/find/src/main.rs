@@ -7,7 +7,7 @@
 //! enabled.
 //!
 //! The strategies cover different ground. A fuzzer run simulates ten seconds of one to seven
-//! servers with disks, clocks, clients, membership changes and snapshots, and checks 29 properties
+//! servers with disks, clocks, clients, membership changes and snapshots, and checks 30 properties
 //! and liveness. The model has three servers and five safety properties. Rules that do not affect
 //! the model are detected by taking the same steps with and without them, and are marked in the
 //! output.

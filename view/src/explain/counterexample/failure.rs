@@ -34,6 +34,7 @@ fn impact(property: Property) -> Impact {
         | Property::ExactlyOnce
         | Property::RealTimeOrder
         | Property::Linearizability
+        | Property::ApiContract
         | Property::RunsOn => Impact::Harm,
         Property::LeaderAppendOnly
         | Property::LogMatching

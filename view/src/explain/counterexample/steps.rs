@@ -29,6 +29,7 @@ impl KeyEvent {
             EventKind::DeadlinePassed { server }
             | EventKind::Written { server, .. }
             | EventKind::Applied { server }
+            | EventKind::Polled { server }
             | EventKind::WriteFailed { server, .. } => Some(*server),
             EventKind::Acted { groups, .. } => groups.iter().flatten().next().copied(),
             _ => None,

@@ -361,6 +361,7 @@ impl SequenceDiagram {
                 EventKind::Written { server, .. }
                 | EventKind::WriteFailed { server, .. }
                 | EventKind::Applied { server }
+                | EventKind::Polled { server }
                 | EventKind::DeadlinePassed { server },
                 _,
             ) => (number + 1, Some(Selection::Server(*server))),

@@ -273,7 +273,7 @@ impl Monitor {
                 rpc: Rpc::VoteRequest(_),
                 ..
             }) => !step.node.configuration().is_voter(config.id),
-            Input::Written(_) if self.elections.writing_vote => self.vote_is_durable(),
+            Input::Written(..) if self.elections.writing_vote => self.vote_is_durable(),
             _ => after.leads() && after.commit > before.commit,
         };
         let (earliest, latest) = &mut self.elections.timer;

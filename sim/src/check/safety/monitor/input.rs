@@ -15,7 +15,8 @@ use crate::node::raft::{NodeInput, SimNode};
 pub(crate) enum Input {
     Timer,
     Message(Received),
-    Written(WriteId),
+    /// The report that the writes from the first ID to the second are durable.
+    Written(WriteId, WriteId),
     Propose {
         size_bytes: u64,
     },
@@ -134,7 +135,8 @@ impl Input {
                     .any(|id| id == message.from),
                 rpc: Rpc::of(node, message),
             }),
-            NodeInput::Written(write) => Input::Written(*write),
+            NodeInput::Written(write) => Input::Written(*write, *write),
+            NodeInput::WrittenUpTo(write) => Input::Written(WriteId(0), *write),
             NodeInput::Propose(command) => Input::Propose {
                 size_bytes: command.size_bytes(),
             },

@@ -148,10 +148,10 @@ impl Monitor {
 
     pub(super) fn check_storage(&mut self, step: &Step<'_>) {
         match (step.input, step.reply) {
-            (Input::Written(id), _) => {
+            (Input::Written(first, last), _) => {
                 let pending = &mut self.storage.pending;
-                if let Some(write) = pending.iter_mut().find(|write| write.id == id) {
-                    write.reported = true;
+                for write in pending.iter_mut().take_while(|write| write.id <= last) {
+                    write.reported |= write.id >= first;
                 }
                 while let Some(write) = pending.front().filter(|write| write.reported) {
                     self.storage.durable_state = write.hard_state;
