@@ -151,7 +151,7 @@ impl Monitor {
             return;
         };
         let rounds = &self.leadership.rounds;
-        let sent = rounds.iter().rfind(|it| it.0 <= round).or(rounds.front());
+        let sent = rounds.iter().rev().take_while(|it| it.0 >= round).last();
         let sent_at = sent.map(|&(_, at)| at);
         let Some(follower) = self.leadership.follower(from) else {
             return;
@@ -492,7 +492,9 @@ impl Monitor {
             return self.check(Promise::LeaseTransfer, self.state.lease.is_none());
         };
         leadership.heartbeats_due &= !to;
+        // A snapshot chunk may have been held back since an earlier round.
         if !leadership.outbox_is_stale
+            && matches!(message.body, Body::AppendEntries { .. })
             && let Some(follower) = leadership.follower(message.to)
         {
             follower.round_after_ack.get_or_insert(round);
