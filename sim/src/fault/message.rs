@@ -118,3 +118,24 @@ impl World {
 fn halfway_time(message: &InFlightMessage) -> Time {
     Time(message.sent_at.0 + (message.arrives_at.0 - message.sent_at.0) / 2)
 }
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+    use std::sync::Arc;
+
+    use crate::{Scenario, Time, World};
+
+    #[test]
+    fn copy_of_a_message_from_an_earlier_term_gets_its_own_id() {
+        let text = "servers 2\nlatency 1s\nelection-timeout 5s..6s\ndisk 1ms\n\
+            at 1ms campaign 1\nat 10ms campaign 1\nat 20ms campaign 1\n\
+            at 30ms duplicate vote-request 1 from 1 to 2 in term 1\n\
+            at 40ms campaign 1\n\
+            at 50ms duplicate vote-request 1 from 1 to 2 in term 1\n";
+        let mut world = World::new(Arc::new(Scenario::parse(text).unwrap()), 1);
+        while world.next_event_by(Time(60_000)).is_some() {}
+        let ids: BTreeSet<_> = world.in_flight_messages().map(|it| it.id).collect();
+        assert_eq!(ids.len(), 6, "four requests and two copies: {ids:?}");
+    }
+}

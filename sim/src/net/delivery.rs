@@ -59,8 +59,15 @@ impl World {
     /// Sends a duplicate of `original` under a new sequence number.
     pub(crate) fn send_duplicate(&mut self, original: MessageId, packet: Packet) {
         let link_index = self.link_index(original.from, original.to);
-        let number = self.links[link_index].next_number(original.kind, original.term);
-        let id = MessageId { number, ..original };
+        let id = loop {
+            let link = &mut self.links[link_index];
+            let number = link.next_number(original.kind, original.term);
+            let id = MessageId { number, ..original };
+            // Numbers restart in each term, so one from an earlier term may still be in use.
+            if original.term >= link.term || self.queue.find(id).is_none() {
+                break id;
+            }
+        };
         let slot = self.enqueue_packet(link_index, id, packet, Some(original.number));
         if self.security.is_some() {
             self.apply_transport_security(slot, Some(original));

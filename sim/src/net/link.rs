@@ -139,7 +139,8 @@ pub struct Link {
     /// The time at which the last queued message finishes transmitting.
     free_at: Time,
     pub(crate) in_flight: u32,
-    term: Term,
+    /// The highest term of any message sent so far.
+    pub(super) term: Term,
     numbers: [u32; MESSAGE_KINDS.len()],
 }
 
