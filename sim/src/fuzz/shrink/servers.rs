@@ -5,10 +5,12 @@ use raftworks_core::ServerId;
 
 use super::passes::PassResult;
 use super::target_failure::FailurePoint;
+use crate::fault::{Fault, Topology};
 use crate::net::message::{Address, MessageId};
 use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use crate::security::attack::Attack;
 use crate::world::action::{Action, MemberChange, Selector};
-use crate::world::settings::MemberSettings;
+use crate::world::settings::{MemberSettings, Setting};
 
 /// Number of seeds tried per removal. Random values are keyed by server ID, so removing a server
 /// changes the timing of the run, and the failure may need another seed.
@@ -104,9 +106,6 @@ fn renumber_step(step: &mut ScenarioStep, removed: ServerId) -> bool {
 }
 
 /// Renumbers the servers in `action` and returns whether to keep it.
-///
-/// Faults and attacks are left unchanged. If one refers to a server that no longer exists, the
-/// candidate fails to parse.
 fn renumber_action(action: &mut Action, removed: ServerId) -> bool {
     let selectors = action.selectors_mut();
     if !selectors
@@ -130,14 +129,61 @@ fn renumber_action(action: &mut Action, removed: ServerId) -> bool {
         | Action::Change {
             change: MemberChange::Replace { members, .. },
             ..
-        } => {
+        }
+        | Action::Attack(Attack::ForgeChange(MemberChange::Replace { members, .. })) => {
             renumber_members(members, removed);
             !members.voters.is_empty()
         }
+        Action::Switch(Setting::Priority(id, _) | Setting::Override(id, _)) => {
+            renumber(id, removed)
+        }
+        Action::Fault(fault) => renumber_fault(fault, removed),
+        Action::Attack(attack) => renumber_attack(attack, removed),
         Action::Drop(id) | Action::Duplicate(id) | Action::Hold(id) | Action::Release(id) => {
             renumber_message(id, removed)
         }
         _ => true,
+    }
+}
+
+fn renumber_fault(fault: &mut Fault, removed: ServerId) -> bool {
+    let keep = |selector| renumber_selector(selector, removed);
+    match fault {
+        Fault::Clog { from, to } | Fault::Unclog { from, to } | Fault::Flap { from, to, .. } => {
+            keep(from) && keep(to)
+        }
+        Fault::Shape(Topology::Bridge(target))
+        | Fault::Crash { target, .. }
+        | Fault::Slow { target, .. }
+        | Fault::Backup(target)
+        | Fault::RollBack(target)
+        | Fault::Disk { target, .. }
+        | Fault::Clock { target, .. } => keep(target),
+        Fault::Delay(id, _) | Fault::Deliver(id) => renumber_message(id, removed),
+        Fault::Shape(Topology::Ring | Topology::Chain) => true,
+    }
+}
+
+fn renumber_attack(attack: &mut Attack, removed: ServerId) -> bool {
+    let keep = |selector| renumber_selector(selector, removed);
+    match attack {
+        Attack::Tap { from, to } => keep(from) && keep(to),
+        Attack::Replay(message)
+        | Attack::Alter { message, .. }
+        | Attack::Forge { message, .. }
+        | Attack::Hold(message)
+        | Attack::Release(message) => keep(&mut message.from) && keep(&mut message.to),
+        Attack::Redirect { message, to } => {
+            keep(&mut message.from) && keep(&mut message.to) && keep(to)
+        }
+        Attack::StealKeys(target)
+        | Attack::ForgeChange(
+            MemberChange::AddVoter(target)
+            | MemberChange::AddLearner(target)
+            | MemberChange::AddWitness(target)
+            | MemberChange::Remove(target),
+        ) => keep(target),
+        Attack::ForgeChange(_) | Attack::RenewKeys => true,
     }
 }
 
@@ -146,4 +192,39 @@ fn renumber_message(id: &mut MessageId, removed: ServerId) -> bool {
         Address::Server(server) => renumber(server, removed),
         Address::Client(_) => true,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::parse_action;
+
+    #[test]
+    fn faults_attacks_and_switches_follow_the_renumbering() {
+        let without_2 = |text: &str| {
+            let mut action = parse_action(text).expect(text);
+            renumber_action(&mut action, ServerId(2)).then_some(action)
+        };
+        for template in [
+            "clog 1 -> N",
+            "flap N -> 1 every 200ms up 60%",
+            "bridge N",
+            "crash N torn",
+            "slow N 5ms",
+            "disk N stuck",
+            "clock N rate 101%",
+            "deliver append 1 from 1 to N in term 1",
+            "switch priority N 5",
+            "switch server N campaign off",
+            "tap 1 -> N",
+            "replay append from 1 to N",
+            "forge remove N",
+            "steal-keys N",
+        ] {
+            let naming = |id| template.replace('N', id);
+            let expected = parse_action(&naming("2")).expect(template);
+            assert_eq!(without_2(&naming("3")), Some(expected), "{template}");
+            assert_eq!(without_2(&naming("2")), None, "{template}");
+        }
+    }
 }
