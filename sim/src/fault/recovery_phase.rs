@@ -103,7 +103,11 @@ impl World {
                 .filter(is_full_voter)
                 .all(has_commands)
         });
-        full_voters_can_lead && is_viable_quorum(&quorum, active)
+        // After a forced reconfiguration, only a server that has the new configuration can win.
+        let locked_out = active.first().map_or(0, |it| it.locked_out().len());
+        let mut hosts = quorum.iter().filter_map(|&id| self.host(id));
+        let is_known = hosts.any(|it| it.node().configuration().locked_out().count() >= locked_out);
+        full_voters_can_lead && is_known && is_viable_quorum(&quorum, active)
     }
 
     fn campaigns(&self, id: ServerId) -> bool {
@@ -115,7 +119,8 @@ impl World {
     ///
     /// These are the latest configuration that any server knows to be committed, and all later
     /// ones. Configurations in in-flight messages count too, because their sender may have lost
-    /// them.
+    /// them. A forced reconfiguration supersedes all earlier ones, so that the lost servers stay
+    /// down.
     pub(crate) fn active_configurations(&self) -> Vec<Members> {
         let mut all: BTreeMap<Index, Vec<Arc<Configuration>>> = BTreeMap::new();
         let mut committed = Index::ZERO;
@@ -147,6 +152,14 @@ impl World {
                 }
             }
         }
+        // Every forced reconfiguration adds to the locked-out servers, and later changes keep them.
+        let locked_out =
+            |config: &Arc<Configuration>| config.members().map_or(0, |it| it.locked_out().len());
+        let most = all.values().flatten().map(locked_out).max();
+        all.retain(|_, configurations| {
+            configurations.retain(|config| Some(locked_out(config)) == most);
+            !configurations.is_empty()
+        });
         // A snapshot records the configuration at its last index, but not the index at which that
         // configuration took effect.
         let last_committed = all.range(..=committed).next_back().map(|(index, _)| *index);

@@ -168,7 +168,8 @@ impl Shrinker {
             self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
         let candidate = Arc::new(candidate);
         let failure = self.target.reproduce(&candidate, max_events);
-        let Some(failure) = failure.filter(|failure| failure.missed == self.failure.missed) else {
+        let cause = |failure: &FailurePoint| (failure.missed, failure.forced_unsafely);
+        let Some(failure) = failure.filter(|failure| cause(failure) == cause(&self.failure)) else {
             return false;
         };
         self.best = candidate;

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use raftworks_core::Time;
 
 use crate::check::liveness::{self, LivenessRequirement};
-use crate::check::safety::{PROPERTIES, Property};
+use crate::check::safety::{PROPERTIES, Property, ViolationDetail};
 use crate::fuzz::swarm::{self, SwarmResult};
+use crate::node::host::Host;
 use crate::scenario::{Scenario, ScenarioStep};
 use crate::world::World;
 use crate::world::abort::AbortReason;
@@ -37,6 +38,9 @@ pub struct FailurePoint {
     pub detail: String,
     /// The liveness requirement that was missed, if this is a liveness failure.
     pub missed: Option<LivenessRequirement>,
+    /// Whether a forced reconfiguration lost committed entries or left a lost server running. That
+    /// can violate properties even without a bug.
+    pub forced_unsafely: bool,
 }
 
 impl ShrinkTarget {
@@ -151,6 +155,7 @@ impl ShrinkTarget {
                 time: violation.time,
                 detail: violation.to_string(),
                 missed: None,
+                forced_unsafely: is_forced_unsafely(world),
             });
         }
         let abort_reason = world
@@ -161,8 +166,17 @@ impl ShrinkTarget {
             time: world.now(),
             detail: abort_reason.to_string(),
             missed: None,
+            forced_unsafely: false,
         })
     }
+}
+
+fn is_forced_unsafely(world: &World) -> bool {
+    let hosts = world.hosts().iter();
+    let mut lost = hosts.flat_map(|host| host.node().configuration().locked_out());
+    let mut details = world.violations().iter().map(|it| &it.detail);
+    lost.any(|id| world.host(id).is_some_and(Host::is_up))
+        || details.any(|it| matches!(it, ViolationDetail::LostByForcedReconfiguration { .. }))
 }
 
 /// Returns the liveness failure of `scenario`, if it has a recovery phase and does not recover in
@@ -184,5 +198,6 @@ fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint>
         time: result.time,
         detail: verdict.to_string(),
         missed: verdict.missed().map(|result| result.requirement),
+        forced_unsafely: false,
     })
 }
