@@ -230,6 +230,16 @@ fn ineffective_actions_report_a_reason() {
 }
 
 #[test]
+fn servers_with_faulty_disks_cause_no_false_alarms() {
+    assert!(recovers(include_str!(
+        "reported/removed-server-with-a-full-disk.raft"
+    )));
+    assert!(recovers(include_str!(
+        "reported/reads-held-by-a-slow-disk.raft"
+    )));
+}
+
+#[test]
 fn recovery_allows_time_to_load_several_snapshots() {
     assert!(recovers(include_str!(
         "reported/two-snapshots-to-load.raft"

@@ -310,7 +310,7 @@ impl LivenessChecker {
     /// Fails an overdue requirement, unless a removed server is disrupting the cluster and no
     /// option protects against that.
     fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
-        if has_disruptive_server(world, &self.guarantee.healthy.servers) {
+        if has_disruptive_server(world, &self.guarantee) {
             self.bounds = None;
             return self.decide(None);
         }
@@ -408,8 +408,13 @@ fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
 
 /// Returns whether a removed server keeps starting elections, with neither pre-vote nor leader
 /// stickiness to protect the others (dissertation 4.2.3).
-fn has_disruptive_server(world: &World, quorum: &[ServerId]) -> bool {
-    let hosts = || quorum.iter().filter_map(|&id| world.host(id));
+fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
+    let ids = guarantee
+        .healthy
+        .servers
+        .iter()
+        .chain(&guarantee.faulty_disks);
+    let hosts = || ids.clone().filter_map(|&id| world.host(id));
     let latest = hosts().max_by_key(|host| host.node().commit_index());
     let removed = |host: &Host| {
         let excluded =
@@ -417,7 +422,10 @@ fn has_disruptive_server(world: &World, quorum: &[ServerId]) -> bool {
         excluded && host.node().may_campaign() && !host.node().config().pre_vote
     };
     let is_disruptable = |host: &Host| !host.node().config().leader_stickiness;
-    hosts().any(removed) && hosts().any(is_disruptable)
+    // A server that has adopted the removed server's term may never rejoin if its disk is slow:
+    // each new term discards the reply that would make the leader catch up.
+    let has_faulty_disk = !guarantee.faulty_disks.is_empty();
+    hosts().any(removed) && (has_faulty_disk || hosts().any(is_disruptable))
 }
 
 /// Returns whether the host has a complete state machine, which current and former witnesses do

@@ -98,7 +98,7 @@ impl Guarantee {
         let members = self
             .faulty_disks
             .iter()
-            .filter(|&&id| configuration.contains(id));
+            .filter(|&&id| leader.node().follower(id).is_some());
         let members = members.filter_map(|&id| world.host(id));
         let mut slow = members.filter(|host| host.disk().state() != DiskState::Stuck);
         commits.0 > 0

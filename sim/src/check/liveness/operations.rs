@@ -7,7 +7,7 @@
 //! The resource limits of the copy are lowered to one. An idle cluster uses none of its budgets, so
 //! this is harmless unless a budget has leaked.
 
-use raftworks_core::{Quorums, ServerId, Term};
+use raftworks_core::{Index, Quorums, ServerId, Term};
 
 use super::guarantee::{Guarantee, can_send, is_following, is_fully_connected};
 use super::{LivenessFailure, Operation};
@@ -20,11 +20,10 @@ use crate::world::event::{Effect, EventKind};
 use crate::world::settings::{MemberSettings, ResourceLimit, Setting};
 
 /// Limits on resources that an idle cluster does not use.
-const BUDGETS: [ResourceLimit; 4] = [
+const BUDGETS: [ResourceLimit; 3] = [
     ResourceLimit::UncommittedEntries,
     ResourceLimit::UncommittedBytes,
     ResourceLimit::InFlightBytes,
-    ResourceLimit::Reads,
 ];
 
 /// Limits that can legitimately refuse a write in an idle cluster.
@@ -46,6 +45,7 @@ pub(super) fn check(world: &World, guarantee: &Guarantee, leader: &Host, limit_u
     operator.quiesce()?;
     operator.write()?;
     operator.read()?;
+    operator.time_out_follower()?;
     operator.change_members()?;
     operator.abort_transfer()?;
     operator.transfer()
@@ -81,6 +81,10 @@ impl Operator<'_> {
         let budgets = BUDGETS.map(|limit| Setting::Limit(limit, 1));
         let capacities = CAPACITIES.map(|limit| Setting::Limit(limit, u64::MAX));
         let timeout = Setting::ReadTimeout(self.limit_us);
+        // A server with a slow disk may still be holding reads to forward.
+        if self.guarantee.faulty_disks.is_empty() {
+            self.act(Action::Switch(Setting::Limit(ResourceLimit::Reads, 1)));
+        }
         for setting in budgets.into_iter().chain(capacities).chain([timeout]) {
             self.act(Action::Switch(setting));
         }
@@ -138,6 +142,26 @@ impl Operator<'_> {
             )?;
         }
         Ok(())
+    }
+
+    /// Expires the election timer of a follower with PreVote, which must not depose the leader even
+    /// though its log is up to date.
+    fn time_out_follower(&mut self) -> Outcome {
+        let (followers, configuration) = (self.followers(), self.leader().node().configuration());
+        let is_outvoted = |&id: &ServerId| {
+            let supports = |other| Index((other != id && followers.contains(&other)).into());
+            id != self.leader
+                && self.host(id).node().config().pre_vote
+                && configuration.quorum_index(supports) > Index::ZERO
+        };
+        let Some(id) = self.choose(followers.iter().copied().filter(is_outvoted)) else {
+            return Ok(());
+        };
+        self.act(Action::TimeOut(id.into()));
+        let end = self.world.now().after_us(self.limit_us);
+        // A heartbeat could end the pre-vote early, which only makes this test weaker.
+        while self.check_leader().is_err() && self.world.next_event_by(end).is_some() {}
+        self.check_leader()
     }
 
     /// Promotes a learner or demotes a voter, and then reverts that by joint consensus.
@@ -199,16 +223,23 @@ impl Operator<'_> {
     fn change(&mut self, change: MemberChange) -> Outcome {
         let by = Some(self.leader.into());
         let accepted = self.act(Action::Change { change, by });
+        // A transfer postpones the end of a joint configuration, but must not prevent it.
+        if let Some(target) = self.unreachable_voter() {
+            self.start_transfer(target);
+        }
         self.wait_for(Operation::ChangeMembers(self.leader), |operator| {
             let leader = operator.leader().node();
             let is_committed = leader.configuration_index() <= leader.commit_index();
-            accepted && is_committed && !leader.configuration().is_joint()
+            accepted
+                && is_committed
+                && leader.transfer_target().is_none()
+                && !leader.configuration().is_joint()
         })?;
         self.write()
     }
 
-    /// Starts a transfer to a voter that cannot receive it, and waits for the leader to give up.
-    fn abort_transfer(&mut self) -> Outcome {
+    /// Picks a voter that cannot receive the leader's messages.
+    fn unreachable_voter(&self) -> Option<ServerId> {
         let voters = self
             .leader()
             .node()
@@ -216,9 +247,14 @@ impl Operator<'_> {
             .voters()
             .iter()
             .copied();
-        let deaf =
-            voters.filter(|&id| !self.host(id).is_up() || !can_send(&self.world, self.leader, id));
-        let Some(target) = self.choose(deaf) else {
+        self.choose(
+            voters.filter(|&id| !self.host(id).is_up() || !can_send(&self.world, self.leader, id)),
+        )
+    }
+
+    /// Starts a transfer to an unreachable voter, and waits for the leader to give up.
+    fn abort_transfer(&mut self) -> Outcome {
+        let Some(target) = self.unreachable_voter() else {
             return Ok(());
         };
         // The leader refuses a witness as the target, and must accept writes in that case too.

@@ -10,7 +10,9 @@ use raftworks_core::ServerId;
 use super::rng::{SwarmPurpose, SwarmRng};
 use crate::fault::{DiskFault, Fault};
 use crate::world::action::{Action, Selector};
-use crate::world::settings::{ClusterSettings, DelayDistribution, Setting};
+use crate::world::settings::{
+    ClusterSettings, DelayDistribution, ResourceLimit, ServerOverride, Setting,
+};
 
 /// Longest time from healing to the lasting faults, in microseconds. A new leader usually exists by
 /// then.
@@ -26,14 +28,19 @@ pub(super) fn steps(rng: SwarmRng, start_us: u64, cluster: &ClusterSettings) -> 
     };
     let kind = generator.between(0, 9);
     let (options, faults) = match kind {
-        0..=2 => return vec![(start_us, Action::Settle)],
+        0..=1 => return vec![(start_us, Action::Settle)],
+        // The servers that stay faulty must not occupy the only slot for snapshot transfers.
+        2 => {
+            let one_slot = Action::Switch(Setting::Limit(ResourceLimit::Snapshots, 1));
+            return vec![(start_us, one_slot), (start_us, Action::Settle)];
+        }
         // A smaller cluster tolerates no fault.
         _ if kind == 3 || cluster.servers < 3 => (Vec::new(), Vec::new()),
         4..=5 => (
             vec![Setting::PreVote(true), Setting::CheckQuorum(true)],
             generator.partial_connectivity(),
         ),
-        6..=7 => (vec![Setting::CheckDisk(true)], generator.faulty_disk()),
+        6..=7 => generator.faulty_disk(cluster),
         _ => (Vec::new(), generator.lost_server()),
     };
     let faults_us = start_us + generator.between(0, 2) * MAX_DELAY_US.min(start_us) / 2;
@@ -78,14 +85,27 @@ impl Generator {
         cuts
     }
 
-    fn faulty_disk(&mut self) -> Vec<Action> {
+    /// Returns the settings to switch to, and the faults.
+    fn faulty_disk(&mut self, cluster: &ClusterSettings) -> (Vec<Setting>, Vec<Action>) {
         let fault = match self.between(0, 2) {
             0 => DiskFault::Stuck,
             1 => DiskFault::Full,
             _ => DiskFault::Latency(DelayDistribution::exactly(self.between(401, 1_500) * 1_000)),
         };
         let target = self.target();
-        self.with_transfer(target.clone(), Action::Fault(Fault::Disk { target, fault }))
+        let mut settings = vec![Setting::CheckDisk(true)];
+        // Let the faulty server always time out first. Leases need equal timeouts.
+        if let Selector::Server(victim) = target
+            && cluster.options.lease_drift_ppm.is_none()
+        {
+            let long =
+                ServerOverride::ElectionTimeout(DelayDistribution::between(1_600_000, 2_000_000));
+            let others = (1..=self.servers).map(ServerId).filter(|&id| id != victim);
+            settings.extend(others.map(|id| Setting::Override(id, long)));
+        }
+        let faults =
+            self.with_transfer(target.clone(), Action::Fault(Fault::Disk { target, fault }));
+        (settings, faults)
     }
 
     fn lost_server(&mut self) -> Vec<Action> {
