@@ -286,14 +286,16 @@ fn commit_allowed(
             new.commit == verified.min(*commit)
         }
         Some(Body::InstallSnapshot { snapshot, .. }) => new.commit == snapshot.last.index,
-        _ => new.role != Role::Leader && old.role == Role::Leader || quorum_committed(new, host),
+        _ => {
+            new.role != Role::Leader && old.role == Role::Leader || quorum_committed(old, new, host)
+        }
     };
     grows && reason
 }
 
 /// Returns whether the leader's new commit index is an entry of its own term that a quorum has
 /// stored (§5.4.2).
-fn quorum_committed(new: &AbstractState, host: &Host) -> bool {
+fn quorum_committed(old: &AbstractState, new: &AbstractState, host: &Host) -> bool {
     let node = host.node();
     let stores = |id: ServerId| {
         let follower = node.follower(id);
@@ -302,9 +304,7 @@ fn quorum_committed(new: &AbstractState, host: &Host) -> bool {
     };
     let configuration = node.configuration();
     // The commit may have used a joint configuration that the leader left in this same event.
-    let joint = configuration
-        .members()
-        .is_some_and(|_| node.configuration_index() > new.commit && !configuration.is_joint());
+    let joint = old.joint && !new.joint && node.configuration_index() > new.commit;
     let own_term = new.term_at(new.commit) == Some(new.term());
     own_term && new.role == Role::Leader && (joint || has_quorum(configuration, &stores, false))
 }

@@ -97,6 +97,8 @@ struct AbstractState {
     base: Index,
     commit: Index,
     applied: Index,
+    /// Whether the configuration is joint.
+    joint: bool,
     /// Servers whose votes it has received in its current term.
     votes: Vec<ServerId>,
 }
@@ -126,6 +128,7 @@ impl AbstractState {
             base: base.index,
             commit: node.commit_index(),
             applied: node.last_applied(),
+            joint: node.configuration().is_joint(),
             votes: Vec::new(),
         }
     }
