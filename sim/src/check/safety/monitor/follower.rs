@@ -151,7 +151,7 @@ impl Monitor {
         let position = owed.iter().position(|it| (it.to, it.term, it.kind) == sent);
         match position.and_then(|position| owed.remove(position)) {
             Some(owed) if matches!(kind, ResponseKind::Vote(_)) => {
-                self.check(Promise::Vote, flag == owed.flag)
+                self.check(Promise::Vote, flag == owed.flag);
             }
             Some(owed) => self.check(Promise::Response, flag || !owed.flag),
             None => self.check(Promise::Response, false),

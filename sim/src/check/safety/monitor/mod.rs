@@ -257,7 +257,7 @@ impl Monitor {
     fn check_sent(&mut self, node: &SimNode, message: &Message<Command>) {
         match message.body {
             Body::RequestVote { .. } | Body::RequestPreVote { .. } => {
-                self.check_vote_request(message)
+                self.check_vote_request(message);
             }
             Body::AppendEntries { .. } | Body::InstallSnapshot { .. } | Body::TimeoutNow => {
                 self.check_leader_request(node, message);

@@ -108,22 +108,22 @@ fn behavior_that_contradicts_the_records_is_a_breach() {
                 term: Term(9),
                 last: Position::default(),
                 priority: 0,
-            }))
+            }));
         }),
         (Promise::Timeout, |it| it.state.transfer = None),
         (Promise::Campaign, |it| it.config.pre_vote = true),
         (Promise::Role, |it| it.state.leader = None),
         (Promise::LeaseLength, |it| {
-            it.config.max_clock_drift_ppm = 500_000
+            it.config.max_clock_drift_ppm = 500_000;
         }),
         (Promise::Compaction, |it| it.config.trailing_entries = 3),
         (Promise::StepDown, |it| it.config.check_quorum = true),
         (Promise::Admission, |it| it.config.max_command_bytes = 0),
         (Promise::FlowControl, |it| {
-            it.config.max_entries_per_message = 0
+            it.config.max_entries_per_message = 0;
         }),
         (Promise::ReadOutcome, |it| {
-            it.check_read_index(it.config.id, ReadId(1), Some(Index(1)))
+            it.check_read_index(it.config.id, ReadId(1), Some(Index(1)));
         }),
     ];
     for (promise, tamper) in cases {
@@ -131,7 +131,7 @@ fn behavior_that_contradicts_the_records_is_a_breach() {
             world
                 .hosts
                 .iter_mut()
-                .for_each(|host| tamper(&mut host.monitor))
+                .for_each(|host| tamper(&mut host.monitor));
         });
         assert!(
             broken(&world).contains(&promise),
