@@ -238,4 +238,24 @@ mod tests {
             }
         }
     }
+
+    #[test]
+    fn captions_of_the_chained_scenario_match_its_run() {
+        let mut run = crate::run_of(EXAMPLES.get("chained").unwrap(), 0);
+        let (mut leaders, mut captions, mut last_caption) = (Vec::new(), Vec::new(), None);
+        while run.next_event_by(run.scenario().until).is_some() {
+            let world = run.world();
+            let leader = world.leader().map(|id| id.0);
+            if leaders.last() != Some(&leader) {
+                leaders.push(leader);
+            }
+            let caption = world.caption().map(|caption| caption.number);
+            if std::mem::replace(&mut last_caption, caption) != caption {
+                captions.push(leaders.len() - 1);
+            }
+        }
+        // Server 1 is deposed twice, server 3 never wins, and server 2 then stays the leader.
+        assert_eq!(leaders, [None, Some(1), None, Some(1), None, Some(2)]);
+        assert_eq!(captions, [1, 2, 4, 5]);
+    }
 }
