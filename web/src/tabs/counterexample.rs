@@ -124,13 +124,15 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
         time_us: step.time_us,
         breaks_rule: step.objection.is_some(),
     });
-    let options = || DisplayOptions {
-        violation_labels: counterexample.highlighted_servers.clone(),
-        arrows: counterexample.arrows.clone(),
-        ..DisplayOptions::default()
-    };
+    let highlights = counterexample.highlights_at(*moment).map(|highlights| {
+        Rc::new(DisplayOptions {
+            violation_labels: highlights.servers.clone(),
+            arrows: highlights.arrows.clone(),
+            ..DisplayOptions::default()
+        })
+    });
     FailureDisplay {
-        highlights: (*moment > counterexample.failed_at()).then(|| Rc::new(options())),
+        highlights,
         steps: Rc::new(steps.collect()),
         is_step: counterexample
             .steps

@@ -15,10 +15,10 @@ pub use failure::{property_violated_without, worst_violation};
 use raftworks_sim::{
     Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
 };
-use steps::{KeyEvent, ViolationFocus};
+use steps::{KeyEvent, Repair, ViolationFocus};
 use text::{failure_text, prevention_text, property_objection, rule_objection, to_sentence};
 
-use crate::i18n::localize;
+use crate::i18n::{duration, localize};
 use crate::{describe, t};
 
 /// An explanation of a failed run, ready for display.
@@ -33,16 +33,33 @@ pub struct Counterexample {
     pub property: String,
     /// The events that led to the failure, in order. The failure itself is last.
     pub steps: Vec<CounterexampleStep>,
-    /// Servers to highlight, each with its label.
-    pub highlighted_servers: Vec<(ServerId, String)>,
-    /// Messages to draw, as `(from, to, label, is_faulty)`.
-    pub arrows: Vec<(ServerId, ServerId, String, bool)>,
+    /// Marks for the cluster view, each with the number of the event after which it is drawn.
+    highlights: Vec<(u64, Highlights)>,
 }
+
+/// Marks for the cluster view that describe the state after one event.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Highlights {
+    /// Servers to highlight, each with its label.
+    pub servers: Vec<(ServerId, String)>,
+    /// Messages to draw.
+    pub arrows: Vec<Arrow>,
+}
+
+/// A message to draw, as `(from, to, label, is_faulty)`.
+pub type Arrow = (ServerId, ServerId, String, bool);
 
 impl Counterexample {
     /// Returns the number of the failing event, at which playback stops.
     pub fn failed_at(&self) -> u64 {
         self.steps.last().map_or(0, |step| step.event)
+    }
+
+    /// Returns the marks to draw after the first `moment` events. Only the decisive step and the
+    /// failure have any.
+    pub fn highlights_at(&self, moment: u64) -> Option<&Highlights> {
+        let mut all = self.highlights.iter();
+        all.find_map(|(event, highlights)| (event + 1 == moment).then_some(highlights))
     }
 }
 
@@ -118,7 +135,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         violation.event,
     );
     let (headline, consequence) = failure_text(&violation.detail);
-    let mut highlighted_servers = servers_to_highlight(&violation.detail);
+    let mut culprit = None;
     let lie_event = events
         .iter()
         .find(|key_event| lie == Some(key_event.event.number));
@@ -126,12 +143,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     let (explanation, fault, objection) = match (disabled_rule, lie_event) {
         (Some((rule, _)), _) => {
             let (server, fault, label) = fault(&events, decisive_event, rule);
-            if highlighted_servers
-                .iter()
-                .all(|(other, _)| *other != server)
-            {
-                highlighted_servers.push((server, label));
-            }
+            culprit = Some((server, label));
             (prevention_text(rule), fault, rule_objection(rule))
         }
         (None, Some(lie_event)) => (
@@ -161,9 +173,13 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
             "counterexample-is-violated",
             property = violation.property.name()
         ),
-        arrows: arrows(&events, decisive_event),
         steps,
-        highlighted_servers,
+        highlights: highlights(
+            &events,
+            decisive_event,
+            culprit.as_ref(),
+            &servers_to_highlight(&violation.detail),
+        ),
     }
 }
 
@@ -187,9 +203,8 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         headline: format!("{}.", localize(run.world(), &scenario.title)),
         details: format!("{description} {}", prevention_text(rule)),
         property: t!("counterexample-stands-still").to_owned(),
-        arrows: arrows(&events, decisive_event),
         steps,
-        highlighted_servers: vec![(server, label)],
+        highlights: highlights(&events, decisive_event, Some(&(server, label)), &[]),
     })
 }
 
@@ -209,14 +224,24 @@ fn steps(
 ) -> Vec<CounterexampleStep> {
     let all = events.iter().map(|key_event| {
         let is_decisive = key_event.event.number == decisive_event;
+        let mut sentence = if is_decisive {
+            fault.to_owned()
+        } else {
+            describe::event_sentence(&key_event.event).text
+        };
+        // Later steps make no sense if a crash or a partition seems to persist.
+        for &(repair, _, time) in &key_event.repairs {
+            let delay = duration(time.0 - key_event.event.time.0);
+            sentence.push(' ');
+            sentence.push_str(&match repair {
+                Repair::Restart(server) => t!("counterexample-restarts-later", server, delay),
+                Repair::Heal => t!("counterexample-heals-later", delay),
+            });
+        }
         CounterexampleStep {
             event: key_event.event.number,
             time_us: key_event.event.time.0,
-            sentence: if is_decisive {
-                fault.to_owned()
-            } else {
-                describe::event_sentence(&key_event.event).text
-            },
+            sentence,
             objection: is_decisive.then(|| objection.to_owned()),
         }
     });
@@ -276,12 +301,46 @@ fn servers_to_highlight(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
     }
 }
 
+/// Returns the marks for the failure, which is the last of `events`, and for the decisive event.
+///
+/// `violators` are marked at the failure. The `culprit` is marked at the decisive event, and at the
+/// failure only if it still has the same term and role.
+fn highlights(
+    events: &[KeyEvent],
+    decisive_event: u64,
+    culprit: Option<&(ServerId, String)>,
+    violators: &[(ServerId, String)],
+) -> Vec<(u64, Highlights)> {
+    let decisive = events.iter().find(|it| it.event.number == decisive_event);
+    let at = |shown: &KeyEvent, violators: &[(ServerId, String)]| {
+        let still_applies = |(id, _): &&(ServerId, String)| {
+            decisive.is_some_and(|it| it.server_state(*id) == shown.server_state(*id))
+                && violators.iter().all(|(other, _)| other != id)
+        };
+        let servers = violators.iter().chain(culprit.filter(still_applies));
+        let highlights = Highlights {
+            servers: servers.cloned().collect(),
+            arrows: arrows(events, decisive_event, shown),
+        };
+        (shown.event.number, highlights)
+    };
+    let failure = events.last().map(|last| at(last, violators));
+    failure
+        .into_iter()
+        .chain(decisive.map(|it| at(it, &[])))
+        .collect()
+}
+
 /// Returns arrows for the votes granted in `events` and for the message delivered in the decisive
-/// event.
-fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, String, bool)> {
+/// event, as far as they describe the state after the event `shown`.
+fn arrows(events: &[KeyEvent], decisive_event: u64, shown: &KeyEvent) -> Vec<Arrow> {
     let mut votes: Vec<(ServerId, Term)> = Vec::new();
-    let mut arrows: Vec<(ServerId, ServerId, String, bool)> = Vec::new();
-    for key_event in events {
+    let mut arrows: Vec<Arrow> = Vec::new();
+    for key_event in events
+        .iter()
+        .filter(|it| it.event.number <= shown.event.number)
+    {
+        let is_unchanged = |id| key_event.server_state(id) == shown.server_state(id);
         let is_decisive = key_event.event.number == decisive_event;
         let mut notes = key_event.event.notes.iter();
         let vote = notes.find_map(|(voter, note)| match *note {
@@ -296,10 +355,17 @@ fn arrows(events: &[KeyEvent], decisive_event: u64) -> Vec<(ServerId, ServerId, 
                 t!("counterexample-a-vote")
             };
             votes.push((voter, term));
-            arrows.push((voter, candidate, label.to_owned(), is_decisive || again));
+            if shown
+                .server_state(candidate)
+                .is_some_and(|(now, _)| now == term)
+            {
+                arrows.push((voter, candidate, label.to_owned(), is_decisive || again));
+            }
         } else if is_decisive
             && let EventKind::Delivered { message, .. } = &key_event.event.kind
             && let Some((from, to)) = message.servers()
+            && is_unchanged(from)
+            && is_unchanged(to)
         {
             let label = match message.kind {
                 MessageKind::RequestVoteReply => t!("counterexample-a-vote"),

@@ -2,9 +2,11 @@
 //! by relevance, and the best ones are shown to the user as a counterexample.
 
 use raftworks_sim::{
-    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Run, ServerId, Term,
-    ViolationDetail,
+    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Role, Run, ServerId,
+    Term, Time, ViolationDetail, World,
 };
+
+use crate::selection::lane_of;
 
 /// Maximum number of selected events, including the decisive event and the failure.
 const MAX_STEPS: usize = 6;
@@ -15,9 +17,66 @@ const MAX_LOOK_BACK_EVENTS: u64 = 20_000;
 #[derive(Clone, Debug)]
 pub(super) struct KeyEvent {
     pub event: Event,
+    /// The term and role of each server after the event.
+    servers: Vec<(Term, Role)>,
+    /// Faults that the event injected and that have not been repaired.
+    faults: Vec<Repair>,
+    /// Repairs of the event's faults that are not steps of their own, with event number and time.
+    pub repairs: Vec<(Repair, u64, Time)>,
+}
+
+/// The end of a fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Repair {
+    Restart(ServerId),
+    Heal,
+}
+
+/// Returns the repairs that `world` needs.
+fn faults(world: &World) -> Vec<Repair> {
+    let down = world.hosts().iter().filter(|host| !host.is_up());
+    let is_cut = world.links().any(|link| link.cut);
+    let restarts = down.map(|host| Repair::Restart(host.id()));
+    restarts.chain(is_cut.then_some(Repair::Heal)).collect()
 }
 
 impl KeyEvent {
+    /// Creates the key event for `event`, which led to `world`. `before` lists the earlier faults.
+    fn new(event: &Event, world: &World, before: &[Repair]) -> KeyEvent {
+        let is_partition = matches!(
+            event.kind,
+            EventKind::Acted {
+                action: Action::Partition(_),
+                ..
+            }
+        );
+        let mut faults = faults(world);
+        faults.retain(|fault| !before.contains(fault) || is_partition && *fault == Repair::Heal);
+        let nodes = world.hosts().iter().map(raftworks_sim::Host::node);
+        KeyEvent {
+            event: event.clone(),
+            servers: nodes.map(|node| (node.term(), node.role())).collect(),
+            faults,
+            repairs: Vec::new(),
+        }
+    }
+
+    /// Records `event` as the repair of each own fault that is not among those `remaining`.
+    fn note_repairs(&mut self, event: &Event, remaining: &[Repair]) {
+        let repaired = self
+            .faults
+            .iter()
+            .filter(|fault| !remaining.contains(fault));
+        self.repairs
+            .extend(repaired.map(|&repair| (repair, event.number, event.time)));
+        self.faults.retain(|fault| remaining.contains(fault));
+    }
+
+    /// Returns the term and role of server `id` after the event.
+    pub(super) fn server_state(&self, id: ServerId) -> Option<(Term, Role)> {
+        self.servers.get(lane_of(id)).copied()
+    }
+
     /// Returns the server on which the event happened.
     pub(super) fn server(&self) -> Option<ServerId> {
         let noted = self.event.notes.first().map(|(server, _)| *server);
@@ -47,7 +106,8 @@ pub(super) fn key_events(
 ) -> Vec<KeyEvent> {
     let from = decisive_event.min(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
     let mut cursor = run.cursor_at(from);
-    let mut chosen: Vec<(u8, Event)> = Vec::new();
+    let mut chosen: Vec<(u8, KeyEvent)> = Vec::new();
+    let mut before = faults(&run.world_at(from));
     while cursor.moment() <= failure
         && let Some(world) = cursor.step(run)
     {
@@ -56,15 +116,25 @@ pub(super) fn key_events(
         };
         let always = event.number == decisive_event || event.number == failure;
         let weight = if always { u8::MAX } else { focus.weight(event) };
-        if weight > 0 {
-            chosen.push((weight, event.clone()));
+        let now = faults(world);
+        for (_, key_event) in &mut chosen {
+            key_event.note_repairs(event, &now);
         }
+        if weight > 0 {
+            chosen.push((weight, KeyEvent::new(event, world, &before)));
+        }
+        before = now;
         if chosen.len() > MAX_STEPS {
             drop_least_relevant(&mut chosen);
         }
     }
-    let events = chosen.into_iter().map(|(_, event)| KeyEvent { event });
-    events.collect()
+    let numbers: Vec<u64> = chosen.iter().map(|(_, it)| it.event.number).collect();
+    for (_, key_event) in &mut chosen {
+        key_event
+            .repairs
+            .retain(|(_, number, _)| !numbers.contains(number));
+    }
+    chosen.into_iter().map(|(_, key_event)| key_event).collect()
 }
 
 /// Returns the last event, up to and including `failure`, in which an attacker sent a false
@@ -95,7 +165,7 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
 }
 
 /// Removes the earliest of the events with the lowest weight.
-fn drop_least_relevant(chosen: &mut Vec<(u8, Event)>) {
+fn drop_least_relevant(chosen: &mut Vec<(u8, KeyEvent)>) {
     let least = chosen.iter().enumerate();
     let least = least.min_by_key(|(position, (weight, _))| (*weight, *position));
     if let Some((position, _)) = least {

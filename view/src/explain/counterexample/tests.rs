@@ -53,9 +53,14 @@ fn every_rule_example_has_a_counterexample_in_every_language() {
                 counterexample.steps.last().map(|step| step.event),
                 failure_event(&run)
             );
+            let decisive = counterexample
+                .steps
+                .iter()
+                .find(|it| it.objection.is_some());
+            let marks = counterexample.highlights_at(decisive.unwrap().event + 1);
             assert!(
-                !counterexample.highlighted_servers.is_empty(),
-                "{name}: nobody is marked"
+                !marks.unwrap().servers.is_empty(),
+                "{name}: no server is marked"
             );
             let sentences = counterexample.steps.iter().map(|step| &step.sentence);
             for text in sentences.chain([&counterexample.headline, &counterexample.details]) {
@@ -144,4 +149,73 @@ fn violation_with_all_rules_enabled_has_a_counterexample() {
         "{first:?}"
     );
     assert!(first.objection.is_some(), "{first:?}");
+}
+
+#[test]
+fn marks_describe_the_state_that_is_shown() {
+    let run = run_example(Rule::find("timer-after-append").unwrap());
+    let counterexample = find_counterexample(&run).unwrap();
+    let end = counterexample.failed_at() + 1;
+    assert_eq!(
+        counterexample.highlights_at(end),
+        Some(&Highlights::default())
+    );
+    assert_eq!(counterexample.highlights_at(end + 1), None);
+    let decisive = counterexample
+        .steps
+        .iter()
+        .find(|it| it.objection.is_some());
+    let moment = decisive.unwrap().event + 1;
+    let (marks, world) = (
+        counterexample.highlights_at(moment).unwrap(),
+        run.world_at(moment),
+    );
+    let (from, to, ..) = marks.arrows[0];
+    assert_eq!((world.leader(), to), (Some(from), marks.servers[0].0));
+
+    // Both leaders and both votes belong to one term, so they share a picture.
+    let counterexample =
+        find_counterexample(&run_example(Rule::find("one-vote").unwrap())).unwrap();
+    let marks = counterexample
+        .highlights_at(counterexample.failed_at() + 1)
+        .unwrap();
+    assert_eq!((marks.servers.len(), marks.arrows.len()), (3, 2));
+}
+
+#[test]
+fn steps_mention_the_restart_of_every_server_that_they_crash() {
+    let mut mentioned = 0;
+    for rule in Rule::all() {
+        let run = run_example(rule);
+        let steps = find_counterexample(&run).unwrap().steps;
+        let changes = |step: &CounterexampleStep, id| {
+            [step.event, step.event + 1]
+                .map(|moment| run.world_at(moment).host(id).unwrap().is_up())
+        };
+        for (position, step) in steps.iter().enumerate() {
+            let last = run.world_at(steps.last().unwrap().event + 1);
+            for id in last
+                .hosts()
+                .iter()
+                .filter(|host| host.is_up())
+                .map(raftworks_sim::Host::id)
+            {
+                let has_step = || {
+                    steps[position..]
+                        .iter()
+                        .any(|it| changes(it, id) == [false, true])
+                };
+                if changes(step, id) == [true, false] && !has_step() {
+                    let restart = format!("Server {id} restarts");
+                    assert!(
+                        step.sentence.contains(&restart),
+                        "{}: {step:?}",
+                        rule.name()
+                    );
+                    mentioned += 1;
+                }
+            }
+        }
+    }
+    assert!(mentioned > 0);
 }
