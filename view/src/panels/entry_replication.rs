@@ -43,12 +43,34 @@ pub struct EntryReplicationView {
     pub committed: Option<(u64, String)>,
 }
 
-fn status(world: &World, id: ServerId, index: Index, term: Term) -> EntryStatus {
+/// Returns the term of the entry that was committed at `index`, if some server has compacted it.
+fn compacted_term(run: &Run, index: Index) -> Option<Term> {
+    let mut hosts = run.world().hosts().iter();
+    hosts.find(|host| index < host.node().log().base().index)?;
+    let commits = run.event_index()?.metrics().commits();
+    let commit = commits.get(commits.partition_point(|commit| commit.index < index))?;
+    // Look just before the commit, because the same event can compact the entry.
+    let past = run.world_at(commit.number);
+    past.host(past.leader()?)?.node().log().term_at(index)
+}
+
+/// Returns the status on server `id` of the entry at `index` from `term`. Snapshots contain the
+/// entry from the term `compacted`.
+fn status(
+    world: &World,
+    id: ServerId,
+    index: Index,
+    (term, compacted): (Term, Term),
+) -> EntryStatus {
     let Some(node) = world.host(id).map(raftworks_sim::Host::node) else {
         return EntryStatus::Absent;
     };
     if index < node.log().base().index {
-        return EntryStatus::Durable;
+        return if compacted == term {
+            EntryStatus::Durable
+        } else {
+            EntryStatus::Conflicting(compacted)
+        };
     }
     match node.log().term_at(index) {
         Some(local_term) if local_term == term && index <= node.stable_index() => {
@@ -67,23 +89,24 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
     let index = Index(index);
     let entry = world.host(id)?.node().log().get(index)?;
     let term = entry.term;
+    let compacted = compacted_term(run, index).unwrap_or(term);
     let ids: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
     let is_committed = |world: &World| {
         let hosts = world.hosts().iter();
         let mut committed = hosts.filter(|host| host.node().commit_index() >= index);
         committed.any(|host| {
             let log = host.node().log();
-            log.term_at(index)
-                .is_none_or(|local_term| local_term == term)
+            log.term_at(index).unwrap_or(compacted) == term
         })
     };
     // Find when each of these became true: one condition per server that has persisted the entry,
     // plus one if it is committed.
-    let durable = |id: &&ServerId| status(world, **id, index, term) == EntryStatus::Durable;
+    let durable =
+        |id: &&ServerId| status(world, **id, index, (term, compacted)) == EntryStatus::Durable;
     let holders: Vec<ServerId> = ids.iter().filter(durable).copied().collect();
     let conditions = holders.len() + usize::from(is_committed(world));
     let since = run.holds_since(conditions, |world, position| match holders.get(position) {
-        Some(id) => status(world, *id, index, term) == EntryStatus::Durable,
+        Some(id) => status(world, *id, index, (term, compacted)) == EntryStatus::Durable,
         None => is_committed(world),
     });
     let with_time = |number: u64| {
@@ -99,7 +122,7 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
         let position = holders.iter().position(|it| *it == id);
         EntryReplica {
             id,
-            status: status(world, id, index, term),
+            status: status(world, id, index, (term, compacted)),
             since: position.and_then(|position| since[position]).map(with_time),
         }
     });
@@ -151,7 +174,8 @@ mod tests {
                 .node()
                 .log()
                 .term_at(Index(index));
-            let holds = |world: &World, id| status(world, id, Index(index), term.unwrap());
+            let terms = (term.unwrap(), term.unwrap());
+            let holds = |world: &World, id| status(world, id, Index(index), terms);
             assert_eq!(view.replicas.len(), 5);
             for replica in &view.replicas {
                 assert_eq!(
@@ -192,5 +216,20 @@ mod tests {
             ]
         );
         assert_eq!(view.committed, None);
+    }
+
+    #[test]
+    fn snapshots_of_other_servers_do_not_commit_a_stale_entry() {
+        let text = "servers 3\noption snapshots 2\nclient pause 20ms\nat 1ms timeout 1\n\
+                    at 500ms isolate 1\n";
+        let run = run_of(text, 3_000_000);
+        let stale = run.world().hosts()[0].node().log().last();
+        assert!(stale.index < run.world().hosts()[1].node().log().base().index);
+        let view = entry_replication(&run, ServerId(1), stale.index.0).unwrap();
+        assert_eq!(view.committed, None);
+        assert!(matches!(
+            view.replicas[1].status,
+            EntryStatus::Conflicting(_)
+        ));
     }
 }

@@ -4,9 +4,11 @@
 use std::borrow::Cow;
 
 use raftworks_sim::{
-    Body, Command, Host, InFlightMessage, Index, Invocation, Packet, Role, ServerId, Time, World,
+    Body, Command, DeliveryOutcome, Host, InFlightMessage, Index, Invocation, Packet, Role,
+    ServerId, Time, World,
 };
 
+use super::upcoming::is_receiver_down;
 use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
 use crate::{describe, i18n, t};
@@ -133,7 +135,7 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
             None => InspectorView::Nothing,
         },
         Selection::Message(id) => match world.in_flight_message(id) {
-            Some(in_flight) => message(in_flight, now_us),
+            Some(in_flight) => message(world, in_flight, now_us),
             None => InspectorView::Gone {
                 title: describe::message(id),
             },
@@ -199,11 +201,14 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
         ));
     }
     if let Some(until) = node.lease_until() {
-        let remaining = until.0.saturating_sub(now_us) / 10_000 * 10;
-        fields.push(field(
-            t!("inspector-lease"),
-            &t!("inspector-lease-for", ms = remaining),
-        ));
+        let lease = match remaining_ms(host, until, now_us) {
+            _ if until <= host.clock().local_time(Time(now_us)) => {
+                t!("inspector-lease-expired").to_owned()
+            }
+            Some(ms) => t!("inspector-lease-for", ms),
+            None => t!("inspector-clock-stopped").to_owned(),
+        };
+        fields.push(field(t!("inspector-lease"), &lease));
     }
     if host.is_up() && !host.is_paused() {
         fields.extend(timer(host, now_us));
@@ -244,18 +249,24 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
 /// timer running.
 fn timer(host: &Host, now_us: u64) -> Option<InspectorField> {
     let node = host.node();
-    let now = host.clock().local_time(Time(now_us));
-    let remaining = node.timer()?.0.saturating_sub(now.0);
+    let remaining = match remaining_ms(host, node.timer()?, now_us) {
+        Some(ms) => t!("inspector-in-ms", ms),
+        None => t!("inspector-clock-stopped").to_owned(),
+    };
     let name = if node.is_leader() {
         t!("inspector-next-heartbeat")
     } else {
         t!("inspector-election-timeout")
     };
+    Some(field(name, &remaining))
+}
+
+/// Returns the simulated time until the clock of `host` reads `deadline`, or `None` if it never
+/// will.
+fn remaining_ms(host: &Host, deadline: Time, now_us: u64) -> Option<u64> {
+    let at = host.clock().virtual_time(deadline)?;
     // Round down to 10 ms. The ring around the server shows finer progress.
-    Some(field(
-        name,
-        &t!("inspector-in-ms", ms = remaining / 10_000 * 10),
-    ))
+    Some(at.0.saturating_sub(now_us) / 10_000 * 10)
 }
 
 fn client(world: &World, id: u32) -> InspectorView {
@@ -294,7 +305,7 @@ fn client(world: &World, id: u32) -> InspectorView {
     }
 }
 
-fn message(in_flight: &InFlightMessage, now_us: u64) -> InspectorView {
+fn message(world: &World, in_flight: &InFlightMessage, now_us: u64) -> InspectorView {
     let id = in_flight.id;
     let mut fields = vec![
         field(t!("inspector-from"), &describe::address(id.from)),
@@ -347,10 +358,11 @@ fn message(in_flight: &InFlightMessage, now_us: u64) -> InspectorView {
             percent = progress
         ),
     ));
-    fields.push(field(
-        t!("inspector-fate"),
-        &describe::delivery_name(in_flight.outcome),
-    ));
+    let fate = match in_flight.outcome {
+        DeliveryOutcome::Arrives if is_receiver_down(world, in_flight) => t!("panel-receiver-down"),
+        outcome => describe::delivery_name(outcome),
+    };
+    fields.push(field(t!("inspector-fate"), fate));
     if let Some(original) = in_flight.copy_of {
         fields.push(field(
             t!("inspector-copy-of"),
@@ -577,5 +589,45 @@ mod tests {
         };
         let view = inspector(run.world(), 0, Selection::Message(gone));
         assert!(matches!(view, InspectorView::Gone { .. }));
+    }
+
+    #[test]
+    fn lease_time_follows_the_clock_of_the_leader() {
+        let lease = |run: &raftworks_sim::Run, id, now_us| {
+            let view = inspector(run.world(), now_us, Selection::Server(id));
+            let InspectorView::Server { fields, .. } = view else {
+                panic!("no server");
+            };
+            value(&fields, "lease").unwrap()
+        };
+        let isolated_with = |fault: &str| {
+            let head = "servers 3\noption lease drift 1%\n";
+            run_of(
+                &format!("{head}at 500ms clock leader {fault}\nat 585ms isolate leader\n"),
+                600_000,
+            )
+        };
+        for fault in ["rate 50%", "rate 150%", "ahead 10s"] {
+            let mut run = isolated_with(fault);
+            let id = run.world().leader().unwrap();
+            let text = lease(&run, id, 600_000);
+            let ms: u64 = text.split(' ').nth(1).unwrap().parse().unwrap();
+            // The remaining time is rounded down to 10 ms.
+            for (after_ms, is_valid) in [(ms - 1, true), (ms + 11, false)] {
+                let now = Time(600_000 + after_ms * 1_000);
+                run.seek_time(now);
+                let host = run.world().host(id).unwrap();
+                let until = host.node().lease_until().unwrap();
+                assert_eq!(
+                    host.clock().local_time(now) < until,
+                    is_valid,
+                    "{fault}: {text}"
+                );
+                assert_eq!(lease(&run, id, now.0) != "expired", is_valid);
+            }
+        }
+        let stopped = isolated_with("rate 0%");
+        let id = stopped.world().leader().unwrap();
+        assert!(lease(&stopped, id, 600_000).starts_with("frozen"));
     }
 }

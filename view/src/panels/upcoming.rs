@@ -2,8 +2,8 @@
 //! message, a pending disk write, a timer or a scheduled action.
 
 use raftworks_sim::{
-    Action, Address, Body, DeliveryOutcome, Fault, InFlightMessage, MessageId, Packet, Run,
-    Selector, ServerId, UpcomingEvent, UpcomingKind,
+    Action, Address, Body, DeliveryOutcome, Fault, Host, InFlightMessage, MessageId, Packet, Run,
+    Selector, ServerId, UpcomingEvent, UpcomingKind, World,
 };
 
 use crate::describe::{client_name, lane, message_name};
@@ -16,7 +16,7 @@ use crate::{describe, i18n, t};
 /// Maximum number of upcoming simulator events to list.
 const MAX_ROWS: usize = 80;
 
-/// An event that will happen unless the user intervenes.
+/// A pending event. An earlier event can still cancel or move it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct UpcomingRow {
     /// Unique key of the row.
@@ -160,16 +160,22 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
 
 fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
     let mut row = empty_row(format!("deadline-{server}"), "timer");
-    let is_leader = run
-        .world()
-        .host(server)
-        .is_some_and(raftworks_sim::Host::is_leader);
-    row.text = timer_text(server, is_leader);
     row.selection = Selection::Server(server);
-    if !is_leader {
+    let Some(node) = run.world().host(server).map(Host::node) else {
+        return row;
+    };
+    let is_own_timer = node.deadline() == node.timer();
+    row.text = if !is_own_timer && node.transfer_target().is_some() {
+        t!("panel-coming-transfer-timeout", server)
+    } else if !is_own_timer {
+        t!("panel-coming-read-timeout", server)
+    } else if node.is_leader() {
+        t!("panel-coming-heartbeats", server)
+    } else {
         let now = Action::TimeOut(Selector::Server(server));
         row.buttons.push((UpcomingButton::Now, now));
-    }
+        t!("panel-coming-timeout", server)
+    };
     row
 }
 
@@ -179,7 +185,7 @@ fn message(run: &Run, id: MessageId) -> UpcomingRow {
     let Some(in_flight) = run.world().in_flight_message(id) else {
         return row;
     };
-    row.text = message_text(in_flight);
+    row.text = message_text(run.world(), in_flight);
     row.term_class = match (id.from, id.to) {
         (Address::Server(_), Address::Server(_)) => term_class(id.term),
         _ => "of-client".to_owned(),
@@ -201,13 +207,12 @@ pub fn format_delay(us: u64) -> String {
     "+".to_owned() + &duration(us)
 }
 
-/// Describes a server's next timer event: heartbeats for a leader, an election timeout otherwise.
-fn timer_text(server: ServerId, is_leader: bool) -> String {
-    if is_leader {
-        t!("panel-coming-heartbeats", server)
-    } else {
-        t!("panel-coming-timeout", server)
-    }
+/// Returns whether `in_flight` is addressed to a server that is down.
+pub(super) fn is_receiver_down(world: &World, in_flight: &InFlightMessage) -> bool {
+    let Address::Server(id) = in_flight.id.to else {
+        return false;
+    };
+    world.host(id).is_some_and(|host| !host.is_up())
 }
 
 /// Describes a client's next action: a retry if it is waiting for a response, a new request
@@ -221,7 +226,7 @@ fn client_text(client: u32, is_waiting: bool) -> String {
 }
 
 /// Describes an in-flight message: its kind, endpoints, contents and delivery outcome.
-fn message_text(in_flight: &InFlightMessage) -> String {
+fn message_text(world: &World, in_flight: &InFlightMessage) -> String {
     let id = in_flight.id;
     let endpoint = |address: Address| match address {
         Address::Server(server) => format!("S{server}"),
@@ -230,6 +235,9 @@ fn message_text(in_flight: &InFlightMessage) -> String {
     let outcome = match (in_flight.held_at, in_flight.clogged, in_flight.outcome) {
         (Some(_), ..) => t!("panel-held"),
         (_, true, _) => t!("panel-clogged"),
+        (_, _, DeliveryOutcome::Arrives) if is_receiver_down(world, in_flight) => {
+            t!("panel-receiver-down")
+        }
         (_, _, DeliveryOutcome::Arrives) => t!("panel-arrives"),
         (_, _, DeliveryOutcome::Lost) => t!("panel-lost"),
         (_, _, DeliveryOutcome::Cut) => t!("panel-cut"),
@@ -386,6 +394,57 @@ mod tests {
         assert!(
             rows.iter()
                 .any(|row| row.text.contains("Crash of server 2"))
+        );
+    }
+
+    /// Returns the text of every row that is listed during the first second of a scenario.
+    fn all_rows(text: &str) -> std::collections::BTreeSet<String> {
+        let (mut run, mut rows) = (run_of(text, 0), std::collections::BTreeSet::new());
+        while run.next_event_by(raftworks_sim::Time(1_000_000)).is_some() {
+            let view = upcoming_events(&run, run.world().now().0);
+            rows.extend(view.rows.into_iter().map(|row| row.text));
+        }
+        rows
+    }
+
+    #[test]
+    fn timeouts_that_a_heartbeat_prevents_are_conditional() {
+        let text = "servers 3\nat 1ms timeout 1\n";
+        let term = run_of(text, 1_000_000).world().hosts()[1].node().term();
+        assert_eq!(term.0, 1, "no follower timed out");
+        let rows = all_rows(text);
+        let timeouts: Vec<_> = rows
+            .iter()
+            .filter(|row| row.contains("election timeout"))
+            .collect();
+        assert!(timeouts.len() >= 2 && timeouts.iter().all(|row| row.contains("unless")));
+    }
+
+    #[test]
+    fn read_deadline_is_not_an_election_timeout() {
+        let rows = all_rows(
+            "servers 2\nmembers 1 learners 2\nat 500ms cut 2 -> 1\nat 510ms read x index to 2\n",
+        );
+        assert!(
+            rows.iter().any(|row| row.starts_with("A read on server 2")),
+            "{rows:?}"
+        );
+        assert!(
+            !rows
+                .iter()
+                .any(|row| row.starts_with("Server 2's election"))
+        );
+    }
+
+    #[test]
+    fn message_to_a_crashed_server_does_not_arrive() {
+        let rows = all_rows("servers 3\nat 0s crash 3\nat 1ms timeout 1\n");
+        let to_crashed: Vec<_> = rows.iter().filter(|row| row.contains("→S3")).collect();
+        assert!(!to_crashed.is_empty());
+        assert!(
+            to_crashed
+                .iter()
+                .all(|row| row.ends_with("the receiver is still down."))
         );
     }
 }
