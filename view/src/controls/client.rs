@@ -7,7 +7,7 @@
 use raftworks_sim::scenario::{DisplayMicros, Percent};
 use raftworks_sim::{Action, ClientSettings, DelayDistribution, KeyDistribution, ReadMode, Run};
 
-use super::hint_values::{request_rate, round_trip_us};
+use super::hint_values::{min_network_us, request_rate};
 use super::setup::SetupChange;
 use super::{
     Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlInput, ControlTopic,
@@ -29,7 +29,7 @@ pub(super) fn groups(run: &Run, id: u32) -> Vec<ControlGroup> {
         return Vec::new();
     };
     let client = WorkloadClient { id, current };
-    let mut controls = client.rate_controls(round_trip_us(run.world()));
+    let mut controls = client.rate_controls(min_network_us(run.world()));
     controls.extend(client.request_mix_controls());
     controls.extend(client.retry_controls());
     vec![group(Some(ControlTopic::Setup), true, controls)]

@@ -1,13 +1,13 @@
 //! Defines the buttons and sliders that act on the whole cluster. For example, they let the user
 //! partition the network or change the settings of every link, disk or clock at once.
 
+use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Topology, World};
 
 use super::{
     Consequence, Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link,
     server, setup,
 };
-use crate::panels::members::members;
 
 pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
     let world = run.world();
@@ -56,25 +56,20 @@ fn partitions(world: &World) -> Vec<Control> {
 /// Counts the running voters that have a two-way link to the leader, for comparison with the commit
 /// quorum.
 fn leader_reach(world: &World) -> Consequence {
-    let view = members(world);
-    let quorum = view.quorums.commit;
-    let Some(host) = view.leader.and_then(|leader| world.host(leader)) else {
+    let Some(host) = world.leader().and_then(|leader| world.host(leader)) else {
         return Consequence::NoLeader;
     };
     let (leader, configuration) = (host.id(), host.node().configuration());
-    let is_open = |from: ServerId, to: ServerId| {
-        let link = world.link(from, to);
-        link.is_some_and(|link| !link.cut && !link.clogged)
+    let analysis = QuorumAnalysis::new(world);
+    let is_reachable = |id: ServerId| {
+        let is_connected = analysis.can_reach(leader, id) && analysis.can_reach(id, leader);
+        is_connected && world.host(id).is_some_and(Host::is_running) && configuration.is_voter(id)
     };
-    let is_reachable = |host: &&Host| {
-        let id = host.id();
-        let is_connected = id == leader || (is_open(leader, id) && is_open(id, leader));
-        is_connected && host.is_up() && !host.is_paused() && configuration.is_voter(id)
-    };
+    let ids = world.hosts().iter().map(Host::id);
     Consequence::LeaderReach {
         leader: leader.0,
-        reachable: world.hosts().iter().filter(is_reachable).count(),
-        quorum,
+        reachable: ids.filter(|&id| is_reachable(id)).count(),
+        has_quorum: configuration.missing(is_reachable).is_empty(),
     }
 }
 

@@ -6,16 +6,16 @@
 //! timeout (§5.6: `broadcastTime ≪ electionTimeout`). This module produces only the numbers, which
 //! are localized separately.
 
-use raftworks_sim::{DelayDistribution, DutyCycle, LinkSettings, Setting, World};
+use raftworks_sim::{DelayDistribution, DutyCycle, Host, LinkSettings, Setting, World};
 
 use super::DiskCondition;
 
 /// The practical effect of a control's current value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Consequence {
-    /// The round-trip time compared with the minimum election timeout.
+    /// The time to collect a vote compared with the minimum election timeout.
     RoundTrip {
-        /// The longest round trip, including one disk write, in microseconds.
+        /// The longest round trip, including a disk write on each side, in microseconds.
         us: u64,
         /// The minimum election timeout.
         min_timeout_us: u64,
@@ -75,6 +75,8 @@ pub enum Consequence {
         us: u64,
         /// The longest round trip, including that write.
         commit_us: u64,
+        /// The longest round trip, including such a write on each side.
+        vote_us: u64,
         /// The minimum election timeout.
         min_timeout_us: u64,
     },
@@ -143,8 +145,8 @@ pub enum Consequence {
         leader: u64,
         /// Number of voters that have a two-way link to the leader, including the leader.
         reachable: usize,
-        /// Size of the commit quorum.
-        quorum: usize,
+        /// Whether those voters form a commit quorum.
+        has_quorum: bool,
     },
 }
 
@@ -152,8 +154,14 @@ const MILLION: u64 = 1_000_000;
 /// Approximate size of a message that carries one or two entries.
 const MESSAGE_BYTES: u64 = 100;
 
-fn min_election_timeout_us(world: &World) -> u64 {
-    world.settings().election_timeout.min_us
+/// Returns the shortest election timeout of any server.
+pub(super) fn min_election_timeout_us(world: &World) -> u64 {
+    let timeouts = world.hosts().iter().map(own_timeout_us);
+    timeouts.min().unwrap_or_default()
+}
+
+fn own_timeout_us(host: &Host) -> u64 {
+    host.node().config().election_timeout_min_us
 }
 
 /// Returns a practical upper bound for a delay. A log-normal delay occasionally reaches twice its
@@ -165,14 +173,23 @@ fn upper_bound_us(delay: DelayDistribution) -> u64 {
     }
 }
 
-/// Returns the highest one-way latency of any link, including jitter.
-fn max_link_latency_us(world: &World) -> u64 {
+/// Returns the longest round trip between two servers, including jitter and processing delays.
+fn max_network_us(world: &World) -> u64 {
+    let one_way_us = |from: &Host, to: &Host| {
+        let link = world.link(from.id(), to.id())?.settings;
+        Some(upper_bound_us(link.latency) + link.jitter_us + to.slow_us())
+    };
     let hosts = || world.hosts().iter();
-    let links = hosts().flat_map(|a| hosts().filter_map(move |b| world.link(a.id(), b.id())));
-    links
-        .map(|link| upper_bound_us(link.settings.latency) + link.settings.jitter_us)
-        .max()
-        .unwrap_or(0)
+    let round_trip_us = |a, b| Some(one_way_us(a, b)? + one_way_us(b, a)?);
+    let all = hosts().flat_map(|a| hosts().filter_map(move |b| round_trip_us(a, b)));
+    all.max().unwrap_or(0)
+}
+
+/// Returns the shortest round trip over any link.
+pub(super) fn min_network_us(world: &World) -> u64 {
+    let links = world.links().map(|link| link.settings);
+    let latencies = links.map(|link| link.latency.min_us.saturating_sub(link.jitter_us));
+    2 * latencies.min().unwrap_or(0)
 }
 
 fn max_disk_latency_us(world: &World) -> u64 {
@@ -188,8 +205,14 @@ fn max_disk_latency_us(world: &World) -> u64 {
 }
 
 /// Returns a practical upper bound for a request, its disk write and the response.
-pub(super) fn round_trip_us(world: &World) -> u64 {
-    2 * max_link_latency_us(world) + max_disk_latency_us(world)
+fn round_trip_us(world: &World) -> u64 {
+    max_network_us(world) + max_disk_latency_us(world)
+}
+
+/// Returns a practical upper bound for collecting a vote. The candidate persists its term before it
+/// asks, and the voter persists its vote before it replies.
+pub(super) fn vote_us(world: &World) -> u64 {
+    round_trip_us(world) + max_disk_latency_us(world)
 }
 
 /// Returns the lease drift bound and the drift between the fastest and slowest clocks, both in
@@ -211,19 +234,17 @@ fn excess_drift(world: &World) -> Option<(u32, u32)> {
     (drift_ppm > bound).then_some((bound, drift_ppm))
 }
 
-/// Raises a probability, given in parts per million, to a power. The exponent is capped at 64.
+/// Raises a probability, given in parts per million, to a power. Only zero yields zero.
 fn power(ppm: u32, exponent: u64) -> u32 {
-    let mut product = MILLION;
-    for _ in 0..exponent.min(64) {
-        product = product * u64::from(ppm) / MILLION;
-    }
-    product as u32
+    let probability = f64::from(ppm) / 1e6;
+    let product = (0..exponent.min(10_000)).fold(1e6, |product, _| product * probability);
+    (product.round() as u32).max(ppm.min(1))
 }
 
 impl Consequence {
-    pub(super) fn round_trip(world: &World, latency: DelayDistribution) -> Consequence {
+    pub(super) fn round_trip(world: &World) -> Consequence {
         Consequence::RoundTrip {
-            us: 2 * upper_bound_us(latency) + max_disk_latency_us(world),
+            us: vote_us(world),
             min_timeout_us: min_election_timeout_us(world),
         }
     }
@@ -241,8 +262,9 @@ impl Consequence {
 
     pub(super) fn reordering(link: &LinkSettings) -> Consequence {
         let latency = link.latency;
+        let straggler_us = u64::from(link.straggler_ppm > 0) * upper_bound_us(link.straggler);
         Consequence::Reordering {
-            us: upper_bound_us(latency) - latency.min_us + 2 * link.jitter_us,
+            us: upper_bound_us(latency) - latency.min_us + 2 * link.jitter_us + straggler_us,
         }
     }
 
@@ -273,14 +295,16 @@ impl Consequence {
         let us = upper_bound_us(latency);
         Consequence::DiskLatency {
             us,
-            commit_us: 2 * max_link_latency_us(world) + us,
+            commit_us: max_network_us(world) + us,
+            vote_us: max_network_us(world) + 2 * us,
             min_timeout_us: min_election_timeout_us(world),
         }
     }
 
-    pub(super) fn clock(world: &World, rate_permille: u32) -> Consequence {
+    pub(super) fn clock(world: &World, host: &Host) -> Consequence {
+        let rate_permille = host.clock().rate_permille();
         Consequence::Clock {
-            timeout_us: (min_election_timeout_us(world) * 1_000).checked_div(rate_permille.into()),
+            timeout_us: (own_timeout_us(host) * 1_000).checked_div(rate_permille.into()),
             heartbeat_us: world.settings().heartbeat_us,
             excess_drift_ppm: excess_drift(world),
         }
@@ -296,11 +320,9 @@ impl Consequence {
             },
             Setting::ElectionTimeout(timeout) => {
                 let us = timeout.max_us - timeout.min_us;
-                if round_trip_us * 2 > timeout.min_us {
-                    return Some(Consequence::RoundTrip {
-                        us: round_trip_us,
-                        min_timeout_us: timeout.min_us,
-                    });
+                let vote = Consequence::round_trip(world);
+                if vote.is_warning() {
+                    return Some(vote);
                 }
                 Consequence::TimeoutRange {
                     us,
@@ -320,7 +342,7 @@ impl Consequence {
                 let options = &settings.options;
                 let in_flight = options.batch.saturating_mul(options.window.into());
                 Consequence::ReplicationThroughput {
-                    per_second: in_flight.saturating_mul(MILLION) / round_trip_us.max(1),
+                    per_second: in_flight.saturating_mul(MILLION) / min_network_us(world).max(1),
                 }
             }
             Setting::Backoff(backoff) => Consequence::ElectionRetry {
@@ -329,7 +351,7 @@ impl Consequence {
                     | raftworks_sim::Backoff::Both { min_us, .. } => Some(*min_us),
                     _ => None,
                 },
-                round_trip_us,
+                round_trip_us: vote_us(world),
             },
             _ => return None,
         })
@@ -341,7 +363,7 @@ impl Consequence {
         match *self {
             Consequence::RoundTrip { us, min_timeout_us }
             | Consequence::DiskLatency {
-                commit_us: us,
+                vote_us: us,
                 min_timeout_us,
                 ..
             } => 2 * us > min_timeout_us,
@@ -376,9 +398,7 @@ impl Consequence {
             Consequence::ElectionRetry { us, round_trip_us } => {
                 us.is_some_and(|us| us < round_trip_us)
             }
-            Consequence::LeaderReach {
-                reachable, quorum, ..
-            } => reachable < quorum,
+            Consequence::LeaderReach { has_quorum, .. } => !has_quorum,
             Consequence::Capacity { max_messages } => (1..=4).contains(&max_messages),
             Consequence::Reordering { .. }
             | Consequence::Duplication { .. }
@@ -388,7 +408,7 @@ impl Consequence {
     }
 }
 
-/// Estimates a client's request rate from its pause and the round-trip time.
+/// Estimates a client's highest request rate from its pause and the shortest round trip.
 pub(super) fn request_rate(
     settings: &raftworks_sim::ClientSettings,
     round_trip_us: u64,
@@ -399,7 +419,7 @@ pub(super) fn request_rate(
         .midpoint(settings.think_time.max_us);
     let interval_us = match settings.open_loop_limit {
         Some(_) => pause,
-        None => pause + 2 * round_trip_us,
+        None => pause + round_trip_us,
     };
     Consequence::RequestRate {
         in_ten_seconds: 10 * MILLION / interval_us.max(1),

@@ -142,6 +142,7 @@ fn server_hint(consequence: &Consequence) -> String {
         Consequence::DiskLatency {
             us,
             commit_us,
+            vote_us,
             min_timeout_us,
         } => {
             let (us, commit) = (duration(us), duration(commit_us));
@@ -149,7 +150,7 @@ fn server_hint(consequence: &Consequence) -> String {
                 t!(
                     "consequence-writes-near",
                     write = us,
-                    commit,
+                    vote = duration(vote_us),
                     timeout = duration(min_timeout_us)
                 )
             } else {
@@ -245,14 +246,12 @@ fn option_hint(consequence: &Consequence) -> String {
             )
         }
         Consequence::LeaderReach {
-            leader,
-            reachable,
-            quorum,
+            leader, reachable, ..
         } => {
             if is_warning {
-                t!("consequence-reach-few", leader, reachable, quorum)
+                t!("consequence-reach-few", leader, reachable)
             } else {
-                t!("consequence-reach", leader, reachable, quorum)
+                t!("consequence-reach", leader, reachable)
             }
         }
         _ => String::new(),

@@ -374,7 +374,7 @@ fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec
     let current = common_value(all().map(|delay| LatencyModel::of(delay).around(centre_us)));
     vec![
         Control::slider(ControlId::Latency, common_value(all()), &presets, latency)
-            .with_consequence(Consequence::round_trip(world, worst)),
+            .with_consequence(Consequence::round_trip(world)),
         Control::select(ControlId::LatencyModel, current, models.to_vec()),
     ]
 }

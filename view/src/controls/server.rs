@@ -338,7 +338,6 @@ pub(super) fn clocks(world: &World, target: &Selector) -> Vec<Control> {
     // Rates are stored in permille and displayed as percentages.
     let as_percent = |permille: u32| Percent(permille * 1_000);
     let rates = || hosts.iter().map(|host| host.clock().rate_permille());
-    let rate = rates().next().unwrap_or(1_000);
     let fault = |fault| {
         let target = target.clone();
         ControlEffect::from(Action::Fault(Fault::Clock { target, fault }))
@@ -352,7 +351,7 @@ pub(super) fn clocks(world: &World, target: &Selector) -> Vec<Control> {
     let current = common_value(rates().map(as_percent));
     let mut controls = vec![
         Control::slider(ControlId::ClockRate, current, &presets, set_rate)
-            .with_consequence(Consequence::clock(world, rate)),
+            .with_consequence(hosts.first().map(|host| Consequence::clock(world, host))),
         jump(ControlId::ClockAhead, ClockFault::Ahead),
         jump(ControlId::ClockBack, ClockFault::Back),
     ];

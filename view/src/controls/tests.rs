@@ -334,12 +334,12 @@ fn consequence_after(lines: &str, selection: Selection, id: ControlId) -> (Conse
 fn link_controls_have_hints_and_warnings() {
     let (hint, text) = consequence_after("", LINK, ControlId::Latency);
     let round_trip = Consequence::RoundTrip {
-        us: 26_000,
+        us: 28_000,
         min_timeout_us: 150_000,
     };
     assert_eq!(hint, round_trip);
     assert!(!hint.is_warning(), "{text}");
-    assert!(text.contains("26 ms") && text.contains("150 ms"), "{text}");
+    assert!(text.contains("28 ms") && text.contains("150 ms"), "{text}");
     let warns = |lines, id| consequence_after(lines, LINK, id).0.is_warning();
     assert!(warns("set 1 -> 2 latency 60ms", ControlId::Latency));
     // Three heartbeats of 50 ms fit into 150 ms, so all are lost with probability 0.5³.
@@ -413,7 +413,7 @@ fn options_have_hints_and_warnings() {
     };
     assert_eq!(us, Some(100_000));
     assert!(!lease.is_warning());
-    let per_second = 64 * 1_000_000 / 26_000;
+    let per_second = 64 * 1_000_000 / 16_000;
     assert_eq!(
         hint("switch batch 1", "batch"),
         Consequence::ReplicationThroughput { per_second }
@@ -463,4 +463,73 @@ fn custom_value_is_inserted_in_order_among_presets() {
     assert_eq!(values_for("500us").1, 1);
     assert_eq!(values_for("2s").1, 4);
     assert_eq!(values_for("2s").0.len(), 5);
+}
+
+#[test]
+fn timer_warning_and_hints_agree_on_the_vote_time() {
+    for (lines, expected_us) in [
+        ("disk 1 takes 30ms", 84_000),
+        ("set all -> all jitter 30ms", 88_000),
+        ("set 1 -> 2 latency 60ms", 76_000),
+        ("slow 1 50ms", 78_000),
+    ] {
+        let warning = timer_warning::timer_warning(run_after(lines).world());
+        let expected = timer_warning::TimerWarning::RoundTrip {
+            round_trip_us: expected_us,
+            min_timeout_us: 150_000,
+        };
+        assert_eq!(warning, Some(expected), "{lines}");
+        let (hint, _) = consequence_after(lines, LINK, ControlId::Latency);
+        assert!(matches!(hint, Consequence::RoundTrip { us, .. } if us == expected_us));
+        assert!(hint.is_warning());
+    }
+}
+
+#[test]
+fn vote_time_matches_the_simulation() {
+    let mut run = run_of("servers 3\nlatency 10ms\ndisk 7ms\nat 0s timeout 1\n", 0);
+    while run.world().leader().is_none() {
+        run.step_forward();
+    }
+    assert_eq!(hint_values::vote_us(run.world()), run.world().now().0);
+}
+
+#[test]
+fn highest_request_rate_is_not_exceeded() {
+    let run = run_of("servers 3\nclient pause 5ms\nat 0s timeout 1\n", 10_000_000);
+    let client = selection::Selection::Client(1);
+    let pause = control(&run, client, LinkScope::Forward, ControlId::ClientPause);
+    let Some(Consequence::RequestRate { in_ten_seconds }) = pause.consequence else {
+        panic!("{pause:?}");
+    };
+    let completed = run.world().clients()[1].completed();
+    assert!((100..=in_ten_seconds).contains(&completed), "{completed}");
+}
+
+#[test]
+fn hints_do_not_rule_out_what_can_happen() {
+    let (_, text) = consequence_after("set 1 -> 2 loss 0.1%", LINK, ControlId::Loss);
+    assert!(text.ends_with("almost never."), "{text}");
+    let stragglers = "set 1 -> 2 latency 10ms | set 1 -> 2 stragglers 1% 1s";
+    let (hint, _) = consequence_after(stragglers, LINK, ControlId::Jitter);
+    assert_eq!(hint, Consequence::Reordering { us: 1_000_000 });
+}
+
+#[test]
+fn leader_needs_both_quorums_of_a_joint_configuration() {
+    let text = "servers 5\nmembers 1 2 3 learners 4 5\nat 0s timeout 1\n\
+                at 1s reconfigure 1 4 5\nat 1s crash 2 3\n";
+    let cluster = selection::Selection::Cluster;
+    let heal = control(
+        &run_of(text, 1_100_000),
+        cluster,
+        LinkScope::Forward,
+        ControlId::HealAll,
+    );
+    let expected = Consequence::LeaderReach {
+        leader: 1,
+        reachable: 3,
+        has_quorum: false,
+    };
+    assert_eq!(heal.consequence, Some(expected));
 }

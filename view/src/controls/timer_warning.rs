@@ -2,23 +2,27 @@
 
 use raftworks_sim::World;
 
+use super::Consequence;
+use super::hint_values::{min_election_timeout_us, vote_us};
+
 /// Returns a warning if the timer settings are likely to cause repeated elections.
 pub fn timer_warning(world: &World) -> Option<TimerWarning> {
-    let cluster = world.settings();
-    let min_timeout = cluster.election_timeout.min_us;
-    if cluster.heartbeat_us * 2 > min_timeout {
+    let min_timeout = min_election_timeout_us(world);
+    if world.settings().heartbeat_us * 2 > min_timeout {
         return Some(TimerWarning::Heartbeat);
     }
-    let links = world.hosts().iter().flat_map(|from| {
-        let to = world.hosts().iter();
-        to.filter_map(move |to| world.link(from.id(), to.id()))
-    });
-    let slowest = links.map(|link| link.settings.latency.max_us).max()?;
-    let round_trip_us = 2 * slowest + 2 * cluster.disk.max_us;
-    (round_trip_us * 2 > min_timeout).then_some(TimerWarning::RoundTrip {
-        round_trip_us,
+    let is_slow = Consequence::round_trip(world).is_warning();
+    is_slow.then(|| TimerWarning::RoundTrip {
+        round_trip_us: vote_us(world),
         min_timeout_us: min_timeout,
     })
+}
+
+/// Returns whether the election timeouts differ by less than the time of a vote, so that split
+/// votes can repeat for a long time.
+pub fn has_narrow_timeouts(world: &World) -> bool {
+    let timeout = world.settings().election_timeout;
+    timeout.max_us - timeout.min_us < vote_us(world)
 }
 
 /// A reason why the timer settings may cause repeated elections.
