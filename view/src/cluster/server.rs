@@ -4,7 +4,9 @@
 //! election timeout. A label beside the server shows its log, votes or stored value, depending on
 //! the caption's topic.
 
-use raftworks_sim::{Host, Index, Payload, Role, ServerId, Term, World};
+use raftworks_sim::{
+    Body, DeliveryOutcome, Host, Index, Message, Packet, Payload, Role, ServerId, Term, World,
+};
 
 use super::layout::{ClusterLayout, LabelSide};
 use super::{CaptionTopic, DrawOptions, Motion};
@@ -21,11 +23,11 @@ use crate::{markup, selection, t};
 pub enum VoteStatus {
     /// The candidate has received the vote.
     Received,
-    /// The voter has granted the vote, but the candidate has not received it.
+    /// The voter has granted the vote, which is being persisted or is on its way.
     InFlight,
     /// The candidate has received a refusal.
     Refused,
-    /// The voter has not granted the vote, and no refusal has arrived.
+    /// No reply has arrived, and no vote is on its way. It may have been lost.
     Pending,
 }
 
@@ -97,20 +99,38 @@ pub fn votes(world: &World, host: &Host) -> Vec<VoteStatus> {
     let vote = |&voter: &ServerId| match node.votes().find(|(id, _)| *id == voter) {
         Some((_, true)) => VoteStatus::Received,
         Some((_, false)) => VoteStatus::Refused,
-        None if has_voted_for(world, voter, host) => VoteStatus::InFlight,
+        None if is_vote_on_its_way(world, voter, host) => VoteStatus::InFlight,
         None => VoteStatus::Pending,
     };
     voters.map(vote).collect()
 }
 
-/// Returns whether `voter` has voted for `candidate` in the candidate's term. If the candidate has
-/// not counted the vote, it is still being persisted, in flight or lost.
-fn has_voted_for(world: &World, voter: ServerId, candidate: &Host) -> bool {
-    world.host(voter).is_some_and(|host| {
-        let node = host.node();
-        let is_same_term = node.term() == candidate.node().term();
-        host.is_up() && is_same_term && node.voted_for() == Some(candidate.id())
-    })
+/// Returns whether `voter` has granted a vote in the current round of `candidate` that is waiting
+/// for a disk write or is going to be delivered.
+fn is_vote_on_its_way(world: &World, voter: ServerId, candidate: &Host) -> bool {
+    let (id, node) = (candidate.id(), candidate.node());
+    let is_vote = |message: &Message<_>| {
+        let grants = match (&message.body, node.role()) {
+            (Body::RequestVoteReply { granted }, Role::Candidate) => {
+                *granted && message.term == node.term()
+            }
+            (Body::RequestPreVoteReply { granted, term }, Role::PreCandidate) => {
+                *granted && *term > node.term()
+            }
+            _ => false,
+        };
+        grants && (message.from, message.to) == (voter, id)
+    };
+    let is_persisting = |host: &Host| {
+        let mut pending = host.disk().pending().filter_map(|write| write.hard_state);
+        node.role() == Role::Candidate
+            && pending.any(|state| (state.term, state.voted_for) == (node.term(), Some(id)))
+    };
+    world.host(voter).is_some_and(is_persisting)
+        || world.in_flight_messages().any(|in_flight| {
+            in_flight.outcome == DeliveryOutcome::Arrives
+                && matches!(&in_flight.packet, Packet::Raft(message) if is_vote(message))
+        })
 }
 
 impl ServerDrawer<'_> {
@@ -273,15 +293,18 @@ impl ServerDrawer<'_> {
         let size = (14.5 * k).max(13.0);
         let topic = self.options.topic;
         let (is_up, is_leader) = (self.is_up(), self.is_leader());
-        let votes = if topic == Some(CaptionTopic::Votes) || topic.is_none() {
+        let in_lab = self.options.what_if.is_some();
+        let votes = if !in_lab && matches!(topic, None | Some(CaptionTopic::Votes)) {
             votes(self.world, self.host)
         } else {
             Vec::new()
         };
-        let in_lab = self.options.what_if.is_some();
         let rings_only = topic == Some(CaptionTopic::ElectionTimer) && is_up && !in_lab;
         let has_log = topic != Some(CaptionTopic::ElectionTimer);
-        let has_second_row = !in_lab && (!votes.is_empty() || has_log);
+        let has_second_row = match self.options.what_if {
+            Some(overlay) => overlay.shows_logs,
+            None => !votes.is_empty() || has_log,
+        };
         let class = if self.violation_label().is_some() {
             "role is-wrong"
         } else if (in_lab && is_up) || is_leader || self.is_candidate() {

@@ -406,3 +406,33 @@ fn theme_is_escaped() {
     let svg = still.to_svg(Some("\"><script>"));
     assert!(svg.contains("data-theme=\"&quot;&gt;&lt;script&gt;\""));
 }
+
+#[test]
+fn lost_vote_is_not_in_flight() {
+    let run = run_of("servers 2\nat 0s cut 2 -> 1\nat 1ms timeout 1\n", 100_000);
+    let (world, hosts) = (run.world(), run.world().hosts());
+    assert_eq!(hosts[1].node().voted_for(), Some(ServerId(1)));
+    assert_eq!(
+        votes(world, &hosts[0]),
+        [VoteStatus::Received, VoteStatus::Pending]
+    );
+}
+
+#[test]
+fn what_if_overlay_draws_logs_on_request() {
+    for shows_logs in [false, true] {
+        let overlay = WhatIfOverlay {
+            shows_logs,
+            ..WhatIfOverlay::default()
+        };
+        let options = DrawOptions {
+            what_if: Some(&overlay),
+            ..DrawOptions::default()
+        };
+        let parts = draw_scenario("servers 3\n", 1_000_000, &options);
+        assert_eq!(
+            parts.iter().any(|part| part.markup.contains("cell")),
+            shows_logs
+        );
+    }
+}

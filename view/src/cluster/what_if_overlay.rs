@@ -19,6 +19,8 @@ pub struct WhatIfOverlay {
     pub quorums: Vec<Vec<ServerId>>,
     /// Whether the quorums are unsafe and should be drawn as an error.
     pub is_unsafe: bool,
+    /// Whether to draw the servers' logs.
+    pub shows_logs: bool,
     /// Directed links whose state is inverted: cut if they actually work, and vice versa.
     pub toggled_links: Vec<(ServerId, ServerId)>,
 }
