@@ -31,9 +31,10 @@ fn plan_quorum_rejects_invalid_arguments() {
             &["--voters", "1..3", "--failure-probability", "1.2"],
             "0 to 1",
         ),
+        (&["--voters", "3"], "write 1..3 for 3 servers"),
         (
-            &["--voters", "1..3", "--down", "1,2", "--to", "4..6"],
-            "cannot be used with",
+            &["--voters", "1..3", "--to", "5"],
+            "write 1..5 for 5 servers",
         ),
     ] {
         let output = raftworks(&[&["plan", "quorum"], arguments].concat());

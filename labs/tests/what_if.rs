@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use raftworks_labs::quorum::state::ClusterState;
 use raftworks_labs::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Host, Run, Scenario, Time};
 
@@ -81,7 +82,7 @@ fn predicted_availability_matches_the_simulation() {
             run.seek_time(Time(2_001_000));
             let world = run.world();
             let quorums = QuorumSystem::of(world.hosts()[0].node().configuration()).unwrap();
-            let predicted = quorums.assess(&quorums.connectivity(world)).is_available;
+            let predicted = ClusterState::of(world).assess(&quorums).is_ok();
             // Leave time for a new election, if one is possible.
             run.seek_time(Time(8_000_000));
             let before = committed(&run);

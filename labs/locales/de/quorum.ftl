@@ -13,7 +13,27 @@ quorum-each-is-needed = Jetzt wird jeder der anderen gebraucht.
 quorum-is-needed = Jetzt wird { $servers } gebraucht.
 quorum-are-needed = Jetzt werden { $servers } gebraucht.
 quorum-nobody = Niemand kann mehr führen.
-quorum-no-quorum = Die übrigen sind zu wenige oder erreichen einander nicht: kein Leader und kein Schreiben, bis einer zurückkommt.
+quorum-no-quorum = Kein Wähler erreicht ein Quorum funktionierender Wähler, also kann nichts committet werden.
+quorum-writes-blocked = Schreibzugriffe sind blockiert.
+quorum-leader-blocks-election = Server { $leader } kann keine Schreibzugriffe abschließen, aber seine Heartbeats verhindern die Wahl eines anderen Leaders.
+quorum-no-candidate = Keiner der Server, die ein Quorum erreichen, kann gewählt werden.
+quorum-log-behind =
+    { $count ->
+        [one] { $servers } kann keine Wahl gewinnen: Sein Log ist im Rückstand.
+       *[other] { $servers } können keine Wahl gewinnen: Ihre Logs sind im Rückstand.
+    }
+quorum-too-few-votes =
+    { $count ->
+        [one] { $servers } kann keine Wahl gewinnen: Er erreicht zu wenige funktionierende Wähler.
+       *[other] { $servers } können keine Wahl gewinnen: Sie erreichen zu wenige funktionierende Wähler.
+    }
+quorum-may-not-lead =
+    { $count ->
+        [one] { $servers } startet keine Wahlen.
+       *[other] { $servers } starten keine Wahlen.
+    }
+quorum-depends-on-chance = Unzuverlässige Verbindungen oder knappe Timeouts können dieses Ergebnis ändern.
+quorum-assumes-equal-logs = Die Zählung setzt voraus, dass die Follower des Leaders Schritt halten.
 quorum-too-many = { $count } Server stimmen ab. So viele Mengen lassen sich nicht alle durchprobieren.
 quorum-tap = Tippe auf einen Server, um ihn auszuschalten, oder auf eine Verbindung, um sie zu trennen. Dein Cluster läuft weiter wie bisher.
 quorum-needed = nötig
@@ -32,15 +52,17 @@ quorum-is-less-enough = Genügt weniger als eine Mehrheit?
     .also = Quorum Größe unsicher Hälfte
 quorum-who-leads = Wer sollte führen?
     .also = Leader Latenz Region Rechenzentrum Standort Commit übergeben wo
-quorum-any-may-lead = Es ist egal, wer führt.
+quorum-any-may-lead = Alle geeigneten Leader sind etwa gleich schnell.
+quorum-no-suitable-leader = Kein Server kann Leader werden und zugleich ein Commit-Quorum erreichen.
+quorum-only-suitable-leader = { $server } ist der einzige geeignete Leader.
 quorum-leads-well = { $server } ist ein guter Leader.
 quorum-should-lead = { $server } sollte führen.
-quorum-commits-after = Mit jedem von ihnen ist ein Schreiben nach etwa { $duration } committet.
+quorum-commits-after = Ein Schreibzugriff ist nach etwa { $duration } committet.
 quorum-others-take = Mit ihm ist ein Schreiben nach etwa { $duration } committet, mit anderen nach bis zu { $slowest }.
 quorum-instead-of = Mit ihm ist ein Schreiben nach etwa { $duration } committet, statt nach { $current } mit { $leader }.
-quorum-how-soon = So lange braucht die schnellste Mehrheit, um es zu speichern.
-quorum-two-leaders = Zwei führen zugleich.
-quorum-elected-by = Der eine wird von { $first } gewählt, der andere von { $second }. Kein Server gehört zu beiden.
+quorum-how-soon = So lange braucht das schnellste Quorum, für das Speichern.
+quorum-two-leaders = Zwei Leader sind möglich.
+quorum-elected-by = Der eine könnte von { $first } gewählt werden, der andere von { $second }. Kein Server gehört zu beiden Quoren.
 quorum-lost-write = Einem Leader kann ein Schreiben fehlen.
 quorum-unknown-to = Wer von { $first } gewählt wird, kennt vielleicht nicht, was auf { $second } committet ist.
 quorum-only-cut-off = Die anderen sind vielleicht nur abgeschnitten und zählen sich auch.
@@ -58,6 +80,10 @@ quorum-one-step = Noch ein Schritt.
 quorum-steps = Noch { $count } Schritte.
 quorum-on-the-way = Zu jeder Zeit gilt: { $may_fail }.
 quorum-no-way = So geht es nicht.
+quorum-plan-has-no-margin = Zumindest zeitweise kann während der Änderung ein weiterer Ausfall den Cluster anhalten.
+quorum-plan-unavailable = In seinem jetzigen Zustand kann der Cluster keine Mitgliederänderung committen.
+quorum-plan-loses-quorum = Mit den jetzigen Störungen verlöre der Cluster bei dieser Änderung sein Quorum.
+quorum-plan-cannot-catch-up = Server { $server } kann das Log nicht empfangen und deshalb nicht aufholen.
 quorum-comes = kommt
 quorum-goes = geht
 quorum-teach = Log an { $servers } schicken
@@ -70,9 +96,9 @@ quorum-one-fails = einer darf ausfallen
 quorum-many-fail = { $failures } dürfen ausfallen
 quorum-fewer = weniger als vorher
 quorum-even-buys-nothing = eine gerade Zahl bringt nichts
-quorum-while-both = solange beide Mehrheiten entscheiden
+quorum-while-both = solange beide Konfigurationen entscheiden
 quorum-better-without = Ohne { $server } dürfen ebenso viele ausfallen, und der Cluster arbeitet { $after } % der Zeit statt { $before } %.
-quorum-better-with = Mit { $server } dürfen { $failures } ausfallen, und der Cluster arbeitet { $after } % der Zeit statt { $before } %.
+quorum-better-with = Mit { $server } gilt: { $may_fail }, und der Cluster arbeitet { $after } % der Zeit statt { $before } %.
 quorum-guess = Welcher Cluster fällt am längsten aus?
 quorum-guessed = Der mit vier Servern. Wie bei dreien darf nur einer ausfallen, und es gibt einen mehr, der das kann.
 quorum-in-seconds = { $value } s

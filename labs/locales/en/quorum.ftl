@@ -13,7 +13,27 @@ quorum-each-is-needed = Now each of the others is needed.
 quorum-is-needed = Now { $servers } is needed.
 quorum-are-needed = Now { $servers } are needed.
 quorum-nobody = Nobody can lead any more.
-quorum-no-quorum = Those that are left are too few, or do not reach each other: no leader, and no writes, until one comes back.
+quorum-no-quorum = No voter reaches a quorum of working voters, so no write can commit.
+quorum-writes-blocked = Writes cannot complete.
+quorum-leader-blocks-election = Server { $leader } cannot complete writes, but its heartbeats prevent the election of another leader.
+quorum-no-candidate = None of the servers that reach a quorum can be elected.
+quorum-log-behind =
+    { $count ->
+        [one] { $servers } cannot win an election: its log is behind.
+       *[other] { $servers } cannot win an election: their logs are behind.
+    }
+quorum-too-few-votes =
+    { $count ->
+        [one] { $servers } cannot win an election: it reaches too few working voters.
+       *[other] { $servers } cannot win an election: they reach too few working voters.
+    }
+quorum-may-not-lead =
+    { $count ->
+        [one] { $servers } does not start elections.
+       *[other] { $servers } do not start elections.
+    }
+quorum-depends-on-chance = Unreliable links or tight timeouts can change this result.
+quorum-assumes-equal-logs = The count assumes that the leader's followers keep up.
 quorum-too-many = { $count } servers vote. The sets of so many cannot all be tried.
 quorum-tap = Tap a server to take it off, or a link to cut it. Your cluster goes on as it is.
 quorum-needed = needed
@@ -32,15 +52,17 @@ quorum-is-less-enough = Is less than a majority enough?
     .also = quorum size flexible unsafe half
 quorum-who-leads = Who should lead?
     .also = leader latency geo region data centre site round trip commit transfer place where
-quorum-any-may-lead = It does not matter who leads.
+quorum-any-may-lead = All suitable leaders are about equally fast.
+quorum-no-suitable-leader = No server can both become leader and reach a commit quorum.
+quorum-only-suitable-leader = { $server } is the only suitable leader.
 quorum-leads-well = { $server } is a good leader.
 quorum-should-lead = { $server } should lead.
-quorum-commits-after = With each of them, a write is committed after about { $duration }.
+quorum-commits-after = A write commits after about { $duration }.
 quorum-others-take = With it, a write is committed after about { $duration }, and after up to { $slowest } with others.
 quorum-instead-of = With it, a write is committed after about { $duration }, instead of { $current } with { $leader }.
-quorum-how-soon = That is when the quickest majority has stored it.
-quorum-two-leaders = Two lead at once.
-quorum-elected-by = One is elected by { $first }, the other by { $second }. No server is in both.
+quorum-how-soon = That is when the fastest quorum has stored it.
+quorum-two-leaders = Two leaders are possible.
+quorum-elected-by = One could be elected by { $first }, the other by { $second }. No server is in both quorums.
 quorum-lost-write = A leader may lack a write.
 quorum-unknown-to = A leader elected by { $first } need not have what { $second } committed.
 quorum-only-cut-off = Those that are silent may only be cut off, and count themselves, too.
@@ -58,6 +80,10 @@ quorum-one-step = One step to go.
 quorum-steps = { $count } steps to go.
 quorum-on-the-way = At any time, { $may_fail }.
 quorum-no-way = Not like this.
+quorum-plan-has-no-margin = For at least part of the change, one more failure can stop the cluster.
+quorum-plan-unavailable = The cluster cannot commit a membership change in its current state.
+quorum-plan-loses-quorum = With the current faults, the cluster would lose its quorum during this change.
+quorum-plan-cannot-catch-up = Server { $server } cannot receive the log, so it cannot catch up.
 quorum-comes = comes
 quorum-goes = goes
 quorum-teach = Send { $servers } the log
@@ -70,9 +96,9 @@ quorum-one-fails = any one may fail
 quorum-many-fail = any { $failures } may fail
 quorum-fewer = fewer than before
 quorum-even-buys-nothing = an even number buys nothing
-quorum-while-both = while both majorities decide
+quorum-while-both = while both configurations decide
 quorum-better-without = Without { $server }, as many may fail, and the cluster works { $after } % of the time instead of { $before } %.
-quorum-better-with = With { $server }, any { $failures } may fail, and the cluster works { $after } % of the time instead of { $before } %.
+quorum-better-with = With { $server }, { $may_fail }, and the cluster works { $after } % of the time instead of { $before } %.
 quorum-guess = Which is out of service for longest?
 quorum-guessed = Four servers are down more often than three: only one may fail in both, and four have one more that can.
 quorum-in-seconds = { $value } s

@@ -27,12 +27,13 @@ pub struct VoterAdvice {
 /// Recommends an odd number of voters with higher availability, if there is one.
 ///
 /// `spares` lists the servers that could be added, in order of preference, and `removable` is the
-/// voter to remove if there are too few spares. `failure_probability` is the fraction of the time
-/// that each server is down.
+/// voter to remove if there are too few spares. The servers in `cannot_lead` never start elections.
+/// `failure_probability` is the fraction of the time that each server is down.
 pub fn recommend_voters(
     members: &Members,
     spares: &[ServerId],
     removable: Option<ServerId>,
+    cannot_lead: &[ServerId],
     failure_probability: f64,
 ) -> Option<VoterAdvice> {
     let current = members.voters();
@@ -58,13 +59,15 @@ pub fn recommend_voters(
     };
     let evaluate = |voters: Vec<ServerId>| {
         let quorums = QuorumSystem::of(&Members::new(voters).ok()?.into()).ok()?;
+        let quorums = quorums.without_candidates(cannot_lead);
         Some((
             quorums.fault_tolerance(),
             quorums.availability(|_| failure_probability, &[]),
         ))
     };
     let (before, after) = (evaluate(current.to_vec())?, evaluate(voters.clone())?);
-    (after.1 - before.1 > MIN_AVAILABILITY_GAIN).then_some(VoterAdvice {
+    let is_better = after.1 - before.1 > MIN_AVAILABILITY_GAIN && after.0 >= before.0;
+    is_better.then_some(VoterAdvice {
         voters,
         fault_tolerance: (before.0, after.0),
         availability: (before.1, after.1),
@@ -79,7 +82,7 @@ mod tests {
         let ids = |from, count| -> Vec<ServerId> { (from..from + count).map(ServerId).collect() };
         let members = Members::new(ids(1, voters)).unwrap();
         let removable = Some(ServerId(voters));
-        let advice = recommend_voters(&members, &ids(voters + 1, spares), removable, 0.01)?;
+        let advice = recommend_voters(&members, &ids(voters + 1, spares), removable, &[], 0.01)?;
         let (before, after) = advice.availability;
         let percent = [before, after].map(|fraction| format!("{:.4}", fraction * 100.0));
         Some((advice.voters.len(), advice.fault_tolerance, percent))

@@ -2,6 +2,7 @@
 //!
 //! New servers join as learners before they vote (dissertation §4.2.1). Voters are added before any
 //! are removed, so the fault tolerance never drops below the lower of its initial and final values.
+//! Servers that have already failed count against it.
 
 use std::fmt;
 
@@ -10,6 +11,7 @@ use raftworks_sim::{
     Selector, ServerId,
 };
 
+use crate::quorum::state::ClusterState;
 use crate::quorum::tolerance::{QuorumSystem, TooManyVoters};
 
 /// The method used to change the membership.
@@ -27,7 +29,7 @@ pub enum ChangeStrategy {
 pub enum StepWarning {
     /// The fault tolerance is lower than before the step.
     Fewer,
-    /// The number of voters is even, which tolerates no more failures than one voter fewer.
+    /// The number of voters is even, and the step has not raised the fault tolerance.
     Even,
 }
 
@@ -41,8 +43,10 @@ pub struct MembershipStep {
     pub is_joint: bool,
     /// Number of voters.
     pub voters: usize,
-    /// Number of voter failures that are tolerated in the worst case.
+    /// Number of further voter failures that are tolerated in the worst case.
     pub fault_tolerance: usize,
+    /// The fault tolerance before the step.
+    pub fault_tolerance_before: usize,
     /// Availability, from 0 to 1, if the cluster remained in this configuration.
     pub availability: f64,
     /// A reason not to remain in this configuration, if there is one.
@@ -57,6 +61,12 @@ pub enum PlanError {
     InvalidConfiguration(ConfigurationError),
     /// A configuration has too many voters to analyze.
     TooManyVoters(TooManyVoters),
+    /// The current configuration cannot commit a change.
+    Unavailable,
+    /// A configuration in the plan could not commit entries, because of existing faults.
+    LosesQuorum,
+    /// This new voter cannot receive the log.
+    CannotCatchUp(ServerId),
 }
 
 impl fmt::Display for PlanError {
@@ -64,6 +74,9 @@ impl fmt::Display for PlanError {
         match self {
             PlanError::InvalidConfiguration(error) => error.fmt(f),
             PlanError::TooManyVoters(error) => error.fmt(f),
+            PlanError::Unavailable => f.write_str("the current voters cannot commit a change"),
+            PlanError::LosesQuorum => f.write_str("the new voters could not commit entries"),
+            PlanError::CannotCatchUp(id) => write!(f, "server {id} cannot receive the log"),
         }
     }
 }
@@ -82,27 +95,40 @@ impl From<TooManyVoters> for PlanError {
 
 /// Returns the steps that change the voters of `from` to `to`.
 ///
-/// If `leader` has to leave, it is removed last, because its removal forces an election.
+/// Faulty servers are removed first. The leader is removed last, because that forces an election.
 /// `failure_probability` is the fraction of the time that each server is down.
 ///
 /// # Errors
 ///
-/// Fails if `to` is not a valid set of voters, a single-server change would be unsafe, or there are
-/// too many voters to analyze.
+/// Fails if `to` is not a valid set of voters, a single-server change would be unsafe, the faults
+/// in `state` prevent a step, or there are too many voters to analyze.
 pub fn plan(
     from: &Configuration,
     to: &[ServerId],
     strategy: ChangeStrategy,
-    leader: Option<ServerId>,
+    state: &ClusterState,
     failure_probability: f64,
 ) -> Result<Vec<MembershipStep>, PlanError> {
     let target = Members::new(to.to_vec())?;
     let Some(current) = from.members() else {
         return Ok(Vec::new());
     };
+    if let Some(server) = from.locked_out().find(|id| to.contains(id)) {
+        return Err(ConfigurationError::LockedOut { server }.into());
+    }
+    if !from.is_joint() && current.voters() == target.voters() {
+        return Ok(Vec::new());
+    }
+    let quorums = QuorumSystem::of(from)?;
+    let tolerance = state
+        .assess(&quorums)
+        .ok()
+        .filter(|_| state.leader_commits(&quorums));
     let mut planner = Planner {
         members: settings_of(current),
-        fault_tolerance: QuorumSystem::of(from)?.fault_tolerance(),
+        fault_tolerance: tolerance.ok_or(PlanError::Unavailable)?.remaining,
+        // Each step waits for the previous one to be replicated.
+        state: state.clone().with_equal_logs(),
         failure_probability,
         steps: Vec::new(),
     };
@@ -118,7 +144,10 @@ pub fn plan(
         left.filter(|id| !right.voters().contains(id)).collect()
     };
     let (joining, mut leaving) = (difference(&target, current), difference(current, &target));
-    leaving.sort_by_key(|id| Some(*id) == leader);
+    if let Some(&id) = joining.iter().find(|id| !state.can_replicate_to(**id)) {
+        return Err(PlanError::CannotCatchUp(id));
+    }
+    leaving.sort_by_key(|&id| (Some(id) == state.leader(), state.can_replicate_to(id)));
     planner.add_learners(&joining)?;
     match strategy {
         ChangeStrategy::SingleServer => {
@@ -147,7 +176,7 @@ pub fn plan(
     Ok(planner.steps)
 }
 
-fn settings_of(members: &Members) -> MemberSettings {
+pub(super) fn settings_of(members: &Members) -> MemberSettings {
     let majority = Quorums::majority(members.voters().len());
     MemberSettings {
         voters: members.voters().to_vec(),
@@ -161,6 +190,7 @@ fn settings_of(members: &Members) -> MemberSettings {
 struct Planner {
     members: MemberSettings,
     fault_tolerance: usize,
+    state: ClusterState,
     failure_probability: f64,
     steps: Vec<MembershipStep>,
 }
@@ -172,19 +202,25 @@ impl Planner {
         change: Option<MemberChange>,
         next: &Configuration,
     ) -> Result<(), PlanError> {
-        let quorums = QuorumSystem::of(next)?;
-        let (fault_tolerance, voters) = (quorums.fault_tolerance(), quorums.voters().len());
-        let warning = if fault_tolerance < self.fault_tolerance {
+        let quorums = QuorumSystem::of(next)?.without_candidates(self.state.cannot_lead());
+        // The leader must commit the step, even one that removes it.
+        let is_committed = self.state.leader_commits(&quorums);
+        let tolerance = self.state.assess(&quorums).ok().filter(|_| is_committed);
+        let fault_tolerance = tolerance.ok_or(PlanError::LosesQuorum)?.remaining;
+        let before = std::mem::replace(&mut self.fault_tolerance, fault_tolerance);
+        let voters = quorums.voters().len();
+        let is_even = voters.is_multiple_of(2) && !next.is_joint();
+        let warning = if fault_tolerance < before {
             Some(StepWarning::Fewer)
         } else {
-            (voters.is_multiple_of(2) && !next.is_joint()).then_some(StepWarning::Even)
+            (is_even && fault_tolerance == before).then_some(StepWarning::Even)
         };
-        self.fault_tolerance = fault_tolerance;
         self.steps.push(MembershipStep {
             change,
             is_joint: next.is_joint(),
             voters,
             fault_tolerance,
+            fault_tolerance_before: before,
             availability: quorums.availability(|_| self.failure_probability, &[]),
             warning,
         });
@@ -266,7 +302,9 @@ mod tests {
         let text = format!("servers 9\nmembers {from}\n");
         let scenario = raftworks_sim::Scenario::parse(&text).unwrap();
         let members = scenario.cluster.members.clone().unwrap().build().unwrap();
-        let steps = plan(&members.into(), &ids(to), strategy, Some(ServerId(1)), 0.01).unwrap();
+        let run = crate::run_of(&(text + "at 1ms timeout 1\n"), 1_000_000);
+        let state = ClusterState::of(run.world());
+        let steps = plan(&members.into(), &ids(to), strategy, &state, 0.01).unwrap();
         let format_step = |step: MembershipStep| {
             let change = step
                 .change
@@ -335,7 +373,8 @@ mod tests {
             commit: 2,
         };
         let from: Configuration = members.with_quorums(sizes).unwrap().into();
-        let plan_with = |strategy| plan(&from, &ids(1..=4), strategy, None, 0.01);
+        let plan_with =
+            |strategy| plan(&from, &ids(1..=4), strategy, &ClusterState::default(), 0.01);
         assert!(matches!(
             plan_with(ChangeStrategy::SingleServer),
             Err(PlanError::InvalidConfiguration(
@@ -343,5 +382,25 @@ mod tests {
             ))
         ));
         assert_eq!(plan_with(ChangeStrategy::JointConsensus).unwrap().len(), 2);
+    }
+
+    #[test]
+    fn failed_servers_count_against_the_fault_tolerance() {
+        let from = Configuration::new(ids(1..=3)).unwrap();
+        let tolerances = |to: &[u64], down: &[u64]| -> Result<Vec<usize>, PlanError> {
+            let state = ClusterState::with_down(&ids(down.iter().copied()));
+            let to = ids(to.iter().copied());
+            let steps = plan(&from, &to, ChangeStrategy::SingleServer, &state, 0.01)?;
+            Ok(steps.iter().map(|step| step.fault_tolerance).collect())
+        };
+        assert_eq!(tolerances(&[1, 2, 4], &[3]), Ok(vec![0, 0, 1]));
+        // Removing server 2 before server 3 would lose the quorum.
+        assert_eq!(tolerances(&[1], &[3]), Ok(vec![0, 0]));
+        assert_eq!(tolerances(&[1, 3], &[3]), Err(PlanError::LosesQuorum));
+        assert_eq!(tolerances(&[1], &[2, 3]), Err(PlanError::Unavailable));
+        assert_eq!(
+            tolerances(&[1, 2, 4], &[4]),
+            Err(PlanError::CannotCatchUp(ServerId(4)))
+        );
     }
 }

@@ -9,6 +9,7 @@ pub mod labels;
 pub mod membership_plan;
 pub mod overlap;
 pub mod placement;
+pub mod state;
 pub mod tolerance;
 mod url_parameter;
 pub mod view;

@@ -3,49 +3,79 @@
 //! A write commits as soon as the fastest quorum has stored it, so in a cluster that spans several
 //! sites, the latency depends on where the leader is.
 
-use raftworks_sim::{Configuration, Index, ServerId, World};
+use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::{Configuration, Host, Index, ServerId, World};
 
 use crate::experiment::statistics::median_delay_us;
 
-/// Returns each possible leader with its estimated commit latency in microseconds, fastest first.
+/// Returns each suitable leader with its estimated commit latency in microseconds, fastest first.
 ///
-/// The estimate uses median link and disk latencies. Witnesses, servers that are down or paused,
-/// and servers that cannot reach a commit quorum are omitted.
+/// The estimate uses median link and disk latencies. Apart from the current leader, a server is
+/// suitable only if it would win the election that a leadership transfer starts.
 pub fn rank_leaders(world: &World, configuration: &Configuration) -> Vec<(ServerId, u64)> {
-    let voters = configuration.all().into_iter();
-    let eligible =
-        voters.filter(|id| configuration.is_voter(*id) && !configuration.is_witness(*id));
-    let estimate = |id: ServerId| {
+    let estimate = |host: &Host| {
+        let id = host.id();
+        ack_latency_us(world, id, id)?;
         // `quorum_index` finds the highest value that a quorum has reached. Inverting the latencies
         // makes it find the earliest time by which a quorum has acknowledged.
         let inverted_latency =
             |other| Index(u64::MAX - ack_latency_us(world, id, other).unwrap_or(u64::MAX));
         let reached = configuration.quorum_index(inverted_latency);
-        let is_running = ack_latency_us(world, id, id).is_some();
-        (is_running && reached > Index(0)).then_some((id, u64::MAX - reached.0))
+        (reached > Index(0)).then_some((id, u64::MAX - reached.0))
     };
-    let mut all: Vec<(ServerId, u64)> = eligible.filter_map(estimate).collect();
+    let is_suitable = |host: &&Host| {
+        world.leader() == Some(host.id()) || could_take_over(world, configuration, host)
+    };
+    let suitable = world.hosts().iter().filter(is_suitable);
+    let mut all: Vec<(ServerId, u64)> = suitable.filter_map(estimate).collect();
     all.sort_by_key(|(id, latency)| (*latency, *id));
     all
 }
 
+/// Returns whether `host` could be elected, through a transfer if there is a working leader.
+fn could_take_over(world: &World, configuration: &Configuration, host: &Host) -> bool {
+    let (analysis, id, node) = (QuorumAnalysis::new(world), host.id(), host.node());
+    let may_lead = configuration.is_voter(id)
+        && !configuration.is_witness(id)
+        && node.config().campaigns
+        && node.has_commands();
+    let leader = world.leader().and_then(|leader| world.host(leader));
+    let leader = leader.filter(|leader| analysis.can_commit(leader));
+    let grants = |voter| {
+        // A transfer first brings the target's log up to date.
+        let is_behind = leader.is_none() && analysis.would_refuse_vote(voter, id);
+        let outranks = world.host(voter).is_some_and(|other| {
+            let other = other.node();
+            other.may_campaign() && other.config().priority > node.config().priority
+        });
+        analysis.obstacle(id, voter, Contribution::Vote).is_none()
+            && !is_behind
+            && !(outranks && leader.is_some())
+    };
+    let is_replica = |leader: &Host| ack_latency_us(world, leader.id(), id).is_some();
+    may_lead && leader.is_none_or(is_replica) && configuration.is_quorum(grants)
+}
+
 /// Returns the time from the leader receiving a write until it knows that `server` has stored it,
-/// or `None` if `server` is unavailable.
+/// or `None` if `server` cannot store it.
 fn ack_latency_us(world: &World, leader: ServerId, server: ServerId) -> Option<u64> {
-    let host = world
-        .host(server)
-        .filter(|host| host.is_up() && !host.is_paused())?;
-    let disk = median_delay_us(host.disk().latency().unwrap_or(world.settings().disk));
+    let obstacle = QuorumAnalysis::new(world).obstacle(leader, server, Contribution::Store);
+    let host = world.host(server).filter(|_| obstacle.is_none())?;
+    let disk_us =
+        |host: &Host| median_delay_us(host.disk().latency().unwrap_or(world.settings().disk));
+    let protection_us = world.settings().options.protection.cost_us();
     let one_way_us = |from, to| {
-        let link = world
-            .link(from, to)
-            .filter(|link| !link.cut && !link.clogged)?;
-        Some(median_delay_us(link.settings.latency))
+        let latency = world.link(from, to)?.settings.latency;
+        Some(median_delay_us(latency) + protection_us + world.host(to)?.slow_us())
     };
     if leader == server {
-        return Some(disk);
+        return Some(disk_us(host));
     }
-    Some(one_way_us(leader, server)? + disk + one_way_us(server, leader)?)
+    // A witness is sent an entry only once the leader has stored it.
+    let leader_host = world.host(leader)?;
+    let wait_us =
+        u64::from(leader_host.node().configuration().is_witness(server)) * disk_us(leader_host);
+    Some(wait_us + one_way_us(leader, server)? + disk_us(host) + one_way_us(server, leader)?)
 }
 
 #[cfg(test)]

@@ -20,14 +20,13 @@
 
 use std::fmt;
 
-use raftworks_sim::check::availability::{self, Contribution};
-use raftworks_sim::{Configuration, Index, ServerId, World};
+use raftworks_sim::{Configuration, Index, ServerId};
 
 /// Maximum number of voters that can be analyzed.
 pub const MAX_VOTERS: usize = 16;
 
 /// A set of voters as a bitmask, in which bit `i` represents the voter at index `i`.
-type VoterMask = u32;
+pub(super) type VoterMask = u32;
 
 /// The subsets of a configuration's voters that can elect a leader and commit entries.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,7 +34,8 @@ pub struct QuorumSystem {
     voters: Vec<ServerId>,
     /// Voters that can become leader, which excludes witnesses.
     eligible: VoterMask,
-    /// Whether each subset can elect a leader and whether it can commit, indexed by bitmask.
+    /// Whether each subset is an election quorum and whether it is a commit quorum,
+    /// indexed by bitmask.
     capabilities: Vec<(bool, bool)>,
 }
 
@@ -66,7 +66,7 @@ impl QuorumSystem {
         let capabilities = |set: VoterMask| {
             let index = |id: ServerId| voters.binary_search(&id).ok();
             let contains = |id: ServerId| index(id).is_some_and(|index| set & 1 << index != 0);
-            let elects = set & eligible != 0 && configuration.is_quorum(contains);
+            let elects = configuration.is_quorum(contains);
             let stored = configuration.quorum_index(|id| Index(contains(id).into()));
             (elects, stored > Index(0))
         };
@@ -101,6 +101,21 @@ impl QuorumSystem {
         })
     }
 
+    /// Returns this quorum system for a cluster in which `servers` never become leader.
+    #[must_use]
+    pub fn without_candidates(mut self, servers: &[ServerId]) -> QuorumSystem {
+        self.eligible &= self.mask(|id| !servers.contains(&id));
+        self
+    }
+
+    pub(super) fn eligible(&self) -> VoterMask {
+        self.eligible
+    }
+
+    pub(super) fn mask(&self, predicate: impl Fn(ServerId) -> bool) -> VoterMask {
+        mask_of(&self.voters, |id| predicate(*id))
+    }
+
     /// Returns all voters.
     pub fn voters(&self) -> &[ServerId] {
         &self.voters
@@ -111,16 +126,18 @@ impl QuorumSystem {
     }
 
     fn is_quorum(&self, set: VoterMask) -> bool {
-        self.capabilities.get(set as usize) == Some(&(true, true))
+        set & self.eligible != 0 && self.elects(set) && self.commits(set)
     }
 
-    fn is_commit_quorum(&self, set: VoterMask) -> bool {
-        self.capabilities
-            .get(set as usize)
-            .is_some_and(|capabilities| capabilities.1)
+    pub(super) fn elects(&self, set: VoterMask) -> bool {
+        matches!(self.capabilities.get(set as usize), Some((true, _)))
     }
 
-    fn servers(&self, set: VoterMask) -> Vec<ServerId> {
+    pub(super) fn commits(&self, set: VoterMask) -> bool {
+        matches!(self.capabilities.get(set as usize), Some((_, true)))
+    }
+
+    pub(super) fn servers(&self, set: VoterMask) -> Vec<ServerId> {
         let voters = self.voters.iter().enumerate();
         let inside = voters.filter(|(index, _)| set & 1 << index != 0);
         inside.map(|(_, id)| *id).collect()
@@ -152,6 +169,13 @@ impl QuorumSystem {
             (0..=self.all_voters()).filter(|&set| !self.is_quorum(self.all_voters() & !set));
         let smallest = blocking.map(VoterMask::count_ones).min();
         smallest.map_or(0, |size| size.saturating_sub(1) as usize)
+    }
+
+    /// Returns the voters that are a single point of failure.
+    pub fn critical_voters(&self) -> Vec<ServerId> {
+        let all = self.all_voters();
+        let critical = singletons(all).filter(|one| !self.is_quorum(all & !one));
+        critical.flat_map(|one| self.servers(one)).collect()
     }
 
     /// Returns the largest number of failures that can be tolerated if the most favorable voters
@@ -225,7 +249,7 @@ impl QuorumSystem {
 
     /// Returns the largest number of servers that can be removed from `up`, in any combination,
     /// with `works` still holding.
-    fn margin(&self, up: VoterMask, works: impl Fn(VoterMask) -> bool) -> usize {
+    pub(super) fn margin(&self, up: VoterMask, works: impl Fn(VoterMask) -> bool) -> usize {
         let survives_with = |count: u32| {
             let subsets = (0..=self.all_voters()).filter(|set| set & !up == 0);
             let mut subsets = subsets.filter(|set| set.count_ones() == count);
@@ -234,71 +258,6 @@ impl QuorumSystem {
         let counts = (0..up.count_ones()).rev();
         counts.take_while(|&count| survives_with(count)).count()
     }
-
-    /// Captures the state of `world` that affects fault tolerance, as seen by the simulator's own
-    /// quorum analysis.
-    pub fn connectivity(&self, world: &World) -> Connectivity {
-        let analysis = availability::QuorumAnalysis::new(world);
-        let connected = |a, b| a == b || (analysis.can_reach(a, b) && analysis.can_reach(b, a));
-        let reached = |a: &ServerId| mask_of(&self.voters, |b| connected(*a, *b));
-        Connectivity {
-            up: mask_of(&self.voters, |id| {
-                analysis.obstacle(*id, *id, Contribution::Store).is_none()
-            }),
-            reachable: self.voters.iter().map(reached).collect(),
-            leader: mask_of(&self.voters, |id| world.leader() == Some(*id)),
-        }
-    }
-
-    /// Returns the fault tolerance of a cluster with the given connectivity, assuming that all logs
-    /// are up to date.
-    pub fn assess(&self, connectivity: &Connectivity) -> FaultTolerance {
-        let works = |up: VoterMask| {
-            singletons(up & self.eligible).any(|one| {
-                let reached = connectivity.reachable.get(one.trailing_zeros() as usize);
-                // The current leader needs only a commit quorum, not an election quorum.
-                let has_quorum = |set| {
-                    self.is_quorum(set)
-                        || (one == connectivity.leader && self.is_commit_quorum(set))
-                };
-                reached.is_some_and(|reached| has_quorum(up & reached))
-            })
-        };
-        let up = connectivity.up;
-        if !works(up) {
-            return FaultTolerance {
-                is_available: false,
-                remaining: 0,
-                critical: Vec::new(),
-            };
-        }
-        let critical = singletons(up).filter(|one| !works(up & !one));
-        FaultTolerance {
-            is_available: true,
-            remaining: self.margin(up, works),
-            critical: self.servers(critical.fold(0, |all, one| all | one)),
-        }
-    }
-}
-
-/// Snapshot of which voters are up, which can reach each other in both directions, and which is the
-/// leader.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Connectivity {
-    up: VoterMask,
-    reachable: Vec<VoterMask>,
-    leader: VoterMask,
-}
-
-/// The remaining fault tolerance of a running cluster.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FaultTolerance {
-    /// Whether some server can be leader and commit writes.
-    pub is_available: bool,
-    /// Number of further failures that are tolerated in the worst case.
-    pub remaining: usize,
-    /// Servers that are a single point of failure.
-    pub critical: Vec<ServerId>,
 }
 
 fn mask_of(voters: &[ServerId], predicate: impl Fn(&ServerId) -> bool) -> VoterMask {
@@ -307,8 +266,8 @@ fn mask_of(voters: &[ServerId], predicate: impl Fn(&ServerId) -> bool) -> VoterM
 }
 
 /// Iterates over the members of `set`, each as a singleton set.
-fn singletons(set: VoterMask) -> impl Iterator<Item = VoterMask> {
-    (0..VoterMask::BITS)
+pub(super) fn singletons(set: VoterMask) -> impl Iterator<Item = VoterMask> {
+    (0..VoterMask::BITS - set.leading_zeros())
         .map(|index| 1 << index)
         .filter(move |one| set & one != 0)
 }

@@ -4,4 +4,5 @@
 
 pub mod clusters;
 mod crdt;
+mod quorum;
 mod security;

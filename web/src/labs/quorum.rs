@@ -58,7 +58,7 @@ fn QuorumLab(props: &QuorumLabProps) -> Html {
             </section>
             <section class="facts lab" data-part="lab">
                 { match &lab.details {
-                    LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.voters} is_real={lab.primary.is_none()} /> },
+                    LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.is_plain.then_some(lab.voters)} is_real={lab.primary.is_none()} /> },
                     LabDetails::Steps { strategies, steps } => plan_steps(ui, strategies, steps),
                     LabDetails::Nothing => Html::default(),
                     LabDetails::Sizes(sizes) => quorum_sliders(ui, *sizes, lab.voters),
@@ -140,7 +140,8 @@ fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
 #[derive(Properties, PartialEq)]
 struct DowntimeChartProps {
     ui: UiContext,
-    voters: usize,
+    /// The size of the user's cluster, if the chart describes it.
+    voters: Option<usize>,
     /// Whether the lab shows the actual cluster, with no hypothetical change.
     is_real: bool,
 }
@@ -185,7 +186,7 @@ fn DowntimeChart(props: &DowntimeChartProps) -> Html {
     };
     let all = annual_downtimes(down).into_iter();
     let rows = all.filter(|downtime| !*is_quiz || downtime.servers <= MAX_QUIZ_SERVERS).map(|downtime| {
-        let is_yours = downtime.servers as usize == props.voters;
+        let is_yours = Some(downtime.servers as usize) == props.voters;
         let part = format!("{:.0}%", 100.0 * downtime.log_fraction);
         let size = raftworks_labs::t!("quorum-of-servers", servers = downtime.servers);
         if *is_quiz {

@@ -6,12 +6,14 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_labs::quorum::placement::rank_leaders;
-use raftworks_sim::{ServerId, World};
+use raftworks_sim::{Run, ServerId, Time, UpcomingEvent, UpcomingKind};
 use serde_json::{Value, json};
 
 use crate::input;
 use crate::lab::table::{cell, cells, table};
-use crate::output::{SUCCESS, print, print_json};
+use crate::output::{SUCCESS, print, print_json, status, success_if, verdict, warning};
+
+const NO_LEADER: &str = "no server can both become leader and reach a commit quorum";
 
 /// Arguments of `raftworks plan leader`.
 #[derive(Args)]
@@ -26,13 +28,27 @@ pub(crate) struct LeaderArguments {
 pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = scenario.seed;
-    let world = World::new(Arc::new(scenario), seed);
-    let configuration = raftworks_view::panels::members::effective_configuration(&world);
-    let estimates = configuration.map_or(Vec::new(), |it| rank_leaders(&world, it));
+    let mut run = Run::new(Arc::new(scenario), seed);
+    run.seek_time(Time(0));
+    let world = run.world();
+    let is_step = |event: &UpcomingEvent| matches!(event.kind, UpcomingKind::Step(_));
+    if world.upcoming().iter().any(is_step) {
+        warning(
+            "the estimate describes the cluster at 0s; later steps of the scenario are not applied",
+        );
+    }
+    let configuration = raftworks_view::panels::members::effective_configuration(world);
+    let estimates = configuration.map_or(Vec::new(), |it| rank_leaders(world, it));
     if arguments.json {
         let record = |&(ServerId(id), latency_us): &(_, u64)| json!({ "leader": id, "commit_us": latency_us });
         print_json(&estimates.iter().map(record).collect::<Vec<Value>>())?;
-        return Ok(SUCCESS);
+        if estimates.is_empty() {
+            status(&format!("FAILED: {NO_LEADER}"));
+        }
+        return Ok(success_if(!estimates.is_empty()));
+    }
+    if estimates.is_empty() {
+        return verdict(false, NO_LEADER);
     }
     let row = |(id, latency_us): &(_, u64)| {
         vec![format!("server {id}"), cell(*latency_us as f64 / 1_000.0)]

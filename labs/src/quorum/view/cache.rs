@@ -3,37 +3,34 @@
 
 use std::cell::RefCell;
 
-use raftworks_sim::{Configuration, ServerId, World};
+use raftworks_sim::{Configuration, ServerId};
 
 use crate::quorum::membership_plan::{ChangeStrategy, MembershipStep, PlanError, plan};
-use crate::quorum::tolerance::{Connectivity, FaultTolerance, QuorumSystem, TooManyVoters};
+use crate::quorum::state::{ClusterState, FaultTolerance, Outage};
+use crate::quorum::tolerance::{QuorumSystem, TooManyVoters};
 
 /// Cache of the most recent quorum system, fault tolerance and membership plan. It is safe to
 /// discard at any time.
 #[derive(Default)]
 pub struct QuorumCache {
     quorums: RefCell<Option<(Configuration, QuorumSystem)>>,
-    fault_tolerance: RefCell<Option<(Connectivity, FaultTolerance)>>,
+    fault_tolerance: RefCell<Option<(ClusterState, Assessment)>>,
     steps: RefCell<Option<(PlanKey, PlanResult)>>,
 }
 
-/// Inputs of a membership plan: configuration, target voters, strategy and leader.
-type PlanKey = (
-    Configuration,
-    Vec<ServerId>,
-    ChangeStrategy,
-    Option<ServerId>,
-);
+type Assessment = Result<FaultTolerance, Outage>;
+/// Inputs of a membership plan: configuration, target voters, strategy and cluster state.
+type PlanKey = (Configuration, Vec<ServerId>, ChangeStrategy, ClusterState);
 type PlanResult = Result<Vec<MembershipStep>, PlanError>;
 
 impl QuorumCache {
     /// Returns the cluster's fault tolerance, recomputing it only if the configuration or
-    /// connectivity has changed.
+    /// the state has changed.
     pub(super) fn fault_tolerance(
         &self,
         configuration: &Configuration,
-        world: &World,
-    ) -> Result<FaultTolerance, TooManyVoters> {
+        state: &ClusterState,
+    ) -> Result<Assessment, TooManyVoters> {
         let mut cached = self.quorums.borrow_mut();
         if cached.as_ref().is_none_or(|(of, _)| of != configuration) {
             let quorums = QuorumSystem::of(configuration)?;
@@ -43,13 +40,10 @@ impl QuorumCache {
         let Some((_, quorums)) = &*cached else {
             return Err(TooManyVoters(0));
         };
-        let connectivity = quorums.connectivity(world);
         let mut last = self.fault_tolerance.borrow_mut();
-        let hit = last.take().filter(|(before, _)| *before == connectivity);
-        let (_, tolerance) = last.insert(hit.unwrap_or_else(|| {
-            let tolerance = quorums.assess(&connectivity);
-            (connectivity, tolerance)
-        }));
+        let hit = last.take().filter(|(before, _)| before == state);
+        let (_, tolerance) =
+            last.insert(hit.unwrap_or_else(|| (state.clone(), state.assess(quorums))));
         Ok(tolerance.clone())
     }
 
@@ -59,8 +53,8 @@ impl QuorumCache {
         let mut cached = self.steps.borrow_mut();
         let hit = cached.take().filter(|(before, _)| *before == key);
         let (_, steps) = cached.insert(hit.unwrap_or_else(|| {
-            let (from, to, strategy, leader) = &key;
-            let steps = plan(from, to, *strategy, *leader, failure_probability);
+            let (from, to, strategy, state) = &key;
+            let steps = plan(from, to, *strategy, state, failure_probability);
             (key, steps)
         }));
         steps.clone()

@@ -3,15 +3,17 @@
 
 use raftworks_sim::{Action, Host, Members, ServerId, World};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::describe::{number_word, servers};
+use raftworks_view::describe::servers;
 use raftworks_view::i18n::decimal;
 use raftworks_view::panels::members::effective_configuration;
 
-use super::{LabButton, QuorumQuestion};
+use super::members::tolerance_phrase;
+use super::{LabButton, QuorumQuestion, refusal_reason};
 use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::parameters::LabParameters;
 use crate::quorum::advice::recommend_voters;
 use crate::quorum::membership_plan::{ChangeStrategy, plan};
+use crate::quorum::state::ClusterState;
 use crate::quorum::tolerance::QuorumSystem;
 use crate::{experiment, t};
 
@@ -64,19 +66,32 @@ pub fn voter_advice(world: &World, failure_probability: f64) -> Option<(String, 
         .members()
         .filter(|_| !configuration.is_joint())?;
     let (leader, voters) = (world.leader()?, members.voters());
-    let is_running = |id: &ServerId| {
-        world
-            .host(*id)
-            .is_some_and(|it| it.is_up() && !it.is_paused())
+    let state = ClusterState::of(world);
+    let is_spare = |id: &ServerId| {
+        let is_locked_out = members.locked_out().contains(id);
+        !voters.contains(id) && !is_locked_out && state.can_replicate_to(*id)
     };
-    let hosts = world.hosts().iter().map(Host::id);
-    let spares: Vec<ServerId> = hosts
-        .filter(|id| !voters.contains(id) && is_running(id))
+    let spares: Vec<ServerId> = world
+        .hosts()
+        .iter()
+        .map(Host::id)
+        .filter(is_spare)
         .collect();
-    // Prefer to remove a follower that is down, and break ties by the highest ID.
+    // Prefer to remove a faulty follower, then one that cannot lead, then the highest ID.
+    let cannot_lead = state.cannot_lead();
     let followers = voters.iter().copied().filter(|id| *id != leader);
-    let removable = followers.max_by_key(|id| (!is_running(id), *id))?;
-    let recommendation = recommend_voters(members, &spares, Some(removable), failure_probability)?;
+    let removable =
+        followers.max_by_key(|&id| (!state.can_replicate_to(id), cannot_lead.contains(&id), id))?;
+    let recommendation = recommend_voters(
+        members,
+        &spares,
+        Some(removable),
+        cannot_lead,
+        failure_probability,
+    )?;
+    let strategy = ChangeStrategy::SingleServer;
+    let target = &recommendation.voters;
+    let steps = plan(configuration, target, strategy, &state, failure_probability).ok()?;
     let (before, after) = recommendation.availability;
     // Use enough decimal places to distinguish the value from 100%.
     let percent =
@@ -90,38 +105,26 @@ pub fn voter_advice(world: &World, failure_probability: f64) -> Option<(String, 
     let joining: Vec<ServerId> = joining.collect();
     if joining.is_empty() {
         let removed = servers(&[removable]);
-        let way = plan(
-            configuration,
-            &recommendation.voters,
-            ChangeStrategy::SingleServer,
-            Some(leader),
-            failure_probability,
-        )
-        .ok()?;
-        let change = way.into_iter().next()?.change?;
-        let remove = UiCommand::Act(vec![Action::Change { change, by: None }]);
+        let change = steps.into_iter().next()?.change?;
+        let remove = Action::Change { change, by: None };
+        if refusal_reason(world, &remove).is_some() {
+            return None;
+        }
+        let remove = UiCommand::Act(vec![remove]);
         return Some((
             t!("quorum-better-without", server = removed, before, after),
             LabButton::new("advice", t!("quorum-remove", server = removed), remove),
         ));
     }
-    let (target, way) = (recommendation.voters, ChangeStrategy::SingleServer);
-    let add = UiCommand::Ui(
-        QuorumQuestion::Members {
-            target,
-            strategy: way,
-        }
-        .into_change(),
-    );
-    let (joining, failures) = (
-        servers(&joining),
-        number_word(recommendation.fault_tolerance.1),
-    );
+    let target = recommendation.voters;
+    let add = UiCommand::Ui(QuorumQuestion::Members { target, strategy }.into_change());
+    let joining = servers(&joining);
+    let may_fail = tolerance_phrase(recommendation.fault_tolerance.1);
     Some((
         t!(
             "quorum-better-with",
             server = joining,
-            failures,
+            may_fail,
             before,
             after
         ),

@@ -1,18 +1,19 @@
 //! The quorum lab's view of fault tolerance. The user marks servers as stopped or links as cut,
 //! without changing the run. The view then shows how many more servers can fail.
 
-use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
+use raftworks_view::describe::{capitalize, servers};
 
 use super::{
     LabButton, LabDetails, QuorumCache, QuorumLabView, QuorumQuestion, WhatIf,
-    show_disjoint_quorums,
+    show_disjoint_quorums, with_caveat,
 };
 use crate::parameters::LabParameters;
 use crate::quorum::labels;
 use crate::quorum::overlap::disjoint_excluding_unreachable;
+use crate::quorum::state::{ClusterState, ElectionObstacles, Outage, assumes_equal_logs};
 use crate::quorum::tolerance::TooManyVoters;
 use crate::t;
 
@@ -85,35 +86,58 @@ pub(super) fn view(
     let (down_voters, running_voters): (Vec<ServerId>, Vec<ServerId>) =
         voters.partition(|id| down.contains(id));
     view.overlay.down = down;
-    let tolerance = match cache.fault_tolerance(configuration, hypothetical) {
-        Ok(tolerance) => tolerance,
+    let state = ClusterState::of(hypothetical);
+    let assessment = match cache.fault_tolerance(configuration, &state) {
+        Ok(assessment) => assessment,
         Err(TooManyVoters(voters)) => {
             view.headline = t!("quorum-too-many", count = voters);
             return view;
         }
     };
-    if tolerance.is_available {
-        let all = down_voters.len() + running_voters.len();
-        view.headline = labels::fault_tolerance(
-            all,
-            down_voters.len(),
-            tolerance.remaining,
-            &tolerance.critical,
-        );
-        let critical = tolerance
-            .critical
-            .iter()
-            .map(|&id| (id, t!("quorum-needed").to_owned()));
-        view.overlay.labels.extend(critical);
-        view.overlay.quorums = vec![tolerance.critical];
-        if let Some(winners) = winners(hypothetical, &running_voters) {
-            view.explanation = raftworks_view::about_servers!(&winners, "status-only-can-win");
+    let obstacles = ElectionObstacles::of(hypothetical, &running_voters);
+    match assessment {
+        Ok(tolerance) => {
+            let (down, all) = (down_voters.len(), down_voters.len() + running_voters.len());
+            view.headline =
+                labels::fault_tolerance(all, down, tolerance.remaining, &tolerance.critical);
+            let needed = |&id| (id, t!("quorum-needed").to_owned());
+            view.overlay
+                .labels
+                .extend(tolerance.critical.iter().map(needed));
+            view.overlay.quorums = vec![tolerance.critical];
+            if state.has_cut_links() {
+                explain_obstacles(&mut view, &obstacles);
+            }
+            if assumes_equal_logs(hypothetical) {
+                view.explanation.push(' ');
+                view.explanation.push_str(t!("quorum-assumes-equal-logs"));
+            }
         }
-        return view;
+        Err(Outage::BlockedLeader(leader)) => {
+            t!("quorum-writes-blocked").clone_into(&mut view.headline);
+            view.explanation = t!("quorum-leader-blocks-election", leader);
+        }
+        Err(Outage::NoCandidate) => {
+            t!("quorum-nobody").clone_into(&mut view.headline);
+            t!("quorum-no-candidate").clone_into(&mut view.explanation);
+            explain_obstacles(&mut view, &obstacles);
+            return view;
+        }
+        Err(Outage::NoQuorum) => return no_quorum(view, what_if, &running_voters, &down_voters),
     }
+    with_caveat(view, hypothetical)
+}
+
+/// Explains a lost quorum, and offers to count the running voters only.
+fn no_quorum(
+    mut view: QuorumLabView,
+    what_if: &WhatIf,
+    running_voters: &[ServerId],
+    down_voters: &[ServerId],
+) -> QuorumLabView {
     t!("quorum-nobody").clone_into(&mut view.headline);
     t!("quorum-no-quorum").clone_into(&mut view.explanation);
-    match disjoint_excluding_unreachable(&running_voters, &down_voters) {
+    match disjoint_excluding_unreachable(running_voters, down_voters) {
         Some(disjoint) if what_if.exclude_down => {
             view.overlay.down.clear();
             view.overlay.labels.clear();
@@ -139,16 +163,22 @@ pub(super) fn view(
     }
 }
 
-/// Returns the running voters that could win an election, if network faults leave only some of them
-/// able to.
-fn winners(hypothetical: &World, running_voters: &[ServerId]) -> Option<Vec<ServerId>> {
-    let analysis = QuorumAnalysis::new(hypothetical);
-    let ids = || hypothetical.hosts().iter().map(Host::id);
-    let is_cut = ids().any(|from| ids().any(|to| from != to && !analysis.can_reach(from, to)));
-    let winners = running_voters
-        .iter()
-        .copied()
-        .filter(|id| analysis.could_win(*id));
-    let winners: Vec<ServerId> = winners.collect();
-    (is_cut && !winners.is_empty() && winners.len() < running_voters.len()).then_some(winners)
+/// Says why some voters cannot win an election, and shows the logs if they are a reason.
+fn explain_obstacles(view: &mut QuorumLabView, obstacles: &ElectionObstacles) {
+    macro_rules! sentence {
+        ($ids:expr, $id:literal) => {
+            (!$ids.is_empty())
+                .then(|| capitalize(&t!($id, count = $ids.len(), servers = servers($ids))))
+        };
+    }
+    let sentences = [
+        sentence!(&obstacles.log_behind[..], "quorum-log-behind"),
+        sentence!(&obstacles.no_quorum[..], "quorum-too-few-votes"),
+        sentence!(&obstacles.may_not_lead[..], "quorum-may-not-lead"),
+    ];
+    let sentences: Vec<String> = sentences.into_iter().flatten().collect();
+    if !sentences.is_empty() {
+        view.explanation = sentences.join(" ");
+    }
+    view.overlay.shows_logs = !obstacles.log_behind.is_empty();
 }

@@ -2,8 +2,7 @@
 //! should be voters, sees the steps that lead there, and executes them one at a time.
 
 use raftworks_sim::{
-    Action, AdminRefusal, Configuration, EventKind, Host, MemberChange, Selector, ServerId,
-    SkipReason, World,
+    Action, AdminRefusal, Configuration, Host, MemberChange, Selector, ServerId, SkipReason, World,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, UiChange};
@@ -11,9 +10,12 @@ use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;
 use raftworks_view::describe::{capitalize, number_word, servers};
 
-use super::{LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion};
+use super::{
+    LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion, refusal_reason,
+};
 use crate::parameters::LabParameters;
 use crate::quorum::membership_plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning};
+use crate::quorum::state::ClusterState;
 use crate::t;
 
 /// Fraction of the time that each server is assumed to be down when evaluating a step.
@@ -56,7 +58,7 @@ pub(super) fn view(
         configuration.clone(),
         target.to_vec(),
         strategy,
-        world.leader(),
+        ClusterState::of(world),
     );
     let steps = cache.steps(asked, FAILURE_PROBABILITY);
     let other = UiCommand::Ui(UiChange::ShowPanel(Panel::Members));
@@ -75,11 +77,14 @@ pub(super) fn view(
                 0 | 1 => t!("quorum-one-step").to_owned(),
                 _ => capitalize(&t!("quorum-steps", count = number_word(asked))),
             };
-            let min_tolerance = steps.iter().map(|step| step.fault_tolerance).min();
-            view.explanation = t!(
-                "quorum-on-the-way",
-                may_fail = tolerance_phrase(min_tolerance.unwrap_or(0))
-            );
+            let lowest =
+                |step: &MembershipStep| step.fault_tolerance.min(step.fault_tolerance_before);
+            view.explanation = match steps.iter().map(lowest).min() {
+                Some(failures @ 1..) => {
+                    t!("quorum-on-the-way", may_fail = tolerance_phrase(failures))
+                }
+                _ => t!("quorum-plan-has-no-margin").to_owned(),
+            };
             if let Some(change) = steps[0].change.clone() {
                 let label = step_label(&steps[0]);
                 let action = Action::Change { change, by: None };
@@ -99,6 +104,9 @@ pub(super) fn view(
                     describe::skip_reason(&SkipReason::Refused(refusal))
                 }
                 PlanError::TooManyVoters(too_many) => t!("quorum-too-many", count = too_many.0),
+                PlanError::Unavailable => t!("quorum-plan-unavailable").to_owned(),
+                PlanError::LosesQuorum => t!("quorum-plan-loses-quorum").to_owned(),
+                PlanError::CannotCatchUp(id) => t!("quorum-plan-cannot-catch-up", server = id),
             };
         }
     }
@@ -128,16 +136,6 @@ fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) 
     }
 }
 
-/// Returns the reason that the leader would refuse `action` now, for example because the previous
-/// change is not yet committed.
-fn refusal_reason(world: &World, action: &Action) -> Option<String> {
-    let mut dry_run = world.clone();
-    match &dry_run.act(dry_run.now(), action.clone()).kind {
-        EventKind::Acted { skipped, .. } => skipped.as_ref().map(describe::skip_reason),
-        _ => None,
-    }
-}
-
 fn step_view(step: &MembershipStep) -> PlanStepView {
     let warning = step.warning.map(|warning| match warning {
         StepWarning::Fewer => t!("quorum-fewer"),
@@ -151,7 +149,7 @@ fn step_view(step: &MembershipStep) -> PlanStepView {
 }
 
 /// Returns a mid-sentence phrase such as "any one may fail".
-fn tolerance_phrase(failures: usize) -> String {
+pub(super) fn tolerance_phrase(failures: usize) -> String {
     match failures {
         0 => t!("quorum-none-fails").to_owned(),
         1 => t!("quorum-one-fails").to_owned(),

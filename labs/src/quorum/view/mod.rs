@@ -15,13 +15,14 @@ mod sizes;
 pub use cache::QuorumCache;
 pub use downtime::{AnnualDowntime, annual_downtimes, voter_advice};
 pub use question::{QuorumQuestion, WhatIf, lab_commands};
-use raftworks_sim::{Quorums, Rule, World};
+use raftworks_sim::{Action, EventKind, Members, Quorums, Rule, World};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;
 
 pub use crate::quorum::membership_plan::ChangeStrategy;
 use crate::quorum::overlap::{DisjointPair, SafetyRisk};
+use crate::quorum::state::depends_on_chance;
 use crate::t;
 
 /// The quorum lab's answer to one question about a cluster.
@@ -37,6 +38,9 @@ pub struct QuorumLabView {
     pub overlay: WhatIfOverlay,
     /// Number of voters in the current configuration.
     pub voters: usize,
+    /// Whether the cluster is one that the downtime table describes: it uses plain majorities, and
+    /// every voter may lead.
+    pub is_plain: bool,
     /// Supporting data shown below the answer.
     pub details: LabDetails,
     /// The primary button, if there is one.
@@ -120,13 +124,41 @@ pub fn quorum_lab_view(
         QuorumQuestion::Members { target, strategy } => {
             members::view(world, configuration, (target, *strategy), cache)
         }
-        QuorumQuestion::Leader => placement::view(world, configuration),
-        QuorumQuestion::Sizes(sizes) => sizes::view(configuration, *sizes),
+        QuorumQuestion::Leader => with_caveat(placement::view(world, configuration), world),
+        QuorumQuestion::Sizes(sizes) => sizes::view(world, configuration, *sizes),
     };
+    let voters = configuration.voters();
+    let may_lead = |&id| {
+        world
+            .host(id)
+            .is_some_and(|host| host.node().may_campaign())
+    };
+    let uses_majorities = |members: &Members| members.quorums() == Quorums::majority(voters.len());
     QuorumLabView {
-        voters: configuration.voters().len(),
+        voters: voters.len(),
+        is_plain: !configuration.is_joint()
+            && configuration.members().is_some_and(uses_majorities)
+            && voters.iter().all(may_lead),
         ..view
     }
+}
+
+/// Returns the reason that the leader would refuse `action` now, for example because the previous
+/// change is not yet committed.
+fn refusal_reason(world: &World, action: &Action) -> Option<String> {
+    let mut dry_run = world.clone();
+    match &dry_run.act(dry_run.now(), action.clone()).kind {
+        EventKind::Acted { skipped, .. } => skipped.as_ref().map(describe::skip_reason),
+        _ => None,
+    }
+}
+
+/// Appends a caveat to the explanation if chance can change the answer.
+fn with_caveat(mut view: QuorumLabView, world: &World) -> QuorumLabView {
+    if depends_on_chance(world) {
+        view.explanation = [&view.explanation, " ", t!("quorum-depends-on-chance")].concat();
+    }
+    view
 }
 
 /// Highlights two disjoint quorums in `view`, and adds a button that demonstrates the resulting

@@ -32,8 +32,8 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabVie
     let (Some(&(best, fastest_us)), Some(&(_, slowest_us))) = (estimates.first(), estimates.last())
     else {
         return QuorumLabView {
-            headline: t!("quorum-nobody").to_owned(),
-            explanation: t!("quorum-no-quorum").to_owned(),
+            headline: t!("quorum-writes-blocked").to_owned(),
+            explanation: t!("quorum-no-suitable-leader").to_owned(),
             ..view
         };
     };
@@ -42,6 +42,10 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabVie
         |latency_us: u64| latency_us as f64 * (1.0 - MIN_IMPROVEMENT) > fastest_us as f64;
     let current = estimates.iter().find(|(id, _)| Some(*id) == world.leader());
     let (headline, explanation) = match current {
+        _ if estimates.len() == 1 => (
+            capitalize(&t!("quorum-only-suitable-leader", server = name(best))),
+            t!("quorum-commits-after", duration = duration(fastest_us)),
+        ),
         _ if !is_worth_transfer(slowest_us) => (
             t!("quorum-any-may-lead").to_owned(),
             t!("quorum-commits-after", duration = duration(fastest_us)),

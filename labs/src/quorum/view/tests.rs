@@ -78,18 +78,14 @@ fn clicking_a_link_cycles_through_hypothetical_cuts() {
         }
         view_for(&run, &question)
     };
-    // A cut in either direction stops the leader from exchanging messages with its followers.
-    for times in 1..=3 {
+    let both_ways = after_clicks(1, [(leader, a), (leader, b)]);
+    assert_eq!(
+        both_ways.headline,
+        format!("Now servers {a} and {b} are needed.")
+    );
+    for (times, links) in [(1, 4), (2, 2), (3, 2)] {
         let view = after_clicks(times, [(leader, a), (leader, b)]);
-        assert_eq!(
-            view.headline,
-            format!("Now servers {a} and {b} are needed.")
-        );
-        assert!(
-            view.explanation.starts_with("Only servers"),
-            "{}",
-            view.explanation
-        );
+        assert_eq!(view.overlay.toggled_links.len(), links);
     }
     assert_eq!(
         after_clicks(4, [(leader, a), (leader, b)])
@@ -111,7 +107,7 @@ fn excluding_down_servers_allows_two_leaders() {
     };
     let question = state.parameters.downcast_ref().unwrap();
     let view = view_for(&run_of("servers 5\n", 2_000_000), question);
-    assert_eq!(view.headline, "Two lead at once.");
+    assert_eq!(view.headline, "Two leaders are possible.");
     assert_eq!(view.overlay.quorums, [ids([1, 2]), ids([3, 4])]);
     assert!(view.overlay.is_unsafe && view.overlay.down.is_empty());
     assert!(
@@ -134,11 +130,13 @@ fn unsafe_sizes_show_disjoint_quorums() {
     let lost = view(3, 2);
     assert_eq!(lost.headline, "A leader may lack a write.");
     assert_eq!(lost.overlay.quorums, [ids([1, 2, 3]), ids([4, 5])]);
+    // An old election quorum of three need not overlap a new commit quorum of two, so the change
+    // needs joint consensus.
     let safe = view(4, 2);
     assert_eq!(safe.headline, "Any one of five may fail.");
     assert_eq!(
         actions(safe.primary.as_ref().unwrap())[0].to_string(),
-        "quorums 4 2"
+        "reconfigure 1 2 3 4 5 quorums 4 2"
     );
     assert_eq!(view(3, 3).primary, None);
 }
@@ -228,10 +226,17 @@ fn advice_offers_a_membership_change() {
 #[test]
 fn recommended_leader_depends_on_link_latency() {
     let near = view_for(&run_of("servers 5\n", 2_000_000), &QuorumQuestion::Leader);
-    assert_eq!(near.headline, "It does not matter who leads.");
+    assert_eq!(
+        near.headline,
+        "All suitable leaders are about equally fast."
+    );
     assert!(near.primary.is_none() && near.overlay.labels.len() == 5);
     let far = "servers 3\nlatency 2ms\nlink 1 <-> 2 latency 40ms\nlink 1 <-> 3 latency 40ms\n\
-               server 2 campaign off\nserver 3 campaign off\n";
+               at 1ms timeout 1\n";
+    let passive = format!("{far}server 2 campaign off\nserver 3 campaign off\n");
+    let view = view_for(&run_of(&passive, 2_000_000), &QuorumQuestion::Leader);
+    assert_eq!(view.headline, "Server 1 is the only suitable leader.");
+    assert_eq!(view.primary, None);
     let view = view_for(&run_of(far, 2_000_000), &QuorumQuestion::Leader);
     assert_eq!(view.headline, "Server 2 should lead.");
     let [Action::Transfer { to, .. }] = actions(view.primary.as_ref().unwrap()) else {
@@ -240,5 +245,119 @@ fn recommended_leader_depends_on_link_latency() {
     assert_eq!(*to, Selector::Server(ServerId(2)));
     let down = "servers 3\nat 1s crash 1\nat 1s crash 2\n";
     let view = view_for(&run_of(down, 2_000_000), &QuorumQuestion::Leader);
-    assert_eq!(view.headline, "Nobody can lead any more.");
+    assert_eq!(view.headline, "Writes cannot complete.");
+}
+
+fn view_with_cuts(run: &Run, links: &[(u64, u64)]) -> QuorumLabView {
+    let links = links.iter().map(|&(a, b)| (ServerId(a), ServerId(b)));
+    let what_if = WhatIf {
+        links: links.collect(),
+        ..WhatIf::default()
+    };
+    view_for(run, &QuorumQuestion::Failures(what_if))
+}
+
+#[test]
+fn logs_are_named_and_shown_when_they_prevent_a_win() {
+    let logs = "servers 5\nlog 1: 1\nlog 2: 1 1\nlog 3: 1 1\nlog 4: 1 1\nlog 5: 1\n";
+    let view = view_with_cuts(&run_of(logs, 0), &[(3, 4), (4, 3)]);
+    let behind = "Servers 1 and 5 cannot win an election: their logs are behind.";
+    assert_eq!(
+        (&*view.explanation, view.overlay.shows_logs),
+        (behind, true)
+    );
+
+    let view = view_with_cuts(&run_of("servers 3\n", 0), &[(1, 2), (1, 3)]);
+    let isolated = "Server 1 cannot win an election: it reaches too few working voters.";
+    assert_eq!(
+        (&*view.explanation, view.overlay.shows_logs),
+        (isolated, false)
+    );
+}
+
+#[test]
+fn leader_that_cannot_receive_blocks_writes_without_check_quorum() {
+    let headline = |option: &str, links: &[(u64, u64)]| {
+        let text = format!("servers 3\n{option}\nat 1ms timeout 1\n");
+        view_with_cuts(&run_of(&text, 1_000_000), links).headline
+    };
+    let (inbound, outbound) = ([(2, 1), (3, 1)], [(1, 2), (1, 3)]);
+    let replaced = "Now servers 2 and 3 are needed.";
+    assert_eq!(headline("", &inbound), "Writes cannot complete.");
+    assert_eq!(headline("option check-quorum on", &inbound), replaced);
+    assert_eq!(headline("", &outbound), replaced);
+}
+
+#[test]
+fn servers_that_may_not_campaign_do_not_replace_the_leader() {
+    let text = "servers 3\nserver 2 campaign off\nserver 3 campaign off\n";
+    assert_eq!(
+        view_with_toggled(text, &[]).headline,
+        "Now server 1 is needed."
+    );
+    let crashed = view_with_toggled(text, &[1]);
+    assert_eq!(
+        crashed.explanation,
+        "Servers 2 and 3 do not start elections."
+    );
+}
+
+#[test]
+fn plan_counts_a_crashed_voter() {
+    let run = run_of("servers 4\nmembers 1 2 3\nat 1s crash 3\n", 2_000_000);
+    let (target, strategy) = (ids([1, 2, 4]), ChangeStrategy::SingleServer);
+    let view = view_for(&run, &QuorumQuestion::Members { target, strategy });
+    assert!(
+        view.explanation.contains("one more failure can stop"),
+        "{view:?}"
+    );
+    let LabDetails::Steps { steps, .. } = view.details else {
+        panic!("no steps");
+    };
+    let add = (&*steps[1].description, &*steps[1].fault_tolerance);
+    assert_eq!(add, ("Add server 4", "none may fail"));
+}
+
+#[test]
+fn leader_must_be_able_to_commit_its_own_removal() {
+    let text = "servers 3\noption pre-vote on\nat 1ms timeout 1\nat 1s cut 1 -> 2\n";
+    let (target, strategy) = (ids([2, 3]), ChangeStrategy::SingleServer);
+    let view = view_for(
+        &run_of(text, 2_000_000),
+        &QuorumQuestion::Members { target, strategy },
+    );
+    assert!(view.explanation.contains("would lose its quorum") && view.primary.is_none());
+}
+
+#[test]
+fn quorum_sizes_account_for_witnesses_and_the_current_sizes() {
+    let majorities = QuorumQuestion::Sizes(Quorums::majority(3));
+    let run = run_of("servers 3\nmembers 1 2 3 witnesses 2 3\n", 2_000_000);
+    assert_eq!(
+        view_for(&run, &majorities).headline,
+        "Now server 1 is needed."
+    );
+    let run = run_of("servers 3\nmembers 1 2 3 quorums 3 1\n", 2_000_000);
+    let view = view_for(&run, &majorities);
+    assert_eq!(view.disabled_reason, None);
+    assert_eq!(
+        actions(&view.primary.unwrap())[0].to_string(),
+        "reconfigure 1 2 3"
+    );
+}
+
+#[test]
+fn answer_has_a_caveat_if_chance_can_change_it() {
+    let has_caveat = |text| {
+        view_with_toggled(text, &[])
+            .explanation
+            .ends_with("this result.")
+    };
+    assert!(!has_caveat("servers 3\n"));
+    assert!(has_caveat("servers 3\nloss 20%\n"));
+    assert!(has_caveat("servers 3\nlatency 200ms\n"));
+    assert!(has_caveat("servers 3\nelection-timeout 150ms..155ms\n"));
+    assert!(has_caveat(
+        "servers 5\noption backoff candidates 75ms..150ms\nat 1s cut 3 -> 4\n"
+    ));
 }

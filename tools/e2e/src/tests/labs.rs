@@ -130,7 +130,7 @@ fn disjoint_quorums(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
     open_lab(browser, "Is less than a majority enough?")?;
-    wait_for_caption(browser, "Two lead at once.")?;
+    wait_for_caption(browser, "Two leaders are possible.")?;
     let marked = "return document.querySelectorAll('.needed.is-wrong').length === 2";
     browser.wait("both quorums to be marked as unsafe", marked)?;
     browser.click("[data-does=watch]")?;

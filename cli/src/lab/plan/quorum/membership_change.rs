@@ -3,9 +3,12 @@
 use raftworks_labs::quorum::membership_plan::{
     ChangeStrategy, MembershipStep, PlanError, StepWarning, plan,
 };
-use raftworks_sim::{Configuration, ServerId};
+use raftworks_labs::quorum::state::ClusterState;
+use raftworks_sim::{Configuration, ConfigurationError, ServerId};
 use serde::Serialize;
+use serde_json::json;
 
+use super::{QuorumArguments, format_availability};
 use crate::lab::conclude;
 use crate::lab::table::{cells, table};
 
@@ -32,23 +35,29 @@ struct PlanStep {
     is_joint: bool,
 }
 
-/// Prints both plans, assuming that each server is down with probability `failure_probability`.
+/// Prints both plans, or the reason that the servers that are down prevent the change.
 pub(super) fn run(
     from: &Configuration,
     to: &[ServerId],
-    failure_probability: f64,
-    json: bool,
+    arguments: &QuorumArguments,
 ) -> Result<u8, String> {
-    let steps = |strategy| plan(from, to, strategy, None, failure_probability);
+    let (state, json) = (ClusterState::with_down(arguments.down()), arguments.json);
+    let steps = |strategy| plan(from, to, strategy, &state, arguments.failure_probability);
+    let joint_consensus = match steps(ChangeStrategy::JointConsensus) {
+        Ok(steps) => steps,
+        Err(error @ (PlanError::InvalidConfiguration(_) | PlanError::TooManyVoters(_))) => {
+            return Err(format!("--to: {error}"));
+        }
+        Err(error) => {
+            let reason = error.to_string();
+            return conclude(json, &json!({ "impossible": reason }), "", false, &reason);
+        }
+    };
     let one_at_a_time = match steps(ChangeStrategy::SingleServer) {
         Ok(steps) => Some(steps.into_iter().map(plan_step).collect()),
-        Err(PlanError::InvalidConfiguration(raftworks_sim::ConfigurationError::Disjoint(_))) => {
-            None
-        }
+        Err(PlanError::InvalidConfiguration(ConfigurationError::Disjoint(_))) => None,
         Err(error) => return Err(format!("--to: {error}")),
     };
-    let joint_consensus =
-        steps(ChangeStrategy::JointConsensus).map_err(|error| format!("--to: {error}"))?;
     let report = PlanReport {
         one_at_a_time,
         joint_consensus: joint_consensus.into_iter().map(plan_step).collect(),
@@ -84,7 +93,12 @@ fn steps_table(steps: &[PlanStep]) -> String {
     if steps.is_empty() {
         return "  No changes are needed.\n".to_owned();
     }
-    let mut rows = vec![cells(["  Action", "Fault tolerance", "Note"])];
+    let mut rows = vec![cells([
+        "  Action",
+        "Fault tolerance",
+        "Availability",
+        "Note",
+    ])];
     rows.extend(steps.iter().map(|step| {
         let action = step.action.as_deref().unwrap_or("(automatic)");
         let joint = step.is_joint.then_some("joint configuration");
@@ -92,6 +106,7 @@ fn steps_table(steps: &[PlanStep]) -> String {
         vec![
             format!("  {action}"),
             step.fault_tolerance.to_string(),
+            format_availability(step.availability),
             note.to_owned(),
         ]
     }));

@@ -20,16 +20,16 @@ use crate::lab::{conclude, format_set, join, parse_probability, raw_ids};
 /// Arguments of `raftworks plan quorum`.
 #[derive(Args)]
 pub(crate) struct QuorumArguments {
-    /// Voting servers, e.g. 1,2,3 or 1..3
-    #[arg(long, value_name = "SERVERS", value_parser = servers)]
+    /// IDs of the voting servers, e.g. 1,2,3 or 1..3
+    #[arg(long, value_name = "SERVERS", value_parser = voters)]
     voters: ServerList,
     /// Voters of the old configuration, during joint consensus
-    #[arg(long, value_name = "SERVERS", value_parser = servers)]
+    #[arg(long, value_name = "SERVERS", value_parser = voters)]
     outgoing: Option<ServerList>,
     /// Voters that store no commands and cannot become leader
     #[arg(long, value_name = "SERVERS", value_parser = servers)]
     witnesses: Option<ServerList>,
-    /// Servers that are already down
+    /// IDs of the servers that are already down
     #[arg(long, value_name = "SERVERS", value_parser = servers)]
     down: Option<ServerList>,
     /// Election and commit quorum sizes, e.g. 4,2 [default: majorities]
@@ -47,13 +47,13 @@ pub(crate) struct QuorumArguments {
     #[arg(long = "site", value_name = "SERVERS:FRACTION", value_parser = site)]
     sites: Vec<Site>,
     /// Count majorities among the running servers only (shows why this is unsafe)
-    #[arg(long, requires = "down")]
+    #[arg(long, requires = "down", conflicts_with_all = ["outgoing", "witnesses", "quorums", "failure_probability", "sites", "weights", "to"])]
     exclude_down: bool,
     /// Vote weights, e.g. 1=3,2=2; other servers have weight 1
     #[arg(long, value_name = "SERVER=WEIGHT", value_delimiter = ',', num_args = 1, value_parser = weight, conflicts_with_all = ["outgoing", "witnesses", "quorums", "to"])]
     weights: Vec<(ServerId, u32)>,
     /// Plan a membership change to these voters
-    #[arg(long, value_name = "SERVERS", value_parser = servers, conflicts_with_all = ["sites", "down"])]
+    #[arg(long, value_name = "SERVERS", value_parser = voters, conflicts_with = "sites")]
     to: Option<ServerList>,
     /// Print the results as JSON
     #[arg(long)]
@@ -78,6 +78,17 @@ fn servers(text: &str) -> Result<ServerList, String> {
     Ok(ServerList(
         parts.into_iter().flatten().map(ServerId).collect(),
     ))
+}
+
+/// Parses a set of voters. A lone number other than 1 is rejected, because it reads as a count.
+fn voters(text: &str) -> Result<ServerList, String> {
+    match text.trim().parse::<u64>() {
+        Ok(count @ 2..) => Err(format!(
+            "expected server IDs, not a count: write 1..{count} for {count} servers, or \
+             {count}..{count} for only server {count}"
+        )),
+        _ => servers(text),
+    }
 }
 
 #[derive(Clone)]
@@ -129,24 +140,56 @@ struct QuorumReport {
     voting_power: Vec<usize>,
 }
 
+impl QuorumArguments {
+    fn down(&self) -> &[ServerId] {
+        self.down.as_ref().map_or(&[], |down| &down.0)
+    }
+}
+
 pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
+    check_servers(arguments)?;
     if let Some(disjoint) = find_disjoint_quorums(arguments)? {
         return overlap::run(&disjoint, arguments.json);
     }
     if let Some(ServerList(to)) = &arguments.to {
-        let from = configuration(arguments)?;
-        return membership_change::run(&from, to, arguments.failure_probability, arguments.json);
+        return membership_change::run(&configuration(arguments)?, to, arguments);
     }
     let report = analyze(arguments)?;
-    let summary = "every election quorum overlaps every other quorum";
-    conclude(arguments.json, &report, &text(&report), true, summary)
+    let has_quorum = report.remaining_fault_tolerance != Some(None);
+    let summary = if has_quorum {
+        "every election quorum overlaps every other quorum"
+    } else {
+        "the running servers do not form a quorum"
+    };
+    let text = text(&report, arguments.down());
+    conclude(arguments.json, &report, &text, has_quorum, summary)
+}
+
+/// Checks that the voters are valid, and that the other options name only voters.
+fn check_servers(arguments: &QuorumArguments) -> Result<(), String> {
+    Members::new(arguments.voters.0.clone()).map_err(|error| format!("--voters: {error}"))?;
+    let lists = [
+        Some(&arguments.voters),
+        arguments.outgoing.as_ref(),
+        arguments.to.as_ref(),
+    ];
+    let is_voter = |id| lists.iter().flatten().any(|list| list.0.contains(id));
+    let sites = arguments.sites.iter().flat_map(|site| &site.0);
+    let witnesses = arguments.witnesses.iter().flat_map(|list| &list.0);
+    let mut named = (sites.map(|id| ("--site", id)))
+        .chain(witnesses.map(|id| ("--witnesses", id)))
+        .chain(arguments.down().iter().map(|id| ("--down", id)));
+    match named.find(|(_, id)| !is_voter(*id)) {
+        Some((option, id)) => Err(format!("{option}: server {id} is not a voter")),
+        None => Ok(()),
+    }
 }
 
 /// Returns two disjoint quorums, if `--exclude-down` or `--quorum-sizes` allows any.
 fn find_disjoint_quorums(arguments: &QuorumArguments) -> Result<Option<DisjointPair>, String> {
     let voters = &arguments.voters.0;
     if arguments.exclude_down {
-        let down = arguments.down.as_ref().map_or(&[][..], |down| &down.0);
+        let down = arguments.down();
         let (unreachable, reachable): (Vec<ServerId>, Vec<ServerId>) =
             voters.iter().partition(|id| down.contains(id));
         return Ok(disjoint_excluding_unreachable(&reachable, &unreachable));
@@ -172,12 +215,6 @@ fn analyze(arguments: &QuorumArguments) -> Result<QuorumReport, String> {
     };
     let quorums = quorums.map_err(|error| error.to_string())?;
     let down = arguments.down.as_ref().map(|down| &down.0[..]);
-    let site_ids = arguments.sites.iter().flat_map(|site| &site.0);
-    let named = site_ids.map(|id| ("--site", id));
-    let mut named = named.chain(down.unwrap_or_default().iter().map(|id| ("--down", id)));
-    if let Some((option, id)) = named.find(|(_, id)| !quorums.voters().contains(id)) {
-        return Err(format!("{option}: server {id} is not a voter"));
-    }
     let sites = arguments.sites.iter().map(|site| (site.0.clone(), site.1));
     let sites: Vec<(Vec<ServerId>, f64)> = sites.collect();
     let numbers = |sets: Vec<Vec<ServerId>>| sets.iter().map(|set| raw_ids(set)).collect();
@@ -191,7 +228,8 @@ fn analyze(arguments: &QuorumArguments) -> Result<QuorumReport, String> {
         remaining_fault_tolerance: down.map(|down| quorums.remaining_fault_tolerance(down)),
         survives_site_failure: sites
             .iter()
-            .map(|(site, _)| quorums.remaining_fault_tolerance(site).is_some())
+            .map(|(site, _)| [site, arguments.down()].concat())
+            .map(|down| quorums.remaining_fault_tolerance(&down).is_some())
             .collect(),
         availability_with_extra_voter: availability_with_extra_voter(arguments, &sites),
         voting_power: if arguments.weights.is_empty() {
@@ -222,7 +260,13 @@ fn availability_with_extra_voter(
 /// Returns every voter's weight.
 fn weights(arguments: &QuorumArguments) -> Result<Vec<(ServerId, u32)>, String> {
     let mut all: Vec<(ServerId, u32)> = arguments.voters.0.iter().map(|id| (*id, 1)).collect();
-    for (id, weight) in &arguments.weights {
+    for (index, (id, weight)) in arguments.weights.iter().enumerate() {
+        if arguments.weights[..index]
+            .iter()
+            .any(|(other, _)| other == id)
+        {
+            return Err(format!("--weights: server {id} is listed twice"));
+        }
         let entry = all.iter_mut().find(|(other, _)| other == id);
         let entry = entry.ok_or_else(|| format!("--weights: server {id} is not a voter"))?;
         entry.1 = *weight;
@@ -255,7 +299,16 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
     Ok(Configuration::joint(outgoing, members, Leave::Automatic))
 }
 
-fn text(report: &QuorumReport) -> String {
+/// Formats an availability as a percentage, with enough digits to tell it from 100%.
+fn format_availability(availability: f64) -> String {
+    let percent = availability * 100.0;
+    let is_enough = |digits: &i32| 100.0 - percent >= 0.1_f64.powi(*digits);
+    let digits = (4..=10).find(is_enough).unwrap_or(10) as usize;
+    format!("{percent:.digits$}%")
+}
+
+fn text(report: &QuorumReport, down: &[ServerId]) -> String {
+    let down = format_set(&raw_ids(down));
     let sets = |sets: &[Vec<u64>]| {
         join(
             &sets.iter().map(|it| format_set(it)).collect::<Vec<_>>(),
@@ -273,8 +326,13 @@ fn text(report: &QuorumReport) -> String {
         report
             .remaining_fault_tolerance
             .map(|remaining| match remaining {
-                Some(more) => format!("Remaining fault tolerance: {}", counted(more, "server")),
-                None => "Remaining fault tolerance: none, the quorum is already lost".to_owned(),
+                Some(more) => format!(
+                    "Remaining fault tolerance with {down} down: {}",
+                    counted(more, "server")
+                ),
+                None => {
+                    format!("Remaining fault tolerance with {down} down: none, the quorum is lost")
+                }
             }),
     );
     let sites = &report.survives_site_failure;
@@ -286,8 +344,8 @@ fn text(report: &QuorumReport) -> String {
         ));
     }
     lines.push(format!(
-        "Availability: {:.4}% if each server is down {}% of the time",
-        report.availability * 100.0,
+        "Availability: {} if each server is down {}% of the time",
+        format_availability(report.availability),
         // Rounded, because 0.07 * 100.0 is 7.000000000000001.
         (report.down * 1e12).round() / 1e10
     ));
