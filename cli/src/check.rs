@@ -7,7 +7,7 @@ use raftworks_sim::Scenario;
 use raftworks_sim::scenario::ParseError;
 use serde::Serialize;
 
-use crate::output::{ERROR, SUCCESS, print_json, verdict};
+use crate::output::{ERROR, print_json, success_if, verdict};
 use crate::{input, output};
 
 #[derive(Args)]
@@ -77,7 +77,14 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
         let (errors, files) = (counted(count, "error"), counted(invalid, "file"));
         verdict(false, &format!("{errors} in {files}"))?;
     }
-    Ok(if count == 0 { SUCCESS } else { ERROR })
+    // Finding a syntax error is this command's verdict. Failing to read a file is not.
+    let mut errors = reports.iter().flat_map(|report| &report.errors);
+    let is_unreadable = errors.any(|error| error.line.is_none());
+    Ok(if is_unreadable {
+        ERROR
+    } else {
+        success_if(count == 0)
+    })
 }
 
 /// Formats a count with a regular noun: `1 file`, `2 files`.

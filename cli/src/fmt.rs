@@ -35,6 +35,9 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
         print_data(&formatted(&stdin[0], &input::text(&stdin[0])?)?)?;
         return Ok(SUCCESS);
     }
+    if !arguments.check && files.contains(&stdin[0]) {
+        return Err("cannot format standard input (-) together with files".to_owned());
+    }
     let verb = if arguments.check {
         "would reformat"
     } else {

@@ -40,6 +40,7 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
         ));
     };
     let range = arguments.seeds.unwrap_or(span);
+    totals.warn_of_seeds_outside(range);
     let complete = arguments.seeds.is_none() || totals.missing(range).is_empty();
     let passed = totals.failing == 0 && complete;
     if arguments.json {

@@ -9,11 +9,14 @@ use clap::{Args, ValueEnum};
 use raftworks_sim::scenario::parse_run_action;
 use raftworks_sim::trace::json::{MAX_EVENTS, TraceWriter, etcd_line};
 use raftworks_sim::trace::{EtcdEvent, EtcdTrace, SHIVIZ_HEADER, ShiViz};
-use raftworks_sim::{Run, Time};
+use raftworks_sim::{EventKind, Run, RunAction, Time};
+use raftworks_view::describe::skip_reason;
+use raftworks_view::i18n::time;
 
+use crate::check::counted;
 use crate::diagnostic::parse_error;
 use crate::input::{self, io_error};
-use crate::output::{SUCCESS, stream_data};
+use crate::output::{SUCCESS, stream_data, warning};
 use crate::run::{is_same_file, parse_duration};
 
 #[derive(Args)]
@@ -56,7 +59,12 @@ pub(crate) fn run(arguments: &TraceArguments) -> Result<u8, String> {
         parse_run_action(text).map_err(|error| parse_error("--action", text, &error))
     };
     let actions = arguments.actions.iter().map(parse);
-    let run = Run::replay(scenario, seed, actions.collect::<Result<_, _>>()?);
+    let actions: Vec<RunAction> = actions.collect::<Result<_, _>>()?;
+    if !actions.is_sorted_by(|a, b| a.number < b.number) {
+        return Err("--action: event numbers must increase".to_owned());
+    }
+    let run = Run::replay(scenario, seed, actions);
+    check_actions(run.fork(), &arguments.actions, until)?;
     let Some(path) = &arguments.output else {
         stream_data(|out| write(out, run, &text, until, arguments.format))?;
         return Ok(SUCCESS);
@@ -72,6 +80,40 @@ pub(crate) fn run(arguments: &TraceArguments) -> Result<u8, String> {
     });
     written.map_err(|error| io_error("write", Path::new(path), &error))?;
     Ok(SUCCESS)
+}
+
+/// Fails if the run ends before one of its actions, and warns if an action is moved or skipped.
+/// `texts` are the actions as the user wrote them.
+fn check_actions(mut run: Run, texts: &[String], until: Time) -> Result<(), String> {
+    for (action, text) in run.actions().to_vec().iter().zip(texts) {
+        while run.moment() <= action.number {
+            if run.moment() > MAX_EVENTS || run.next_event_by(until).is_none() {
+                let events = counted(run.moment() as usize, "event");
+                return Err(format!(
+                    "--action \"{text}\": the trace ends after {events}"
+                ));
+            }
+        }
+        let now = run.world().now();
+        if now != action.time {
+            let (number, time) = (action.number, time(now.0));
+            warning(&format!(
+                "--action \"{text}\": moved to {time}, to make it event {number}"
+            ));
+        }
+        let kind = run.world().last_event().map(|event| &event.kind);
+        if let Some(EventKind::Acted {
+            skipped: Some(reason),
+            ..
+        }) = kind
+        {
+            warning(&format!(
+                "--action \"{text}\" is skipped: {}",
+                skip_reason(reason)
+            ));
+        }
+    }
+    Ok(())
 }
 
 fn write(out: impl Write, run: Run, text: &str, until: Time, format: Format) -> io::Result<()> {

@@ -11,6 +11,7 @@ mod lab;
 mod lab_output;
 mod link;
 mod mdbook;
+mod options;
 mod render;
 mod run;
 mod trace;

@@ -24,7 +24,7 @@ fn reports_every_error_with_its_position() {
         b"servrs 3\nat 1s crsh leader\nat 2s crash leader\nexpect leader soon\n",
     );
     let output = raftworks(&["check", &invalid]);
-    assert_eq!(output.status.code(), Some(2));
+    assert_eq!(output.status.code(), Some(1));
     let message = stderr(&output);
     for part in [
         "several.raft:1:1\n",

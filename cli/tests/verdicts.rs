@@ -59,7 +59,7 @@ fn check_and_fmt_count_files() {
     let unformatted = file("unformatted.raft", b"servers   3\n");
     let bad = file("bad.raft", b"servers many\nseed few\n");
     assert_verdict(&["check", &good], 0, "PASSED: 1 file, no errors");
-    assert_verdict(&["check", &bad, &good], 2, "FAILED: 2 errors in 1 file");
+    assert_verdict(&["check", &bad, &good], 1, "FAILED: 2 errors in 1 file");
     assert_verdict(
         &["fmt", "--check", &good],
         0,

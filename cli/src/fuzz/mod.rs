@@ -23,7 +23,7 @@ use seeds::{SeedRange, parse_seeds};
 use crate::check::counted;
 use crate::input::io_error;
 use crate::json_lines::LineWriter;
-use crate::output::{print, print_json, status, success_if, verdict};
+use crate::output::{print, print_json, status, success_if, verdict, warning};
 use crate::shrink;
 
 #[derive(Args)]
@@ -68,6 +68,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         }
         totals.check_source(&source.name())?;
     }
+    totals.warn_of_seeds_outside(arguments.seeds);
     let completed = totals.seeds;
     let chunks = arguments
         .seeds
@@ -109,12 +110,19 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     if let Some(dir) = &arguments.shrink {
         shrink_all(&source, &totals.failures, dir, &stop)?;
     }
-    let passed = totals.failing == 0;
+    let nothing_checked = totals.nothing_checked(source.property());
+    let passed = totals.failing == 0 && nothing_checked.is_none();
     if arguments.json {
+        if let Some(reason) = &nothing_checked {
+            status(&format!("FAILED: {reason}"));
+        }
         print_json(&totals.to_json(arguments.seeds, passed, arguments.coverage))?;
         return Ok(success_if(passed));
     }
-    verdict(passed, &totals.summary(arguments.seeds))
+    verdict(
+        passed,
+        &nothing_checked.unwrap_or_else(|| totals.summary(arguments.seeds)),
+    )
 }
 
 /// Returns the number of CPU cores.
@@ -170,6 +178,10 @@ fn shrink_all(
         let target = ShrinkTarget::from_name(&failure.property);
         let Some(shrunk) = shrink::shrink(&scenario, failure.seed, target, shrink::MAX_RUNS, stop)
         else {
+            let seed = failure.seed;
+            warning(&format!(
+                "cannot shrink seed {seed}: it violates no property"
+            ));
             continue;
         };
         let kind = failure

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use raftworks_sim::Property;
 use raftworks_sim::trace::engine_digest;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
@@ -224,6 +225,31 @@ impl FuzzTotals {
         let from = self.records.first()?.0.from;
         let to = self.records.iter().map(|(seeds, _)| seeds.to).max()?;
         Some(SeedRange { from, to })
+    }
+
+    /// Warns if the totals include seeds outside `range`, which `--seeds` selected.
+    pub(crate) fn warn_of_seeds_outside(&self, range: SeedRange) {
+        let is_wider = |span: &SeedRange| span.from < range.from || span.to > range.to;
+        if let Some(span) = self.span().filter(is_wider) {
+            crate::output::warning(&format!(
+                "the totals cover all results in {span}, including those outside --seeds {range}"
+            ));
+        }
+    }
+
+    /// Returns why the results say nothing about `property`, or about any property if it is `None`.
+    pub(crate) fn nothing_checked(&self, property: Option<Property>) -> Option<String> {
+        let is_unchecked = |property: &Property| {
+            let count = self
+                .coverage
+                .get(&format!("property {}", property.number()));
+            self.failing == 0 && count.is_none_or(|count| *count == 0)
+        };
+        if self.seeds == 0 {
+            return Some("no seed finished".to_owned());
+        }
+        let name = property.filter(is_unchecked)?.name();
+        Some(format!("nothing in these runs exercised {name}"))
     }
 
     /// Returns the parts of `range` that have no results.

@@ -8,8 +8,8 @@ use clap::{Args, ValueEnum};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
-use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Coverage, Property, Protection, Rule, Scenario, Setting, World};
+use raftworks_sim::scenario::{Directive, ExpectationChecker};
+use raftworks_sim::{Action, Coverage, Property, Protection, Rule, Scenario, Setting, World};
 use serde_json::{Value, json};
 
 use crate::input;
@@ -65,6 +65,15 @@ impl SourceArguments {
                 ..SwarmProfile::default()
             }),
         };
+        if let SourceKind::Scenario(scenario) = &kind
+            && self.property == Some(ShrinkTarget::DoesNotRecover)
+            && !scenario
+                .steps
+                .iter()
+                .any(|step| step.directive == Directive::Act(Action::Settle))
+        {
+            return Err("--property liveness needs a scenario with a settle step".to_owned());
+        }
         Ok(FuzzSource {
             kind,
             disabled_rules,
@@ -132,7 +141,7 @@ impl FuzzSource {
     }
 
     /// Returns the safety property that `--property` selects.
-    fn property(&self) -> Option<Property> {
+    pub(super) fn property(&self) -> Option<Property> {
         match self.target {
             Some(ShrinkTarget::Violates(property)) => Some(property),
             _ => None,

@@ -10,7 +10,7 @@ use super::error;
 
 /// The command succeeded.
 pub(crate) const SUCCESS: u8 = 0;
-/// A check failed, such as an expectation or a safety property.
+/// A check failed, such as an expectation or a safety property, or an experiment measured nothing.
 pub(crate) const FAILURE: u8 = 1;
 /// The arguments or the input are invalid, or an I/O error occurred.
 pub(crate) const ERROR: u8 = 2;

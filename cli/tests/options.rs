@@ -1,0 +1,155 @@
+//! Tests that no option is silently ignored, and that negative verdicts and empty experiments exit
+//! with status 1.
+
+use crate::common::{file, json, raftworks, stderr, stdout, temp_path};
+
+/// Runs a command, in which `FILE` stands for a file with `scenario`, and checks its exit status
+/// and output. Underscores in an argument stand for spaces.
+#[track_caller]
+fn assert_outcome(command: &str, scenario: &str, code: i32, expected: &str) {
+    let path = file("a.raft", scenario.as_bytes());
+    let word = |word: &str| word.replace('_', " ").replace("FILE", &path);
+    let words: Vec<String> = command.split(' ').map(word).collect();
+    let output = raftworks(&words.iter().map(String::as_str).collect::<Vec<_>>());
+    let text = stdout(&output) + &stderr(&output);
+    assert_eq!(output.status.code(), Some(code), "{command}: {text}");
+    assert!(text.contains(expected), "{command}: {text}");
+}
+
+#[test]
+fn membership_plan_counts_servers_that_are_down() {
+    let command = "plan quorum --voters 1..3 --to 1,2,4 --down 3 --json";
+    let plans = json(&command.split(' ').collect::<Vec<_>>());
+    let add = &plans["one_at_a_time"][1];
+    assert_eq!(add["action"], "add voter 4");
+    assert_eq!(add["fault_tolerance"], 0);
+    assert_eq!(plans["one_at_a_time"][2]["fault_tolerance"], 1);
+}
+
+#[test]
+fn plan_quorum_uses_or_rejects_each_option() {
+    for (options, code, expected) in [
+        ("--down 1,2", 1, "FAILED: the running servers do not form"),
+        (
+            "--down 1..3 --exclude-down",
+            1,
+            "FAILED: the running servers",
+        ),
+        (
+            "--down 1,2 --to 1..5",
+            1,
+            "FAILED: the current voters cannot",
+        ),
+        ("--down 4 --to 1..4", 1, "FAILED: server 4 cannot receive"),
+        ("--down 3 --to 2,3 --json", 1, "could not commit entries"),
+        (
+            "--down 3 --site 1:0.1",
+            0,
+            "single point of failure: 1 of 1",
+        ),
+        ("--to 1..4 --failure-probability 0.5", 0, "31.2500%"),
+        (
+            "--failure-probability 0.0001",
+            0,
+            "Availability: 99.999997%",
+        ),
+        ("--to 3..3", 0, "remove 2"),
+        ("--down 9 --exclude-down", 2, "server 9 is not a voter"),
+        (
+            "--quorum-sizes 1,1 --witnesses 9",
+            2,
+            "server 9 is not a voter",
+        ),
+        ("--weights 1=2,1=3", 2, "listed twice"),
+    ] {
+        assert_outcome(
+            &format!("plan quorum --voters 1..3 {options}"),
+            "",
+            code,
+            expected,
+        );
+    }
+    for unused in [
+        "--outgoing 2..4",
+        "--witnesses 1",
+        "--quorum-sizes 3,1",
+        "--failure-probability 0.1",
+        "--site 1:0.1",
+        "--weights 1=2",
+        "--to 1..4",
+    ] {
+        let command = format!("plan quorum --voters 1..3 --down 3 --exclude-down {unused}");
+        assert_outcome(&command, "", 2, "cannot be used with");
+    }
+}
+
+#[test]
+fn plan_leader_applies_initial_faults_and_fails_without_a_candidate() {
+    let no_quorum = "servers 3\nat 0s crash 1 2\n";
+    assert_outcome("plan leader FILE", no_quorum, 1, "FAILED: no server can");
+    assert_outcome(
+        "plan leader FILE --json",
+        no_quorum,
+        1,
+        "FAILED: no server can",
+    );
+    let later = "servers 3\nat 1s crash 1 2\n";
+    assert_outcome(
+        "plan leader FILE",
+        later,
+        0,
+        "later steps of the scenario are not",
+    );
+    let passive = file("passive.raft", b"servers 2\nserver 1 campaign off\n");
+    let leaders = json(&["plan", "leader", &passive, "--json"]);
+    assert_eq!(leaders.as_array().unwrap().len(), 1);
+    assert_eq!(leaders[0]["leader"], 2);
+}
+
+#[test]
+fn trace_reports_actions_that_do_not_happen_as_written() {
+    for (actions, code, expected) in [
+        (
+            "9_at_1s_crash_1 --action 8_at_1s_crash_2",
+            2,
+            "must increase",
+        ),
+        ("9999_at_1s_crash_1", 2, "the trace ends after"),
+        ("0_at_900ms_crash_1", 0, "to make it event 0"),
+        ("0_at_0s_restart_1", 0, "is skipped"),
+    ] {
+        let command = format!("trace FILE --action {actions}");
+        assert_outcome(&command, "servers 3\nuntil 1s\n", code, expected);
+    }
+}
+
+#[test]
+fn fuzz_reports_options_that_have_no_effect() {
+    let idle = "servers 3\nuntil 1s\n";
+    for (property, code, expected) in [
+        ("election-safety", 0, "PASSED"),
+        (
+            "linearizability",
+            1,
+            "FAILED: nothing in these runs exercised",
+        ),
+        ("liveness", 2, "needs a scenario with a settle step"),
+    ] {
+        let command = format!("fuzz FILE --seeds 0..2 --property {property}");
+        assert_outcome(&command, idle, code, expected);
+    }
+    let unmet = file("unmet.raft", b"servers 3\nuntil 1s\nexpect term 9 by 1s\n");
+    let (folder, results) = (temp_path("shrunk"), temp_path("results.jsonl"));
+    let fuzz = ["fuzz", &unmet, "--json-lines", &results];
+    let output = raftworks(&[&fuzz[..], &["--seeds=0..2", "--shrink", &folder]].concat());
+    assert!(stderr(&output).contains("cannot shrink seed 0"));
+    let resume = [&fuzz[..], &["--seeds=1..2", "--resume"]].concat();
+    for command in [&resume[..], &["merge", &results, "--seeds=1..2"]] {
+        assert!(stderr(&raftworks(command)).contains("outside --seeds 1..2"));
+    }
+}
+
+#[test]
+fn fmt_rejects_standard_input_among_files() {
+    assert_outcome("fmt FILE -", "servers 3\n", 2, "together with files");
+}
