@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use raftworks_labs::security::{AdaptedAttack, AttackOutcome, NotApplicable, THREATS, Threat};
-use raftworks_sim::scenario::parse_action;
+use raftworks_sim::scenario::{Directive, Schedule, parse_action};
 use raftworks_sim::{
     Action, Attack, Body, Command, EventKind, LossReason, Message, PROTECTIONS, Packet, Protection,
     Quorums, Run, Scenario, ServerId, Setting, Time, World,
@@ -107,6 +107,15 @@ fn collect_evidence(scenario: &Arc<Scenario>) -> Evidence {
 /// Returns whether a write completes between `from` and `to`, if it is sent to the current leader
 /// again and again.
 fn write_completes(scenario: &Scenario, from: Time, to: Time) -> bool {
+    // The lab's own probes use the same client, so the two would abandon each other's writes.
+    let mut scenario = scenario.clone();
+    scenario.steps.retain(|step| {
+        let is_request = matches!(
+            step.directive,
+            Directive::Act(Action::Abandon | Action::Write { .. })
+        );
+        !(is_request && matches!(step.when, Schedule::Every { .. }))
+    });
     let mut world = World::new(Arc::new(scenario.clone()), scenario.seed);
     run_until(&mut world, from);
     let completed = world.clients()[0].completed();
