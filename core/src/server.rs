@@ -173,7 +173,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         let mut server = Server {
             durability,
             configurations: LogConfigurations::new(base, &log),
-            committed_configuration_index: covered,
+            committed_configuration_index: covered.max(applied),
             may_campaign: false,
             counted_as_voter: false,
             was_member: false,

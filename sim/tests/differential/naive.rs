@@ -401,7 +401,8 @@ impl NaiveChecker {
                     *t == entry.term.0 && (same || entry.payload == Payload::Omitted)
                 })
             });
-            self.check(Property::AppendsFromLeaders, leads && before && all);
+            let is_own = view.term > term || (before && all);
+            self.check(Property::AppendsFromLeaders, leads && is_own);
         }
     }
 

@@ -144,6 +144,8 @@ impl Checker {
         } else {
             Some(previous.index)
         };
+        // With batched inputs, a later leader can overwrite the log while a request awaits the poll.
+        let absent = absent.filter(|_| self.record(server).observed.term <= term);
         self.results.check(
             Property::AppendsFromLeaders,
             is_leader && absent.is_none(),
