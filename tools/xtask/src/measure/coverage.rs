@@ -5,6 +5,7 @@ use crate::install::tools;
 use crate::process::run;
 
 const CARGO_LLVM_COV: &str = "0.8.5";
+const OTHER_CRATES: &str = "/(sim|scenarios|fuzzer|registry|rustc|rustlib)/";
 
 /// Fuzzes for `COVERAGE_SECONDS` (60 by default), then prints the line coverage of each file of the
 /// core and the lines that were not reached.
@@ -21,10 +22,14 @@ pub(crate) fn measure() -> TaskResult {
     command.args([
         "llvm-cov",
         "run",
+        "--show-missing-lines",
         "--package",
         "fuzzer",
-        "--show-missing-lines",
     ]);
-    command.args(["--ignore-filename-regex", "(sim|scenarios|fuzzer)/src/"]);
+    command.args(["--manifest-path", "tools/bench/Cargo.toml"]);
+    // Instrument every crate, because the core's generic code is compiled into the simulator.
+    command.args(["--no-rustc-wrapper", "--no-default-ignore-filename-regex"]);
+    command.args(["--ignore-filename-regex", OTHER_CRATES]);
+    command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "1");
     run(command.args(["--", "0", &seconds]))
 }
