@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use naive::NaiveChecker;
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
-use raftworks_sim::{Property, Rule, Scenario, Setting, World};
+use raftworks_sim::{Action, Property, Rule, Scenario, Setting, World};
 
 /// Enough events for elections, commits, snapshots and membership changes, while keeping logs
 /// short.
@@ -39,9 +39,13 @@ fn seeds(default: u64) -> u64 {
 /// Runs until either checker finds a violation. Returns the properties reported by the incremental
 /// checker, those reported by the naive checker, and the number of events.
 fn run_both_checkers(
-    scenario: Scenario,
+    mut scenario: Scenario,
     seed: u64,
 ) -> (BTreeSet<&'static str>, BTreeSet<&'static str>, u64) {
+    // The naive checker does not model forced reconfiguration.
+    scenario
+        .steps
+        .retain(|step| !matches!(step.directive.action(), Some(Action::ForceMembers { .. })));
     let mut world = World::new(Arc::new(scenario), seed);
     let mut naive = NaiveChecker::new(&world);
     while world.events() < MAX_EVENTS && world.step().is_some() {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
-use raftworks_sim::{Rule, Scenario, Setting, World};
+use raftworks_sim::{Action, Rule, Scenario, Setting, World};
 
 /// Runs up to `max_events` events, stopping at the first that violates the specification. Returns
 /// its violations.
@@ -51,7 +51,12 @@ fn every_scenario_refines_the_specification() {
 #[test]
 fn random_clusters_refine_the_specification() {
     for seed in 0..40 {
-        let found = refinement_violations(swarm::scenario(seed, &PROFILE), seed, 3_000);
+        let mut scenario = swarm::scenario(seed, &PROFILE);
+        // Forced reconfiguration is not part of the specification.
+        scenario
+            .steps
+            .retain(|step| !matches!(step.directive.action(), Some(Action::ForceMembers { .. })));
+        let found = refinement_violations(scenario, seed, 3_000);
         assert_eq!(found, [""; 0], "seed {seed}");
     }
 }

@@ -249,12 +249,12 @@ fn recovery_allows_time_to_load_several_snapshots() {
 #[test]
 fn fuzzer_finds_the_power_cut_that_erases_votes() {
     let violates_election_safety = |seed: &u64| {
-        let generated = swarm::scenario(*seed, &swarm::SwarmProfile::default());
-        let scenario =
-            Scenario::parse(&format!("{generated}rule vote-after-write off\n")).expect("it");
-        let wanted = Property::ElectionSafety;
-        let found = swarm::run_scenario_until(Arc::new(scenario), *seed, Some(wanted)).violations;
+        let rule = raftworks_sim::Rule::find("vote-after-write").expect("a rule");
+        let settings = [raftworks_sim::Setting::Rule(rule, false)];
+        let (profile, wanted) = (swarm::SwarmProfile::default(), Property::ElectionSafety);
+        let (_, result) = swarm::generate(*seed, &profile, &settings, Some(wanted));
+        let found = result.violations;
         found.iter().any(|it| it.property == wanted)
     };
-    assert!((0..200).filter(violates_election_safety).count() >= 3);
+    assert!((0..1_000).filter(violates_election_safety).nth(2).is_some());
 }

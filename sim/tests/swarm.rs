@@ -70,11 +70,22 @@ fn no_seed_fails() {
         "action crash done",
         "action partition done",
         "action settle done",
+        "action hold done",
+        "action leave done",
+        "action force done",
         "message append lost",
         "message append cut-off",
     ] {
         assert!(exercised(word), "no seed exercised {word}");
     }
+    let changes = |outcome: &str| -> u64 {
+        let verbs = ["add", "remove", "reconfigure", "leave", "quorums"];
+        let names = verbs.map(|verb| format!("action {verb} {outcome}"));
+        let counts = coverage.counts().filter(|(what, _)| names.contains(what));
+        counts.map(|(_, times)| times).sum()
+    };
+    let (done, skipped) = (changes("done"), changes("skipped"));
+    assert!(5 * skipped < done, "{skipped} changes skipped, {done} done");
     // After membership changes, a lasting fault can leave too few healthy voters.
     let max_not_guaranteed = (seeds().end - seeds().start) / 5;
     assert!(
@@ -83,20 +94,14 @@ fn no_seed_fails() {
     );
 }
 
-/// Returns the scenario for `seed` with message signatures enabled.
-fn signed_scenario(seed: u64) -> Scenario {
-    let mut scenario = swarm::scenario(seed, &SwarmProfile::default());
-    let signatures = Setting::Protection(Protection::Signatures);
-    scenario.cluster.set(signatures);
-    scenario
-}
+const SIGNATURES: Setting = Setting::Protection(Protection::Signatures);
 
 /// `raftworks fuzz --protection signatures` runs the same check with more seeds.
 #[test]
 fn signatures_never_accuse_an_honest_server() {
     let mut failures = Vec::new();
     for seed in seeds() {
-        let outcome = swarm::run_scenario(Arc::new(signed_scenario(seed)), seed);
+        let outcome = swarm::generate(seed, &SwarmProfile::default(), &[SIGNATURES], None).1;
         if !outcome.passed() {
             failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
@@ -107,13 +112,12 @@ fn signatures_never_accuse_an_honest_server() {
 #[test]
 fn signatures_prove_double_voting() {
     let proves_equivocation = |seed: &u64| {
-        let mut scenario = signed_scenario(*seed);
         let rule = Rule::find("one-vote").unwrap();
-        scenario.cluster.set(Setting::Rule(rule, false));
+        let settings = [SIGNATURES, Setting::Rule(rule, false)];
         // The second vote is still in flight when the violation is detected, so target another
         // property to keep the run going.
         let stop_at = Some(Property::LogMatching);
-        let outcome = swarm::run_scenario_until(Arc::new(scenario), *seed, stop_at);
+        let outcome = swarm::generate(*seed, &SwarmProfile::default(), &settings, stop_at).1;
         !outcome.proofs.is_empty() && !outcome.passed()
     };
     assert!((0..40).any(|seed| proves_equivocation(&seed)));
@@ -173,13 +177,13 @@ fn heterogeneous_clusters_are_safe_and_live() {
 #[test]
 fn run_is_reproducible_from_its_seed_or_scenario_text() {
     let profile = SwarmProfile::default();
-    for seed in 0..10 {
+    for seed in 0..40 {
         let outcome = swarm::run(seed, &profile);
         assert_eq!(swarm::run(seed, &profile), outcome);
         let text = swarm::scenario(seed, &profile).to_string();
         let read = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
         let again = swarm::run_scenario(Arc::new(read), seed);
-        assert_eq!(again.digest, outcome.digest, "{text}");
+        assert_eq!(again, outcome, "{text}");
     }
 }
 

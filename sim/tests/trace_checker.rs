@@ -11,7 +11,7 @@ use raftworks_sim::trace::{
     AppliedCommand, ClusterObserver, INVARIANTS, Invariant, InvariantResult, InvariantStatus,
     LogSuffix, MissingData, Observation, ObservedRole, ObservedVoters, SnapshotEnd, TraceChecker,
 };
-use raftworks_sim::{Run, Scenario};
+use raftworks_sim::{Action, Run, Scenario};
 
 fn of(server: &str) -> Observation {
     Observation {
@@ -496,7 +496,11 @@ fn both_checkers_detect_inconsistent_logs() {
 fn fuzzed_runs_pass_the_trace_checker() {
     let mut all: Vec<Invariant> = Vec::new();
     for seed in 0..25 {
-        let scenario = swarm::scenario(seed, &swarm::SwarmProfile::default());
+        let mut scenario = swarm::scenario(seed, &swarm::SwarmProfile::default());
+        // A forced configuration is an entry that no leader created.
+        scenario
+            .steps
+            .retain(|step| !matches!(step.directive.action(), Some(Action::ForceMembers { .. })));
         for result in run_and_check(scenario, seed).1 {
             match result.verdict {
                 InvariantStatus::Violated { .. } => panic!("seed {seed}: {result}"),

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
-use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile, SwarmResult};
 use raftworks_sim::scenario::{Directive, ExpectationChecker};
 use raftworks_sim::{Action, Coverage, Property, Protection, Rule, Scenario, Setting, World};
 use serde_json::{Value, json};
@@ -148,27 +148,38 @@ impl FuzzSource {
         }
     }
 
+    /// Returns the settings that the options apply to every cluster.
+    fn settings(&self) -> Vec<Setting> {
+        let rules = self.disabled_rules.iter();
+        let rules = rules.map(|&rule| Setting::Rule(rule, false));
+        rules
+            .chain(self.protection.map(Setting::Protection))
+            .collect()
+    }
+
     /// Returns the scenario for a seed.
     pub(crate) fn scenario(&self, seed: u64) -> Scenario {
-        let mut scenario = match &self.kind {
-            SourceKind::Swarm(profile) => swarm::scenario(seed, profile),
-            SourceKind::Scenario(scenario) => Scenario::clone(scenario),
-        };
-        for &rule in &self.disabled_rules {
-            scenario.cluster.set(Setting::Rule(rule, false));
+        match &self.kind {
+            SourceKind::Swarm(profile) => {
+                swarm::generate(seed, profile, &self.settings(), self.property()).0
+            }
+            SourceKind::Scenario(scenario) => {
+                let mut scenario = Scenario::clone(scenario);
+                for setting in self.settings() {
+                    scenario.cluster.set(setting);
+                }
+                scenario
+            }
         }
-        if let Some(protection) = self.protection {
-            scenario.cluster.set(Setting::Protection(protection));
-        }
-        scenario
     }
 
     /// Runs a seed.
     pub(crate) fn run_seed(&self, seed: u64) -> SeedResult {
-        let scenario = Arc::new(self.scenario(seed));
-        let mut result = match self.kind {
-            SourceKind::Swarm(_) => run_generated(scenario, seed, self.property()),
-            SourceKind::Scenario(_) => run_scenario_file(&scenario, seed),
+        let mut result = match &self.kind {
+            SourceKind::Swarm(profile) => {
+                seed_result(swarm::generate(seed, profile, &self.settings(), self.property()).1)
+            }
+            SourceKind::Scenario(_) => run_scenario_file(&Arc::new(self.scenario(seed)), seed),
         };
         if let Some(target) = self.target {
             let failures = &mut result.failures;
@@ -178,9 +189,8 @@ impl FuzzSource {
     }
 }
 
-fn run_generated(scenario: Arc<Scenario>, seed: u64, target: Option<Property>) -> SeedResult {
-    let until = scenario.until;
-    let outcome = swarm::run_scenario_until(scenario, seed, target);
+fn seed_result(outcome: SwarmResult) -> SeedResult {
+    let seed = outcome.seed;
     let mut failures: Vec<FuzzFailure> = outcome
         .violations
         .iter()
@@ -212,7 +222,7 @@ fn run_generated(scenario: Arc<Scenario>, seed: u64, target: Option<Property>) -
         }
         // Liveness is not checked if no quorum could be healed. That is acceptable, but a run
         // that ended early is not.
-        None if failures.is_empty() && outcome.time <= until => {
+        None if failures.is_empty() && !outcome.recovery_skipped => {
             failures.push(failure_at_end("Aborted", "the run ended early".to_owned()));
         }
         _ => {}

@@ -1,33 +1,31 @@
 //! Searches for an invariant violation that is reachable from the current state of a simulation. It
 //! copies that state many times and injects different random faults into each copy, called a fork.
 //!
-//! Every fork starts from the same cluster state and has its own seed, which generates a fault
-//! schedule as in swarm testing. The faults are injected as user actions, so a failing fork can be
+//! Every fork starts from the same cluster state and has its own seed, which chooses its faults
+//! as in swarm testing. The faults are injected as user actions, so a failing fork can be
 //! replayed as an ordinary run. All of them are within Raft's fault model, so the search finds
 //! nothing while every rule is enabled.
 
-use std::collections::VecDeque;
-
 use raftworks_core::Time;
 
-use super::swarm::faults::{self, FaultKind};
+use super::swarm::faults::FaultKind;
+use super::swarm::injector::FaultInjector;
 use super::swarm::rng::SwarmRng;
 use crate::check::safety::{Property, Severity, Violation};
 use crate::replay::digest::Digest;
 use crate::replay::run::{Run, RunAction};
 use crate::world::World;
-use crate::world::action::Action;
 
 /// A category of faults or requests that a fork search can inject.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultCategory {
-    /// Crashes and restarts of single servers, of groups, or of all servers in turn.
+    /// Crashes and restarts of single servers or of groups.
     Crashes,
     /// Paused or slow servers.
     Pauses,
     /// Early election timeouts.
     Timeouts,
-    /// Partitions and cut, clogged or flapping links.
+    /// Partitions, faulty links and faults of single messages.
     Links,
     /// Slow, stuck, full, failing or corrupt disks.
     Disks,
@@ -54,25 +52,24 @@ impl FaultCategory {
 
     fn from_kind(kind: FaultKind) -> FaultCategory {
         match kind {
-            FaultKind::Crash
-            | FaultKind::CrashKeeping
-            | FaultKind::PowerOutage
-            | FaultKind::RollingRestart => FaultCategory::Crashes,
-            FaultKind::Pause | FaultKind::Slow | FaultKind::GroupSlow => FaultCategory::Pauses,
-            FaultKind::TimeOut => FaultCategory::Timeouts,
+            FaultKind::Crash => FaultCategory::Crashes,
+            FaultKind::Pause | FaultKind::Slow => FaultCategory::Pauses,
+            FaultKind::Election => FaultCategory::Timeouts,
             FaultKind::Cut
-            | FaultKind::Partition
-            | FaultKind::Isolate
             | FaultKind::Clog
+            | FaultKind::Partition
             | FaultKind::Flap
-            | FaultKind::Shape => FaultCategory::Links,
-            FaultKind::Disk | FaultKind::GroupDisk => FaultCategory::Disks,
-            FaultKind::Clock | FaultKind::GroupClock => FaultCategory::Clocks,
+            | FaultKind::Shape
+            | FaultKind::Degrade
+            | FaultKind::Hold
+            | FaultKind::Message => FaultCategory::Links,
+            FaultKind::Disk => FaultCategory::Disks,
+            FaultKind::Clock => FaultCategory::Clocks,
             FaultKind::Transfer
             | FaultKind::Snapshot
             | FaultKind::Switch
             | FaultKind::MembershipChange => FaultCategory::Maintenance,
-            FaultKind::Read | FaultKind::Write => FaultCategory::Requests,
+            FaultKind::Request | FaultKind::Probe => FaultCategory::Requests,
         }
     }
 }
@@ -96,7 +93,7 @@ pub struct ForkSearch {
 #[derive(Clone, Debug)]
 struct Fork {
     world: World,
-    steps: VecDeque<(Time, Action)>,
+    injector: FaultInjector,
     actions: Vec<RunAction>,
 }
 
@@ -195,18 +192,10 @@ impl ForkSearch {
     fn start_fork(&mut self) -> Fork {
         self.started += 1;
         let is_enabled = |kind| self.categories.contains(&FaultCategory::from_kind(kind));
-        let cluster = self.start.settings();
-        let mut steps = faults::generate(
-            SwarmRng::new(self.started),
-            self.span_us,
-            is_enabled,
-            cluster,
-        );
-        steps.sort_by_key(|(time, _)| *time);
-        let offset = |(us, action)| (self.at.after_us(us), action);
+        let rng = SwarmRng::new(self.started);
         Fork {
             world: self.start.clone(),
-            steps: steps.into_iter().map(offset).collect(),
+            injector: FaultInjector::new(rng, &self.start, self.at, is_enabled),
             actions: Vec::new(),
         }
     }
@@ -215,11 +204,7 @@ impl ForkSearch {
 impl Fork {
     /// Performs the next action or event up to `until`. Returns `false` if there is none.
     fn step(&mut self, until: Time) -> bool {
-        let next = self.world.next_time();
-        let due = |&(time, _): &(Time, Action)| next.is_none_or(|next| time <= next);
-        if self.steps.front().is_some_and(due)
-            && let Some((time, action)) = self.steps.pop_front()
-        {
+        if let Some((time, action)) = self.injector.next_action(&self.world, until) {
             let number = self.world.events();
             let event = self.world.act(time, action.clone());
             self.actions.push(RunAction {
@@ -227,9 +212,11 @@ impl Fork {
                 time: event.time,
                 action,
             });
-            return true;
+        } else if self.world.next_event_by(until).is_none() {
+            return false;
         }
-        next.is_some_and(|next| next <= until) && self.world.step().is_some()
+        self.injector.observe(&self.world);
+        true
     }
 }
 
@@ -255,7 +242,7 @@ mod tests {
 
     use super::*;
     use crate::scenario::Scenario;
-    use crate::world::action::Selector;
+    use crate::world::action::{Action, Selector};
 
     const SPAN_US: u64 = 10_000_000;
 

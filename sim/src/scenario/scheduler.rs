@@ -44,6 +44,19 @@ impl StepScheduler {
         scheduler
     }
 
+    /// Returns the scenario, including the steps added by [`append`](Self::append).
+    pub(crate) fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    /// Adds a step to the end of the scenario and schedules it.
+    pub(crate) fn append(&mut self, time: Time, action: Action) {
+        let steps = &mut Arc::make_mut(&mut self.scenario).steps;
+        steps.push(ScenarioStep::at(time, action));
+        let index = steps.len() - 1;
+        self.insert(time, index);
+    }
+
     /// Returns the time of the next scheduled step.
     #[inline]
     pub(crate) fn next_time(&self) -> Option<Time> {

@@ -161,7 +161,10 @@ impl World {
     }
 }
 
-fn to_core_change(change: &MemberChange, target: &[ServerId]) -> Result<Change, SkipReason> {
+pub(crate) fn to_core_change(
+    change: &MemberChange,
+    target: &[ServerId],
+) -> Result<Change, SkipReason> {
     let target = || target.first().copied().ok_or(SkipReason::NothingToDo);
     Ok(match change {
         MemberChange::AddVoter(_) => Change::AddVoter(target()?),

@@ -23,18 +23,7 @@ impl World {
     /// Processes the next event and returns it. Returns `None` if the run was aborted or no event
     /// is pending.
     pub fn step(&mut self) -> Option<&Event> {
-        if self.abort_reason.is_some() {
-            return None;
-        }
-        loop {
-            let (time, next) = self.peek_next()?;
-            self.set_now(time);
-            if self.dispatch(next) {
-                self.refresh_timers(next);
-                self.end_event();
-                return Some(&self.event);
-            }
-        }
+        self.step_before(None).then_some(&self.event)
     }
 
     /// Simulates the next event and returns it, unless it is due after `deadline`.
@@ -42,6 +31,25 @@ impl World {
     pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
         self.next_time().filter(|&time| time <= deadline)?;
         self.step()
+    }
+
+    /// Processes the next event if it happens before `limit`, and returns whether it did.
+    ///
+    /// Unlike [`World::next_event_by`], this never passes `limit`, so a step can still be scheduled
+    /// for it.
+    pub(crate) fn step_before(&mut self, limit: Option<Time>) -> bool {
+        while self.abort_reason.is_none()
+            && let Some((due, next)) = self.peek_next()
+            && limit.is_none_or(|limit| due < limit)
+        {
+            self.set_now(due);
+            if self.dispatch(next) {
+                self.refresh_timers(next);
+                self.end_event();
+                return true;
+            }
+        }
+        false
     }
 
     /// Performs a user action and returns the resulting event.

@@ -38,7 +38,7 @@
 
 pub mod abort;
 pub mod action;
-mod admin;
+pub(crate) mod admin;
 pub mod event;
 mod event_loop;
 pub(crate) mod execute;

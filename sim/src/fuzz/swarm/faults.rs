@@ -1,496 +1,511 @@
-//! Generates random fault schedules. The seed determines which fault types are enabled, their
-//! relative weights, and the interval between faults.
+//! Generates one fault or administrative action that is possible in the cluster's current state,
+//! together with the actions that repair it.
 
-use raftworks_core::{Quorums, ServerId};
+use raftworks_core::ServerId;
 
-use super::rng::{SwarmPurpose, SwarmRng};
-use crate::client::ReadMode;
+use super::rng::SwarmRng;
+use super::{cluster_settings, membership};
 use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
-use crate::world::action::{Action, MemberChange, Selector};
-use crate::world::settings::{ClusterSettings, DelayDistribution, MemberSettings, Setting};
+use crate::net::link::LinkChange;
+use crate::net::message::{DeliveryOutcome, MessageId};
+use crate::node::host::Host;
+use crate::node::raft::{NodeInput, NodeReply};
+use crate::world::World;
+use crate::world::action::{Action, Selector};
+use crate::world::settings::DelayDistribution;
 
-/// A type of fault or administrative action. The discriminants are RNG keys, so add new variants at
-/// the end.
+/// The key of the user's requests. Every workload uses it too.
+const KEY: &str = "x";
+
+/// A type of fault or administrative action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(in crate::fuzz) enum FaultKind {
     Crash,
     Pause,
-    TimeOut,
+    Slow,
+    Election,
     Cut,
-    Partition,
-    Isolate,
-    Transfer,
-    Snapshot,
-    Read,
-    Switch,
-    MembershipChange,
     Clog,
+    Partition,
     Flap,
     Shape,
-    CrashKeeping,
-    Slow,
+    Degrade,
+    /// One message is held, and released much later.
+    Hold,
+    /// One message is dropped, duplicated, delayed or delivered early.
+    Message,
     Disk,
     Clock,
-    Write,
-    /// A group of servers loses power and restarts.
-    PowerOutage,
-    /// All servers restart, one after another.
-    RollingRestart,
-    /// A disk fault on a group of servers.
-    GroupDisk,
-    /// A clock fault on a group of servers.
-    GroupClock,
-    /// A group of servers slows down.
-    GroupSlow,
+    Transfer,
+    Snapshot,
+    Switch,
+    MembershipChange,
+    Request,
+    /// A write to the leader, or a read from a server that has missed the latest commit.
+    Probe,
 }
 
-const FAULT_KINDS: [FaultKind; 24] = [
-    FaultKind::Crash,
-    FaultKind::Pause,
-    FaultKind::TimeOut,
-    FaultKind::Cut,
-    FaultKind::Partition,
-    FaultKind::Isolate,
-    FaultKind::Transfer,
-    FaultKind::Snapshot,
-    FaultKind::Read,
-    FaultKind::Switch,
-    FaultKind::MembershipChange,
-    FaultKind::Clog,
-    FaultKind::Flap,
-    FaultKind::Shape,
-    FaultKind::CrashKeeping,
-    FaultKind::Slow,
-    FaultKind::Disk,
-    FaultKind::Clock,
-    FaultKind::Write,
-    FaultKind::PowerOutage,
-    FaultKind::RollingRestart,
-    FaultKind::GroupDisk,
-    FaultKind::GroupClock,
-    FaultKind::GroupSlow,
+/// The types of fault that are chosen at random, each with its relative frequency.
+pub(super) const FAULT_KINDS: [(FaultKind, u64); 19] = [
+    (FaultKind::Crash, 4),
+    (FaultKind::Pause, 1),
+    (FaultKind::Slow, 1),
+    (FaultKind::Election, 5),
+    (FaultKind::Cut, 3),
+    (FaultKind::Clog, 3),
+    (FaultKind::Partition, 4),
+    (FaultKind::Flap, 1),
+    (FaultKind::Shape, 1),
+    (FaultKind::Degrade, 1),
+    (FaultKind::Hold, 4),
+    (FaultKind::Message, 2),
+    (FaultKind::Disk, 3),
+    (FaultKind::Clock, 2),
+    (FaultKind::Transfer, 3),
+    (FaultKind::Snapshot, 2),
+    (FaultKind::Switch, 1),
+    (FaultKind::MembershipChange, 5),
+    (FaultKind::Request, 4),
 ];
 
-/// Generates the faults for `chaos_us` microseconds, with their repairs. Returns
-/// `(time_us, action)` pairs, not sorted by time.
-pub(in crate::fuzz) fn generate(
-    rng: SwarmRng,
-    chaos_us: u64,
-    is_enabled: impl Fn(FaultKind) -> bool,
-    cluster: &ClusterSettings,
-) -> Vec<(u64, Action)> {
-    let weights = weights(rng, is_enabled);
-    let period_us = rng.choose(
-        SwarmPurpose::Period,
-        0,
-        &[80_000, 150_000, 300_000, 1_000_000],
-    );
-    let duration_us = rng.choose(
-        SwarmPurpose::Period,
-        1,
-        &[50_000, 300_000, 1_000_000, 4_000_000],
-    );
-    let mut steps = Vec::new();
-    let mut time_us = 0;
-    for count in 0.. {
-        time_us += rng.between(SwarmPurpose::Gap, count, period_us / 4, period_us * 7 / 4);
-        if time_us >= chaos_us {
-            return steps;
-        }
-        let Some(kind) = kind(rng, count, &weights) else {
-            return steps;
-        };
-        let generator = FaultGenerator {
-            rng,
-            count,
-            cluster,
-        };
-        if let Some(compound) = generator.compound(kind) {
-            let compound = compound
-                .into_iter()
-                .map(|(us, action)| (time_us + us, action));
-            steps.extend(compound.filter(|(us, _)| *us < chaos_us));
-            continue;
-        }
-        let (action, undo) = generator.generate(kind);
-        steps.push((time_us, action));
-        // A fault that outlasts this phase gets no repair of its own. The recovery phase may heal
-        // it.
-        let until_us = time_us
-            + rng.between(
-                SwarmPurpose::Duration,
-                count,
-                duration_us / 8,
-                duration_us * 2,
-            );
-        if let Some(undo) = undo
-            && until_us < chaos_us
-        {
-            steps.push((until_us, undo));
+/// The subject of a recent event. Faults are aimed at it more often than at anything else.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Focus {
+    pub(super) server: Option<ServerId>,
+    pub(super) message: Option<MessageId>,
+}
+
+/// The actions that cause a fault, and those that end it.
+#[derive(Clone, Debug)]
+pub(super) struct Injection {
+    pub(super) actions: Vec<Action>,
+    pub(super) repairs: Vec<Action>,
+}
+
+impl Injection {
+    fn new(action: Action, repairs: impl Into<Vec<Action>>) -> Injection {
+        Injection {
+            actions: vec![action],
+            repairs: repairs.into(),
         }
     }
-    steps
 }
 
-/// Returns whether this seed enables leadership transfers.
-pub(super) fn transfers_enabled(rng: SwarmRng) -> bool {
-    rng.percent(SwarmPurpose::Enabled, FaultKind::Transfer as u64, 50)
+/// Generator for a single fault.
+pub(super) struct FaultGenerator<'a> {
+    pub(super) rng: &'a mut SwarmRng,
+    pub(super) world: &'a World,
+    /// The servers that are not permanently lost.
+    pub(super) servers: &'a [ServerId],
+    /// The preferred target on entry, and the chosen one on return.
+    pub(super) focus: Focus,
 }
 
-/// Returns a random weight for each fault type. About half of the types are disabled and have
-/// weight 0.
-fn weights(rng: SwarmRng, is_enabled: impl Fn(FaultKind) -> bool) -> [u64; FAULT_KINDS.len()] {
-    let mut weights = [0; FAULT_KINDS.len()];
-    for (weight, (kind, count)) in weights.iter_mut().zip(FAULT_KINDS.into_iter().zip(0_u64..)) {
-        if is_enabled(kind) && rng.percent(SwarmPurpose::Enabled, kind as u64, 50) {
-            *weight = rng.between(SwarmPurpose::Weight, count, 1, 100);
-        }
-    }
-    weights
-}
-
-fn kind(rng: SwarmRng, count: u64, weights: &[u64; FAULT_KINDS.len()]) -> Option<FaultKind> {
-    let sum: u64 = weights.iter().sum();
-    if sum == 0 {
-        return None;
-    }
-    let mut remaining = rng.between(SwarmPurpose::Kind, count, 0, sum - 1);
-    let mut weighted = FAULT_KINDS.into_iter().zip(weights);
-    weighted.find_map(|(kind, &weight)| {
-        let chosen = remaining < weight;
-        remaining = remaining.saturating_sub(weight);
-        chosen.then_some(kind)
-    })
-}
-
-/// Generator for a single fault of the schedule.
-struct FaultGenerator<'a> {
-    rng: SwarmRng,
-    count: u64,
-    cluster: &'a ClusterSettings,
-}
-
-impl FaultGenerator<'_> {
-    fn generate(&self, kind: FaultKind) -> (Action, Option<Action>) {
-        let target = self.random_target(SwarmPurpose::Target);
+impl<'a> FaultGenerator<'a> {
+    /// Generates a fault of the given kind, or returns `None` if there is nothing to apply it to.
+    pub(super) fn generate(&mut self, kind: FaultKind) -> Option<Injection> {
+        let once = |action| Injection::new(action, []);
         match kind {
-            FaultKind::Crash => (Action::Crash(target), Some(Action::Restart(Selector::Down))),
-            FaultKind::Pause => (Action::Pause(target), Some(Action::Resume(Selector::All))),
-            // With PreVote, a timeout alone rarely starts a new term.
-            FaultKind::TimeOut if self.rng.percent(SwarmPurpose::Detail, self.count, 70) => {
-                (Action::Campaign(target), None)
+            FaultKind::Crash => self.crash(),
+            FaultKind::Pause => {
+                let target = Selector::from(self.host(Host::is_running)?.id);
+                let resume = Action::Resume(target.clone());
+                Some(Injection::new(Action::Pause(target), [resume]))
             }
-            FaultKind::TimeOut => (Action::TimeOut(target), None),
-            FaultKind::Cut => {
-                let (from, to) = (target, self.random_target(SwarmPurpose::SecondTarget));
-                let undo = Action::Restore {
-                    from: from.clone(),
-                    to: to.clone(),
-                };
-                (Action::Cut { from, to }, Some(undo))
+            FaultKind::Slow => {
+                let target = self.group(|host| host.slow_us == 0)?;
+                let slow = |target, us| Action::Fault(Fault::Slow { target, us });
+                let us = self.rng.between(500, 5_000);
+                Some(Injection::new(slow(target.clone(), us), [slow(target, 0)]))
             }
-            FaultKind::Partition => (self.partition(), Some(Action::Heal)),
-            FaultKind::Isolate => {
-                let groups = vec![vec![target], vec![Selector::Rest]];
-                (Action::Partition(groups), Some(Action::Heal))
+            FaultKind::Election => self.election().map(once),
+            FaultKind::Cut | FaultKind::Clog | FaultKind::Flap | FaultKind::Degrade => {
+                self.link_fault(kind)
             }
-            FaultKind::Transfer => (
-                Action::Transfer {
-                    to: target,
-                    by: None,
-                },
-                None,
-            ),
-            FaultKind::Snapshot => (Action::Snapshot(target), None),
-            FaultKind::Read => (self.read(target), None),
-            FaultKind::Switch => (self.switch(), None),
-            FaultKind::Write => (self.write(target), None),
-            FaultKind::MembershipChange => {
-                let change = self.member_change();
-                (Action::Change { change, by: None }, None)
-            }
-            other => {
-                let (fault, undo) = match other {
-                    FaultKind::GroupDisk => {
-                        self.uncommon_fault(FaultKind::Disk, self.failure_domain())
-                    }
-                    FaultKind::GroupClock => {
-                        self.uncommon_fault(FaultKind::Clock, self.failure_domain())
-                    }
-                    FaultKind::GroupSlow => {
-                        self.uncommon_fault(FaultKind::Slow, self.failure_domain())
-                    }
-                    other => self.uncommon_fault(other, target),
-                };
-                (Action::Fault(fault), undo)
-            }
-        }
-    }
-
-    /// Generates a fault that consists of several actions, with their offsets in microseconds.
-    /// Returns `None` for a simple fault.
-    fn compound(&self, kind: FaultKind) -> Option<Vec<(u64, Action)>> {
-        match kind {
-            FaultKind::PowerOutage => Some(self.power_outage()),
-            FaultKind::RollingRestart => Some(self.rolling_restart()),
-            FaultKind::MembershipChange
-                if self.rng.percent(SwarmPurpose::Timing, self.count, 30) =>
-            {
-                Some(self.overlapping_changes())
-            }
-            _ => None,
-        }
-    }
-
-    /// Cuts the power during an election, while votes and entries are still being written to disk.
-    fn power_outage(&self) -> Vec<(u64, Action)> {
-        let (link, disk) = (self.cluster.link.latency, self.cluster.disk);
-        let election_us = 2 * link.max_us + disk.max_us;
-        let crash_us = self.number(SwarmPurpose::Timing, 0, election_us);
-        let duration_us = self.number(SwarmPurpose::Duration, 1_000, 50_000);
-        vec![
-            (0, Action::Campaign(Selector::Follower)),
-            (crash_us, Action::Crash(self.failure_domain())),
-            (crash_us + duration_us, Action::Restart(Selector::Down)),
-        ]
-    }
-
-    /// Requests membership changes in quick succession, while the previous one is uncommitted or
-    /// just after a leadership transfer.
-    fn overlapping_changes(&self) -> Vec<(u64, Action)> {
-        let gap_us = self.number(
-            SwarmPurpose::Timing,
-            1,
-            2 * self.cluster.link.latency.max_us.max(1),
-        );
-        let change = |nth: u64| {
-            let count = self.count + (nth << 32);
-            let change = FaultGenerator { count, ..*self }.member_change();
-            (nth * gap_us, Action::Change { change, by: None })
-        };
-        let to = Selector::Follower;
-        let transfer = (gap_us, Action::Transfer { to, by: None });
-        let optional_transfer = transfers_enabled(self.rng).then_some(transfer);
-        (0..4).map(change).chain(optional_transfer).collect()
-    }
-
-    fn rolling_restart(&self) -> Vec<(u64, Action)> {
-        let gap_us = self.number(SwarmPurpose::Timing, 5_000, 500_000);
-        let down_us = self.number(SwarmPurpose::Duration, 1_000, 2 * gap_us);
-        let ids = (1..=self.cluster.servers).map(ServerId);
-        let restart = |id: ServerId| {
-            let (target, at_us) = (Selector::Server(id), (id.0 - 1) * gap_us);
-            [
-                (at_us, Action::Crash(target.clone())),
-                (at_us + down_us, Action::Restart(target)),
-            ]
-        };
-        ids.flat_map(restart).collect()
-    }
-
-    /// Picks a group of servers that fail together: all of them, a majority or a minority.
-    fn failure_domain(&self) -> Selector {
-        let domains = [Selector::All, Selector::Majority, Selector::Minority];
-        domains[self.number(SwarmPurpose::FailureDomain, 0, 2) as usize].clone()
-    }
-
-    /// Generates one of the less common faults and its repair. All of them are within Raft's fault
-    /// model.
-    fn uncommon_fault(&self, kind: FaultKind, target: Selector) -> (Fault, Option<Action>) {
-        let peer = self.random_target(SwarmPurpose::SecondTarget);
-        match kind {
-            FaultKind::Clog => {
-                let (from, to) = (target, peer);
-                let undo = Fault::Unclog {
-                    from: from.clone(),
-                    to: to.clone(),
-                };
-                (Fault::Clog { from, to }, Some(Action::Fault(undo)))
-            }
-            FaultKind::Flap => {
-                let duty_cycle = DutyCycle {
-                    period_us: self.number(SwarmPurpose::Detail, 20_000, 1_000_000),
-                    up_ppm: self.number(SwarmPurpose::Detail, 100_000, 900_000) as u32,
-                };
-                let (from, to) = (target, peer);
-                (
-                    Fault::Flap {
-                        from,
-                        to,
-                        duty_cycle,
-                    },
-                    Some(Action::Heal),
-                )
-            }
+            FaultKind::Partition => self.partition(),
             FaultKind::Shape => {
-                let shape = match self.number(SwarmPurpose::Detail, 0, 2) {
-                    0 => Topology::Bridge(target),
+                let shape = match self.rng.between(0, 2) {
+                    0 => Topology::Bridge(self.host(|_| true)?.id.into()),
                     1 => Topology::Ring,
                     _ => Topology::Chain,
                 };
-                (Fault::Shape(shape), Some(Action::Heal))
+                let shape = Injection::new(Action::Fault(Fault::Shape(shape)), [Action::Heal]);
+                (self.servers.len() > 2).then_some(shape)
             }
-            FaultKind::CrashKeeping => {
-                let surviving = SurvivingWrites {
-                    writes: self.number(SwarmPurpose::Detail, 0, 3) as u32,
-                    torn: self.rng.percent(SwarmPurpose::Detail, self.count, 50),
-                };
-                let writes = surviving.writes.max(u32::from(!surviving.torn));
-                let surviving = SurvivingWrites {
-                    writes,
-                    ..surviving
-                };
-                let undo = Action::Restart(Selector::Down);
-                (Fault::Crash { target, surviving }, Some(undo))
+            FaultKind::Hold => self.hold(),
+            FaultKind::Message => self.message_fault().map(once),
+            FaultKind::Disk => self.disk_fault(),
+            FaultKind::Clock => self.clock_fault(),
+            FaultKind::Transfer => self.transfer().map(once),
+            FaultKind::Snapshot => {
+                let target = self.group(|host| {
+                    let covered = host.node.snapshot().map(|snapshot| snapshot.last.index);
+                    host.is_running() && host.node.last_applied() > covered.unwrap_or_default()
+                })?;
+                Some(once(Action::Snapshot(target)))
             }
-            FaultKind::Slow => {
-                let us = self.number(SwarmPurpose::Detail, 500, 5_000);
-                let undo = Fault::Slow {
-                    target: Selector::All,
-                    us: 0,
-                };
-                (Fault::Slow { target, us }, Some(Action::Fault(undo)))
+            FaultKind::Switch => {
+                let setting = cluster_settings::setting(self.rng, self.world.settings().servers);
+                Some(once(Action::Switch(setting)))
             }
-            FaultKind::Disk => {
-                let fault = self.disk_fault();
-                let undo = Fault::Disk {
-                    target: Selector::All,
-                    fault: DiskFault::Healthy,
-                };
-                (Fault::Disk { target, fault }, Some(Action::Fault(undo)))
-            }
-            _ => {
-                let fault = self.clock_fault();
-                let undo = Fault::Clock {
-                    target: Selector::All,
-                    fault: ClockFault::Reset,
-                };
-                (Fault::Clock { target, fault }, Some(Action::Fault(undo)))
-            }
+            FaultKind::MembershipChange => self.membership_change().map(once),
+            FaultKind::Request => self.request(),
+            FaultKind::Probe => self.probe(),
         }
     }
 
-    fn disk_fault(&self) -> DiskFault {
-        match self.number(SwarmPurpose::Detail, 0, 4) {
-            0 => DiskFault::Latency(DelayDistribution::log_normal(5_000, 80_000)),
-            1 => DiskFault::Stuck,
-            2 => DiskFault::Full,
-            3 => DiskFault::Failing,
-            _ => DiskFault::Corrupt,
+    fn eligible(&self, is_eligible: impl Fn(&Host) -> bool) -> Vec<ServerId> {
+        let mut servers = self.servers.to_vec();
+        servers.retain(|&id| self.world.host(id).is_some_and(&is_eligible));
+        servers
+    }
+
+    /// Picks an eligible server. Favors the one in focus, and then leaders, including deposed ones.
+    fn host(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<&'a Host> {
+        let focus = self.focus.server;
+        let favored = match self.rng.between(0, 9) {
+            0..=3 => self.eligible(|host| is_eligible(host) && Some(host.id) == focus),
+            4..=6 => self.eligible(|host| is_eligible(host) && host.is_leader()),
+            _ => Vec::new(),
+        };
+        let favored = self.rng.pick(&favored);
+        let id = favored.or_else(|| self.rng.pick(&self.eligible(is_eligible)))?;
+        self.focus.server = Some(id);
+        self.world.host(id)
+    }
+
+    /// Picks one eligible server or, less often, several or all that fail together.
+    fn group(&mut self, is_eligible: impl Fn(&Host) -> bool) -> Option<Selector> {
+        let first = self.host(&is_eligible)?.id;
+        let percent = self.rng.choose([0, 0, 0, 0, 0, 0, 50, 100]);
+        let mut group = self.eligible(is_eligible);
+        group.retain(|&id| id == first || self.rng.percent(percent));
+        Some(select(&group))
+    }
+
+    /// Returns whether a copy of the server accepts `input`.
+    fn accepts(&self, host: &Host, input: NodeInput) -> bool {
+        let now = host.clock.local_time(self.world.now());
+        host.node.clone().step(now, input) == NodeReply::Accepted
+    }
+
+    fn crash(&mut self) -> Option<Injection> {
+        let writing = self.eligible(|host| host.up && host.disk.pending().next().is_some());
+        // A power failure that erases the pending writes of several servers at once.
+        if writing.len() > 1 && self.rng.percent(50) {
+            let restart = Action::Restart(select(&writing));
+            return Some(Injection::new(Action::Crash(select(&writing)), [restart]));
         }
+        let target = self.group(Host::is_up)?;
+        let restart = Action::Restart(target.clone());
+        let pending = self.world.host(self.focus.server?)?.disk.pending().count();
+        let surviving = SurvivingWrites {
+            writes: self.rng.between(0, pending.min(8) as u64) as u32,
+            torn: pending > 0 && self.rng.percent(30),
+        };
+        let crash = if surviving.writes > 0 || surviving.torn {
+            Action::Fault(Fault::Crash { target, surviving })
+        } else {
+            Action::Crash(target)
+        };
+        Some(Injection::new(crash, [restart]))
     }
 
-    /// Generates a clock fault. With leases, it stays within the configured drift bound, on which
-    /// their safety depends.
-    fn clock_fault(&self) -> ClockFault {
-        if self.cluster.options.lease_drift_ppm.is_some() {
-            return ClockFault::Rate(self.number(SwarmPurpose::Detail, 996, 1_004) as u32);
-        }
-        let us = self.number(SwarmPurpose::SecondTarget, 1_000, 2_000_000);
-        match self.number(SwarmPurpose::Detail, 0, 4) {
-            0 => ClockFault::Ahead(us),
-            1 => ClockFault::Back(us),
-            2 => ClockFault::Rate(0),
-            _ => ClockFault::Rate(self.number(SwarmPurpose::SecondTarget, 200, 4_000) as u32),
-        }
+    fn election(&mut self) -> Option<Action> {
+        let host = self.host(|host| host.is_running() && !host.is_leader())?;
+        // With PreVote, a timeout alone rarely starts a new term.
+        let (input, action) = if self.rng.percent(70) {
+            (NodeInput::Campaign, Action::Campaign(host.id.into()))
+        } else {
+            (NodeInput::TimeOut, Action::TimeOut(host.id.into()))
+        };
+        self.accepts(host, input).then_some(action)
     }
 
-    fn number(&self, purpose: SwarmPurpose, low: u64, high: u64) -> u64 {
-        self.rng.between(purpose, self.count, low, high)
-    }
-
-    fn server(&self, purpose: SwarmPurpose) -> ServerId {
-        ServerId(self.number(purpose, 1, self.cluster.servers))
-    }
-
-    fn random_target(&self, purpose: SwarmPurpose) -> Selector {
-        // Favor the leader, where faults have the most effect.
-        if self.rng.percent(purpose, self.count, 35) {
-            return Selector::Leader;
-        }
-        Selector::Server(self.server(purpose))
-    }
-
-    /// Splits the cluster into two random groups.
-    fn partition(&self) -> Action {
-        let bits = self.number(SwarmPurpose::Detail, 1, 1 << 12);
-        let ids = (1..=self.cluster.servers).map(ServerId);
-        let group = ids.filter(|id| bits & (1 << id.0) != 0);
-        let group: Vec<Selector> = group.map(Selector::Server).collect();
-        if group.is_empty() || group.len() as u64 == self.cluster.servers {
-            let alone = Selector::Server(self.server(SwarmPurpose::Target));
-            return Action::Partition(vec![vec![alone], vec![Selector::Rest]]);
-        }
-        Action::Partition(vec![group, vec![Selector::Rest]])
-    }
-
-    fn key(&self) -> String {
-        ["x", "y", "z"][self.number(SwarmPurpose::SecondTarget, 0, 2) as usize].to_owned()
-    }
-
-    fn write(&self, target: Selector) -> Action {
-        let has_target = self.rng.percent(SwarmPurpose::Detail, self.count, 50);
-        Action::Write {
-            key: self.key(),
-            value: self.count.to_string(),
-            to: has_target.then_some(target),
-        }
-    }
-
-    fn read(&self, target: Selector) -> Action {
-        let modes = [ReadMode::Index, ReadMode::Index, ReadMode::Lease];
-        Action::Read {
-            key: self.key(),
-            mode: self.rng.choose(SwarmPurpose::Detail, self.count, &modes),
-            to: self
-                .rng
-                .percent(SwarmPurpose::Detail, self.count, 50)
-                .then_some(target),
-        }
-    }
-
-    fn switch(&self) -> Action {
-        let on = self.rng.percent(SwarmPurpose::Detail, self.count, 50);
-        Action::Switch(match self.number(SwarmPurpose::Detail, 0, 3) {
-            0 => Setting::PreVote(on),
-            1 => Setting::CheckQuorum(on),
-            2 => Setting::Batch(self.number(SwarmPurpose::SecondTarget, 1, 20)),
-            _ => Setting::CatchUp(on),
+    /// Picks the links from or to one server: all of them, or a single one.
+    fn links(&mut self) -> Option<(Selector, Selector)> {
+        let id = self.host(|_| true)?.id;
+        let others = self.eligible(|host| host.id != id);
+        let peer = self.rng.pick(&others)?;
+        let peers = if self.rng.percent(50) {
+            select(&others)
+        } else {
+            peer.into()
+        };
+        Some(if self.rng.percent(50) {
+            (id.into(), peers)
+        } else {
+            (peers, id.into())
         })
     }
 
-    fn member_change(&self) -> MemberChange {
-        let id = self.server(SwarmPurpose::Target);
-        match self.number(SwarmPurpose::Detail, 0, 11) {
-            0..=2 => MemberChange::AddVoter(id.into()),
-            3..=4 => MemberChange::AddLearner(id.into()),
-            5..=6 => MemberChange::Remove(id.into()),
-            7 => MemberChange::AddWitness(id.into()),
-            8 => {
-                let size = |purpose| self.number(purpose, 1, self.cluster.servers) as usize;
-                MemberChange::Quorums(Quorums {
-                    election: size(SwarmPurpose::Target),
-                    commit: size(SwarmPurpose::SecondTarget),
-                })
+    fn link_fault(&mut self, kind: FaultKind) -> Option<Injection> {
+        let links = self.links()?;
+        let (from, to) = links.clone();
+        let action = match kind {
+            FaultKind::Cut => Action::Cut { from, to },
+            FaultKind::Clog => Action::Fault(Fault::Clog { from, to }),
+            FaultKind::Flap => Action::Fault(Fault::Flap {
+                from,
+                to,
+                duty_cycle: DutyCycle {
+                    period_us: self.rng.log_uniform(20_000, 1_000_000),
+                    up_ppm: self.rng.between(1, 9) as u32 * 100_000,
+                },
+            }),
+            _ => {
+                let change = cluster_settings::degraded_link(self.rng);
+                Action::SetLink { from, to, change }
             }
-            _ => self.replacement(),
+        };
+        let (from, to) = links;
+        let repair = match &action {
+            Action::Fault(Fault::Clog { .. }) => Action::Fault(Fault::Unclog { from, to }),
+            Action::SetLink { change, .. } => {
+                let change = self.revert(change);
+                Action::SetLink { from, to, change }
+            }
+            _ => Action::Restore { from, to },
+        };
+        Some(Injection::new(action, [repair]))
+    }
+
+    /// Returns the change that resets what `change` sets to the cluster's link settings.
+    fn revert(&self, change: &LinkChange) -> LinkChange {
+        let link = self.world.settings().link;
+        LinkChange {
+            latency: change.latency.and(Some(link.latency)),
+            loss_ppm: change.loss_ppm.and(Some(link.loss_ppm)),
+            duplicate_ppm: change.duplicate_ppm.and(Some(link.duplicate_ppm)),
+            corrupt_ppm: change.corrupt_ppm.and(Some(link.corrupt_ppm)),
+            jitter_us: change.jitter_us.and(Some(link.jitter_us)),
+            stragglers: (change.stragglers).and(Some((link.straggler_ppm, link.straggler))),
+            bandwidth: change.bandwidth.and(Some(link.bandwidth)),
+            capacity: change.capacity.and(Some(link.capacity)),
         }
     }
 
-    /// Generates a change to a random set of voters, using joint consensus.
-    fn replacement(&self) -> MemberChange {
-        let bits = self.number(SwarmPurpose::SecondTarget, 1, 1 << 12);
-        let ids = (1..=self.cluster.servers).map(ServerId);
-        let mut voters: Vec<ServerId> = ids.filter(|id| bits & (1 << id.0) != 0).collect();
-        if voters.is_empty() {
-            voters.push(self.server(SwarmPurpose::Target));
+    fn partition(&mut self) -> Option<Injection> {
+        let id = self.host(|_| true)?.id;
+        let mut side = self.eligible(|host| host.id != id);
+        let opposite = self.rng.pick(&side)?;
+        let percent = self.rng.choose([0, 40]);
+        side.retain(|&other| other != opposite && self.rng.percent(percent));
+        side.push(id);
+        side.sort_unstable();
+        let side = side.into_iter().map(Selector::Server).collect();
+        let partition = Action::Partition(vec![side, vec![Selector::Rest]]);
+        Some(Injection::new(partition, [Action::Heal]))
+    }
+
+    /// Picks a message between servers: the one in focus, or else one of a random kind, so that
+    /// heartbeats do not crowd out the rare kinds.
+    fn message(&mut self) -> Option<MessageId> {
+        let mut ids = Vec::new();
+        for message in self.world.in_flight_messages() {
+            let moving = message.held_at.is_none() && message.outcome == DeliveryOutcome::Arrives;
+            let receiver = message.id.servers().and_then(|(_, to)| self.world.host(to));
+            if moving && receiver.is_some_and(Host::is_running) {
+                ids.push(message.id);
+            }
         }
-        MemberChange::Replace {
-            members: MemberSettings {
-                voters,
-                ..MemberSettings::default()
+        if let Some(id) = self.focus.message.filter(|id| ids.contains(id)) {
+            return Some(id);
+        }
+        let mut kinds = Vec::new();
+        for id in &ids {
+            if !kinds.contains(&id.kind) {
+                kinds.push(id.kind);
+            }
+        }
+        let kind = self.rng.pick(&kinds)?;
+        ids.retain(|id| id.kind == kind);
+        self.rng.pick(&ids)
+    }
+
+    fn hold(&mut self) -> Option<Injection> {
+        let id = self.message()?;
+        let mut hold = Injection::new(Action::Hold(id), [Action::Release(id)]);
+        // If a copy arrives on time, the protocol moves on and the original becomes stale.
+        if self.rng.percent(30) {
+            hold.actions.insert(0, Action::Duplicate(id));
+        }
+        Some(hold)
+    }
+
+    fn message_fault(&mut self) -> Option<Action> {
+        let id = self.message()?;
+        Some(match self.rng.between(0, 4) {
+            0 => Action::Duplicate(id),
+            1 => Action::Fault(Fault::Deliver(id)),
+            2 => Action::Fault(Fault::Delay(id, self.rng.log_uniform(1_000, 300_000))),
+            _ => Action::Drop(id),
+        })
+    }
+
+    fn disk_fault(&mut self) -> Option<Injection> {
+        let target = self.group(|_| true)?;
+        let slow = DiskFault::Latency(DelayDistribution::log_normal(5_000, 80_000));
+        let fault = self.rng.choose([
+            slow,
+            slow,
+            DiskFault::Stuck,
+            DiskFault::Stuck,
+            DiskFault::Stuck,
+            DiskFault::Full,
+            DiskFault::Failing,
+            DiskFault::Corrupt,
+        ]);
+        let disk = |fault| {
+            let target = target.clone();
+            Action::Fault(Fault::Disk { target, fault })
+        };
+        let mut injection = Injection::new(disk(fault), [disk(DiskFault::Healthy)]);
+        if matches!(fault, DiskFault::Failing | DiskFault::Corrupt) {
+            injection.repairs.push(Action::Restart(target));
+        }
+        Some(injection)
+    }
+
+    /// Generates a clock fault. With leases, whose safety depends on the drift bound, it makes a
+    /// clock as fast or as slow as that bound allows.
+    fn clock_fault(&mut self) -> Option<Injection> {
+        let target = self.group(|_| true)?;
+        let clock = |fault| {
+            let target = target.clone();
+            Action::Fault(Fault::Clock { target, fault })
+        };
+        if let Some(drift_ppm) = self.world.settings().options.lease_drift_ppm {
+            // Solves (1000 + skew) / (1000 - skew) = 1 + drift.
+            let skew = drift_ppm / (2_000 + drift_ppm.div_ceil(1_000));
+            let rate = ClockFault::Rate(self.rng.choose([1_000 - skew, 1_000 + skew]));
+            return (skew > 0).then(|| Injection::new(clock(rate), []));
+        }
+        let us = self.rng.log_uniform(1_000, 2_000_000);
+        let rate = self.rng.log_uniform(200, 4_000) as u32;
+        let fault = self.rng.choose([
+            ClockFault::Ahead(us),
+            ClockFault::Back(us),
+            ClockFault::Rate(0),
+            ClockFault::Rate(rate),
+        ]);
+        Some(Injection::new(clock(fault), [clock(ClockFault::Reset)]))
+    }
+
+    /// Picks a running server that considers itself leader. Also returns the selector for it, which
+    /// is `None` for the current leader.
+    fn leader(&mut self) -> Option<(&'a Host, Option<Selector>)> {
+        let leader = self.host(|host| host.is_running() && host.is_leader())?;
+        let is_deposed = self.world.leader() != Some(leader.id);
+        Some((leader, is_deposed.then_some(leader.id.into())))
+    }
+
+    fn transfer(&mut self) -> Option<Action> {
+        let focus = self.focus;
+        let (leader, by) = self.leader()?;
+        self.focus = focus;
+        // A transfer that cannot complete leaves the leader in office to deal with the aftermath.
+        let unreachable = self.eligible(|host| {
+            let link = self.world.link(leader.id, host.id);
+            link.is_some_and(|link| link.cut || link.clogged || !host.is_running())
+        });
+        let to = match self.rng.pick(&unreachable) {
+            Some(id) if self.rng.percent(70) => id,
+            _ => self.host(|host| host.id != leader.id)?.id,
+        };
+        let accepted = self.accepts(leader, NodeInput::TransferLeadership(to));
+        let to = to.into();
+        accepted.then_some(Action::Transfer { to, by })
+    }
+
+    fn membership_change(&mut self) -> Option<Action> {
+        let (leader, by) = self.leader()?;
+        // Send a few requests unchecked, because a refusal must have no effect either.
+        let change = if self.rng.percent(3) {
+            membership::candidate(self.rng, leader.node.configuration(), self.servers)
+        } else {
+            membership::change(self.rng, self.world, leader, self.servers)
+        }?;
+        Some(Action::Change { change, by })
+    }
+
+    /// Generates a request of the user's client. Unlike the workload's requests, it can go to any
+    /// server at any moment.
+    fn request(&mut self) -> Option<Injection> {
+        let id = self.host(Host::is_running)?.id;
+        let to = Some(id.into());
+        let request = match self.rng.between(0, 9) {
+            0 if self.is_user_busy() => return Some(Injection::new(Action::SendAgain { to }, [])),
+            0..=2 => self.write(id),
+            3 => Action::CompareAndSet {
+                key: KEY.to_owned(),
+                expected: None,
+                value: self.value(),
+                to,
             },
-            stay: false,
+            _ => self.read(id),
+        };
+        Some(self.submit(request))
+    }
+
+    /// Generates the request that is most likely to reveal a stale read: a write if the server in
+    /// focus is a new leader, and otherwise a read from a server that is still in an earlier term.
+    fn probe(&mut self) -> Option<Injection> {
+        let leader = self.world.host(self.world.leader()?)?;
+        let is_stale = |host: &Host| {
+            host.is_up() && host.node.term() < leader.node.term() && host.node.leader().is_some()
+        };
+        let is_new = self.focus.server == Some(leader.id);
+        let stale = self.host(is_stale)?.id;
+        let request = if is_new {
+            self.write(leader.id)
+        } else {
+            self.read(stale)
+        };
+        Some(self.submit(request))
+    }
+
+    fn value(&self) -> String {
+        format!("u{}", self.world.events())
+    }
+
+    fn write(&self, to: ServerId) -> Action {
+        Action::Write {
+            key: KEY.to_owned(),
+            value: self.value(),
+            to: Some(to.into()),
         }
+    }
+
+    fn read(&mut self, to: ServerId) -> Action {
+        let leases = self.world.settings().options.lease_drift_ppm.is_some();
+        let is_leader = self.world.host(to).is_some_and(Host::is_leader);
+        Action::Read {
+            key: KEY.to_owned(),
+            mode: cluster_settings::read_mode(self.rng, leases && is_leader),
+            to: Some(to.into()),
+        }
+    }
+
+    fn is_user_busy(&self) -> bool {
+        let user = self.world.clients().first();
+        user.is_some_and(|user| user.current().is_some())
+    }
+
+    /// Sends `request` at once, instead of queuing it behind the user's pending request.
+    fn submit(&self, request: Action) -> Injection {
+        let mut injection = Injection::new(request, []);
+        if self.is_user_busy() {
+            injection.actions.insert(0, Action::Abandon);
+        }
+        injection
+    }
+}
+
+/// Returns a selector for exactly these servers.
+pub(super) fn select(servers: &[ServerId]) -> Selector {
+    match servers {
+        &[id] => Selector::Server(id),
+        _ => Selector::Several(servers.iter().copied().map(Selector::Server).collect()),
     }
 }

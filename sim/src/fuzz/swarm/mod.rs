@@ -4,12 +4,17 @@
 //! Each seed selects a random subset of the fault types and their intensity, along with the cluster
 //! size, Raft options, client workload and administrative actions. Leaving features out matters as
 //! much as including them: in our measurements, random subsets quickly found bugs that a fixed mix
-//! never did. Some seeds instead generate targeted scenarios for stale leaders or for power outages
-//! during elections.
+//! never did.
 //!
-//! A seed expands to an ordinary [`Scenario`], which can be printed, opened in the playground and
-//! shrunk. It ends with a recovery phase that checks liveness. To fuzz from a state of an existing
-//! run, use [`fork_search`](super::fork_search).
+//! The faults are chosen while the cluster runs, from its current state, and recorded as the steps
+//! of an ordinary [`Scenario`]. That scenario replays the run exactly, and can be printed, opened in
+//! the playground and shrunk. It ends with a recovery phase that checks liveness. To fuzz from a
+//! state of an existing run, use [`fork_search`](super::fork_search).
+//!
+//! - `cluster_settings` and `membership`: the cluster, its options and its configurations.
+//! - `injector`: when faults are injected and repaired.
+//! - `faults`: the actions for each type of fault.
+//! - `recovery`: the recovery phase and its lasting faults.
 //!
 //! ```
 //! use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
@@ -25,25 +30,29 @@
 
 mod cluster_settings;
 pub(super) mod faults;
-mod power_outage;
+pub(super) mod injector;
+mod membership;
 mod recovery;
 pub(super) mod rng;
-mod stale_leader;
 
 use std::sync::Arc;
 
 use raftworks_core::Time;
 
 use self::faults::FaultKind;
+use self::injector::FaultInjector;
 use self::rng::SwarmRng;
 use crate::check::coverage::Coverage;
 use crate::check::liveness::{LivenessVerdict, RecoveryMonitor};
 use crate::check::safety::{Property, Violation};
 use crate::replay::digest::Digest;
-use crate::scenario::{Scenario, ScenarioStep};
+use crate::scenario::Scenario;
 use crate::security::equivocation::EquivocationProof;
 use crate::world::World;
 use crate::world::abort::AbortReason;
+use crate::world::action::Action;
+use crate::world::event::EventKind;
+use crate::world::settings::Setting;
 
 /// Event limit for one run, far above what the busiest run needs.
 const MAX_EVENTS: u64 = 5_000_000;
@@ -51,7 +60,7 @@ const MAX_EVENTS: u64 = 5_000_000;
 /// Bounds on the scenarios that the fuzzer generates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SwarmProfile {
-    /// Duration of the fault injection phase, in simulated microseconds.
+    /// Maximum duration of the fault injection phase, in simulated microseconds.
     pub chaos_us: u64,
     /// Minimum and maximum cluster size, inclusive.
     pub servers: (u64, u64),
@@ -60,7 +69,7 @@ pub struct SwarmProfile {
 }
 
 impl Default for SwarmProfile {
-    /// Returns a profile with ten seconds of faults, one to seven servers, and membership changes.
+    /// Returns a profile with up to ten seconds of faults, one to seven servers, and membership changes.
     fn default() -> Self {
         SwarmProfile {
             chaos_us: 10_000_000,
@@ -90,64 +99,104 @@ pub struct SwarmResult {
     pub proofs: Vec<EquivocationProof>,
     /// Result of the liveness check, or `None` if the run ended before there was one.
     pub liveness: Option<LivenessVerdict>,
+    /// Whether the recovery phase was skipped, because no quorum was guaranteed to make progress.
+    pub recovery_skipped: bool,
     /// Coverage counters of the run.
     pub coverage: Coverage,
 }
 
 impl SwarmResult {
     /// Returns whether the run passed: no violation, abort or equivocation, and a successful
-    /// recovery if a quorum could be healed.
+    /// recovery if one was possible.
     pub fn passed(&self) -> bool {
-        let recovered = self.liveness.as_ref().is_none_or(LivenessVerdict::holds);
+        let recovered = self
+            .liveness
+            .as_ref()
+            .map_or(self.recovery_skipped, LivenessVerdict::holds);
         let failed = !self.violations.is_empty() || self.abort_reason.is_some();
         !failed && self.proofs.is_empty() && recovered
     }
 }
 
-/// Generates the scenario for `seed`.
+/// Returns the scenario for `seed`. Generating it takes as long as running it.
 pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
-    let rng = SwarmRng::new(seed);
-    let mut cluster = cluster_settings::generate(rng, profile);
-    let (chaos_us, links, mut steps) = if stale_leader::is_selected(rng, &cluster) {
-        stale_leader::cluster(rng, profile, &mut cluster);
-        let steps = stale_leader::steps(rng, profile, &cluster);
-        (stale_leader::duration_us(profile), Vec::new(), steps)
-    } else if power_outage::is_selected(rng, &cluster) {
-        let chaos_us = profile.chaos_us.min(power_outage::CHAOS_US);
-        let steps = power_outage::generate(rng, chaos_us, &mut cluster);
-        (chaos_us, Vec::new(), steps)
-    } else {
-        cluster_settings::make_heterogeneous(rng, &mut cluster);
-        // The workload clients already write. Writes by the user are generated only for fork
-        // searches.
-        let is_enabled = |kind| match kind {
-            FaultKind::MembershipChange => profile.membership,
-            kind => kind != FaultKind::Write,
-        };
-        let steps = faults::generate(rng, profile.chaos_us, is_enabled, &cluster);
-        (profile.chaos_us, cluster_settings::links(rng), steps)
-    };
-    steps.extend(recovery::steps(rng, chaos_us, &cluster));
-    steps.sort_by_key(|(time, _)| *time);
-    Scenario {
-        title: format!("Swarm {seed}"),
-        description: String::new(),
-        seed,
-        until: Time(2 * chaos_us),
-        cluster,
-        links,
-        steps: steps
-            .into_iter()
-            .map(|(time_us, action)| ScenarioStep::at(Time(time_us), action))
-            .collect(),
-        expectations: Vec::new(),
-        translations: Vec::new(),
-    }
+    generate(seed, profile, &[], None).0
 }
 
 /// Generates and runs the scenario for `seed`.
 pub fn run(seed: u64, profile: &SwarmProfile) -> SwarmResult {
-    run_scenario(Arc::new(scenario(seed, profile)), seed)
+    generate(seed, profile, &[], None).1
+}
+
+/// Generates and runs the scenario for `seed`, with `settings` applied to its cluster.
+///
+/// Prefer this to changing a generated scenario, whose faults would no longer match the states that
+/// they were chosen for. `target` has the same meaning as in [`run_scenario_until`].
+pub fn generate(
+    seed: u64,
+    profile: &SwarmProfile,
+    settings: &[Setting],
+    target: Option<Property>,
+) -> (Scenario, SwarmResult) {
+    let mut rng = SwarmRng::new(seed);
+    let mut cluster = cluster_settings::generate(&mut rng, profile);
+    for &setting in settings {
+        cluster.set(setting);
+    }
+    let scenario = Scenario {
+        title: format!("Swarm {seed}"),
+        seed,
+        cluster,
+        links: cluster_settings::links(&mut rng),
+        ..Scenario::default()
+    };
+    let mut world = World::new(Arc::new(scenario), seed);
+    world.omit_packets();
+    let mut recovery_rng = rng.split();
+    let is_allowed = |kind| profile.membership || kind != FaultKind::MembershipChange;
+    let mut injector = FaultInjector::new(rng, &world, Time(0), is_allowed);
+    let settle_at = Time(injector.choose_duration_us().min(profile.chaos_us));
+    if profile.membership {
+        injector.plan_loss_of_quorum(settle_at);
+    }
+    let settle_at = inject_faults(&mut world, &mut injector, settle_at, target);
+    for (time_us, action) in recovery::steps(&mut recovery_rng, &world, settle_at.0) {
+        world.script.append(Time(time_us), action);
+    }
+    let scenario = Scenario {
+        until: Time(2 * settle_at.0),
+        ..world.script.scenario().clone()
+    };
+    let result = finish(world, scenario.until, target);
+    (scenario, result)
+}
+
+/// Runs `world` up to `until` or its first failure, and adds the injector's actions to its script.
+/// Returns the time at which the faults end, which is earlier if the injector runs out.
+fn inject_faults(
+    world: &mut World,
+    injector: &mut FaultInjector,
+    mut until: Time,
+    target: Option<Property>,
+) -> Time {
+    while world.events() < MAX_EVENTS && !has_failed(world, target) {
+        if let Some((time, action)) = injector.next_action(world, until) {
+            world.script.append(time, action);
+        }
+        if !world.step_before(Some(until)) {
+            break;
+        }
+        injector.observe(world);
+        if injector.is_exhausted() {
+            until = until.min(world.now().after_us(100_000));
+        }
+    }
+    until
+}
+
+fn has_failed(world: &World, target: Option<Property>) -> bool {
+    let mut violations = world.violations().iter();
+    violations.any(|violation| target.is_none_or(|target| violation.property == target))
 }
 
 /// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
@@ -166,14 +215,27 @@ pub fn run_scenario_until(
     let until = scenario.until;
     let mut world = World::new(scenario, seed);
     world.omit_packets();
+    finish(world, until, target)
+}
+
+/// Runs `world` to the end of its scenario, which is at `until` unless it has a recovery phase.
+fn finish(mut world: World, until: Time, target: Option<Property>) -> SwarmResult {
     let mut recovery = RecoveryMonitor::default();
-    while world.events() < MAX_EVENTS {
+    let mut recovery_skipped = false;
+    while world.events() < MAX_EVENTS && !has_failed(&world, target) {
         let Some(event) = world.step() else {
             break;
         };
+        recovery_skipped |= matches!(
+            event.kind,
+            EventKind::Acted {
+                action: Action::Settle,
+                skipped: Some(_),
+                ..
+            }
+        );
         let late = event.time > until;
-        let mut failed = world.violations().iter();
-        if failed.any(|violation| target.is_none_or(|target| violation.property == target)) {
+        if has_failed(&world, target) {
             break;
         }
         recovery.observe(&world);
@@ -185,7 +247,8 @@ pub fn run_scenario_until(
         }
     }
     SwarmResult {
-        seed,
+        seed: world.seed(),
+        recovery_skipped,
         events: world.events(),
         time: world.now(),
         digest: world.digest(),

@@ -7,8 +7,9 @@
 
 use raftworks_core::ServerId;
 
-use super::rng::{SwarmPurpose, SwarmRng};
+use super::rng::SwarmRng;
 use crate::fault::{DiskFault, Fault};
+use crate::world::World;
 use crate::world::action::{Action, Selector};
 use crate::world::settings::{
     ClusterSettings, DelayDistribution, ResourceLimit, ServerOverride, Setting,
@@ -20,27 +21,42 @@ const MAX_DELAY_US: u64 = 800_000;
 
 /// Generates the recovery phase, which starts at `start_us` and injects its faults within as much
 /// time again. Returns `(time_us, action)` pairs in order.
-pub(super) fn steps(rng: SwarmRng, start_us: u64, cluster: &ClusterSettings) -> Vec<(u64, Action)> {
+pub(super) fn steps(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> {
+    let options = &world.settings().options;
+    // A follower can receive new snapshots faster than it loads them. That is an overload, not a
+    // bug.
+    let may_starve = options.snapshot_every.is_some() && options.apply_latency.load_us > 0;
+    let speed_up = may_starve.then_some((start_us, Action::Switch(Setting::Load(0))));
+    speed_up
+        .into_iter()
+        .chain(heal(rng, world, start_us))
+        .collect()
+}
+
+fn heal(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> {
     let mut generator = Generator {
         rng,
-        count: 0,
-        servers: cluster.servers,
+        servers: world.settings().servers,
+        voters: world.resolve(&Selector::Voters),
     };
+    let mut configurations = world.hosts().iter().map(|it| it.node().configuration());
+    // Healing the whole cluster would bring back the servers that were declared lost.
+    let is_forced = configurations.any(|it| it.locked_out().next().is_some());
     let kind = generator.between(0, 9);
     let (options, faults) = match kind {
-        0..=1 => return vec![(start_us, Action::Settle)],
         // The servers that stay faulty must not occupy the only slot for snapshot transfers.
         2 => {
             let one_slot = Action::Switch(Setting::Limit(ResourceLimit::Snapshots, 1));
-            return vec![(start_us, one_slot), (start_us, Action::Settle)];
+            return [vec![(start_us, one_slot)], heal_quorum(world, start_us)].concat();
         }
+        _ if kind < 2 || is_forced => return heal_quorum(world, start_us),
         // A smaller cluster tolerates no fault.
-        _ if kind == 3 || cluster.servers < 3 => (Vec::new(), Vec::new()),
+        _ if kind == 3 || generator.voters.len() < 3 => (Vec::new(), Vec::new()),
         4..=5 => (
             vec![Setting::PreVote(true), Setting::CheckQuorum(true)],
             generator.partial_connectivity(),
         ),
-        6..=7 => generator.faulty_disk(cluster),
+        6..=7 => generator.faulty_disk(world.settings()),
         _ => (Vec::new(), generator.lost_server()),
     };
     let faults_us = start_us + generator.between(0, 2) * MAX_DELAY_US.min(start_us) / 2;
@@ -54,17 +70,27 @@ pub(super) fn steps(rng: SwarmRng, start_us: u64, cluster: &ClusterSettings) -> 
         .collect()
 }
 
-struct Generator {
-    rng: SwarmRng,
-    count: u64,
-    servers: u64,
+fn heal_quorum(world: &World, start_us: u64) -> Vec<(u64, Action)> {
+    let mut passive = world.resolve(&Selector::All);
+    passive.retain(|&id| !world.settings().server_config(id).campaigns);
+    // A membership change can leave too few voters that may campaign.
+    passive.retain(|_| world.choose_healed_quorum().is_err());
+    let enable = |id| Action::Switch(Setting::Override(id, ServerOverride::Campaign(true)));
+    let actions = passive.into_iter().map(enable).chain([Action::Settle]);
+    actions.map(|action| (start_us, action)).collect()
 }
 
-impl Generator {
-    /// Cuts random links of a minority of the servers, in one or both directions.
+struct Generator<'a> {
+    rng: &'a mut SwarmRng,
+    servers: u64,
+    voters: Vec<ServerId>,
+}
+
+impl Generator<'_> {
+    /// Cuts random links of a minority of the voters, in one or both directions.
     fn partial_connectivity(&mut self) -> Vec<Action> {
         let mut cuts = Vec::new();
-        for _ in 0..self.between(1, (self.servers - 1) / 2) {
+        for _ in 0..self.between(1, (self.voters.len() as u64 - 1) / 2) {
             let victim = self.target();
             // Use one kind of cut for most links, so that a server often loses a whole direction.
             let usual = self.between(1, 3);
@@ -125,17 +151,16 @@ impl Generator {
         std::iter::once(fault).chain(transfer).collect()
     }
 
-    /// Picks the leader, where a fault has the most effect, or a random server.
+    /// Picks the leader, where a fault has the most effect, or a random voter.
     fn target(&mut self) -> Selector {
         if self.between(0, 1) == 0 {
             return Selector::Leader;
         }
-        Selector::Server(ServerId(self.between(1, self.servers)))
+        let voter = self.rng.pick(&self.voters);
+        voter.map_or(Selector::Leader, Selector::Server)
     }
 
     fn between(&mut self, low: u64, high: u64) -> u64 {
-        self.count += 1;
-        self.rng
-            .between(SwarmPurpose::Recovery, self.count, low, high)
+        self.rng.between(low, high)
     }
 }

@@ -1,73 +1,68 @@
-//! Random numbers for the fuzzer. Each number is computed from the seed and a key that names the
-//! decision, such as how many servers to create. Adding a new kind of fault therefore does not
-//! change the numbers for other decisions.
+//! Random numbers for the fuzzer. They decide what a generated scenario contains, and play no part
+//! in replaying it.
 
-use crate::rng::{KeyedRng, MILLION, Purpose};
+use crate::rng::{KeyedRng, Purpose};
 
-/// Domain separator for the fuzzer's random values. The discriminants determine what every seed
-/// generates, so never change or reuse one.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[repr(u64)]
-pub(super) enum SwarmPurpose {
-    Servers = 1,
-    Loss = 2,
-    Duplication = 3,
-    Latency = 4,
-    Disk = 5,
-    Clients = 6,
-    ClientPause = 7,
-    Options = 8,
-    Lease = 9,
-    Sizes = 10,
-    Snapshots = 11,
-    Backoff = 12,
-    Priority = 13,
-    Members = 14,
-    Workload = 15,
-    ApiUsage = 19,
-    Enabled = 20,
-    Weight = 21,
-    Period = 22,
-    Gap = 23,
-    Kind = 24,
-    Target = 25,
-    SecondTarget = 26,
-    Duration = 27,
-    Detail = 28,
-    Heartbeat = 29,
-    Links = 30,
-    FailureDomain = 31,
-    Timing = 32,
-    StaleLeader = 33,
-    Outage = 34,
-    Heterogeneous = 35,
-    Recovery = 60,
+/// A stream of random numbers that depends only on its seed.
+#[derive(Clone, Debug)]
+pub(in crate::fuzz) struct SwarmRng {
+    rng: KeyedRng,
+    count: u64,
 }
-
-/// The source of all random decisions for one fuzzer seed.
-#[derive(Clone, Copy, Debug)]
-pub(in crate::fuzz) struct SwarmRng(KeyedRng);
 
 impl SwarmRng {
     pub(in crate::fuzz) fn new(seed: u64) -> SwarmRng {
-        SwarmRng(KeyedRng(seed))
+        SwarmRng {
+            rng: KeyedRng(seed),
+            count: 0,
+        }
+    }
+
+    /// Returns an independent stream.
+    pub(super) fn split(&mut self) -> SwarmRng {
+        self.count += 1;
+        SwarmRng::new(self.rng.bits(Purpose::Swarm, [self.count, 0, 0, 0]))
     }
 
     /// Returns a uniformly distributed number in `low..=high`.
-    pub(super) fn between(self, purpose: SwarmPurpose, count: u64, low: u64, high: u64) -> u64 {
-        self.0
-            .between(Purpose::Swarm, [purpose as u64, count, 0, 0], low, high)
+    pub(super) fn between(&mut self, low: u64, high: u64) -> u64 {
+        self.count += 1;
+        let key = [self.count, 0, 0, 0];
+        self.rng.between(Purpose::Swarm, key, low, high)
     }
 
-    /// Returns a random element of `options`, which must not be empty.
-    pub(super) fn choose<T: Copy>(self, purpose: SwarmPurpose, count: u64, options: &[T]) -> T {
-        options[self.between(purpose, count, 0, options.len() as u64 - 1) as usize]
+    /// Returns a number in `low..=high`, with every order of magnitude about equally likely. `low`
+    /// must be positive.
+    pub(super) fn log_uniform(&mut self, low: u64, high: u64) -> u64 {
+        let doublings = self.between(0, (high / low).ilog2().saturating_sub(1).into());
+        let from = low << doublings;
+        self.between(from, if from * 4 > high { high } else { from * 2 })
     }
 
     /// Returns `true` with a probability of `percent`%.
-    pub(super) fn percent(self, purpose: SwarmPurpose, count: u64, percent: u32) -> bool {
-        let chance = percent * (MILLION / 100);
-        self.0
-            .chance(Purpose::Swarm, [purpose as u64, count, 1, 0], chance)
+    pub(super) fn percent(&mut self, percent: u64) -> bool {
+        self.between(0, 99) < percent
+    }
+
+    /// Returns a random index into a list of `len` elements, or `None` if it is empty.
+    pub(super) fn index(&mut self, len: usize) -> Option<usize> {
+        let last = len.checked_sub(1)?;
+        Some(self.between(0, last as u64) as usize)
+    }
+
+    /// Returns a random element of `options`, or `None` if there is none.
+    pub(super) fn pick<T: Copy>(&mut self, options: &[T]) -> Option<T> {
+        Some(options[self.index(options.len())?])
+    }
+
+    /// Returns one of a fixed list of options.
+    pub(super) fn choose<T: Copy, const N: usize>(&mut self, options: [T; N]) -> T {
+        options[self.between(0, N as u64 - 1) as usize]
+    }
+
+    /// Returns the elements of `all` that pass a test with a probability of `percent`%.
+    pub(super) fn subset<T: Copy>(&mut self, all: &[T], percent: u64) -> Vec<T> {
+        let all = all.iter().copied();
+        all.filter(|_| self.percent(percent)).collect()
     }
 }

@@ -1,0 +1,160 @@
+//! Generates configurations: a cluster's initial members, membership changes, and the members of
+//! a forced reconfiguration.
+
+use raftworks_core::{Configuration, Members, Quorums, ServerId};
+
+use super::rng::SwarmRng;
+use crate::node::host::Host;
+use crate::node::raft::{NodeInput, NodeReply};
+use crate::world::World;
+use crate::world::action::{MemberChange, Selector};
+use crate::world::admin::to_core_change;
+use crate::world::settings::MemberSettings;
+
+/// Number of random changes to offer to a leader before giving up.
+const ATTEMPTS: usize = 12;
+
+/// Returns an initial configuration, which may leave out some servers as spares.
+pub(super) fn initial(rng: &mut SwarmRng, servers: u64) -> MemberSettings {
+    let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
+    let voters = rng.between(1, servers).max(rng.between(1, servers));
+    let (voters, spares) = all.split_at(voters as usize);
+    let witnesses = rng.subset(&voters[1..], 15);
+    with_roles(rng, voters.to_vec(), witnesses, spares)
+}
+
+/// Completes a configuration with learners from `spares` and, sometimes, flexible quorums.
+fn with_roles(
+    rng: &mut SwarmRng,
+    voters: Vec<ServerId>,
+    witnesses: Vec<ServerId>,
+    spares: &[ServerId],
+) -> MemberSettings {
+    MemberSettings {
+        learners: rng.subset(spares, 30),
+        quorums: rng.percent(15).then(|| quorums(rng, voters.len())),
+        voters,
+        witnesses,
+    }
+}
+
+/// Returns valid quorum sizes: any two election quorums intersect, and each intersects every commit
+/// quorum.
+fn quorums(rng: &mut SwarmRng, voters: usize) -> Quorums {
+    let voters = voters as u64;
+    let election = rng.between(voters / 2 + 1, voters);
+    let smallest = voters + 1 - election;
+    let commit = rng.between(smallest, voters);
+    Quorums {
+        election: election as usize,
+        commit: rng.choose([smallest, commit]) as usize,
+    }
+}
+
+/// Returns a change among `servers` that `leader` accepts now, if it finds one.
+///
+/// Each candidate is offered to a copy of the leader. The fuzzer therefore has no preconditions of
+/// its own, which would hide a bug that makes the core accept too much.
+pub(super) fn change(
+    rng: &mut SwarmRng,
+    world: &World,
+    leader: &Host,
+    servers: &[ServerId],
+) -> Option<MemberChange> {
+    let mut node = leader.node.clone();
+    let now = leader.clock.local_time(world.now());
+    (0..ATTEMPTS).find_map(|_| {
+        let change = candidate(rng, leader.node.configuration(), servers)?;
+        if promotes_former_witness(world, &change) && rng.percent(85) {
+            return None;
+        }
+        let target = change.target().map(|target| world.resolve(target));
+        let request = to_core_change(&change, &target.unwrap_or_default()).ok()?;
+        let reply = node.step(now, NodeInput::ChangeMembership(request));
+        (!matches!(reply, NodeReply::Refused(_))).then_some(change)
+    })
+}
+
+/// Returns whether `change` makes a full voter of a server that lacks commands. That is safe, but
+/// liveness can no longer be checked.
+fn promotes_former_witness(world: &World, change: &MemberChange) -> bool {
+    let lacks_commands = |id| world.host(id).is_some_and(|it| !it.node.has_commands());
+    match change {
+        MemberChange::AddVoter(Selector::Server(id)) => lacks_commands(*id),
+        MemberChange::Replace { members, .. } => {
+            let mut voters = members.voters.iter();
+            voters.any(|id| !members.witnesses.contains(id) && lacks_commands(*id))
+        }
+        _ => false,
+    }
+}
+
+/// Returns a random change, which the leader may refuse.
+pub(super) fn candidate(
+    rng: &mut SwarmRng,
+    configuration: &Configuration,
+    servers: &[ServerId],
+) -> Option<MemberChange> {
+    let members = configuration.members()?;
+    let voters = members.voters();
+    let id = rng.pick(servers)?;
+    // Keep most clusters large enough for their servers to disagree.
+    let may_shrink = voters.len() > 2 || !voters.contains(&id) || rng.percent(20);
+    let change = match rng.between(0, 11) {
+        _ if configuration.is_joint() && rng.percent(50) => MemberChange::Leave,
+        0..=2 => MemberChange::AddVoter(id.into()),
+        3..=4 if may_shrink => MemberChange::AddLearner(id.into()),
+        5..=6 if may_shrink => MemberChange::Remove(id.into()),
+        7 => MemberChange::AddWitness(id.into()),
+        8 => MemberChange::Quorums(quorums(rng, voters.len())),
+        9.. => MemberChange::Replace {
+            members: Some(replacement(rng, members, servers)).filter(|it| it.build().is_ok())?,
+            stay: rng.percent(25),
+        },
+        _ => return None,
+    };
+    Some(change)
+}
+
+fn replacement(rng: &mut SwarmRng, members: &Members, servers: &[ServerId]) -> MemberSettings {
+    let (voters, spares): (Vec<_>, Vec<_>) = servers.iter().partition(|_| rng.percent(60));
+    if voters.is_empty() {
+        return with_roles(rng, spares, Vec::new(), &[]);
+    }
+    let mut witnesses = voters.clone();
+    witnesses.retain(|id| {
+        members.witnesses().contains(id) || (!members.contains(*id) && rng.percent(15))
+    });
+    with_roles(rng, voters, witnesses, &spares)
+}
+
+/// Chooses the survivors of a permanent loss of quorum, or returns `None` if the documented
+/// procedure does not apply.
+///
+/// They include the server with the most up-to-date log, so that no committed entry is lost. They
+/// form no quorum of any configuration in use.
+pub(super) fn survivors(rng: &mut SwarmRng, world: &World) -> Option<Vec<ServerId>> {
+    let newest = world.host(*world.resolve(&Selector::Newest).first()?)?;
+    let active = world.active_configurations();
+    let lack_quorum = |servers: &[ServerId]| {
+        active.iter().all(|members| {
+            let voters = members.voters().iter().filter(|id| servers.contains(id));
+            voters.count() < members.quorums().election.min(members.quorums().commit)
+        })
+    };
+    let can_lead = |host: &Host| host.node.has_commands() && host.node.config().campaigns;
+    let mut survivors = vec![newest.id];
+    if !can_lead(newest) || !newest.node.may_campaign() || !lack_quorum(&survivors) {
+        return None;
+    }
+    for host in world.hosts() {
+        if host.id != newest.id && can_lead(host) && rng.percent(70) {
+            survivors.push(host.id);
+            if !lack_quorum(&survivors) {
+                survivors.pop();
+            }
+        }
+    }
+    survivors.sort_unstable();
+    Some(survivors)
+}
