@@ -163,10 +163,12 @@ enum Plan {
         "plan quorum --voters 1..3 --to 1..5",
     ))]
     Quorum(lab::plan::quorum::QuorumArguments),
-    /// Recommend election timeouts for a network
+    /// Recommend election timeouts for a cluster
     #[command(after_help = examples!(
         "plan timeouts --round-trip 12ms --disk 2ms",
         "plan timeouts --round-trip 12ms --election-timeout 150ms..300ms",
+        "plan timeouts --round-trip 1ms --heartbeat-interval 100 --election-timeout 1000",
+        "plan timeouts cluster.raft",
     ))]
     Timeouts(lab::plan::timeouts::TimeoutArguments),
     /// Compare commit latency for each choice of leader

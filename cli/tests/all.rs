@@ -3,6 +3,7 @@
 mod check;
 mod common;
 mod document;
+mod experiments;
 mod fuzz;
 mod gallery;
 mod hostile;

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use crate::common::{file, raftworks, stderr, stdout, temp_path};
 
 /// A scenario for tests that pass the hostile string as an option.
-const PLAIN: &[u8] = b"servers 3\nuntil 600ms\nclient pause 50ms\n";
+const PLAIN: &[u8] = b"servers 3\nuntil 1500ms\nclient pause 50ms\nat 600ms crash leader\n";
 
 fn fixture(name: &str) -> String {
     let path = format!("{}/../view/tests/{name}", env!("CARGO_MANIFEST_DIR"));

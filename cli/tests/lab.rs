@@ -79,7 +79,7 @@ fn bench_measures_failover_time() {
 #[test]
 fn bench_compares_settings() {
     let file = crate::common::scenario("leader-crash");
-    let (fast, same) = ("election-timeout 50ms..100ms; heartbeat 20ms", "seed 5");
+    let (fast, same) = ("election-timeout 50ms..100ms; heartbeat 20ms", "loss 0%");
     let arguments = [
         "bench",
         &file,
@@ -93,7 +93,7 @@ fn bench_compares_settings() {
     let output = stdout(&raftworks(&arguments));
     assert!(output.contains("% lower ("), "{output}");
     assert!(output.contains("not significant"), "{output}");
-    assert!(output.contains("--compare 'seed 5'"), "{output}");
+    assert!(output.contains("--compare 'loss 0%'"), "{output}");
     let table = stdout(&raftworks(&[&arguments[..], &["--csv"]].concat()));
     let lines: Vec<&str> = table.lines().collect();
     assert_eq!(lines.len(), 4, "{table}");
@@ -106,6 +106,7 @@ fn bench_rejects_invalid_arguments() {
     let file = crate::common::scenario("leader-crash");
     for (arguments, reason) in [
         (["--compare", "latncy 5ms"].as_slice(), "did you mean"),
+        (&["--compare", "seed 5"], "has no effect"),
         (&["--sweep", "latency 5ms"], "one comma-separated list"),
         (&["--sweep", "latency 5ms,"], "one comma-separated list"),
         (&["--sweep", "latency 5ms,6"], "--sweep:1:9"),
@@ -131,10 +132,10 @@ fn bench_rejects_invalid_arguments() {
 #[test]
 fn bench_needs_requests_to_measure_latency() {
     let file = empty_temp_dir("silent").join("silent.raft");
-    std::fs::write(&file, "servers 3\n").unwrap();
+    std::fs::write(&file, "servers 3\nuntil 100ms\n").unwrap();
     let output = raftworks(&["bench", file.to_str().unwrap(), "--metric", "latency"]);
-    assert_eq!(output.status.code(), Some(2));
-    assert!(stderr(&output).contains("sends no requests"));
+    assert_eq!(output.status.code(), Some(1));
+    assert!(stdout(&output).contains("No request was sent"));
 }
 
 /// Creates an empty directory for one test.
@@ -247,7 +248,8 @@ fn load_test_finds_the_saturation_point() {
     let dead = empty_temp_dir("dead").join("dead.raft");
     std::fs::write(&dead, "servers 3\nuntil 2s\nat 0s crash all\n").unwrap();
     let dead = raftworks(&["load-test", dead.to_str().unwrap()]);
-    assert!(stderr(&dead).contains("does not complete any requests"));
+    assert_eq!(dead.status.code(), Some(1));
+    assert!(stdout(&dead).contains("No leader was elected"));
 }
 
 #[test]
@@ -271,29 +273,9 @@ fn bench_names_the_bottleneck() {
 fn plan_timeouts_adapts_to_the_network() {
     let near = json(&["plan", "timeouts", "--round-trip", "1ms", "--json"]);
     let far = json(&["plan", "timeouts", "--round-trip", "80ms", "--json"]);
-    let shortest = |result: &serde_json::Value| result["election_timeout_us"][0].as_u64();
+    let shortest =
+        |result: &serde_json::Value| result["recommended"]["election_timeout_us"][0].as_u64();
     assert!(shortest(&near) >= Some(100_000) && shortest(&far) > shortest(&near));
-    let own = [
-        "plan",
-        "timeouts",
-        "--round-trip",
-        "1ms",
-        "--election-timeout",
-    ];
-    let evaluated = json(&[&own[..], &["150ms..300ms", "--json"]].concat());
-    assert_eq!(
-        evaluated["election_timeout_us"],
-        serde_json::json!([150_000, 300_000])
-    );
-    for (invalid, reason) in [
-        ("300ms..150ms", "a range of durations"),
-        ("20ms..50ms", "longer than --heartbeat"),
-    ] {
-        let output = raftworks(&[&own[..], &[invalid]].concat());
-        assert!(stderr(&output).contains(reason), "{}", stderr(&output));
-    }
-    let invalid = raftworks(&["plan", "timeouts", "--round-trip", "1ms", "--loss", "1"]);
-    assert!(stderr(&invalid).contains("no timeout is long enough"));
 }
 
 #[test]

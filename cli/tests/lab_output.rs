@@ -46,14 +46,17 @@ fn a_preset_fails_if_there_are_too_few_runs_to_compare_anything() {
     let arguments = ["bench", "--preset", "backoff", "--seeds", "0..5"];
     let output = raftworks(&arguments);
     assert_eq!(output.status.code(), Some(1));
-    assert!(stdout(&output).ends_with("FAILED: 0 matched, 0 differed, 4 not compared\n"));
+    assert!(
+        stdout(&output)
+            .ends_with("FAILED: 0 matched, 0 within sampling error, 0 differed, 4 not compared\n")
+    );
     let json = raftworks(&[&arguments[..], &["--json"]].concat());
     assert_eq!(json.status.code(), Some(1));
 }
 
 #[test]
 fn bench_overrides_a_title_that_has_a_translation() {
-    let text = "title \"Old\"\n  in de \"Alt\"\nservers 3\nuntil 2s\nwhen leader crash leader\n";
+    let text = "title \"Old\"\n  in de \"Alt\"\nservers 3\nuntil 2s\nat 1s crash leader\n";
     let path = file("translated.raft", text.as_bytes());
     let output = raftworks(&[
         "bench",

@@ -89,7 +89,10 @@ fn lab_parameters_round_trip_through_a_url() {
         (
             vec![
                 UiChange::SwitchTab(Tab::Lab("elections")),
-                LabParameters::into_change(ElectionParameters { timing, baseline }),
+                LabParameters::into_change(ElectionParameters {
+                    timing: Some(timing),
+                    baseline,
+                }),
             ],
             "ask=election-timeout+150ms..300ms+round-trip+30ms+disk+2780us&before=election-timeout+150ms..300ms+round-trip+250us+disk+2780us",
         ),
@@ -142,8 +145,8 @@ fn invalid_lab_parameters_in_a_url_are_explained() {
             "room=labs&ask=nothing",
             "one of turned, voters, leader, quorums",
         ),
-        ("room=elections&ask=disk+1min", "a time from 50"),
-        ("room=elections&before=disk", "a time from 50"),
+        ("room=elections&ask=disk+1min", "a time from 1"),
+        ("room=elections&before=disk", "a time from 1"),
         ("room=speed&ask=speed", "one of latency"),
         ("room=timeouts&ask=ping+5ms", "one of round-trip"),
         (

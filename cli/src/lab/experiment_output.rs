@@ -2,6 +2,7 @@
 
 use raftworks_labs::experiment::csv::CsvWriter;
 use raftworks_labs::experiment::metric::Metric;
+use raftworks_labs::experiment::no_measurement::NoMeasurement;
 use raftworks_labs::experiment::statistics::{Ratio, Sample, Statistic, percent_change};
 use serde_json::{Map, Value};
 
@@ -70,6 +71,12 @@ pub(super) fn print_report(
     format: ReportFormat,
 ) -> Result<u8, String> {
     let verdict = report.verdict();
+    // The other formats have no place for the verdict line.
+    if let Some((false, summary)) = &verdict
+        && !matches!(format, ReportFormat::Text)
+    {
+        output::status(&format!("FAILED: {summary}"));
+    }
     let records = || {
         let mut records = report.records();
         for record in &mut records {
@@ -122,6 +129,14 @@ fn to_csv(records: &[Value]) -> String {
     csv.finish()
 }
 
+/// Returns the verdict of an experiment that measured nothing.
+pub(super) fn nothing_measured(reason: NoMeasurement) -> (bool, String) {
+    (
+        false,
+        format!("nothing was measured. {}", reason.describe()),
+    )
+}
+
 /// Returns the headings for the cells of [`sample_row`].
 pub(super) fn sample_headings(label: &str, metric: Metric) -> Vec<String> {
     let statistics = if metric.is_duration() {
@@ -139,7 +154,11 @@ pub(super) fn sample_headings(label: &str, metric: Metric) -> Vec<String> {
 /// Summarizes a sample as a table row.
 pub(super) fn sample_row(label: String, metric: Metric, sample: &Sample) -> Vec<String> {
     let (low, high) = sample.confidence_interval(metric.statistic());
-    let interval = format!("{} to {}", cell(low), cell(high));
+    let interval = if low.is_nan() {
+        cell(low)
+    } else {
+        format!("{} to {}", cell(low), cell(high))
+    };
     let fractions = if metric.is_duration() {
         [0.9, 0.99]
     } else {
@@ -178,12 +197,15 @@ pub(super) fn format_ratio(ratio: &Ratio) -> String {
     if ratio.value.is_nan() {
         return "not comparable".to_owned();
     }
+    if ratio.interval.0.is_nan() {
+        return "too few runs".to_owned();
+    }
     if !ratio.is_significant() {
         return "not significant".to_owned();
     }
     let direction = if ratio.value < 1.0 { "lower" } else { "higher" };
     let (low, high) = ratio.interval;
-    if !high.is_finite() || !ratio.value.is_finite() {
+    if !high.is_finite() || !ratio.has_percentage() {
         return direction.to_owned();
     }
     let [change, low, high] = [ratio.value, low, high].map(|it| percent_change(it).round());

@@ -20,7 +20,7 @@ use crate::fuzz::{bar, cpu_count};
 use crate::input::fingerprint;
 use crate::json_lines::{LineReader, LineWriter};
 
-/// The maximum number of new runs of the user's scenario at a time. More are probably a typo.
+/// The maximum number of new runs at a time. More are probably a typo.
 const MAX_RUNS: u64 = 500_000;
 
 /// The `--metric` option.
@@ -104,10 +104,10 @@ impl ThreadRunner {
     }
 
     fn check_size(&self, series: &[Series]) -> Result<(), String> {
-        let limited = series
+        // Explaining a result repeats runs that were already within the limit.
+        let runs = series
             .iter()
-            .filter(|it| matches!(it.probe, Probe::Metric(_)));
-        let runs = limited
+            .filter(|it| it.probe != Probe::Milestones)
             .map(Series::trial_count)
             .fold(0, u64::saturating_add);
         let saved = self.file.as_ref().map_or(0, |file| file.saved.len() as u64);

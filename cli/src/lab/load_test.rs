@@ -6,12 +6,12 @@ use std::sync::Arc;
 use clap::Args;
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::statistics::Statistic;
-use raftworks_labs::performance::load_test::{LoadReport, LoadTest};
+use raftworks_labs::performance::load_test::{LoadReport, LoadTest, MIN_RATE, Saturation};
 use serde_json::{Value, json};
 
 use super::experiment_output::{
-    PrintableReport, ReportFormat, TextReport, print_report, sample_headings, sample_record,
-    sample_row,
+    PrintableReport, ReportFormat, TextReport, nothing_measured, print_report, sample_headings,
+    sample_record, sample_row,
 };
 use super::experiment_runner::{CacheArgument, run_experiment};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
@@ -38,13 +38,6 @@ pub(crate) fn run(arguments: &LoadArguments) -> Result<u8, String> {
         seeds: arguments.seeds.range(),
         finds_bottleneck: false,
     };
-    let throughput = Metric::Throughput.measure(&test.scenario_at(100), test.seeds.start);
-    if throughput.iter().sum::<f64>() == 0.0 {
-        let file = input::name(&arguments.file);
-        return Err(format!(
-            "the cluster in {file} does not complete any requests"
-        ));
-    }
     let report = run_experiment(&test, &arguments.cache)?;
     print_report(&report, ReportFormat::Json.or_text_unless(arguments.json))
 }
@@ -56,31 +49,43 @@ impl PrintableReport for LoadReport {
         rows.extend(
             levels.map(|it| sample_row(it.rate.to_string(), Metric::Latency, &it.latency_ms)),
         );
-        let rate = self.max_sustained_rate().unwrap_or_default();
-        let reason = if self.saturates() {
-            "above this, median latency more than triples"
-        } else {
-            "higher rates were not tested"
+        let reason = match self.saturation() {
+            Some(Saturation::Latency) => "above this, median latency more than triples",
+            Some(Saturation::Throughput) => "above this, less than 90% of the requests succeed",
+            None => "higher rates were not tested",
         };
+        let mut notes = self.caveats();
+        let rate = self.max_sustained_rate();
+        notes.extend(rate.map(|it| format!("Highest sustained load: {it} requests/s ({reason})")));
         TextReport {
             title: "Latency under load".to_owned(),
             rows,
-            notes: vec![format!(
-                "Highest sustained load: {rate} requests/s ({reason})"
-            )],
+            notes,
         }
+    }
+
+    fn verdict(&self) -> Option<(bool, String)> {
+        let overloaded = || {
+            let summary = format!(
+                "less than 90% of the requests succeed at {MIN_RATE} requests/s, the lowest rate"
+            );
+            self.max_sustained_rate()
+                .is_none()
+                .then_some((false, summary))
+        };
+        self.failure.map(nothing_measured).or_else(overloaded)
     }
 
     fn records(&self) -> Vec<Value> {
         let tried = self.levels.iter().map(|level| {
             let mut record = sample_record(&level.latency_ms, Statistic::MEDIAN);
             record["requests_per_second"] = level.rate.into();
-            record["sustained"] = level.is_sustained.into();
+            record["sustained"] = level.is_sustained().into();
             record
         });
         vec![json!({
             "max_requests_per_second": self.max_sustained_rate(),
-            "saturates": self.saturates(),
+            "saturates": self.saturation().is_some(),
             "tried": tried.collect::<Vec<Value>>(),
         })]
     }

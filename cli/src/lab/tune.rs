@@ -5,19 +5,21 @@ use std::path::PathBuf;
 
 use clap::Args;
 use raftworks_labs::experiment::labels;
+use raftworks_labs::experiment::statistics::MIN_RUNS;
 use raftworks_labs::experiment::variant::SweepParameter;
-use raftworks_labs::performance::tuning::{Tuning, TuningReport};
+use raftworks_labs::performance::tuning::{Tuning, TuningOutcome, TuningReport};
 use serde_json::{Value, json};
 
-use super::bench::{override_error, parse_sweep, read_measurable};
+use super::bench::{override_error, parse_sweep, reject_seed};
 use super::experiment_output::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
-    print_report,
+    nothing_measured, print_report,
 };
 use super::experiment_runner::{CacheArgument, MetricArgument, run_experiment};
 use super::table::cells;
 use crate::check::counted;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
+use crate::input;
 
 /// Arguments of `raftworks tune`.
 #[derive(Args)]
@@ -41,7 +43,11 @@ pub(crate) struct TuneArguments {
 
 pub(crate) fn run(arguments: &TuneArguments) -> Result<u8, String> {
     let metric = arguments.measured.metric;
-    let (_, text) = read_measurable(&arguments.file, metric)?;
+    let (_, text) = input::scenario_with_text(&arguments.file)?;
+    reject_seed(
+        "--try",
+        arguments.parameters.iter().flat_map(SweepParameter::lines),
+    )?;
     let tuning = Tuning::new(
         &text,
         metric,
@@ -58,31 +64,62 @@ impl PrintableReport for TuningReport {
         let mut rows = vec![cells(["Setting", RATIO_HEADING, "Decision"])];
         rows.extend(self.attempts.iter().map(|attempt| {
             let decision = if attempt.is_kept { "kept" } else { "discarded" };
-            cells([&attempt.line, &format_ratio(&attempt.ratio), decision])
+            let change = attempt.ratio.as_ref().map(format_ratio);
+            let change = change.as_deref().unwrap_or("conflicts with kept settings");
+            cells([&attempt.line, change, decision])
         }));
-        let conclusion = match self.best_overrides() {
-            Some(overrides) => format!("Best settings: {overrides}"),
-            None => "No setting gave a significant improvement of 5% or more.".to_owned(),
+        let notes = match &self.outcome {
+            TuningOutcome::Better { lines, ratio } => vec![
+                format!("Best settings: {}", lines.join("; ")),
+                format!(
+                    "Change from the baseline on fresh seeds: {}",
+                    format_ratio(ratio)
+                ),
+            ],
+            TuningOutcome::NotConfirmed => {
+                vec!["The improvement did not recur on fresh seeds. Keep the baseline.".to_owned()]
+            }
+            TuningOutcome::NothingBetter => {
+                vec!["No setting gave a significant improvement of 5% or more.".to_owned()]
+            }
+            TuningOutcome::TooFewRuns | TuningOutcome::NotMeasured(_) => Vec::new(),
         };
         let (name, _) = labels::metric_labels(self.metric);
         let runs = counted(self.samples[0].run_count(), "run");
         TextReport {
             title: format!("{name}, {runs} per setting"),
             rows,
-            notes: vec![conclusion],
+            notes,
+        }
+    }
+
+    fn verdict(&self) -> Option<(bool, String)> {
+        match self.outcome {
+            TuningOutcome::NotMeasured(reason) => Some(nothing_measured(reason)),
+            TuningOutcome::TooFewRuns => Some((
+                false,
+                format!("a comparison needs at least {MIN_RUNS} runs with measurements"),
+            )),
+            _ => None,
         }
     }
 
     fn records(&self) -> Vec<Value> {
         let tried = self.attempts.iter().map(|attempt| {
             let mut record = json!({ "settings": attempt.line, "kept": attempt.is_kept });
-            insert_ratio(&mut record, Some(attempt.ratio));
+            insert_ratio(&mut record, attempt.ratio);
             record
         });
-        vec![json!({
+        let (best, ratio) = match &self.outcome {
+            TuningOutcome::Better { lines, ratio } => (&lines[..], Some(*ratio)),
+            _ => (&[][..], None),
+        };
+        let mut record = json!({
             "tried": tried.collect::<Vec<Value>>(),
-            "best": self.best_lines,
+            "best": best,
             "runs": self.samples[0].run_count(),
-        })]
+        });
+        insert_ratio(&mut record, ratio);
+        vec![record]
     }
 }

@@ -1,14 +1,13 @@
 ## Shared by the measuring labs
 
 experiment-how = Wie gezählt wird (englisch)
-experiment-half-never = Meistens gewinnt niemand.
 experiment-use-these = Im Cluster verwenden
 experiment-save = Speichern
 experiment-save-chart = Diagramm (SVG)
 experiment-save-table = Zahlen (CSV)
 experiment-copy-command = Befehl kopieren, der es wiederholt
-experiment-measures-without-leader = Zeit ohne Leader
-    .description = Zeiten ohne Leader, die vorbei sind nach
+experiment-measures-without-leader = Failover-Zeit
+    .description = Failover, die abgeschlossen sind nach
 experiment-measures-latency = Zeit bis zur Antwort
     .description = Anfragen, die beantwortet sind nach
 experiment-measures-throughput = Antworten pro Sekunde
@@ -23,3 +22,13 @@ experiment-of-100 = 99 von 100
 experiment-stop = Anhalten
 experiment-go-on = Weiter
 experiment-save-scenario = Szenario, das gemessen wird
+experiment-no-leader = In keinem Lauf wurde ein Leader gewählt.
+experiment-no-leader-no-fault = In keinem Lauf wurde ein Leader gewählt, und der Absturz oder andere Fehler im Szenario trat nie ein.
+experiment-fixed-timeout = Der Wahl-Timeout ist ein einzelner Wert, aber Raft braucht einen Bereich wie { $range }, um Split Votes aufzulösen.
+experiment-no-commit = Es wurde ein Leader gewählt, aber in keinem Lauf ein Eintrag committet.
+experiment-no-fault = Das Szenario enthält keinen Fehler, der ein Failover auslösen könnte. Ergänze einen Schritt wie "when leader after 1s crash leader".
+experiment-fault-not-injected = Keiner der Fehler im Szenario wurde vor dessen Ende wirksam. Prüfe ihre Auslöser und Ziele sowie die Einstellung "until".
+experiment-no-outage = Kein Fehler unterbrach einen arbeitenden Leader lange genug, um ein Failover zu messen.
+experiment-no-recovery = Jeder Ausfall dauerte bis zum Ende seines Laufs.
+experiment-no-requests = Es wurde keine Anfrage gesendet. Ergänze einen Client, etwa "client pause 20ms".
+experiment-no-responses = Es wurden Anfragen gesendet, aber in keinem Lauf war eine erfolgreich.

@@ -1,7 +1,6 @@
 ## Shared by the measuring labs
 
 experiment-how = How it counts
-experiment-half-never = Mostly, nobody wins.
 experiment-use-these = Use these here
 experiment-save = Save
 experiment-save-chart = Chart (SVG)
@@ -23,3 +22,13 @@ experiment-of-100 = p99
 experiment-stop = Stop
 experiment-go-on = Go on
 experiment-save-scenario = Scenario that is measured
+experiment-no-leader = No leader was elected in any run.
+experiment-no-leader-no-fault = No leader was elected in any run, and the crash or other fault in the scenario never happened.
+experiment-fixed-timeout = The election timeout is a single value, but Raft needs a range, such as { $range }, to resolve split votes.
+experiment-no-commit = A leader was elected, but no entry was committed in any run.
+experiment-no-fault = The scenario has no fault that could cause a failover. Add a step such as "when leader after 1s crash leader".
+experiment-fault-not-injected = None of the faults in the scenario took effect before it ended. Check their triggers and targets, and the "until" setting.
+experiment-no-outage = No fault interrupted a working leader for long enough to measure a failover.
+experiment-no-recovery = Every outage lasted until the end of its run.
+experiment-no-requests = No request was sent. Add a client, such as "client pause 20ms".
+experiment-no-responses = Requests were sent, but none succeeded in any run.

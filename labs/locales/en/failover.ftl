@@ -1,9 +1,12 @@
 ## Election lab
 
 elections-question = How long without a leader?
-elections-crashes = { $runs } crashes
-elections-half = Half of the time, there is a new leader within { $median }.
-elections-chance = Chance makes it fast. When all wait equally long, they all ask at once, and nobody gets a majority. Short timeouts are fast, too, but then a heartbeat that is only late costs a good leader its place.
+elections-runs = { $runs } runs
+elections-half = Half of the time, writes resume within { $median }.
+elections-mostly-incomplete = Most runs do not complete a failover.
+elections-incomplete = In { $time } of simulated time, they either had no stable leader to crash or did not commit again after the crash.
+elections-incomplete-before = Before, most runs did not complete a failover.
+elections-chance = Each run crashes the leader of your cluster, without clients or other faults. A wider timeout range makes split votes rarer. Shorter timeouts detect the crash sooner, but tolerate fewer late heartbeats.
 elections-shortest = Election timeout, at least
 elections-random-part = and more at random, up to
 elections-round-trip = Round trip
@@ -13,43 +16,52 @@ elections-over-after = Crashes with a new leader within
 elections-paper = the paper's Figure 16
 elections-as-published = as published
 elections-yours-now = yours
+elections-selected = selected
 elections-in-use = Your cluster uses these timeouts from now on.
 elections-watch-one = Watch one that takes { $time }
-elections-watch-never = Watch one that nobody wins
-elections-without = Without a leader for { $time }
-elections-without-end = Nobody is elected
+elections-watch-never = Watch a run without a completed failover
+elections-without = Failover in { $time }
+elections-without-end = No completed failover
 elections-compare = Compare
 elections-compare-no-more = Stop comparing
 elections-before = before
 elections-same = Turn the dials: what was there before stays in the chart. So far, there is no clear difference.
 elections-less = That is { $percent } % shorter than before.
-elections-hasty = But a leader whose heartbeat is only late is replaced sooner, too.
+elections-hasty = But followers also time out sooner when heartbeats are late.
 elections-more-time = That is { $percent } % longer than before.
 
 ## Timeout lab
 
 timeouts-question = Which timeouts?
-timeouts-fields-round-trip = Round trip, on average
+timeouts-fields-round-trip = Round trip, median
 timeouts-fields-slow-round-trip = 99 of 100 take at most
 timeouts-fields-disk = A write to disk
 timeouts-fields-heartbeat = Heartbeat every
 timeouts-advice = Use election timeouts of { $best }.
-timeouts-more = When the leader crashes, there is a new one within { $quantile } half of the time, and within { $other_quantile } in 99 of 100 cases. At most { $spurious } elections a year happen only because heartbeats are late or lost.
-timeouts-so-already = Your cluster has them.
-timeouts-hasty = With yours, { $range }, one heartbeat that is late is enough.
-timeouts-too-many = With yours, { $range }, there may be one every { $interval }.
-timeouts-enough = Yours, { $range }, are long enough, too.
-timeouts-these = these
-timeouts-too-lossy = So many messages are lost that no timeout is long enough.
+timeouts-keep = Keep your election timeouts of { $range }.
+timeouts-no-advice = No election timeout can be recommended.
+timeouts-reason-best = In the search, it had the lowest mean failover time, with at most one spurious timeout per year.
+timeouts-reason-spurious = With the current range, a healthy leader may face more than one spurious timeout per year.
+timeouts-reason-faster = The median failover is faster than with the current range, with at most one spurious timeout per year.
+timeouts-reason-keep = The current range causes at most one spurious timeout per year on this network, and the search found no clearly faster one.
+timeouts-reason-no-quorum = Without its leader, this cluster has no quorum, so it cannot fail over with any timeout.
+timeouts-reason-unreliable = So many heartbeats are lost or late that the search found no timeout with at most one spurious timeout per year.
+timeouts-reason-no-failover = Even with the best range tried, most runs did not complete a failover.
+timeouts-failover = Simulated failover time: p50 { $p50 }, p99 { $p99 }.
+timeouts-recommended = recommended
+timeouts-current = current
+timeouts-alternative = alternative
+timeouts-spurious-chart = Spurious timeouts per year, at most (log scale)
 timeouts-how = They should be so short that a crash is soon over, and so long that a leader who is well stays. Begin with what your cluster is like here, or type what yours is like.
 
 ## Reproductions of published experiments
 
 reproduction-question = The paper’s Figure 16
 reproduction-crashes = { $finished } of { $total } crashes
-reproduction-all-agree = All { $total } lines come out as published.
-reproduction-some-agree = { $matching } of { $total } lines come out as published.
-reproduction-what = The leader of five servers crashes, up to a thousand times for each line. How long is the cluster without one? What was published stands below each number.
+reproduction-all-agree = All { $total } lines are within tolerance of the published values.
+reproduction-some-agree = { $matching } of { $total } lines are within tolerance of the published values.
+reproduction-within-sampling-error = within sampling error
+reproduction-what = The leader of five servers crashes, up to a thousand times for each line. As in the paper, the measurement ends with the election, not with the next commit. The published value is below each number.
 reproduction-fitted = Two numbers were fitted: how long a write to disk takes (2.8 ms in the middle), and how late timers are where all wait 150 ms (up to 60 µs). All others are the paper’s.
 reproduction-wider-timeouts = Election timeouts further apart
 reproduction-shorter-timeouts = Shorter election timeouts

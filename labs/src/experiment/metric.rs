@@ -3,7 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Effect, Note, OperationRecord, Scenario, World};
+use raftworks_sim::check::history::OperationStatus;
+use raftworks_sim::{Effect, Note, OperationRecord, Scenario, Time, World};
 use serde::{Deserialize, Serialize};
 
 use super::outage::{outages, run_to_end, with_heartbeat_phase};
@@ -12,10 +13,10 @@ use super::statistics::Statistic;
 /// A quantity that is measured in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Metric {
-    /// The length of each period without a leader that can commit, in milliseconds.
+    /// The length of each [outage](raftworks_sim::check::downtime) after the first election, in milliseconds.
     Failover,
-    /// The latency of each client request, in milliseconds. A request that gets no response
-    /// counts with the time that its client waited.
+    /// The latency of each client request, in milliseconds. It is infinite for a request that
+    /// was refused, abandoned or is overdue when the run ends.
     Latency,
     /// Completed requests per second.
     Throughput,
@@ -74,33 +75,51 @@ impl Metric {
     /// Runs a scenario once and returns the metric's values.
     pub fn measure(self, scenario: &Scenario, seed: u64) -> Vec<f64> {
         let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
-        let until = scenario.until;
+        // Returns a total over all events, and the length of the run in seconds.
         let count = |count_in: fn(&World) -> Option<usize>| {
             let mut total = 0;
-            run_to_end(&scenario, seed, |world| {
+            let world = run_to_end(&scenario, seed, |world| {
                 total += count_in(world).unwrap_or(0);
             });
-            total as f64
+            (total as f64, end_of(&world).0.max(1) as f64 / 1e6)
         };
-        let seconds = until.0 as f64 / 1e6;
+        let per_second = |(total, seconds): (f64, f64)| vec![total / seconds];
         match self {
             Metric::Failover => {
                 let outages = outages(&scenario, seed).into_iter();
                 outages.map(|us| us.map_or(f64::INFINITY, to_ms)).collect()
             }
-            Metric::Latency => {
-                let latency_ms = |record: &OperationRecord| {
-                    let end = record.ended().map_or(until, |ended| ended.time);
-                    to_ms(end.0.saturating_sub(record.invoked.time.0))
-                };
-                let world = run_to_end(&scenario, seed, |_| {});
-                world.history().records().map(latency_ms).collect()
-            }
-            Metric::Throughput => vec![count(requests_completed) / seconds],
-            Metric::Elections => vec![count(elections_started)],
-            Metric::Messages => vec![count(messages_sent) / seconds],
+            Metric::Latency => latencies_ms(&run_to_end(&scenario, seed, |_| {})),
+            Metric::Throughput => per_second(count(requests_completed)),
+            Metric::Elections => vec![count(elections_started).0],
+            Metric::Messages => per_second(count(messages_sent)),
         }
     }
+}
+
+/// Returns the time at which a finished run ended, which is early if it was cut short.
+fn end_of(world: &World) -> Time {
+    let until = world.scenario().until;
+    let is_cut_short =
+        world.abort_reason().is_some() || world.next_time().is_some_and(|time| time <= until);
+    if is_cut_short { world.now() } else { until }
+}
+
+/// Returns the latency of each request. A request that is still pending is left out, unless it has
+/// already waited more than twice as long as any that succeeded.
+fn latencies_ms(world: &World) -> Vec<f64> {
+    let since = |record: &OperationRecord, end: Time| end.0.saturating_sub(record.invoked.time.0);
+    let latency_us = |record: &OperationRecord| match record.status {
+        OperationStatus::Completed { at, .. } => Some(since(record, at.time)),
+        _ => None,
+    };
+    let records = || world.history().records();
+    let overdue_us = 2 * records().filter_map(latency_us).max().unwrap_or(0);
+    let end = end_of(world);
+    records()
+        .filter(|record| record.ended().is_some() || since(record, end) > overdue_us)
+        .map(|record| latency_us(record).map_or(f64::INFINITY, to_ms))
+        .collect()
 }
 
 fn requests_completed(world: &World) -> Option<usize> {

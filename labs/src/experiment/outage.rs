@@ -90,7 +90,7 @@ pub(crate) fn run_to_end(
     world
 }
 
-/// Returns whether a leader is completing writes. `world` must come from [`run_to_end`].
+/// Returns whether a leader is completing writes. `world` must record its downtime.
 pub(crate) fn can_commit(world: &World) -> bool {
     let downtime = world.downtime();
     downtime.is_some_and(|it| it.unavailable_since().is_none())

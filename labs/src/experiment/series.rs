@@ -10,7 +10,9 @@ use raftworks_sim::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::critical_path::LatencyBreakdown;
+use super::idle_cluster::{crash_leader, watch_leader};
 use super::metric::Metric;
+use super::no_measurement::milestones;
 use super::outage::{ElectionEnd, first_election, heartbeat_phase};
 use super::statistics::Sample;
 
@@ -21,10 +23,17 @@ pub enum Probe {
     Metric(Metric),
     /// The values of a [`LatencyBreakdown`].
     CriticalPath,
-    /// Two values for a scenario that starts without a leader: the failover time in milliseconds
+    /// The milestones that explain a [`NoMeasurement`](super::no_measurement::NoMeasurement).
+    Milestones,
+    /// The failover time after [`crash_leader`], in milliseconds. It is infinite if the run ends
+    /// first, or if there never was a leader to crash.
+    LeaderCrash,
+    /// Two values: the number of spurious timeouts, and the seconds for which a leader was watched.
+    HealthyLeader,
+    /// Two values for a scenario that starts without a leader: the election time in milliseconds
     /// (infinite if no leader is elected), and the number of messages sent.
     FirstElection {
-        /// The event that ends the failover.
+        /// The event that ends the election.
         end: ElectionEnd,
         /// The time after its last heartbeat within which the old leader crashes. The scenario
         /// starts at that heartbeat, and the time until the crash is not counted.
@@ -38,6 +47,15 @@ impl Probe {
         match self {
             Probe::Metric(metric) => metric.measure(scenario, seed),
             Probe::CriticalPath => LatencyBreakdown::measure(scenario, seed).to_values(),
+            Probe::Milestones => milestones(scenario, seed),
+            Probe::LeaderCrash => {
+                let failover_us = crash_leader(scenario, seed).and_then(|crash| crash.failover_us);
+                vec![failover_us.map_or(f64::INFINITY, |us| us as f64 / 1_000.0)]
+            }
+            Probe::HealthyLeader => {
+                let (timed_out, watched_us) = watch_leader(scenario, seed).unwrap_or_default();
+                vec![f64::from(u8::from(timed_out)), watched_us as f64 / 1e6]
+            }
             Probe::FirstElection {
                 end,
                 crash_window_us,
@@ -56,8 +74,8 @@ impl Probe {
     /// finish at about the same time.
     pub(super) fn max_batch_size(self) -> usize {
         match self {
-            Probe::Metric(_) | Probe::CriticalPath => 5,
-            Probe::FirstElection { .. } => 20,
+            Probe::Metric(_) | Probe::CriticalPath | Probe::Milestones | Probe::HealthyLeader => 5,
+            Probe::FirstElection { .. } | Probe::LeaderCrash => 20,
         }
     }
 }

@@ -10,6 +10,10 @@ use raftworks_sim::world::settings::{DelayDistribution, DistributionShape};
 /// Number of seconds in an average year of 365.25 days.
 pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;
 
+/// The number of runs below which the bootstrap is unreliable, so that there is no confidence
+/// interval and no difference is significant.
+pub const MIN_RUNS: usize = 10;
+
 /// The number of bootstrap resamples.
 const RESAMPLES: u64 = 400;
 
@@ -70,6 +74,15 @@ impl Sample {
         self.run_count
     }
 
+    /// Returns the number of runs that have at least one value.
+    pub fn measured_run_count(&self) -> usize {
+        let mut has_value = vec![false; self.run_count];
+        for run in &self.runs {
+            has_value[*run as usize] = true;
+        }
+        has_value.into_iter().filter(|it| *it).count()
+    }
+
     /// Returns the nearest-rank quantile for a fraction from 0 to 1, or NaN if the sample is empty.
     pub fn quantile(&self, fraction: f64) -> f64 {
         let rank = (fraction * self.values.len() as f64).ceil() - 1.0;
@@ -105,17 +118,49 @@ impl Sample {
         Some(self.runs[nearest] as usize)
     }
 
-    /// Returns the 95% confidence interval of a statistic.
+    /// Returns the 95% confidence interval of a statistic, or NaNs if fewer than [`MIN_RUNS`] runs
+    /// have values.
     pub fn confidence_interval(&self, statistic: Statistic) -> (f64, f64) {
-        bootstrap_interval(self.run_count, |weights| self.weighted(statistic, weights))
+        bootstrap_interval(self.run_count, self.measured_run_count(), |weights| {
+            self.weighted(statistic, weights)
+        })
+    }
+
+    /// Returns a confidence interval that reaches `z` standard errors to each side, for a sample
+    /// with one value per run. Unlike the bootstrap, it is also valid for extreme quantiles: it is
+    /// unbounded where the sample is too small.
+    pub fn normal_interval(&self, statistic: Statistic, z: f64) -> (f64, f64) {
+        let count = self.values.len() as f64;
+        let Statistic::Quantile(fraction) = statistic else {
+            let mean = self.mean();
+            let squares: f64 = self.values.iter().map(|it| (it - mean).powi(2)).sum();
+            let margin = z * (squares / (count - 1.0) / count).sqrt();
+            return (mean - margin, mean + margin);
+        };
+        // The number of values below a quantile is binomial. One more rank allows for its skew.
+        let margin = z * (count * fraction * (1.0 - fraction)).sqrt() + 1.0;
+        let at_rank = |rank: f64| match self.values.get((rank - 1.0) as usize) {
+            _ if rank < 1.0 => f64::NEG_INFINITY,
+            value => value.copied().unwrap_or(f64::INFINITY),
+        };
+        let rank = count * fraction;
+        (
+            at_rank((rank - margin).floor()),
+            at_rank((rank + margin).ceil()),
+        )
     }
 
     /// Divides a statistic by that of a baseline that was measured with the same seeds.
     pub fn ratio_to(&self, baseline: &Sample, statistic: Statistic) -> Ratio {
+        // Two zeros or two infinite values do not differ.
+        let divide = |a: f64, b: f64| if a >= b && a <= b { 1.0 } else { a / b };
+        let run_count = self.run_count.min(baseline.run_count);
+        let measured = self.measured_run_count().min(baseline.measured_run_count());
         Ratio {
-            value: self.get(statistic) / baseline.get(statistic),
-            interval: bootstrap_interval(self.run_count.min(baseline.run_count), |weights| {
-                self.weighted(statistic, weights) / baseline.weighted(statistic, weights)
+            value: divide(self.get(statistic), baseline.get(statistic)),
+            interval: bootstrap_interval(run_count, measured, |weights| {
+                let [ours, theirs] = [self, baseline].map(|it| it.weighted(statistic, weights));
+                divide(ours, theirs)
             }),
         }
     }
@@ -144,7 +189,7 @@ impl Sample {
 pub struct Ratio {
     /// The measured ratio.
     pub value: f64,
-    /// The 95% confidence interval.
+    /// The 95% confidence interval, or NaNs if there are too few runs.
     pub interval: (f64, f64),
 }
 
@@ -152,6 +197,12 @@ impl Ratio {
     /// Returns whether the confidence interval excludes 1.
     pub fn is_significant(&self) -> bool {
         !self.value.is_nan() && (self.interval.0 > 1.0 || self.interval.1 < 1.0)
+    }
+
+    /// Returns whether the ratio can be stated as a percentage, which it cannot if one side is zero
+    /// or infinite.
+    pub fn has_percentage(&self) -> bool {
+        self.value.is_finite() && self.value > 0.0
     }
 }
 
@@ -161,8 +212,15 @@ pub fn percent_change(ratio: f64) -> f64 {
 }
 
 /// Returns the 95% percentile bootstrap interval (Efron, 1979). `estimate` receives the number of
-/// times that each run was drawn.
-fn bootstrap_interval(run_count: usize, estimate: impl Fn(&[u32]) -> f64) -> (f64, f64) {
+/// times that each run was drawn, and `measured` is the number of runs that have values.
+fn bootstrap_interval(
+    run_count: usize,
+    measured: usize,
+    estimate: impl Fn(&[u32]) -> f64,
+) -> (f64, f64) {
+    if measured < MIN_RUNS {
+        return (f64::NAN, f64::NAN);
+    }
     let mut weights = vec![0; run_count];
     let estimates = Sample::new((0..RESAMPLES).map(|resample| {
         weights.fill(0);
@@ -171,7 +229,10 @@ fn bootstrap_interval(run_count: usize, estimate: impl Fn(&[u32]) -> f64) -> (f6
         }
         estimate(&weights)
     }));
-    (estimates.quantile(0.025), estimates.quantile(0.975))
+    // The plain interval is too narrow for few runs, so it is expanded (Hesterberg, 2015). The
+    // constant gives 95% coverage at `MIN_RUNS`.
+    let tail = 0.025 * (-16.5 / measured as f64).exp();
+    (estimates.quantile(tail), estimates.quantile(1.0 - tail))
 }
 
 /// Returns the output of the `SplitMix64` generator at `index`, so that intervals are reproducible.
@@ -222,6 +283,30 @@ mod tests {
         let runs = (0..100).map(|run| [f64::from(run * 37 % 100 + 1); 10]);
         let (low, high) = Sample::from_runs(runs).confidence_interval(Statistic::MEDIAN);
         assert!((low - 40.0).abs() <= 3.0 && (high - 60.0).abs() <= 3.0);
+    }
+
+    #[test]
+    fn a_few_runs_support_no_conclusion() {
+        let (slow, fast) = (Sample::new([200.0; 3]), Sample::new([100.0; 3]));
+        assert!(!fast.ratio_to(&slow, Statistic::MEDIAN).is_significant());
+        assert!(fast.confidence_interval(Statistic::Mean).0.is_nan());
+        let (_, high) = one_to_100(0).normal_interval(Statistic::Quantile(0.99), 2.0);
+        assert!(high.is_infinite());
+    }
+
+    #[test]
+    fn intervals_contain_the_true_value_as_often_as_stated() {
+        // The median and the mean of the uniform distribution are both 0.5.
+        let uniform = |index: u64| (splitmix64(1 << 60 | index) >> 11) as f64 / 2_f64.powi(53);
+        for statistic in [Statistic::MEDIAN, Statistic::Mean] {
+            let hits = (0..300).filter(|trial| {
+                let sample = Sample::new((0..10).map(|run| uniform(trial * 10 + run)));
+                let (low, high) = sample.confidence_interval(statistic);
+                (low..=high).contains(&0.5)
+            });
+            let hits = hits.count();
+            assert!(hits >= 277, "{statistic:?}: {hits} of 300");
+        }
     }
 
     #[test]

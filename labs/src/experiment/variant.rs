@@ -45,6 +45,12 @@ impl ScenarioVariant {
     }
 }
 
+/// Returns whether overrides set the seed, which has no effect because each run has its own.
+pub fn sets_seed(overrides: &str) -> bool {
+    let mut lines = overrides.split([';', '\n']);
+    lines.any(|line| first_word(line) == Some("seed"))
+}
+
 fn parse_with_overrides(text: &str, overrides: &str) -> Result<Scenario, ParseError> {
     let mut lines: Vec<&str> = text.lines().collect();
     loop {

@@ -6,18 +6,20 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{DelayDistribution, Scenario, Time};
+use raftworks_sim::{DelayDistribution, Scenario};
 
+use super::cluster::DISK_SPREAD;
 use crate::experiment::charts::CdfCurve;
-use crate::experiment::outage::{ElectionEnd, heartbeat_phase};
+use crate::experiment::outage::ElectionEnd;
 use crate::experiment::statistics::{Sample, Statistic};
 use crate::experiment::{Probe, Series, SeriesResults, TrialSource};
 
 /// The number of crashes that are simulated for an [`ElectionTiming`], as in the paper.
 pub const CRASHES: u64 = 1_000;
 
-/// The geometric standard deviation of disk latency, fitted to Figure 16.
-const DISK_SPREAD: f64 = 2.13;
+/// The number of standard errors by which a result must miss its tolerance to differ. A preset makes
+/// about 30 comparisons, so each uses a 99.9% confidence interval.
+const Z_DIFFERS: f64 = 3.29;
 
 /// The shortest and the longest election timeout, in microseconds.
 pub type TimeoutRange = (u64, u64);
@@ -27,7 +29,7 @@ pub type TimeoutRange = (u64, u64);
 pub struct ElectionTiming {
     /// The range of the randomized election timeout.
     pub election_timeout: TimeoutRange,
-    /// The mean round-trip time between servers.
+    /// The median round-trip time between servers.
     pub round_trip_us: u64,
     /// The median latency of a disk write.
     pub disk_us: u64,
@@ -44,12 +46,6 @@ impl ElectionTiming {
     /// Returns the heartbeat interval that the paper uses: half of the shortest timeout.
     pub fn paper_heartbeat_us(self) -> u64 {
         self.election_timeout.0 / 2
-    }
-
-    /// Builds the paper's experiment, with enough time for at least ten rounds of elections.
-    pub fn case(self, heartbeat_us: u64) -> FailoverCase {
-        let limit_s = (10 * self.election_timeout.1 / 1_000_000).max(20);
-        self.case_with_time_limit(heartbeat_us, limit_s)
     }
 
     /// Builds the paper's experiment: the leader of five servers crashes, and the logs of two of
@@ -94,7 +90,7 @@ pub struct FailoverCase {
     pub published: Vec<PublishedValue>,
 }
 
-/// A published statistic of the failover time.
+/// A published statistic of the election time.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct PublishedValue {
     /// The statistic that was published.
@@ -119,11 +115,6 @@ impl FailoverCase {
         })
     }
 
-    /// Returns the time from which the failover is measured in the run with this seed.
-    pub fn crash_time(&self, seed: u64) -> Time {
-        Time((heartbeat_phase(seed) * self.crash_window_us as f64) as u64)
-    }
-
     /// Returns the published value of a statistic, in milliseconds.
     pub fn published_ms(&self, statistic: Statistic) -> Option<f64> {
         let mut published = self.published.iter();
@@ -138,10 +129,8 @@ impl FailoverCase {
 pub struct FailoverResults {
     /// The configuration that was measured.
     pub case: FailoverCase,
-    /// The failover time of each finished run.
+    /// The election time of each finished run.
     pub times_ms: Sample,
-    /// The seed of each finished run, by its index in `times_ms`.
-    pub seeds: Vec<u64>,
     /// The mean number of messages per failover.
     pub mean_messages: f64,
     /// Whether all runs have finished.
@@ -153,7 +142,9 @@ pub struct FailoverResults {
 pub enum Agreement {
     /// All statistics are within their tolerances.
     Matches,
-    /// At least one statistic is outside its tolerance.
+    /// Some statistics are outside their tolerances, but by no more than sampling error.
+    WithinSamplingError,
+    /// The whole confidence interval of at least one statistic is outside its tolerance.
     Differs,
     /// Fewer than half of the default number of runs have finished.
     TooFewRuns,
@@ -179,19 +170,17 @@ impl FailoverResults {
     }
 
     fn new(case: FailoverCase, results: &SeriesResults) -> FailoverResults {
-        let (mut seeds, mut times_ms, mut total_messages) = (Vec::new(), Vec::new(), 0.0);
-        for (seed, values) in results.trials() {
+        let (mut times_ms, mut total_messages) = (Vec::new(), 0.0);
+        for (_, values) in results.trials() {
             if let [time_ms, messages] = *values {
-                seeds.push(seed);
                 times_ms.push(time_ms);
                 total_messages += messages;
             }
         }
         FailoverResults {
             case,
+            mean_messages: total_messages / times_ms.len().max(1) as f64,
             times_ms: Sample::new(times_ms),
-            mean_messages: total_messages / seeds.len().max(1) as f64,
-            seeds,
             is_complete: results.is_complete(),
         }
     }
@@ -201,12 +190,18 @@ impl FailoverResults {
         let matches = |it: &PublishedValue| {
             (self.times_ms.get(it.statistic) / it.ms - 1.0).abs() <= it.tolerance
         };
+        let may_match = |it: &PublishedValue| {
+            let (low, high) = self.times_ms.normal_interval(it.statistic, Z_DIFFERS);
+            low <= it.ms * (1.0 + it.tolerance) && high >= it.ms * (1.0 - it.tolerance)
+        };
         if self.case.published.is_empty() {
             Agreement::NotPublished
-        } else if (self.seeds.len() as u64) < self.case.runs / 2 {
+        } else if (self.times_ms.run_count() as u64) < self.case.runs / 2 {
             Agreement::TooFewRuns
         } else if self.case.published.iter().all(matches) {
             Agreement::Matches
+        } else if self.case.published.iter().all(may_match) {
+            Agreement::WithinSamplingError
         } else {
             Agreement::Differs
         }

@@ -166,6 +166,28 @@ fn quantile(fraction: f64, ms: f64, tolerance: f64) -> PublishedValue {
 mod tests {
     use super::*;
     use crate::experiment::statistics::Sample;
+    use crate::failover::leader_crash::{Agreement, FailoverResults};
+
+    #[test]
+    fn a_result_differs_only_beyond_sampling_error() {
+        // About one election in ten has a split vote here, so p90 jumps between two clusters.
+        let mut case = figure_16_case(4);
+        let series = case.series(None).unwrap();
+        let times_ms = (777_000..778_000).map(|seed| series.probe.run(&series.scenario, seed)[0]);
+        let times_ms = Sample::new(times_ms);
+        let agreement = |case: &FailoverCase| {
+            let results = FailoverResults {
+                case: case.clone(),
+                times_ms: times_ms.clone(),
+                mean_messages: 0.0,
+                is_complete: true,
+            };
+            results.agreement()
+        };
+        assert_eq!(agreement(&case), Agreement::WithinSamplingError);
+        case.published[0].ms *= 1.3;
+        assert_eq!(agreement(&case), Agreement::Differs);
+    }
 
     #[test]
     fn the_simulator_reproduces_the_published_results() {

@@ -1,5 +1,5 @@
 //! Repeats a published leader election experiment in the simulator, and compares the simulated
-//! failover times with the published ones. The playground uses it to reproduce Figure 16 of the
+//! election times with the published ones. The playground uses it to reproduce Figure 16 of the
 //! Raft paper.
 
 use std::ops::Range;
@@ -43,8 +43,8 @@ pub struct Figure16Row {
     pub name: String,
     /// The simulated and the published p50, p90 and p99. Unknown values are empty.
     pub quantiles: [(String, String); 3],
-    /// Whether the simulated values match the published ones, or `None` until the row is complete.
-    pub matches: Option<bool>,
+    /// A symbol and a label for how the values compare, or `None` until the row is complete.
+    pub verdict: Option<(&'static str, &'static str)>,
 }
 
 /// The parameters of the Figure 16 lab, of which there are none.
@@ -196,9 +196,15 @@ impl Figure16Row {
         Figure16Row {
             name: short_name(results),
             quantiles,
-            matches: results
-                .is_complete
-                .then(|| results.agreement() == Agreement::Matches),
+            verdict: match results.agreement() {
+                _ if !results.is_complete => None,
+                Agreement::Matches => Some(("\u{2713}", t!("reproduction-agrees"))),
+                Agreement::WithinSamplingError => {
+                    Some(("\u{2248}", t!("reproduction-within-sampling-error")))
+                }
+                Agreement::Differs => Some(("\u{2260}", t!("reproduction-differs"))),
+                Agreement::TooFewRuns | Agreement::NotPublished => None,
+            },
         }
     }
 }
@@ -239,8 +245,8 @@ mod tests {
         let report = runner.evaluation().report.clone().unwrap();
         let [upper, lower] = rows(&report);
         assert_eq!(
-            (upper[0].name.as_str(), upper[0].matches),
-            ("150\u{2013}150 ms", Some(true))
+            (upper[0].name.as_str(), upper[0].verdict),
+            ("150\u{2013}150 ms", Some(("\u{2713}", "as published")))
         );
         assert_eq!(upper[0].quantiles[0].1, "41.1 s");
         // Published values are shown before anything is measured.

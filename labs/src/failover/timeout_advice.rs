@@ -1,254 +1,309 @@
-//! Recommends election timeouts for a network.
+//! Recommends election timeouts for a cluster.
 //!
-//! The shortest timeout is calculated: it must cover enough consecutive lost or late heartbeats
-//! that there is at most one spurious election per year. The width of the range is found by
-//! simulation, as the candidate with the lowest mean failover time.
+//! The shortest timeout is calculated: it must outlast enough lost or late heartbeats that there is
+//! at most one spurious timeout per year. The width of the range is found by simulation, as the
+//! candidate with the lowest mean failover time. The winner is then compared with the current range
+//! on fresh seeds, and recommended only if it is better.
 
-use std::ops::RangeInclusive;
-
-use raftworks_sim::world::settings::DistributionShape;
-use raftworks_sim::{Action, DelayDistribution, Host, LinkSettings, World};
+use raftworks_sim::Action;
 use raftworks_view::i18n;
 
-use super::leader_crash::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
-use super::set_timeouts;
-use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
+use super::cluster::{Cluster, MAX_TIME_US};
+use super::etcd::{EtcdTimers, MIN_HEARTBEATS};
+use super::leader_crash::TimeoutRange;
+use super::spurious_timeouts::spurious_timeouts_per_year;
+use crate::experiment::charts::{
+    AxisScale, AxisUnit, Bar, CdfCurve, Chart, ChartSize, cdf_chart, with_bars,
+};
 use crate::experiment::csv::{CsvWriter, format_number};
-use crate::experiment::statistics::{SECONDS_PER_YEAR, Sample, median_delay_us};
-use crate::experiment::{Experiment, ExperimentReport, TrialSource};
+use crate::experiment::statistics::{SECONDS_PER_YEAR, Sample, Statistic};
+use crate::experiment::{Experiment, ExperimentReport, Probe, Series, TrialSource};
 use crate::t;
 
-/// The supported mean round-trip times.
-pub const ROUND_TRIP_RANGE_US: RangeInclusive<u64> = 1..=10_000_000;
-/// The supported disk latencies.
-pub const DISK_RANGE_US: RangeInclusive<u64> = 1..=10_000_000;
-/// The supported heartbeat intervals.
-pub const HEARTBEAT_RANGE_US: RangeInclusive<u64> = 1_000..=10_000_000;
-/// The supported cluster sizes.
-pub const SERVER_RANGE: RangeInclusive<u64> = 3..=25;
+/// The highest acceptable number of spurious timeouts per year.
+pub const MAX_SPURIOUS_PER_YEAR: f64 = 1.0;
 
-const YEAR_US: f64 = SECONDS_PER_YEAR * 1e6;
+/// The highest ratio of median failover times that justifies a change.
+const MAX_FAILOVER_RATIO: f64 = 0.9;
 /// The candidate widths of the timeout range, as multiples of the time that a vote takes.
 const RANGE_WIDTHS: [u64; 5] = [4, 8, 12, 16, 24];
-/// The message loss that is assumed even for a lossless cluster.
-const MIN_LOSS: f64 = 0.001;
-/// The 99th percentile of the standard normal distribution.
-const Z_99: f64 = 2.33;
+/// The limit of the search for the shortest timeout.
+const MAX_MIN_TIMEOUT_MS: u64 = 60_000;
+/// The message loss that a recommendation tolerates even if the cluster loses nothing.
+const MIN_LOSS_PPM: u32 = 1_000;
+/// The number of runs in which a healthy leader is watched.
+const WATCHED_RUNS: u64 = 10;
 
-/// The properties of a deployment that determine suitable election timeouts.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct NetworkConditions {
-    /// The mean round-trip time between servers.
-    pub round_trip_us: u64,
-    /// The 99th percentile of the round-trip time.
-    pub round_trip_p99_us: u64,
-    /// The median latency of a disk write.
-    pub disk_us: u64,
-    /// The heartbeat interval.
-    pub heartbeat_us: u64,
-    /// The fraction of messages that are lost.
-    pub loss: f64,
-    /// The cluster size.
-    pub servers: u64,
-}
-
-impl NetworkConditions {
-    /// Takes the conditions from the slowest link and the slowest disk of a cluster.
-    pub fn of(world: &World) -> NetworkConditions {
-        let (hosts, settings) = (world.hosts(), world.settings());
-        let ids = || hosts.iter().map(Host::id);
-        let pairs = ids().flat_map(|from| ids().map(move |to| (from, to)));
-        let both_ways = |(a, b)| Some([world.link(a, b)?.settings, world.link(b, a)?.settings]);
-        let links: Vec<[LinkSettings; 2]> = pairs.filter_map(both_ways).collect();
-        let max_round_trip_us = |one_way_us: fn(LinkSettings) -> u64| {
-            let round_trips = links
-                .iter()
-                .map(|[there, back]| one_way_us(*there) + one_way_us(*back));
-            round_trips.max().unwrap_or(0)
-        };
-        let round_trip_us = max_round_trip_us(|link| median_delay_us(link.latency));
-        let disks_us = hosts
-            .iter()
-            .map(|host| median_delay_us(host.disk().latency().unwrap_or(settings.disk)));
-        let loss_ppm = links
-            .iter()
-            .map(|[there, _]| there.loss_ppm)
-            .max()
-            .unwrap_or(0);
-        let clamp =
-            |value: u64, range: RangeInclusive<u64>| value.clamp(*range.start(), *range.end());
-        NetworkConditions {
-            round_trip_us: clamp(round_trip_us, ROUND_TRIP_RANGE_US),
-            round_trip_p99_us: max_round_trip_us(latency_p99_us).max(round_trip_us).max(1),
-            disk_us: clamp(disks_us.max().unwrap_or(0), DISK_RANGE_US),
-            heartbeat_us: clamp(settings.heartbeat_us, HEARTBEAT_RANGE_US),
-            loss: (f64::from(loss_ppm) / 1e6).max(MIN_LOSS),
-            servers: clamp(hosts.len() as u64, SERVER_RANGE),
-        }
-    }
-
-    /// Returns ranges of several widths that start at the shortest timeout with at most one
-    /// spurious election per year. Returns none if too many messages are lost.
-    pub fn candidates(&self) -> Vec<TimeoutRange> {
-        let Some(misses) = (1..=100).find(|&misses| self.spurious_per_year(misses) <= 1.0) else {
-            return Vec::new();
-        };
-        let round_up_to_ms = |us: u64| us.div_ceil(1_000).max(1) * 1_000;
-        let min_us = round_up_to_ms(misses * self.heartbeat_us + self.round_trip_p99_us);
-        let vote_us = self.round_trip_us + 2 * self.disk_us;
-        RANGE_WIDTHS
-            .map(|width| (min_us, min_us + round_up_to_ms(width * vote_us)))
-            .into()
-    }
-
-    /// Returns the number of consecutive heartbeats that a follower must miss to time out.
-    pub(super) fn misses_until_timeout(&self, (min_us, _): TimeoutRange) -> u64 {
-        min_us.saturating_sub(self.round_trip_p99_us) / self.heartbeat_us.max(1)
-    }
-
-    /// Returns an upper bound on spurious elections per year, if it takes `misses` consecutive
-    /// missed heartbeats to time out. A heartbeat is missed if it is lost or slower than the 99th
-    /// percentile, and each heartbeat to each follower may start such a streak.
-    fn spurious_per_year(&self, misses: u64) -> f64 {
-        let misses = i32::try_from(misses).unwrap_or(i32::MAX);
-        let streak_probability = (self.loss + 0.01).min(1.0).powi(misses);
-        let followers = self.servers.saturating_sub(1) as f64;
-        followers * YEAR_US / self.heartbeat_us.max(1) as f64 * streak_probability
-    }
-
-    fn case(&self, election_timeout: TimeoutRange) -> FailoverCase {
-        let timing = ElectionTiming {
-            election_timeout,
-            round_trip_us: self.round_trip_us,
-            disk_us: self.disk_us,
-        };
-        timing.case(self.heartbeat_us)
-    }
-}
-
-/// Estimates the 99th percentile of a link's one-way latency.
-fn latency_p99_us(link: LinkSettings) -> u64 {
-    let DelayDistribution { min_us, max_us, .. } = link.latency;
-    let latency_us = match link.latency.shape {
-        DistributionShape::Uniform => max_us,
-        // The bounds of a log-normal delay are one standard deviation from its median.
-        DistributionShape::LogNormal => {
-            let deviation = (max_us as f64 / min_us.max(1) as f64).sqrt();
-            (median_delay_us(link.latency) as f64 * deviation.powf(Z_99)) as u64
-        }
-    };
-    let stragglers_reach_p99 = link.straggler_ppm >= 10_000;
-    let straggler_us = if stragglers_reach_p99 {
-        link.straggler.max_us
-    } else {
-        0
-    };
-    latency_us + link.jitter_us + straggler_us
-}
-
-/// The experiment that picks the timeout range with the lowest mean failover time.
-#[derive(Clone, PartialEq, Debug)]
+/// The experiment that looks for a better election timeout.
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TimeoutSearch {
-    /// The network and disk conditions to simulate.
-    pub conditions: NetworkConditions,
-    /// The ranges to choose from. Ranges that give an invalid scenario are skipped.
-    pub candidates: Vec<TimeoutRange>,
-    /// The range that is in use, which is measured for comparison.
-    pub current: Option<TimeoutRange>,
+    /// The cluster to simulate.
+    pub cluster: Cluster,
+    /// Whether the cluster's own election timeout is in use, and is to be compared.
+    pub has_current: bool,
+    /// Whether to consider only ranges that etcd's flags can express.
+    pub for_etcd: bool,
+    /// The number of crashes for each reported range. Each candidate gets half as many.
+    pub crashes: u64,
+}
+
+/// The conclusion of a [`TimeoutSearch`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TimeoutAdvice {
+    /// Use the best candidate. There is no current range to compare it with.
+    Use,
+    /// Switch, because only the best candidate stays within [`MAX_SPURIOUS_PER_YEAR`].
+    FewerSpuriousTimeouts,
+    /// Switch, because the median failover time is significantly and at least 10% lower.
+    FasterFailover,
+    /// Keep the current range. It stays within [`MAX_SPURIOUS_PER_YEAR`], most of its failovers
+    /// complete, and the best candidate is not clearly faster.
+    Keep,
+    /// No advice: the cluster has no quorum left once its leader has crashed.
+    NoQuorumAfterCrash,
+    /// No advice: no candidate stays within [`MAX_SPURIOUS_PER_YEAR`].
+    Unreliable,
+    /// No advice: even with the best candidate, most failovers did not complete.
+    NoFailover,
 }
 
 /// The result of a [`TimeoutSearch`].
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeoutReport {
-    /// The network and disk conditions that were simulated.
-    pub conditions: NetworkConditions,
-    /// The best candidate.
-    pub best: TimeoutAssessment,
-    /// The assessment of the range in use, if it was measured.
+    /// The conclusion.
+    pub advice: TimeoutAdvice,
+    /// The best candidate, if there is a usable one.
+    pub best: Option<TimeoutAssessment>,
+    /// The range in use, if there is one.
     pub current: Option<TimeoutAssessment>,
 }
 
 /// The behavior of a cluster with one timeout range.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeoutAssessment {
-    /// The election timeout range that was assessed.
-    pub election_timeout: TimeoutRange,
-    /// An upper bound on the elections per year that happen although the leader is healthy.
+    /// The cluster with that range.
+    pub cluster: Cluster,
+    /// A pessimistic estimate of how often a server times out although the leader is healthy: the
+    /// calculated bound, or the simulated rate if that is higher.
     pub spurious_per_year: f64,
     /// The failover times after a crash of the leader.
     pub failover_ms: Sample,
+}
+
+impl TimeoutSearch {
+    /// Returns the ranges to choose from, which is none if too many heartbeats are lost or late.
+    fn candidates(&self) -> Vec<TimeoutRange> {
+        let heartbeat_us = self.cluster.heartbeat_us();
+        let vote_us = self.cluster.round_trip_us() + 2 * self.cluster.disk_us();
+        let Some(min_us) = self.shortest_safe_timeout_us(vote_us.max(heartbeat_us)) else {
+            return Vec::new();
+        };
+        if self.for_etcd {
+            // The width equals the minimum, so only a longer timeout reduces split votes.
+            let ticks = min_us.div_ceil(heartbeat_us).max(MIN_HEARTBEATS);
+            let heartbeat_ms = heartbeat_us / 1_000;
+            let timers = [ticks, ticks * 3 / 2, ticks * 2, ticks * 4]
+                .map(|ticks| EtcdTimers::new(heartbeat_ms, ticks * heartbeat_ms));
+            return timers
+                .into_iter()
+                .flatten()
+                .map(EtcdTimers::range)
+                .collect();
+        }
+        let ranges = RANGE_WIDTHS.map(|width| {
+            let max_us = min_us + (width * vote_us).next_multiple_of(1_000);
+            (min_us, max_us.min(MAX_TIME_US))
+        });
+        ranges.into()
+    }
+
+    /// Finds the shortest whole number of milliseconds above `floor_us` that is safe as a timeout.
+    fn shortest_safe_timeout_us(&self, floor_us: u64) -> Option<u64> {
+        let mut lossy = self.cluster.clone();
+        lossy.change_links(|link| link.loss_ppm = link.loss_ppm.max(MIN_LOSS_PPM));
+        let is_safe = |ms: u64| {
+            let cluster = lossy
+                .clone()
+                .with_election_timeout((ms * 1_000, ms * 1_000));
+            spurious_timeouts_per_year(&cluster) <= MAX_SPURIOUS_PER_YEAR
+        };
+        let (mut too_short_ms, mut safe_ms) = (floor_us / 1_000, MAX_MIN_TIMEOUT_MS);
+        if too_short_ms >= safe_ms || !is_safe(safe_ms) {
+            return None;
+        }
+        while too_short_ms + 1 < safe_ms {
+            let ms = too_short_ms.midpoint(safe_ms);
+            *(if is_safe(ms) {
+                &mut safe_ms
+            } else {
+                &mut too_short_ms
+            }) = ms;
+        }
+        Some(safe_ms * 1_000)
+    }
+
+    /// Returns the candidate with the fewest incomplete failovers, and then the lowest mean.
+    /// Returns `None` while trials are pending.
+    fn fastest(&self, ranges: &[TimeoutRange], trials: &mut dyn TrialSource) -> Option<Cluster> {
+        let with_range = |range: &TimeoutRange| self.cluster.clone().with_election_timeout(*range);
+        let seeds = self.crashes..self.crashes + self.crashes / 2;
+        let series = ranges
+            .iter()
+            .map(|range| with_range(range).series(Probe::LeaderCrash, seeds.clone()));
+        let mut costs = Vec::new();
+        for (results, range) in trials
+            .results(&series.collect::<Vec<Series>>())
+            .iter()
+            .zip(ranges)
+        {
+            let sample = results.complete_sample()?;
+            let finite = sample.values().iter().filter(|ms| ms.is_finite());
+            let incomplete = sample.values().len() - finite.clone().count();
+            costs.push((incomplete, finite.sum::<f64>() as u64, range));
+        }
+        costs.into_iter().min().map(|(.., range)| with_range(range))
+    }
+
+    fn assess(&self, cluster: Cluster, trials: &mut dyn TrialSource) -> Option<TimeoutAssessment> {
+        let results = trials.results(&[
+            cluster.series(Probe::LeaderCrash, 0..self.crashes),
+            cluster.series(Probe::HealthyLeader, 0..WATCHED_RUNS),
+        ]);
+        let [crashes, watched] = &results[..] else {
+            return None;
+        };
+        // The bound misses causes other than the network, such as a limit on the message rate.
+        let total = |index: usize| watched.trials().map(|(_, it)| it[index]).sum::<f64>();
+        let simulated_per_year = total(0) / total(1).max(1e-6) * SECONDS_PER_YEAR;
+        Some(TimeoutAssessment {
+            failover_ms: crashes
+                .complete_sample()
+                .filter(|_| watched.is_complete())?,
+            spurious_per_year: spurious_timeouts_per_year(&cluster).max(simulated_per_year),
+            cluster,
+        })
+    }
 }
 
 impl Experiment for TimeoutSearch {
     type Report = TimeoutReport;
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<TimeoutReport> {
-        let conditions = self.conditions;
-        let is_valid = |range: &TimeoutRange| conditions.case(*range).series(None).is_ok();
-        let current = self.current.filter(is_valid);
-        let candidates = self.candidates.iter().copied().filter(is_valid);
-        let ranges: Vec<TimeoutRange> = current.into_iter().chain(candidates).collect();
-        let cases = ranges.iter().map(|range| conditions.case(*range)).collect();
-        let results = FailoverResults::request(cases, None, trials)?;
-        if !results.iter().all(|it| it.is_complete) {
-            return None;
+        let mut report = TimeoutReport {
+            advice: TimeoutAdvice::NoQuorumAfterCrash,
+            best: None,
+            current: None,
+        };
+        if !self.cluster.has_quorum_without_leader() {
+            return Some(report);
         }
-        let mut assessments =
-            ranges
-                .into_iter()
-                .zip(results)
-                .map(|(range, results)| TimeoutAssessment {
-                    election_timeout: range,
-                    spurious_per_year: conditions
-                        .spurious_per_year(conditions.misses_until_timeout(range)),
-                    failover_ms: results.times_ms,
-                });
-        let current = current.and_then(|_| assessments.next());
-        let best =
-            assessments.min_by(|a, b| a.failover_ms.mean().total_cmp(&b.failover_ms.mean()))?;
-        Some(TimeoutReport {
-            conditions,
-            best,
-            current,
-        })
+        if self.has_current {
+            report.current = Some(self.assess(self.cluster.clone(), trials)?);
+        }
+        let candidates = self.candidates();
+        report.advice = TimeoutAdvice::Unreliable;
+        if !candidates.is_empty() {
+            let best = self.assess(self.fastest(&candidates, trials)?, trials)?;
+            if !best.fails_over() {
+                report.advice = TimeoutAdvice::NoFailover;
+            } else if best.is_stable() {
+                report.advice = compare(&best, report.current.as_ref());
+                report.best = Some(best);
+            }
+        }
+        let is_fine = |it: &TimeoutAssessment| it.is_stable() && it.fails_over();
+        if report.best.is_none() && report.current.as_ref().is_some_and(is_fine) {
+            report.advice = TimeoutAdvice::Keep;
+        }
+        Some(report)
+    }
+}
+
+/// Chooses between a usable candidate and the current range.
+fn compare(best: &TimeoutAssessment, current: Option<&TimeoutAssessment>) -> TimeoutAdvice {
+    let Some(current) = current else {
+        return TimeoutAdvice::Use;
+    };
+    let ratio = best
+        .failover_ms
+        .ratio_to(&current.failover_ms, Statistic::MEDIAN);
+    if !current.fails_over() {
+        TimeoutAdvice::FasterFailover
+    } else if !current.is_stable() {
+        TimeoutAdvice::FewerSpuriousTimeouts
+    } else if ratio.is_significant() && ratio.value <= MAX_FAILOVER_RATIO {
+        TimeoutAdvice::FasterFailover
+    } else {
+        TimeoutAdvice::Keep
+    }
+}
+
+impl TimeoutAdvice {
+    /// Gives the reason for the advice in the current language.
+    pub fn reason(self) -> &'static str {
+        match self {
+            TimeoutAdvice::Use => t!("timeouts-reason-best"),
+            TimeoutAdvice::FewerSpuriousTimeouts => t!("timeouts-reason-spurious"),
+            TimeoutAdvice::FasterFailover => t!("timeouts-reason-faster"),
+            TimeoutAdvice::Keep => t!("timeouts-reason-keep"),
+            TimeoutAdvice::NoQuorumAfterCrash => t!("timeouts-reason-no-quorum"),
+            TimeoutAdvice::Unreliable => t!("timeouts-reason-unreliable"),
+            TimeoutAdvice::NoFailover => t!("timeouts-reason-no-failover"),
+        }
     }
 }
 
 impl TimeoutReport {
-    /// Returns whether the cluster already uses the best range.
-    pub fn is_best_in_use(&self) -> bool {
-        let current = self.current.as_ref();
-        current.is_some_and(|it| it.election_timeout == self.best.election_timeout)
+    /// Returns the range to switch to, if there is one.
+    pub fn recommended(&self) -> Option<&TimeoutAssessment> {
+        self.best
+            .as_ref()
+            .filter(|_| self.advice != TimeoutAdvice::Keep)
     }
 
-    /// Returns the actions that switch a cluster to the best range, or `None` if it is in use.
-    pub fn actions(&self) -> Option<Vec<Action>> {
-        let actions = || set_timeouts(self.best.election_timeout, self.conditions.heartbeat_us);
-        (!self.is_best_in_use()).then(actions)
+    /// Returns the actions that give `running` the recommended timers, if there are any.
+    pub fn actions(&self, running: &Cluster) -> Vec<Action> {
+        let recommended = self.recommended();
+        recommended.map_or(Vec::new(), |it| running.switch_timers_to(&it.cluster))
+    }
+
+    /// Returns the assessed ranges with their labels, starting with the one to use.
+    pub fn assessments(&self) -> Vec<(&'static str, &TimeoutAssessment)> {
+        let current = self.current.iter().map(|it| (t!("timeouts-current"), it));
+        match self.recommended() {
+            Some(best) => std::iter::once((t!("timeouts-recommended"), best))
+                .chain(current)
+                .collect(),
+            None => current
+                .chain(self.best.iter().map(|it| (t!("timeouts-alternative"), it)))
+                .collect(),
+        }
     }
 }
 
 impl ExperimentReport for TimeoutReport {
+    /// Draws both sides of the trade-off: the failover times, and the spurious timeouts below them.
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let mut curves = vec![self.best.curve(t!("timeouts-these"))];
-        let current = self.current.as_ref().filter(|_| !self.is_best_in_use());
-        curves.extend(current.map(|current| current.curve(t!("elections-yours-now"))));
+        let (mut curves, mut bars) = (Vec::new(), Vec::new());
+        for (label, it) in self.assessments() {
+            curves.push(CdfCurve::new(label.to_owned(), &it.failover_ms));
+            bars.push(Bar {
+                label: format!("{label} ({}): {}", it.range_text(), it.spurious_text()),
+                count: it.spurious_per_year,
+            });
+        }
         let values = curves.iter().flat_map(|curve| curve.sample.values());
         let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
-        Some(cdf_chart(
-            t!("elections-over-after"),
-            "",
-            &curves,
-            &scale,
-            size,
-        ))
+        let title = t!("experiment-measures-without-leader.description");
+        let failovers = |size| cdf_chart(title, "", &curves, &scale, size);
+        (!bars.is_empty()).then(|| with_bars(t!("timeouts-spurious-chart"), &bars, size, failovers))
     }
 
     fn to_csv(&self) -> String {
         let mut csv =
-            CsvWriter::with_header(["from", "to", "p50", "p90", "p99", "needless_a_year"]);
-        for assessment in std::iter::once(&self.best).chain(&self.current) {
-            let (min_us, max_us) = assessment.election_timeout;
+            CsvWriter::with_header(["from", "to", "p50", "p90", "p99", "spurious_per_year"]);
+        for (_, assessment) in self.assessments() {
+            let (min_us, max_us) = assessment.cluster.election_timeout();
             let range_ms = [min_us, max_us].map(|us| us as f64 / 1_000.0);
             let quantiles =
                 [0.5, 0.9, 0.99].map(|fraction| assessment.failover_ms.quantile(fraction));
@@ -263,9 +318,15 @@ impl ExperimentReport for TimeoutReport {
 }
 
 impl TimeoutAssessment {
+    /// Formats the spurious timeouts per year, rounded up to two significant digits.
+    pub fn spurious_text(&self) -> String {
+        let unit = 10_f64.powf(self.spurious_per_year.max(1.0).log10().floor() - 1.0);
+        i18n::decimal((self.spurious_per_year / unit).ceil() * unit, 1)
+    }
+
     /// Formats the range in the current language.
     pub(super) fn range_text(&self) -> String {
-        let (min_us, max_us) = self.election_timeout;
+        let (min_us, max_us) = self.cluster.election_timeout();
         t!(
             "elections-from-to",
             duration = i18n::duration(min_us),
@@ -273,8 +334,12 @@ impl TimeoutAssessment {
         )
     }
 
-    fn curve(&self, name: &str) -> CdfCurve<'_> {
-        CdfCurve::new(format!("{name}: {}", self.range_text()), &self.failover_ms)
+    fn is_stable(&self) -> bool {
+        self.spurious_per_year <= MAX_SPURIOUS_PER_YEAR
+    }
+
+    fn fails_over(&self) -> bool {
+        self.failover_ms.quantile(0.5).is_finite()
     }
 }
 
@@ -283,86 +348,48 @@ mod tests {
     use super::*;
     use crate::experiment::report_of;
 
-    const LAN: NetworkConditions = NetworkConditions {
-        round_trip_us: 500,
-        round_trip_p99_us: 2_000,
-        disk_us: 2_000,
-        heartbeat_us: 50_000,
-        loss: 0.001,
-        servers: 5,
-    };
-
-    fn best_of(
-        conditions: NetworkConditions,
-        candidates: Vec<TimeoutRange>,
-    ) -> Option<TimeoutAssessment> {
+    fn report(text: &str) -> TimeoutReport {
         let search = TimeoutSearch {
-            conditions,
-            candidates,
-            current: None,
+            cluster: Cluster::of(crate::run_of(text, 0).world()),
+            has_current: true,
+            for_etcd: false,
+            crashes: 50,
         };
-        Some(report_of::<TimeoutSearch>(search)?.best)
-    }
-
-    fn recommend(conditions: NetworkConditions) -> Option<TimeoutAssessment> {
-        best_of(conditions, conditions.candidates())
+        report_of::<TimeoutSearch>(search).unwrap()
     }
 
     #[test]
     fn worse_networks_need_longer_timeouts() {
-        let lan = recommend(LAN).unwrap();
-        let (min_us, max_us) = lan.election_timeout;
-        assert!(
-            (150_000..350_000).contains(&min_us) && max_us > min_us + 10_000,
-            "{lan:?}"
-        );
-        assert!(lan.spurious_per_year <= 1.0);
-        let lossy = recommend(NetworkConditions { loss: 0.2, ..LAN }).unwrap();
-        assert!(lossy.election_timeout.0 > 2 * min_us);
-        let wan = NetworkConditions {
-            round_trip_us: 70_000,
-            round_trip_p99_us: 150_000,
-            ..LAN
-        };
-        let wan = recommend(wan).unwrap();
-        assert!(wan.election_timeout.1 - wan.election_timeout.0 > 200_000);
-        assert!(wan.failover_ms.mean() > lan.failover_ms.mean());
+        let best = |text| report(text).best.unwrap().cluster.election_timeout();
+        let lan = best("latency 250us");
+        assert!((150_000..350_000).contains(&lan.0), "{lan:?}");
+        assert!(best("latency 250us\nloss 20%").0 > 2 * lan.0);
+        let wan = best("latency 35ms");
+        assert!(wan.1 - wan.0 > 200_000, "{wan:?}");
     }
 
     #[test]
-    fn short_timeouts_trade_spurious_elections_for_fast_failover() {
-        let assess = |range| best_of(LAN, vec![range]).unwrap();
-        let (short, long) = (assess((60_000, 120_000)), assess((500_000, 1_000_000)));
-        assert!(short.spurious_per_year > 1_000.0 && long.spurious_per_year < 1.0);
-        assert!(short.failover_ms.quantile(0.5) < long.failover_ms.quantile(0.5) / 3.0);
-    }
-
-    #[test]
-    fn conditions_come_from_the_slowest_link_and_disk() {
-        let text = "servers 3\nlatency 1ms..3ms\ndisk 1ms~4ms\nheartbeat 40ms\nloss 2%\n\
-                    link 1 <-> 2 latency 10ms\n";
-        let expected = NetworkConditions {
-            round_trip_us: 20_000,
-            round_trip_p99_us: 20_000,
-            disk_us: 2_000,
-            heartbeat_us: 40_000,
-            loss: 0.02,
-            servers: 3,
-        };
-        assert_eq!(
-            NetworkConditions::of(crate::run_of(text, 0).world()),
-            expected
-        );
-        let log_normal = LinkSettings {
-            latency: DelayDistribution::log_normal(1_000, 4_000),
-            ..LinkSettings::default()
-        };
-        let p99_us = latency_p99_us(log_normal);
-        assert!((9_000..11_000).contains(&p99_us), "{p99_us}");
-    }
-
-    #[test]
-    fn there_is_no_recommendation_if_all_messages_are_lost() {
-        assert_eq!(recommend(NetworkConditions { loss: 1.0, ..LAN }), None);
+    fn the_advice_depends_on_the_cluster() {
+        for (text, advice) in [
+            ("servers 5", TimeoutAdvice::Keep),
+            ("loss 5%", TimeoutAdvice::FewerSpuriousTimeouts),
+            ("election-timeout 1s..2s", TimeoutAdvice::FasterFailover),
+            (
+                "servers 3\nelection-timeout 1s",
+                TimeoutAdvice::FasterFailover,
+            ),
+            ("servers 2", TimeoutAdvice::NoQuorumAfterCrash),
+            (
+                "members 1 2 3 quorums 3 1",
+                TimeoutAdvice::NoQuorumAfterCrash,
+            ),
+            ("servers 3\nloss 100%", TimeoutAdvice::Unreliable),
+            (
+                "servers 3\nserver 2 campaign off\nserver 3 campaign off",
+                TimeoutAdvice::NoFailover,
+            ),
+        ] {
+            assert_eq!(report(text).advice, advice, "{text}");
+        }
     }
 }

@@ -1,29 +1,27 @@
-//! The timeout lab, a playground page that recommends election timeouts. It takes the network and
-//! disk latencies from the user's simulated cluster, unless the user enters other values.
+//! The timeout lab, a playground page that recommends election timeouts for the user's cluster. The
+//! user can replace its network and disk latencies with their own measurements.
 
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
-use raftworks_sim::{DelayDistribution, Run, World};
+use raftworks_sim::{Action, Run, World};
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
-use raftworks_view::{i18n, markup};
+use raftworks_view::markup;
 
-use super::timeout_advice::{
-    DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, TimeoutReport,
-    TimeoutSearch,
-};
+use super::cluster::{Cluster, HEARTBEAT_RANGE_US, LATENCY_RANGE_US};
+use super::leader_crash::CRASHES;
+use super::timeout_advice::{TimeoutAdvice, TimeoutReport, TimeoutSearch};
 use crate::experiment::charts::AxisUnit;
-use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::experiment::{
     Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
 use crate::parameters::{InvalidValue, LabParameters, MAIN_PARAM, parse_parameter};
-use crate::{experiment, t};
+use crate::t;
 
 /// A text field of the lab's form.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConditionField {
-    /// The mean round-trip time.
+    /// The median round-trip time.
     RoundTrip,
     /// The 99th percentile of the round-trip time.
     RoundTripP99,
@@ -62,40 +60,21 @@ impl ConditionField {
         }
     }
 
-    fn value_us(self, conditions: &mut NetworkConditions) -> &mut u64 {
-        match self {
-            ConditionField::RoundTrip => &mut conditions.round_trip_us,
-            ConditionField::RoundTripP99 => &mut conditions.round_trip_p99_us,
-            ConditionField::Disk => &mut conditions.disk_us,
-            ConditionField::Heartbeat => &mut conditions.heartbeat_us,
-        }
-    }
-
-    /// Parses the field's text and stores the value in `conditions`.
-    fn apply(self, text: &str, conditions: &mut NetworkConditions) -> Result<(), LinkError> {
+    /// Parses the field's text.
+    fn parse(self, text: &str, round_trip_us: u64) -> Result<u64, LinkError> {
         let range = match self {
-            ConditionField::RoundTrip => ROUND_TRIP_RANGE_US,
-            ConditionField::RoundTripP99 => {
-                conditions.round_trip_us..=4 * ROUND_TRIP_RANGE_US.end()
-            }
-            ConditionField::Disk => DISK_RANGE_US,
+            ConditionField::RoundTrip | ConditionField::Disk => LATENCY_RANGE_US,
+            ConditionField::RoundTripP99 => round_trip_us..=4 * LATENCY_RANGE_US.end(),
             ConditionField::Heartbeat => HEARTBEAT_RANGE_US,
         };
         let us = parse_time(text)
             .map(|time| time.0)
             .filter(|us| range.contains(us));
-        let us = us.ok_or_else(|| LinkError::BadParameter {
+        us.ok_or_else(|| LinkError::BadParameter {
             name: self.label().to_owned(),
             found: markup::shorten(text, 40),
             expected: ExpectedValue::TimeBetween(*range.start(), *range.end()),
-        })?;
-        if self == ConditionField::RoundTrip {
-            // The 99th percentile scales with the mean, unless its own field overrides it.
-            let ratio = conditions.round_trip_p99_us as f64 / conditions.round_trip_us as f64;
-            conditions.round_trip_p99_us = (us as f64 * ratio) as u64;
-        }
-        *self.value_us(conditions) = us;
-        Ok(())
+        })
     }
 }
 
@@ -155,9 +134,15 @@ impl LabParameters for TimeoutParameters {
 }
 
 /// The experiment of the timeout lab.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TimeoutLab {
+    /// The user's cluster, without the changes in the form.
+    running: Cluster,
     search: TimeoutSearch,
+    /// The value of each [`ConditionField`].
+    values_us: [u64; 4],
+    /// The scenario that the command reads.
+    text: String,
     /// A localized error message if the inputs are invalid, in which case nothing is measured.
     pub error: Option<String>,
 }
@@ -165,8 +150,12 @@ pub struct TimeoutLab {
 impl TimeoutLab {
     /// Formats the value that is used for a field.
     pub fn value(&self, field: ConditionField) -> String {
-        let mut conditions = self.search.conditions;
-        DisplayMicros(*field.value_us(&mut conditions)).to_string()
+        DisplayMicros(self.values_us[field as usize]).to_string()
+    }
+
+    /// Returns the actions that give the user's cluster the recommended timers, if there are any.
+    pub fn actions(&self, report: &TimeoutReport) -> Vec<Action> {
+        report.actions(&self.running)
     }
 }
 
@@ -187,25 +176,43 @@ impl MeasuringLab for TimeoutLab {
     const FILE_STEM: &str = "timeouts";
 
     fn new(parameters: &TimeoutParameters, run: &Run) -> TimeoutLab {
-        let (mut conditions, mut error) = (NetworkConditions::of(run.world()), None);
+        let running = Cluster::of(run.world());
+        let (mut typed_us, mut error) = ([None; 4], None);
         for (field, text) in parameters.filled_fields() {
-            if let Err(invalid) = field.apply(text, &mut conditions) {
-                error.get_or_insert_with(|| share_link::errors::link_error(&invalid));
+            match field.parse(text, typed_us[0].unwrap_or(running.round_trip_us())) {
+                Ok(us) => typed_us[field as usize] = Some(us),
+                Err(invalid) => error = error.or(Some(share_link::errors::link_error(&invalid))),
             }
         }
-        let candidates = conditions.candidates();
-        if candidates.is_empty() {
-            error.get_or_insert_with(|| t!("timeouts-too-lossy").to_owned());
+        let [round_trip_us, p99_us, disk_us, heartbeat_us] = typed_us;
+        let mut cluster = running.clone();
+        if round_trip_us.or(p99_us).is_some() {
+            cluster.set_round_trip(round_trip_us.unwrap_or(running.round_trip_us()), p99_us);
         }
-        let DelayDistribution { min_us, max_us, .. } = run.world().settings().election_timeout;
-        // The cluster's own timeouts may be too short for a heartbeat interval that was typed in.
-        let current = (min_us > conditions.heartbeat_us).then_some((min_us, max_us));
+        if let Some(us) = disk_us {
+            cluster.set_disk(us);
+        }
+        // The text must parse, so it leaves out the heartbeat interval, which may be too long for
+        // the cluster's own timeouts.
+        let text = cluster.scenario().to_string();
+        if let Some(us) = heartbeat_us {
+            cluster.set_heartbeat(us);
+        }
         TimeoutLab {
+            values_us: [
+                round_trip_us.unwrap_or(running.round_trip_us()),
+                p99_us.unwrap_or(cluster.round_trip_p99_us()),
+                disk_us.unwrap_or(running.disk_us()),
+                cluster.heartbeat_us(),
+            ],
             search: TimeoutSearch {
-                conditions,
-                candidates,
-                current,
+                has_current: cluster.has_valid_timers(),
+                cluster,
+                for_etcd: false,
+                crashes: CRASHES,
             },
+            running,
+            text,
             error,
         }
     }
@@ -215,28 +222,30 @@ impl MeasuringLab for TimeoutLab {
     }
 
     fn summary(&self, report: Option<&TimeoutReport>) -> LabSummary {
-        let Some(report @ TimeoutReport { best, .. }) = report else {
+        let Some(report) = report else {
             return LabSummary {
                 headline: t!("timeouts-question").to_owned(),
                 details: t!("timeouts-how").to_owned(),
             };
         };
-        let quantile =
-            |fraction| AxisUnit::Milliseconds.format(best.failover_ms.quantile(fraction));
-        let failover = if best.failover_ms.quantile(0.5).is_finite() {
-            let spurious = i18n::decimal(best.spurious_per_year, 1);
-            t!(
-                "timeouts-more",
-                quantile = quantile(0.5),
-                other_quantile = quantile(0.99),
-                spurious
-            )
-        } else {
-            t!("experiment-half-never").to_owned()
+        let (headline, chosen) = match (report.recommended(), &report.current) {
+            (Some(best), _) => (t!("timeouts-advice", best = best.range_text()), best),
+            (None, Some(current)) if report.advice == TimeoutAdvice::Keep => {
+                (t!("timeouts-keep", range = current.range_text()), current)
+            }
+            _ => {
+                return LabSummary {
+                    headline: t!("timeouts-no-advice").to_owned(),
+                    details: report.advice.reason().to_owned(),
+                };
+            }
         };
+        let [p50, p99] =
+            [0.5, 0.99].map(|it| AxisUnit::Milliseconds.format(chosen.failover_ms.quantile(it)));
+        let failover = t!("timeouts-failover", p50, p99);
         LabSummary {
-            headline: t!("timeouts-advice", best = best.range_text()),
-            details: [failover, describe_current(report).unwrap_or_default()].join(" "),
+            headline,
+            details: [report.advice.reason(), " ", &failover].concat(),
         }
     }
 
@@ -244,41 +253,32 @@ impl MeasuringLab for TimeoutLab {
         LabStatus {
             text: match progress.total {
                 0 => String::new(),
-                total => t!("reproduction-crashes", finished = progress.finished, total),
+                total => t!(
+                    "performance-runs",
+                    total = progress.finished,
+                    other_total = total
+                ),
             },
             is_finished: progress.remaining() == 0,
         }
     }
 
     fn command(&self) -> String {
-        let options = ConditionField::ALL.map(|it| format!("--{} {}", it.name(), self.value(it)));
-        let NetworkConditions { loss, servers, .. } = self.search.conditions;
-        format!(
-            "raftworks plan timeouts {} --loss {loss} --servers {servers}",
-            options.join(" ")
-        )
+        let mut command = format!("raftworks plan timeouts {}.raft", Self::FILE_STEM);
+        if self.search.cluster.heartbeat_us() != self.running.heartbeat_us() {
+            command = [
+                &command,
+                " --heartbeat ",
+                &self.value(ConditionField::Heartbeat),
+            ]
+            .concat();
+        }
+        command
     }
-}
 
-/// Assesses the timeouts that the user's cluster has now.
-fn describe_current(report: &TimeoutReport) -> Option<String> {
-    let current = report.current.as_ref()?;
-    let range = current.range_text();
-    Some(if report.is_best_in_use() {
-        t!("timeouts-so-already").to_owned()
-    } else if report
-        .conditions
-        .misses_until_timeout(current.election_timeout)
-        <= 1
-    {
-        t!("timeouts-hasty", range)
-    } else if current.spurious_per_year > 1.0 {
-        let interval =
-            experiment::labels::format_duration(SECONDS_PER_YEAR / current.spurious_per_year);
-        t!("timeouts-too-many", range, interval)
-    } else {
-        t!("timeouts-enough", range)
-    })
+    fn scenario_text(&self) -> Option<&str> {
+        Some(&self.text)
+    }
 }
 
 #[cfg(test)]
@@ -288,10 +288,10 @@ mod tests {
     use crate::run_of;
 
     fn lab(text: &str, fields: [&str; 4]) -> TimeoutLab {
-        TimeoutLab::new(
-            &TimeoutParameters(fields.map(str::to_owned)),
-            &run_of(text, 0),
-        )
+        let parameters = TimeoutParameters(fields.map(str::to_owned));
+        let mut lab = TimeoutLab::new(&parameters, &run_of(text, 0));
+        lab.search.crashes = 100;
+        lab
     }
 
     fn report(lab: &TimeoutLab) -> TimeoutReport {
@@ -300,8 +300,7 @@ mod tests {
 
     #[test]
     fn recommends_timeouts_for_the_users_cluster() {
-        let text =
-            "servers 3\nlatency 5ms\ndisk 1ms\nheartbeat 50ms\nelection-timeout 80ms..120ms\n";
+        let text = "servers 3\nlatency 5ms\ndisk 1ms\nloss 1%\nelection-timeout 80ms..120ms\n";
         let before = lab(text, [""; 4]);
         assert_eq!(before.value(ConditionField::RoundTrip), "10ms");
         let advice = report(&before);
@@ -310,35 +309,41 @@ mod tests {
             headline.starts_with("Use election timeouts of"),
             "{headline}"
         );
-        assert!(details.contains("one heartbeat that is late"), "{details}");
-        assert_eq!(advice.actions().unwrap().len(), 2);
+        assert!(
+            details.starts_with(t!("timeouts-reason-spurious")),
+            "{details}"
+        );
+        assert_eq!(before.actions(&advice).len(), 1);
         assert_eq!(advice.to_csv().lines().count(), 3);
         let drawing = advice.chart((800.0, 500.0)).unwrap().drawing;
         assert_eq!(drawing.matches("class=\"curve").count(), 2);
+        assert_eq!(drawing.matches("<rect class=\"heat").count(), 2);
 
-        let (min_us, max_us) = advice.best.election_timeout;
+        let (min_us, max_us) = advice.best.unwrap().cluster.election_timeout();
         let after = lab(
             &text.replace("80ms..120ms", &format!("{min_us}us..{max_us}us")),
             [""; 4],
         );
         let advice = report(&after);
-        assert_eq!(advice.actions(), None);
-        assert!(
-            after
-                .summary(Some(&advice))
-                .details
-                .ends_with(t!("timeouts-so-already"))
-        );
+        assert_eq!(after.actions(&advice), []);
+        assert!(after.summary(Some(&advice)).headline.starts_with("Keep"));
     }
 
     #[test]
     fn fields_override_the_clusters_conditions() {
-        let lab = lab("servers 5\n", ["80ms", "", "5ms", "100ms"]);
-        assert_eq!(lab.value(ConditionField::RoundTripP99), "96ms");
-        let command = "raftworks plan timeouts --round-trip 80ms --round-trip-p99 96ms --disk 5ms \
-                       --heartbeat 100ms --loss 0.001 --servers 5";
-        assert_eq!(lab.command(), command);
-        assert!(report(&lab).best.election_timeout.0 > 500_000);
+        let lab = lab("servers 5\n", ["80ms", "", "5ms", "200ms"]);
+        assert!((95_000..97_000).contains(&lab.values_us[1]));
+        assert_eq!(
+            lab.command(),
+            "raftworks plan timeouts timeouts.raft --heartbeat 200ms"
+        );
+        let report = report(&lab);
+        // The cluster's own timeouts are shorter than that heartbeat interval.
+        assert_eq!(report.advice, TimeoutAdvice::Use);
+        let best = report.best.unwrap();
+        assert!(best.cluster.election_timeout().0 > 3 * 200_000);
+        assert!((79_000..81_000).contains(&best.cluster.round_trip_us()));
+        assert!((4_900..5_100).contains(&best.cluster.disk_us()));
     }
 
     #[test]
@@ -356,7 +361,5 @@ mod tests {
                 (None, &None)
             );
         }
-        let lossy = lab("servers 3\nloss 100%\n", [""; 4]);
-        assert_eq!(lossy.error.unwrap(), t!("timeouts-too-lossy"));
     }
 }

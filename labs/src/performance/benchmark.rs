@@ -10,6 +10,7 @@ use crate::experiment::charts::{
 };
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
+use crate::experiment::no_measurement::NoMeasurement;
 use crate::experiment::statistics::{Ratio, Sample};
 use crate::experiment::variant::{ScenarioVariant, SweepParameter};
 use crate::experiment::{
@@ -52,6 +53,8 @@ pub struct BenchmarkReport {
     pub samples: Vec<Sample>,
     /// The bottleneck of each variant, where it is known.
     pub bottlenecks: Vec<Option<Bottleneck>>,
+    /// For each variant that measured nothing, the reason.
+    pub failures: Vec<Option<NoMeasurement>>,
 }
 
 impl Benchmark {
@@ -92,17 +95,21 @@ impl Experiment for Benchmark {
             probe: Probe::Metric(self.metric),
             seeds: self.seeds.clone(),
         });
-        let results = trials.results(&series.collect::<Vec<Series>>());
+        let series: Vec<Series> = series.collect();
+        let results = trials.results(&series);
         // Building samples sorts them, which would be wasted if a later series is incomplete.
         if !results.iter().all(SeriesResults::is_complete) {
             return None;
         }
+        let samples = Vec::from_iter(results.iter().filter_map(SeriesResults::complete_sample));
+        let failures = series
+            .iter()
+            .zip(&samples)
+            .map(|(series, sample)| NoMeasurement::find(series, self.metric, sample, trials));
         Some(BenchmarkReport {
+            failures: failures.collect::<Option<_>>()?,
             benchmark: self.clone(),
-            samples: results
-                .iter()
-                .filter_map(SeriesResults::complete_sample)
-                .collect(),
+            samples,
             bottlenecks: self.find_bottlenecks(trials),
         })
     }
@@ -122,21 +129,41 @@ impl BenchmarkReport {
         )
     }
 
+    /// Returns whether every variant measured nothing.
+    pub fn measured_nothing(&self) -> bool {
+        self.failures.iter().all(Option::is_some)
+    }
+
+    /// Describes a variant whose statistics cover only some of its runs.
+    pub fn describe_coverage(&self, index: usize) -> Option<String> {
+        let sample = self.samples.get(index)?;
+        let (measured, total) = (sample.measured_run_count(), sample.run_count());
+        (0 < measured && measured < total).then(|| t!("performance-some-runs", measured, total))
+    }
+
     /// Describes the best variant of a sweep, or else the last variant.
     pub(super) fn summary(&self) -> LabSummary {
-        let last = self.samples.len().saturating_sub(1);
-        let (index, mut details) = if !self.benchmark.swept.is_empty() {
-            let best = self.best_index();
-            let name = &self.benchmark.variants[best].name;
-            (
-                best,
-                t!("performance-best-of", name, count = self.samples.len()),
-            )
-        } else if let Some(ratio) = self.ratio_to_baseline(last) {
-            (last, describe_ratio(&ratio))
-        } else {
-            (last, self.describe_interval(last))
+        let ranking = self.ranking();
+        let index = match ranking.first() {
+            Some(best) if !self.benchmark.swept.is_empty() => *best,
+            _ => self.samples.len().saturating_sub(1),
         };
+        if let Some(Some(failure)) = self.failures.get(index) {
+            return labels::nothing_measured(*failure);
+        }
+        let mut details = if !self.benchmark.swept.is_empty() {
+            self.describe_best(index, ranking.get(1).copied())
+        } else if let Some(ratio) = self.ratio_to_baseline(index) {
+            match self.failures[0] {
+                Some(failure) => t!("performance-no-baseline", reason = failure.describe()),
+                None => describe_ratio(&ratio),
+            }
+        } else {
+            self.describe_interval(index)
+        };
+        if let Some(coverage) = self.describe_coverage(index) {
+            details = [details, coverage].join(" ");
+        }
         if let Some(Some(bottleneck)) = self.bottlenecks.get(index) {
             details = [details, labels::bottleneck(bottleneck)].join(" ");
         }
@@ -150,25 +177,44 @@ impl BenchmarkReport {
         self.samples[index].get(self.benchmark.metric.statistic())
     }
 
-    fn best_index(&self) -> usize {
-        let sign = if self.benchmark.metric.lower_is_better() {
-            1.0
-        } else {
-            -1.0
+    /// Returns the variants that measured something, best first.
+    fn ranking(&self) -> Vec<usize> {
+        let indexes = 0..self.samples.len();
+        let mut ranking = Vec::from_iter(indexes.filter(|index| self.failures[*index].is_none()));
+        ranking.sort_by(|a, b| self.value(*a).total_cmp(&self.value(*b)));
+        if !self.benchmark.metric.lower_is_better() {
+            ranking.reverse();
+        }
+        ranking
+    }
+
+    fn describe_best(&self, best: usize, runner_up: Option<usize>) -> String {
+        let name = |index: usize| &self.benchmark.variants[index].name;
+        let text = t!(
+            "performance-best-of",
+            name = name(best),
+            count = self.samples.len()
+        );
+        let is_close = |other: &usize| {
+            let statistic = self.benchmark.metric.statistic();
+            !self.samples[best]
+                .ratio_to(&self.samples[*other], statistic)
+                .is_significant()
         };
-        let costs = (0..self.samples.len()).map(|index| (index, sign * self.value(index)));
-        let best = costs
-            .filter(|(_, cost)| !cost.is_nan())
-            .min_by(|a, b| a.1.total_cmp(&b.1));
-        best.map_or(0, |(index, _)| index)
+        match runner_up.filter(is_close) {
+            Some(other) => [text, t!("performance-runner-up", name = name(other))].join(" "),
+            None => text,
+        }
     }
 
     fn describe_value(&self, index: usize) -> String {
         let metric = self.benchmark.metric;
         match self.value(index) {
-            value if value.is_nan() => t!("performance-nothing").to_owned(),
-            value if value.is_infinite() => t!("experiment-half-never").to_owned(),
-            value => labels::headline(metric, &AxisUnit::of(metric).format(value)),
+            value if value.is_finite() => {
+                labels::headline(metric, &AxisUnit::of(metric).format(value))
+            }
+            _ if metric == Metric::Failover => t!("performance-mostly-no-recovery").to_owned(),
+            _ => t!("performance-mostly-no-response").to_owned(),
         }
     }
 
@@ -190,7 +236,11 @@ impl BenchmarkReport {
 
 fn describe_ratio(ratio: &Ratio) -> String {
     match ratio.value {
-        _ if !ratio.is_significant() => t!("performance-same").to_owned(),
+        _ if !ratio.is_significant() || format_change(ratio.value) == "0" => {
+            t!("performance-same").to_owned()
+        }
+        ..1.0 if !ratio.has_percentage() => t!("performance-lower").to_owned(),
+        _ if !ratio.has_percentage() => t!("performance-higher").to_owned(),
         ..1.0 => t!("performance-less", percent = format_change(ratio.value)),
         _ => t!("performance-more", percent = format_change(ratio.value)),
     }

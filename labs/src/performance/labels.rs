@@ -2,9 +2,19 @@
 
 use raftworks_view::i18n::decimal;
 
+use crate::experiment::LabSummary;
 use crate::experiment::critical_path::{Bottleneck, DelaySource};
 use crate::experiment::metric::Metric;
+use crate::experiment::no_measurement::NoMeasurement;
 use crate::t;
+
+/// Returns the summary of an experiment that measured nothing.
+pub(super) fn nothing_measured(reason: NoMeasurement) -> LabSummary {
+    LabSummary {
+        headline: t!("performance-nothing").to_owned(),
+        details: reason.describe(),
+    }
+}
 
 /// Returns the headline that reports `value`, the formatted median or mean of `metric`.
 pub fn headline(metric: Metric, value: &str) -> String {

@@ -12,16 +12,19 @@ use super::{labels, samples_to_csv};
 use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
-use crate::experiment::statistics::Sample;
+use crate::experiment::no_measurement::NoMeasurement;
+use crate::experiment::statistics::{MIN_RUNS, Sample};
 use crate::experiment::{Experiment, ExperimentReport, LabSummary, Probe, Series, TrialSource};
 use crate::{experiment, t};
 
 /// The first rate that is tested, in requests per second.
-const MIN_RATE: u64 = 10;
+pub const MIN_RATE: u64 = 10;
 /// The highest rate that is tested, in requests per second.
 const MAX_RATE: u64 = 10_000;
 /// A cluster is saturated if its median latency exceeds that at [`MIN_RATE`] by this factor.
 const SATURATION_FACTOR: f64 = 3.0;
+/// A cluster is also saturated if less than this share of the offered requests succeeds.
+const MIN_SUCCESS_SHARE: f64 = 0.9;
 /// The number of requests that the client may have outstanding.
 const MAX_OUTSTANDING: u32 = 1_000;
 
@@ -41,8 +44,32 @@ pub struct LoadTest {
 pub struct LoadReport {
     /// The tested rates, in ascending order.
     pub levels: Vec<LoadLevel>,
+    /// The reason why no request succeeded at the lowest rate, if none did.
+    pub failure: Option<NoMeasurement>,
+    /// The number of the scenario's clients that were left out.
+    pub omitted_clients: usize,
     bottleneck: Option<Bottleneck>,
     is_complete: bool,
+}
+
+/// The way in which a cluster failed to sustain a rate.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Saturation {
+    /// The median latency is more than three times that at the lowest rate.
+    Latency,
+    /// Less than 90% of the offered requests succeeded. The others were refused or abandoned, were
+    /// still pending, or were not sent because too many were outstanding.
+    Throughput,
+}
+
+impl Saturation {
+    /// Describes the observation in the current language.
+    pub fn describe(self) -> &'static str {
+        match self {
+            Saturation::Latency => t!("performance-saturated"),
+            Saturation::Throughput => t!("performance-incomplete-load"),
+        }
+    }
 }
 
 /// The latency at one request rate.
@@ -52,8 +79,15 @@ pub struct LoadLevel {
     pub rate: u64,
     /// The latency of each request.
     pub latency_ms: Sample,
-    /// Whether the cluster sustained this rate without saturating.
-    pub is_sustained: bool,
+    /// The sign of saturation, or `None` if the cluster sustained this rate.
+    pub saturation: Option<Saturation>,
+}
+
+impl LoadLevel {
+    /// Returns whether the cluster sustained this rate.
+    pub fn is_sustained(&self) -> bool {
+        self.saturation.is_none()
+    }
 }
 
 impl LoadTest {
@@ -78,14 +112,17 @@ impl Experiment for LoadTest {
     type Report = LoadReport;
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<LoadReport> {
-        let mut report = find_saturation(|rate| {
-            trials.sample(Series {
-                scenario: self.scenario_at(rate),
-                probe: Probe::Metric(Metric::Latency),
-                seeds: self.seeds.clone(),
-            })
-        });
-        let saturated = report.levels.iter().find(|level| !level.is_sustained);
+        let series = |rate| Series {
+            scenario: self.scenario_at(rate),
+            probe: Probe::Metric(Metric::Latency),
+            seeds: self.seeds.clone(),
+        };
+        let seconds = self.scenario.until.0 as f64 / 1e6;
+        let mut report = find_saturation(seconds, |rate| trials.sample(series(rate)));
+        let lowest = &report.levels.first()?.latency_ms;
+        report.failure = NoMeasurement::find(&series(MIN_RATE), Metric::Latency, lowest, trials)?;
+        report.omitted_clients = self.scenario.cluster.clients.len().saturating_sub(1);
+        let saturated = report.levels.iter().find(|level| !level.is_sustained());
         let rate = saturated.or(report.levels.last())?.rate;
         if self.finds_bottleneck && report.is_complete {
             let series = Bottleneck::series(&self.scenario_at(rate), &self.seeds);
@@ -98,7 +135,10 @@ impl Experiment for LoadTest {
 }
 
 /// Runs the search until it ends or until `latency_at` has no result for a rate yet.
-fn find_saturation(mut latency_at: impl FnMut(u64) -> Option<Sample>) -> LoadReport {
+fn find_saturation(
+    run_seconds: f64,
+    mut latency_at: impl FnMut(u64) -> Option<Sample>,
+) -> LoadReport {
     let mut levels: Vec<LoadLevel> = Vec::new();
     while let Some(rate) = next_rate(&levels)
         && let Some(latency_ms) = latency_at(rate)
@@ -106,34 +146,53 @@ fn find_saturation(mut latency_at: impl FnMut(u64) -> Option<Sample>) -> LoadRep
         let unloaded_ms = levels
             .first()
             .map_or(&latency_ms, |first| &first.latency_ms);
-        let is_sustained =
-            latency_ms.quantile(0.5) <= SATURATION_FACTOR * unloaded_ms.quantile(0.5);
+        let saturation = saturation(rate, &latency_ms, unloaded_ms.quantile(0.5), run_seconds);
         let index = levels.partition_point(|level| level.rate < rate);
         levels.insert(
             index,
             LoadLevel {
                 rate,
                 latency_ms,
-                is_sustained,
+                saturation,
             },
         );
     }
     LoadReport {
         is_complete: next_rate(&levels).is_none(),
         levels,
+        failure: None,
+        omitted_clients: 0,
         bottleneck: None,
+    }
+}
+
+fn saturation(
+    rate: u64,
+    latency_ms: &Sample,
+    unloaded_ms: f64,
+    run_seconds: f64,
+) -> Option<Saturation> {
+    // Requests that are sent just before the end cannot complete.
+    let seconds = (run_seconds - unloaded_ms / 1_000.0).max(0.0) * latency_ms.run_count() as f64;
+    let offered = rate as f64 * seconds;
+    let succeeded = latency_ms.values().partition_point(|ms| ms.is_finite()) as f64;
+    // The client pauses at random, so the number of requests has a sampling error.
+    let required = MIN_SUCCESS_SHARE * offered - 2.0 * offered.sqrt();
+    let median_ms = latency_ms.quantile(0.5);
+    if !median_ms.is_finite() || succeeded < required {
+        Some(Saturation::Throughput)
+    } else {
+        (median_ms > SATURATION_FACTOR * unloaded_ms).then_some(Saturation::Latency)
     }
 }
 
 /// Returns the rate to test after `levels`, or `None` if the search has ended.
 fn next_rate(levels: &[LoadLevel]) -> Option<u64> {
-    let index = levels
-        .iter()
-        .rposition(|level| level.is_sustained)
-        .unwrap_or(0);
-    let Some(sustained) = levels.get(index).map(|level| level.rate) else {
+    if levels.is_empty() {
         return Some(MIN_RATE);
-    };
+    }
+    let index = levels.iter().rposition(LoadLevel::is_sustained)?;
+    let sustained = levels[index].rate;
     match levels.get(index + 1) {
         None => (sustained < MAX_RATE).then(|| (2 * sustained).min(MAX_RATE)),
         Some(above) => {
@@ -147,30 +206,54 @@ impl LoadReport {
     pub fn max_sustained_rate(&self) -> Option<u64> {
         self.levels
             .iter()
-            .rfind(|level| level.is_sustained)
+            .rfind(|level| level.is_sustained())
             .map(|level| level.rate)
     }
 
-    /// Returns whether the cluster was saturated at the highest tested rate.
-    pub fn saturates(&self) -> bool {
-        self.levels.last().is_some_and(|level| !level.is_sustained)
+    /// Returns the sign of saturation at the lowest rate that was not sustained, if there is one.
+    pub fn saturation(&self) -> Option<Saturation> {
+        self.levels.iter().find_map(|level| level.saturation)
+    }
+
+    /// Describes the limits of the result in the current language.
+    pub fn caveats(&self) -> Vec<String> {
+        let runs = self
+            .levels
+            .first()
+            .map_or(0, |it| it.latency_ms.run_count());
+        let mut caveats = Vec::new();
+        if self.omitted_clients > 0 {
+            caveats.push(t!("performance-omits-clients").to_owned());
+        }
+        if runs < MIN_RUNS {
+            caveats.push(t!("performance-few-load-runs", minimum = MIN_RUNS));
+        }
+        caveats
     }
 
     pub(super) fn summary(&self) -> LabSummary {
-        let rate = self.max_sustained_rate().unwrap_or(0);
-        let (headline, details) = match (self.is_complete, self.saturates()) {
-            (false, _) => (
+        if let Some(reason) = self.failure {
+            return labels::nothing_measured(reason);
+        }
+        let (headline, details) = match (self.max_sustained_rate(), self.saturation()) {
+            (None, _) => (
+                t!("performance-lowest-rate-too-high", rate = MIN_RATE),
+                t!("performance-incomplete-lowest-load"),
+            ),
+            (Some(rate), _) if !self.is_complete => (
                 t!("performance-bears-so-far", rate),
                 t!("performance-more-and-more"),
             ),
-            (true, true) => (t!("performance-bears", rate), t!("performance-saturated")),
-            (true, false) => (t!("performance-bears", rate), t!("performance-not-tried")),
+            (Some(rate), Some(sign)) => (t!("performance-bears", rate), sign.describe()),
+            (Some(rate), None) => (t!("performance-bears", rate), t!("performance-not-tried")),
         };
-        let details = match &self.bottleneck {
-            Some(bottleneck) => [details, " ", &labels::bottleneck(bottleneck)].concat(),
-            None => details.to_owned(),
-        };
-        LabSummary { headline, details }
+        let mut sentences = vec![details.to_owned()];
+        sentences.extend(self.bottleneck.as_ref().map(labels::bottleneck));
+        sentences.extend(self.caveats());
+        LabSummary {
+            headline,
+            details: sentences.join(" "),
+        }
     }
 }
 
@@ -209,7 +292,26 @@ mod tests {
     use super::*;
 
     fn saturating_above(limit: u64) -> LoadReport {
-        find_saturation(|rate| Some(Sample::new([if rate > limit { 1_000.0 } else { 20.0 }])))
+        find_saturation(1.0, |rate| {
+            let ms = if rate > limit { 1_000.0 } else { 20.0 };
+            Some(Sample::from_runs([vec![ms; rate as usize]]))
+        })
+    }
+
+    #[test]
+    fn a_rate_is_not_sustained_if_requests_are_shed() {
+        let completing_at_most = |limit: u64| {
+            find_saturation(10.0, |rate| {
+                Some(Sample::from_runs([vec![
+                    20.0;
+                    10 * rate.min(limit) as usize
+                ]]))
+            })
+        };
+        let report = completing_at_most(500);
+        assert!((500..600).contains(&report.max_sustained_rate().unwrap()));
+        assert_eq!(report.saturation(), Some(Saturation::Throughput));
+        assert_eq!(completing_at_most(5).max_sustained_rate(), None);
     }
 
     #[test]
@@ -222,6 +324,6 @@ mod tests {
         );
         let report = saturating_above(u64::MAX);
         assert_eq!(report.levels.last().unwrap().rate, MAX_RATE);
-        assert!(report.levels.iter().all(|level| level.is_sustained));
+        assert!(report.levels.iter().all(|level| level.is_sustained()));
     }
 }

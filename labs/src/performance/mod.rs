@@ -17,8 +17,7 @@ use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
 use load_test::{LoadReport, LoadTest};
 pub use parameters::{PerformanceGoal, PerformanceParameters};
 use raftworks_sim::replay::export;
-use raftworks_sim::scenario::{Directive, ScenarioStep};
-use raftworks_sim::{Action, Run, Scenario};
+use raftworks_sim::{Run, Scenario};
 use raftworks_view::markup::escape;
 use raftworks_view::{describe, i18n};
 use tuning::{Tuning, TuningReport};
@@ -26,8 +25,11 @@ use tuning::{Tuning, TuningReport};
 use crate::experiment::charts::{Chart, ChartSize};
 use crate::experiment::csv::CsvWriter;
 use crate::experiment::metric::Metric;
+use crate::experiment::no_measurement::has_faults;
 use crate::experiment::statistics::{Sample, percent_change};
-use crate::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter, sweep};
+use crate::experiment::variant::{
+    OverrideError, ScenarioVariant, SweepParameter, sets_seed, sweep,
+};
 use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
@@ -45,6 +47,8 @@ const MAX_RUNS: u64 = 10_000;
 pub struct PerformanceLab {
     /// The inputs that the user has set.
     pub parameters: PerformanceParameters,
+    /// The inputs that start a search for better settings, if one can be started.
+    pub tuned: Option<PerformanceParameters>,
     /// The user's scenario, including their actions.
     text: String,
     /// A description of the lines that were added to make the scenario measurable.
@@ -105,6 +109,7 @@ impl MeasuringLab for PerformanceLab {
         let (text, additions) = measurable_scenario(run, parameters.goal);
         PerformanceLab {
             parameters: parameters.clone(),
+            tuned: parameters.tuned(&run.scenario().cluster),
             plan: plan(&text, parameters),
             text,
             additions,
@@ -213,19 +218,13 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
     // Expectations hold for the user's seed and settings only.
     scenario.expectations.clear();
     scenario.translations.clear();
-    let is_fault = |step: &ScenarioStep| match &step.directive {
-        Directive::Act(action) | Directive::Invite(action) => {
-            !action.is_request() && *action != Action::TakeOver
-        }
-        _ => false,
-    };
     let (line, description) = match goal {
         PerformanceGoal::Metric(metric)
             if metric.needs_requests() && scenario.cluster.clients.is_empty() =>
         {
             ("client pause 20ms\n", t!("performance-adds-client"))
         }
-        PerformanceGoal::Metric(Metric::Failover) if !scenario.steps.iter().any(is_fault) => (
+        PerformanceGoal::Metric(Metric::Failover) if !has_faults(&scenario) => (
             "when leader after 1s crash leader\n",
             t!("performance-adds-crash"),
         ),
@@ -246,6 +245,9 @@ fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePla
             finds_bottleneck: true,
         }));
     };
+    if parameters.lines().any(sets_seed) {
+        return Err(t!("performance-seed-has-no-effect").to_owned());
+    }
     let swept = sweep_parameters(parameters)?;
     if parameters.tunes {
         let tuning = Tuning::new(text, metric, swept, SEEDS);

@@ -1,10 +1,12 @@
 //! Defines what the user can choose in the performance lab, such as the metric to measure and the
 //! settings to compare. These choices are stored as URL parameters.
 
-use raftworks_sim::World;
+use raftworks_sim::scenario::DisplayMicros;
+use raftworks_sim::{ClusterSettings, DelayDistribution, World};
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
+use raftworks_view::i18n;
 
 use crate::experiment::metric::Metric;
 use crate::parameters::{LabParameters, MAIN_PARAM, parse_parameter};
@@ -14,10 +16,6 @@ use crate::{experiment, t};
 const OVERRIDES_PARAM: &str = "with";
 /// The URL parameter for overrides that are tuned.
 const TUNE_PARAM: &str = "tune";
-
-/// The settings that are tuned if the user has not listed any.
-const DEFAULT_TUNING: &str =
-    "election-timeout 100ms..200ms,150ms..300ms,300ms..600ms; heartbeat 20ms,50ms";
 
 /// The quantity that the performance lab measures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -65,18 +63,17 @@ pub struct PerformanceParameters {
 }
 
 impl PerformanceParameters {
-    /// Returns the parameters that tune the listed settings, or a default selection. Returns
-    /// `None` if the lab is already tuning, or if the goal cannot be tuned.
-    pub fn tuned(&self) -> Option<PerformanceParameters> {
-        let has_lists = self.overrides.contains(',');
-        let overrides = if has_lists {
-            &self.overrides
+    /// Returns the parameters that tune the listed settings, or else the timers of `cluster`.
+    /// Returns `None` if the lab is already tuning, or if the goal cannot be tuned.
+    pub(super) fn tuned(&self, cluster: &ClusterSettings) -> Option<PerformanceParameters> {
+        let overrides = if self.overrides.contains(',') {
+            self.overrides.clone()
         } else {
-            DEFAULT_TUNING
+            timers_to_tune(cluster)
         };
-        (self.goal != PerformanceGoal::MaxLoad && !self.tunes).then(|| PerformanceParameters {
+        (self.goal != PerformanceGoal::MaxLoad && !self.tunes).then_some(PerformanceParameters {
             goal: self.goal,
-            overrides: overrides.to_owned(),
+            overrides,
             tunes: true,
         })
     }
@@ -88,6 +85,22 @@ impl PerformanceParameters {
             .map(str::trim)
             .filter(|line| !line.is_empty())
     }
+}
+
+/// Lists valid election timeouts and heartbeat intervals around those of a cluster.
+fn timers_to_tune(cluster: &ClusterSettings) -> String {
+    let (timeout, heartbeat_us) = (cluster.election_timeout, cluster.heartbeat_us);
+    let scaled = |thirds: u64| {
+        DelayDistribution::between(timeout.min_us * thirds / 3, timeout.max_us * thirds / 3)
+    };
+    let timeouts = [2, 3, 6].map(scaled).into_iter();
+    let timeouts = timeouts.filter(|it| it.min_us > heartbeat_us);
+    let heartbeats = [(heartbeat_us * 2 / 5).max(1), heartbeat_us].map(DisplayMicros);
+    format!(
+        "election-timeout {}; heartbeat {}",
+        i18n::join(timeouts, ","),
+        i18n::join(heartbeats, ",")
+    )
 }
 
 impl Default for PerformanceParameters {

@@ -51,7 +51,48 @@ fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
         "",
         false,
     ));
-    assert!(summary.headline.contains("new leader within"));
+    assert!(summary.headline.contains("writes resume within"));
+}
+
+#[test]
+fn an_experiment_that_measures_nothing_says_why() {
+    let failover = PerformanceGoal::Metric(Metric::Failover);
+    let fixed = "servers 3\nuntil 3s\nelection-timeout 1s\nlatency 150us\n";
+    for (text, goal, tunes, reason) in [
+        (fixed, failover, false, "such as 1s..2s"),
+        (fixed, failover, true, "No leader was elected"),
+        (
+            fixed,
+            PerformanceGoal::MaxLoad,
+            false,
+            "No leader was elected",
+        ),
+        ("servers 3\nuntil 1s\n", failover, false, "took effect"),
+        (
+            "servers 2\nuntil 2s\n",
+            failover,
+            false,
+            "lasted until the end",
+        ),
+        (
+            "until 1s\nat 900ms crash follower\n",
+            failover,
+            false,
+            "interrupted",
+        ),
+    ] {
+        let overrides = if tunes { "disk 1ms,2ms" } else { "" };
+        let (_, summary) = run(&lab(text, goal, overrides, tunes));
+        assert_eq!(summary.headline, t!("performance-nothing"), "{text}");
+        assert!(summary.details.contains(reason), "{summary:?}");
+    }
+}
+
+#[test]
+fn the_default_search_suits_the_clusters_timers() {
+    let text = "heartbeat 400ms\nelection-timeout 500ms..1s\n";
+    let tuned = lab(text, LATENCY, "", false).tuned.unwrap();
+    assert_eq!(lab(text, LATENCY, &tuned.overrides, true).error(), None);
 }
 
 #[test]
@@ -128,6 +169,7 @@ fn invalid_overrides_are_reported_and_nothing_is_measured() {
         ("latncy 5ms", false, "latncy 5ms: "),
         ("latency 1ms,5", false, "latency 5: expected"),
         ("latency 1ms,5ms; disk 1ms", false, "a list in each line"),
+        ("seed 5", false, "own seed"),
         ("disk 1ms", true, "a list in each line"),
         (
             "disk 1ms,2ms; loss 1%,2%; servers 3,5",

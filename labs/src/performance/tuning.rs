@@ -2,15 +2,17 @@
 //! failover time.
 //!
 //! The search is a coordinate descent. It tries the values of one parameter at a time, keeps each
-//! change that is a significant improvement, and repeats until a round changes nothing.
+//! change that is a significant improvement, and repeats until a round changes nothing. The best
+//! of many attempts may just have been lucky, so it must then beat the baseline on fresh seeds too.
 
 use std::ops::Range;
 
 use super::benchmark::distribution_chart;
-use super::{format_change, samples_to_csv};
+use super::{format_change, labels, samples_to_csv};
 use crate::experiment::charts::{Chart, ChartSize};
 use crate::experiment::metric::Metric;
-use crate::experiment::statistics::{Ratio, Sample};
+use crate::experiment::no_measurement::NoMeasurement;
+use crate::experiment::statistics::{MIN_RUNS, Ratio, Sample};
 use crate::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter};
 use crate::experiment::{Experiment, ExperimentReport, LabSummary, Probe, Series, TrialSource};
 use crate::t;
@@ -35,10 +37,30 @@ pub struct TuningReport {
     pub metric: Metric,
     /// The changes that were tried, in order.
     pub attempts: Vec<TuningAttempt>,
-    /// The scenario lines of the best settings. Empty if nothing beat the baseline.
-    pub best_lines: Vec<String>,
-    /// The values with the scenario's own settings, and with the best ones.
-    pub samples: [Sample; 2],
+    /// The conclusion.
+    pub outcome: TuningOutcome,
+    /// The values with the scenario's own settings and, if there are better ones, with those.
+    pub samples: Vec<Sample>,
+}
+
+/// The conclusion of a [`Tuning`].
+#[derive(Clone, PartialEq, Debug)]
+pub enum TuningOutcome {
+    /// Other settings were better in the search, and again on fresh seeds.
+    Better {
+        /// The scenario lines of those settings.
+        lines: Vec<String>,
+        /// The ratio to the baseline on the fresh seeds.
+        ratio: Ratio,
+    },
+    /// The best settings of the search were not clearly better on fresh seeds.
+    NotConfirmed,
+    /// No change was clearly better.
+    NothingBetter,
+    /// Fewer than [`MIN_RUNS`] runs of the baseline have values, so nothing can be compared.
+    TooFewRuns,
+    /// The baseline measured nothing, and no change was better.
+    NotMeasured(NoMeasurement),
 }
 
 /// One change that was tried.
@@ -46,8 +68,9 @@ pub struct TuningReport {
 pub struct TuningAttempt {
     /// The scenario line that was changed.
     pub line: String,
-    /// The ratio of the result to the best result before this attempt.
-    pub ratio: Ratio,
+    /// The ratio of the result to the best result before this attempt, or `None` if the line
+    /// conflicts with the changes that were kept.
+    pub ratio: Option<Ratio>,
     /// Whether the change was kept.
     pub is_kept: bool,
 }
@@ -78,37 +101,76 @@ impl Tuning {
             seeds,
         })
     }
+
+    fn series(&self, lines: &[String], seeds: &Range<u64>) -> Option<Series> {
+        let variant = ScenarioVariant::new(&self.text, &lines.join(";")).ok()?;
+        Some(Series {
+            scenario: variant.scenario,
+            probe: Probe::Metric(self.metric),
+            seeds: seeds.clone(),
+        })
+    }
+
+    /// Returns as many seeds as the search uses, but none of the same.
+    fn fresh_seeds(&self) -> Range<u64> {
+        let Range { start, end } = self.seeds;
+        match end.checked_add(end - start) {
+            Some(fresh_end) => end..fresh_end,
+            None => start.saturating_sub(end - start)..start,
+        }
+    }
 }
 
 impl Experiment for Tuning {
     type Report = TuningReport;
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<TuningReport> {
-        descend(self.metric, &self.parameters, |lines| {
-            let Ok(variant) = ScenarioVariant::new(&self.text, &lines.join(";")) else {
+        let metric = self.metric;
+        let (attempts, lines) = descend(metric, &self.parameters, |lines| {
+            let Some(series) = self.series(lines, &self.seeds) else {
                 return Measurement::Invalid;
             };
-            let sample = trials.sample(Series {
-                scenario: variant.scenario,
-                probe: Probe::Metric(self.metric),
-                seeds: self.seeds.clone(),
-            });
+            let sample = trials.sample(series);
             sample.map_or(Measurement::Pending, Measurement::Finished)
+        })?;
+        let series = self.series(&[], &self.seeds)?;
+        let mut samples = vec![trials.sample(series.clone())?];
+        let outcome = if lines.is_empty() {
+            match NoMeasurement::find(&series, metric, &samples[0], trials)? {
+                Some(reason) => TuningOutcome::NotMeasured(reason),
+                None if samples[0].measured_run_count() < MIN_RUNS => TuningOutcome::TooFewRuns,
+                None => TuningOutcome::NothingBetter,
+            }
+        } else {
+            let baseline = trials.sample(self.series(&[], &self.fresh_seeds())?)?;
+            let best = trials.sample(self.series(&lines, &self.fresh_seeds())?)?;
+            let ratio = best.ratio_to(&baseline, metric.statistic());
+            if is_improvement(metric, &ratio) {
+                samples = vec![baseline, best];
+                TuningOutcome::Better { lines, ratio }
+            } else {
+                TuningOutcome::NotConfirmed
+            }
+        };
+        Some(TuningReport {
+            metric,
+            attempts,
+            outcome,
+            samples,
         })
     }
 }
 
-/// Runs the search, calling `measure` with the lines to override. Returns `None` at the first
-/// measurement that is pending.
+/// Runs the search, calling `measure` with the lines to override. Returns the attempts and the
+/// lines that were kept, or `None` at the first measurement that is pending.
 fn descend(
     metric: Metric,
     parameters: &[SweepParameter],
     mut measure: impl FnMut(&[String]) -> Measurement,
-) -> Option<TuningReport> {
-    let Measurement::Finished(baseline) = measure(&[]) else {
+) -> Option<(Vec<TuningAttempt>, Vec<String>)> {
+    let Measurement::Finished(mut best) = measure(&[]) else {
         return None;
     };
-    let mut best = baseline.clone();
     let mut kept: Vec<Option<String>> = vec![None; parameters.len()];
     let (mut attempts, mut visited) = (Vec::new(), Vec::new());
     for _ in 0..MAX_ROUNDS {
@@ -124,14 +186,15 @@ fn descend(
                 let measurement = measure(&lines);
                 visited.push(lines);
                 let sample = match measurement {
-                    Measurement::Finished(sample) => sample,
-                    Measurement::Invalid => continue,
+                    Measurement::Finished(sample) => Some(sample),
+                    Measurement::Invalid => None,
                     Measurement::Pending => return None,
                 };
-                let ratio = sample.ratio_to(&best, metric.statistic());
-                let is_kept =
-                    ratio.is_significant() && improvement(metric, &ratio) >= MIN_IMPROVEMENT;
-                if is_kept {
+                let ratio = sample
+                    .as_ref()
+                    .map(|it| it.ratio_to(&best, metric.statistic()));
+                let is_kept = ratio.is_some_and(|ratio| is_improvement(metric, &ratio));
+                if let Some(sample) = sample.filter(|_| is_kept) {
                     (kept, best) = (candidate, sample);
                 }
                 attempts.push(TuningAttempt {
@@ -145,12 +208,11 @@ fn descend(
             break;
         }
     }
-    Some(TuningReport {
-        metric,
-        attempts,
-        best_lines: kept.into_iter().flatten().collect(),
-        samples: [baseline, best],
-    })
+    Some((attempts, kept.into_iter().flatten().collect()))
+}
+
+fn is_improvement(metric: Metric, ratio: &Ratio) -> bool {
+    ratio.is_significant() && improvement(metric, ratio) >= MIN_IMPROVEMENT
 }
 
 /// Returns the relative improvement, which is negative if the metric got worse.
@@ -165,16 +227,25 @@ fn improvement(metric: Metric, ratio: &Ratio) -> f64 {
 impl TuningReport {
     /// Returns the best settings as overrides, or `None` if nothing beat the baseline.
     pub fn best_overrides(&self) -> Option<String> {
-        (!self.best_lines.is_empty()).then(|| self.best_lines.join("; "))
+        match &self.outcome {
+            TuningOutcome::Better { lines, .. } => Some(lines.join("; ")),
+            _ => None,
+        }
     }
 
     /// Describes the outcome of an attempt in the current language.
     pub fn describe(&self, attempt: &TuningAttempt) -> String {
-        let ratio = &attempt.ratio;
+        let Some(ratio) = &attempt.ratio else {
+            return t!("performance-conflicts").to_owned();
+        };
         let percent = format_change(ratio.value);
-        if !ratio.is_significant() || percent == "0" {
+        if ratio.value.is_nan() {
+            t!("performance-not-comparable").to_owned()
+        } else if !ratio.is_significant() || percent == "0" {
             t!("performance-unclear").to_owned()
-        } else if !ratio.value.is_finite() {
+        } else if !ratio.has_percentage() && attempt.is_kept {
+            t!("performance-kept-without-percentage").to_owned()
+        } else if !ratio.has_percentage() {
             t!("performance-worse").to_owned()
         } else if attempt.is_kept {
             t!("performance-kept", percent)
@@ -186,19 +257,18 @@ impl TuningReport {
     }
 
     pub(super) fn summary(&self) -> LabSummary {
-        let [baseline, best] = self
-            .samples
-            .each_ref()
-            .map(|it| it.get(self.metric.statistic()));
+        let headline = match &self.outcome {
+            TuningOutcome::Better { ratio, .. } if ratio.has_percentage() => {
+                t!("performance-better", percent = format_change(ratio.value))
+            }
+            TuningOutcome::Better { .. } => t!("performance-better-without-percentage").to_owned(),
+            TuningOutcome::NotConfirmed => t!("performance-not-confirmed").to_owned(),
+            TuningOutcome::NothingBetter => t!("performance-nothing-better").to_owned(),
+            TuningOutcome::TooFewRuns => t!("performance-too-few-runs", minimum = MIN_RUNS),
+            TuningOutcome::NotMeasured(reason) => return labels::nothing_measured(*reason),
+        };
         LabSummary {
-            headline: if self.best_lines.is_empty() {
-                t!("performance-nothing-better").to_owned()
-            } else {
-                t!(
-                    "performance-better",
-                    percent = format_change(best / baseline)
-                )
-            },
+            headline,
             details: t!("performance-how-tried").to_owned(),
         }
     }
@@ -206,15 +276,10 @@ impl TuningReport {
 
 impl ExperimentReport for TuningReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let samples = if self.best_lines.is_empty() {
-            &self.samples[..1]
-        } else {
-            &self.samples
-        };
         Some(distribution_chart(
             self.metric,
             [t!("performance-as-it-stands"), t!("performance-best")],
-            samples,
+            &self.samples,
             size,
         ))
     }
@@ -249,10 +314,38 @@ mod tests {
                 (0..100).map(|n| base + f64::from(n * 37 % 100) / 10.0),
             ))
         };
-        let report = descend(Metric::Latency, &parameters, measure).unwrap();
-        assert_eq!(report.best_lines, ["latency 2"]);
-        // No combination is tried twice, and invalid ones are left out.
-        assert_eq!(report.attempts.len(), 5, "{:?}", report.attempts);
-        assert_eq!(report.attempts.iter().filter(|it| it.is_kept).count(), 1);
+        let (attempts, lines) = descend(Metric::Latency, &parameters, measure).unwrap();
+        assert_eq!(lines, ["latency 2"]);
+        // No combination is tried twice, and invalid ones are reported.
+        assert_eq!(attempts.len(), 6, "{attempts:?}");
+        assert_eq!(attempts[5].ratio, None);
+        assert_eq!(attempts.iter().filter(|it| it.is_kept).count(), 1);
+    }
+
+    /// A source in which a faster disk halves the latency, but only for the first 100 seeds.
+    struct LuckySeeds;
+
+    impl TrialSource for LuckySeeds {
+        fn results(&mut self, _: &[Series]) -> Vec<crate::experiment::SeriesResults> {
+            Vec::new()
+        }
+
+        fn sample(&mut self, series: Series) -> Option<Sample> {
+            let is_fast = series.scenario.cluster.disk.max_us == 1_000;
+            let ms = |seed| if is_fast && seed < 100 { 10.0 } else { 20.0 };
+            Some(Sample::new(series.seeds.map(ms)))
+        }
+    }
+
+    #[test]
+    fn an_improvement_must_recur_on_fresh_seeds() {
+        let best = |seeds| {
+            let parameters = vec![SweepParameter::parse("disk 1ms,2ms").unwrap()];
+            let tuning = Tuning::new("servers 3\n", Metric::Latency, parameters, seeds).unwrap();
+            tuning.evaluate(&mut LuckySeeds).unwrap()
+        };
+        assert_eq!(best(0..50).best_overrides().unwrap(), "disk 1ms");
+        assert_eq!(best(0..100).outcome, TuningOutcome::NotConfirmed);
+        assert_eq!(best(0..3).outcome, TuningOutcome::TooFewRuns);
     }
 }

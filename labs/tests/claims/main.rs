@@ -4,5 +4,7 @@
 
 pub mod clusters;
 mod crdt;
+mod failover;
+mod performance;
 mod quorum;
 mod security;

@@ -54,8 +54,12 @@ fn target_value(event: &Event) -> String {
     input.map_or(String::new(), |input| input.value())
 }
 
-/// Renders the button that applies timeouts to the user's cluster and shows it.
+/// Renders the button that applies timeouts to the user's cluster and shows it, unless the cluster
+/// has them already.
 fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
+    if actions.is_empty() {
+        return Html::default();
+    }
     let ui = ui.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         ui.run
@@ -145,7 +149,7 @@ impl LabControls for PerformanceLab {
             });
             return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ raftworks_labs::t!("performance-use-them") }</button> };
         }
-        let Some(tuned) = self.parameters.tuned() else {
+        let Some(tuned) = self.tuned.clone() else {
             return Html::default();
         };
         html! { <button type="button" class="pill" data-does="find-better" onclick={ui.change_on_click(tuned.into_change())}>{ raftworks_labs::t!("performance-find-better") }</button> }
@@ -157,22 +161,22 @@ impl LabControls for ElectionLab {
     const BOOK_PAGE: &str = "book/failover.html";
 
     fn form(&self, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
-        html! { <div class="knobs">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self.0)) }</div> }
+        html! { <div class="knobs">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self)) }</div> }
     }
 
     fn buttons(self: &Rc<Self>, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
-        let timing = self.0.timing;
-        let (label, baseline) = match self.0.baseline {
-            None => (raftworks_labs::t!("elections-compare"), Some(timing)),
+        let timing = ElectionParameters::of(&ui.state).timing;
+        let (label, baseline) = match self.baseline {
+            None => (raftworks_labs::t!("elections-compare"), Some(self.timing)),
             Some(_) => (raftworks_labs::t!("elections-compare-no-more"), None),
         };
         let toggle_baseline =
             ui.change_on_click(ElectionParameters { timing, baseline }.into_change());
         html! {
             <>
-                { apply_timeouts_button(ui, self.actions()) }
                 <button type="button" class="plain" data-does="compare" onclick={toggle_baseline}>{ label }</button>
                 <button type="button" class="plain" data-does="figure-16" onclick={ui.change_on_click(UiChange::SwitchTab(Figure16Parameters::TAB))}>{ ReproductionLab::title() }</button>
+                { apply_timeouts_button(ui, self.actions()) }
             </>
         }
     }
@@ -182,7 +186,7 @@ impl LabControls for ElectionLab {
         let replay = {
             let (ui, evaluation) = (ui.clone(), Rc::clone(evaluation));
             Callback::from(move |seed: u64| {
-                if let Some(replay) = evaluation.report.as_ref().and_then(|it| it.replay(seed)) {
+                if let Some(replay) = evaluation.report.as_ref().map(|it| it.replay(seed)) {
                     play_crash(&ui, replay);
                 }
             })
@@ -213,10 +217,10 @@ impl LabControls for ElectionLab {
     }
 }
 
-fn timing_slider(ui: &UiContext, slider: TimingSlider, parameters: ElectionParameters) -> Html {
-    let (steps_us, timing) = (slider.steps_us(), parameters.timing);
+fn timing_slider(ui: &UiContext, slider: TimingSlider, lab: &ElectionLab) -> Html {
+    let (steps_us, timing, baseline) = (slider.steps_us(), lab.timing, lab.baseline);
     let last = steps_us.len() - 1;
-    // A link may set a value between two steps.
+    // The cluster or a link may set a value between two steps.
     let position = steps_us
         .iter()
         .position(|us| *us >= slider.value_us(timing));
@@ -224,8 +228,8 @@ fn timing_slider(ui: &UiContext, slider: TimingSlider, parameters: ElectionParam
         let position = target_value(&event).parse::<usize>().ok();
         let us = position.and_then(|position| steps_us.get(position));
         ElectionParameters {
-            timing: us.map_or(timing, |us| slider.set(timing, *us)),
-            ..parameters
+            timing: Some(us.map_or(timing, |us| slider.set(timing, *us))),
+            baseline,
         }
     });
     let value = slider.value_text(timing);
@@ -307,8 +311,9 @@ impl LabControls for TimeoutLab {
     }
 
     fn buttons(self: &Rc<Self>, ui: &UiContext, report: Option<&TimeoutReport>) -> Html {
-        let actions = report.and_then(TimeoutReport::actions);
-        actions.map_or_else(Html::default, |actions| apply_timeouts_button(ui, actions))
+        report.map_or_else(Html::default, |it| {
+            apply_timeouts_button(ui, self.actions(it))
+        })
     }
 }
 
@@ -342,12 +347,7 @@ impl LabControls for ReproductionLab {
 
 fn figure_16_row(row: &Figure16Row) -> Html {
     let cell = |(simulated, published): &(String, String)| html! { <td>{ simulated }<small>{ published }</small></td> };
-    let verdict = row.matches.map(|matches| {
-        let (symbol, label) = if matches {
-            ("\u{2713}", raftworks_labs::t!("reproduction-agrees"))
-        } else {
-            ("\u{2260}", raftworks_labs::t!("reproduction-differs"))
-        };
+    let verdict = row.verdict.map(|(symbol, label)| {
         html! { <abbr title={label} aria-label={label}>{ symbol }</abbr> }
     });
     html! { <tr key={row.name.clone()}><th scope="row">{ &row.name }</th>{ for row.quantiles.iter().map(cell) }<td>{ verdict }</td></tr> }

@@ -9,19 +9,20 @@ use std::sync::Arc;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use raftworks_labs::experiment::charts::ChartSize;
-use raftworks_labs::experiment::metric::Metric;
-use raftworks_labs::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter, sweep};
+use raftworks_labs::experiment::no_measurement::NoMeasurement;
+use raftworks_labs::experiment::variant::{
+    OverrideError, ScenarioVariant, SweepParameter, sets_seed, sweep,
+};
 use raftworks_labs::experiment::{self, Experiment, ExperimentReport};
 use raftworks_labs::failover::presets::FailoverPreset;
 use raftworks_labs::failover::reproduction::ReproductionLab;
 use raftworks_labs::performance;
 use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
-use raftworks_sim::{Action, Scenario};
 use serde_json::Value;
 
 use super::experiment_output::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
-    print_report, rounded, sample_headings, sample_record, sample_row,
+    nothing_measured, print_report, rounded, sample_headings, sample_record, sample_row,
 };
 use super::experiment_runner::{CacheArgument, MetricArgument, run_experiment};
 use crate::check::counted;
@@ -126,26 +127,26 @@ pub(super) fn override_error(option: &str, text: &str, invalid: &OverrideError) 
     parse_error(option, &overrides.replace(';', "\n"), &error)
 }
 
-/// Reads a scenario and its text, and checks that it sends requests if the metric needs them.
-pub(super) fn read_measurable(file: &Path, metric: Metric) -> Result<(Scenario, String), String> {
-    let (scenario, text) = input::scenario_with_text(file)?;
-    let mut actions = scenario
-        .steps
-        .iter()
-        .filter_map(|step| step.directive.action());
-    let sends_requests = !scenario.cluster.clients.is_empty() || actions.any(Action::is_request);
-    if metric.needs_requests() && !sends_requests {
-        return Err(with_help(
-            &format!("{} sends no requests to measure", input::name(file)),
-            "add a client, such as \"client pause 20ms\"",
-        ));
+/// Rejects overrides of the seed, which would have no effect.
+pub(super) fn reject_seed(
+    option: &str,
+    overrides: impl IntoIterator<Item = impl AsRef<str>>,
+) -> Result<(), String> {
+    if overrides.into_iter().any(|it| sets_seed(it.as_ref())) {
+        let problem = format!("{option}: setting the seed has no effect");
+        return Err(with_help(&problem, "choose the seeds with --seeds"));
     }
-    Ok((scenario, text))
+    Ok(())
 }
 
 /// Returns the variants to measure, in output order.
 fn variants(file: &Path, arguments: &BenchArguments) -> Result<Vec<ScenarioVariant>, String> {
-    let (scenario, text) = read_measurable(file, arguments.measured.metric)?;
+    let (scenario, text) = input::scenario_with_text(file)?;
+    reject_seed("--compare", &arguments.compared)?;
+    reject_seed(
+        "--sweep",
+        arguments.swept.iter().flat_map(SweepParameter::lines),
+    )?;
     match arguments.swept.len() {
         0 => {
             let baseline = ScenarioVariant {
@@ -187,8 +188,25 @@ impl PrintableReport for BenchmarkReport {
             row.extend(self.ratio_to_baseline(index).as_ref().map(format_ratio));
             rows.push(row);
         }
-        // The text output names the bottleneck of the first variant only.
-        let bottleneck = self.bottlenecks.iter().take(1).flatten();
+        let mut notes = Vec::new();
+        for (index, variant) in variants.iter().enumerate() {
+            let bottleneck = self.bottlenecks[index]
+                .as_ref()
+                .map(performance::labels::bottleneck);
+            // If it is the only one, the verdict gives the reason.
+            let failure = self.failures[index].filter(|_| variants.len() > 1);
+            let labeled = [
+                ("Bottleneck", bottleneck),
+                ("Note", self.describe_coverage(index)),
+                ("Not measured", failure.map(NoMeasurement::describe)),
+            ];
+            notes.extend(labeled.into_iter().filter_map(|(label, note)| {
+                Some(match variants.len() {
+                    1 => format!("{label}: {}", note?),
+                    _ => format!("{label} ({}): {}", variant.name, note?),
+                })
+            }));
+        }
         let (name, _) = experiment::labels::metric_labels(*metric);
         TextReport {
             title: format!(
@@ -196,9 +214,16 @@ impl PrintableReport for BenchmarkReport {
                 counted((seeds.end - seeds.start) as usize, "run")
             ),
             rows,
-            notes: bottleneck
-                .map(|it| format!("Bottleneck: {}", performance::labels::bottleneck(it)))
-                .collect(),
+            notes,
+        }
+    }
+
+    fn verdict(&self) -> Option<(bool, String)> {
+        match self.failures[..] {
+            [Some(reason)] => Some(nothing_measured(reason)),
+            _ => self
+                .measured_nothing()
+                .then(|| (false, "nothing was measured with any setting".to_owned())),
         }
     }
 
@@ -218,6 +243,9 @@ impl PrintableReport for BenchmarkReport {
             record["settings"] = variant.name.as_str().into();
             for (parameter, value) in &variant.assignments {
                 record[parameter] = value.as_str().into();
+            }
+            if self.failures.iter().any(Option::is_some) {
+                record["not_measured"] = self.failures[index].map(NoMeasurement::describe).into();
             }
             if has_bottlenecks {
                 record["bottleneck"] = bottleneck.map(|it| it.source.name()).into();

@@ -1,4 +1,4 @@
-//! Formats the report of `raftworks bench --preset`, which shows simulated leader failover times
+//! Formats the report of `raftworks bench --preset`, which shows simulated election times
 //! next to those of a published experiment.
 
 use raftworks_labs::experiment::statistics::Statistic;
@@ -29,7 +29,8 @@ impl PrintableReport for ReproductionReport {
         let mut rows = vec![headings];
         rows.extend(self.results.iter().map(|results| row(results, &statistics)));
         TextReport {
-            title: "Failover time, with published values in parentheses".to_owned(),
+            title: "Election time as the publication measured it, with its values in parentheses"
+                .to_owned(),
             rows,
             notes: Vec::new(),
         }
@@ -41,13 +42,18 @@ impl PrintableReport for ReproductionReport {
 
     /// Passes if no result differs and at least one was compared.
     fn verdict(&self) -> Option<(bool, String)> {
-        let (matched, differed) = (
-            self.count(Agreement::Matches),
-            self.count(Agreement::Differs),
+        let [matched, close, differed] = [
+            Agreement::Matches,
+            Agreement::WithinSamplingError,
+            Agreement::Differs,
+        ]
+        .map(|agreement| self.count(agreement));
+        let skipped = self.results.len() - matched - close - differed;
+        let summary = format!(
+            "{matched} matched, {close} within sampling error, {differed} differed, \
+             {skipped} not compared"
         );
-        let skipped = self.results.len() - matched - differed;
-        let summary = format!("{matched} matched, {differed} differed, {skipped} not compared");
-        Some((differed == 0 && matched > 0, summary))
+        Some((differed == 0 && matched + close > 0, summary))
     }
 }
 
@@ -79,6 +85,7 @@ fn record(results: &FailoverResults) -> Value {
 fn agreement_name(agreement: Agreement) -> &'static str {
     match agreement {
         Agreement::Matches => "matches",
+        Agreement::WithinSamplingError => "within sampling error",
         Agreement::Differs => "differs",
         Agreement::TooFewRuns => "too few runs",
         Agreement::NotPublished => "not published",

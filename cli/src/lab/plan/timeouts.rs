@@ -1,144 +1,322 @@
-//! `raftworks plan timeouts`: recommends or evaluates election timeouts for a network.
+//! `raftworks plan timeouts`: recommends election timeouts for a cluster, and compares them with
+//! the current ones.
+
+use std::path::PathBuf;
+use std::sync::Arc;
 
 use clap::Args;
-use raftworks_labs::failover::leader_crash::TimeoutRange;
+use raftworks_labs::experiment::statistics::Statistic;
+use raftworks_labs::failover::cluster::{Cluster, HEARTBEAT_RANGE_US, LATENCY_RANGE_US};
+use raftworks_labs::failover::etcd::{EtcdTimers, MAX_ELECTION_TIMEOUT_MS, MIN_HEARTBEATS};
+use raftworks_labs::failover::leader_crash::{CRASHES, TimeoutRange};
 use raftworks_labs::failover::timeout_advice::{
-    DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, SERVER_RANGE,
-    TimeoutAssessment, TimeoutSearch,
+    TimeoutAdvice, TimeoutAssessment, TimeoutReport, TimeoutSearch,
 };
-use raftworks_sim::Time;
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
+use raftworks_sim::{DelayDistribution, Scenario, Time};
 use serde_json::{Value, json};
 
-use crate::lab::experiment_output::{PrintableReport, ReportFormat, TextReport, print_report};
+use crate::diagnostic::with_help;
+use crate::input;
+use crate::lab::experiment_output::{
+    PrintableReport, ReportFormat, TextReport, print_report, sample_record,
+};
 use crate::lab::experiment_runner::{CacheArgument, run_experiment};
-use crate::lab::table::cell;
+use crate::lab::table::{cell, cells};
+use crate::output::warning;
 use crate::run::parse_duration;
+
+/// The settings that apply unless a file or an option gives others.
+const DEFAULT_SETTINGS: &str = "loss 0.1%\n";
+/// The defaults of etcd 3.5 and later, which apply in addition if an option is in etcd's terms.
+const ETCD_SETTINGS: &str = "heartbeat 100ms\noption pre-vote on\noption check-quorum on\n\
+                             option stickiness on\n";
+const DEFAULT_DISK_US: u64 = 2_000;
 
 /// Arguments of `raftworks plan timeouts`.
 #[derive(Args)]
 pub(crate) struct TimeoutArguments {
-    /// Mean round-trip time between servers, e.g. 12ms
+    /// Scenario file that describes the cluster; options override its settings
+    #[arg(required_unless_present = "round_trip")]
+    file: Option<PathBuf>,
+    /// Median round-trip time between servers, e.g. 12ms
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
-    round_trip: Time,
-    /// 99th percentile of the round-trip time [default: 4 times the mean]
+    round_trip: Option<Time>,
+    /// 99th percentile of the round-trip time [default: 4 times the median]
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     round_trip_p99: Option<Time>,
-    /// Median latency of a disk write, including fsync
-    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "2ms")]
-    disk: Time,
-    /// Heartbeat interval
-    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "50ms")]
-    heartbeat: Time,
-    /// Fraction of messages that are lost
-    #[arg(long, value_name = "FRACTION", default_value_t = 0.001, value_parser = crate::lab::parse_probability)]
-    loss: f64,
-    /// Evaluate this range instead of recommending one, e.g. 150ms..300ms
-    #[arg(long, value_name = "MIN..MAX", value_parser = parse_timeout_range)]
-    election_timeout: Option<TimeoutRange>,
-    /// Cluster size, used to estimate spurious elections
-    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u64).range(SERVER_RANGE))]
-    servers: u64,
+    /// Median latency of a disk write, including fsync [default: 2ms]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
+    disk: Option<Time>,
+    /// Heartbeat interval [default: 50ms, or 100ms for etcd]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
+    heartbeat: Option<Time>,
+    /// Heartbeat interval as etcd's flag, in ms; the advice is then in etcd's terms too
+    #[arg(long, value_name = "MS", conflicts_with = "heartbeat", value_parser = clap::value_parser!(u64).range(1..=MAX_ELECTION_TIMEOUT_MS / MIN_HEARTBEATS))]
+    heartbeat_interval: Option<u64>,
+    /// Current election timeout: a range such as 150ms..300ms, or etcd's flag in ms
+    #[arg(long, value_name = "MIN..MAX|MS", value_parser = parse_timeout)]
+    election_timeout: Option<CurrentTimeout>,
+    /// Fraction of messages that are lost [default: 0.001]
+    #[arg(long, value_name = "FRACTION", value_parser = crate::lab::parse_probability)]
+    loss: Option<f64>,
+    /// Number of voters [default: 5]
+    #[arg(long, value_name = "N", conflicts_with = "file", value_parser = clap::value_parser!(u64).range(1..=25))]
+    servers: Option<u64>,
     /// Print the results as JSON
     #[arg(long)]
     json: bool,
 }
 
-fn parse_timeout_range(text: &str) -> Result<TimeoutRange, String> {
+/// The value of `--election-timeout`.
+#[derive(Clone, Copy)]
+enum CurrentTimeout {
+    Range(TimeoutRange),
+    EtcdMs(u64),
+}
+
+fn parse_timeout(text: &str) -> Result<CurrentTimeout, String> {
+    if let Ok(ms) = text.parse() {
+        return Ok(CurrentTimeout::EtcdMs(ms));
+    }
     let range = text.split_once("..");
     let range = range.and_then(|(min, max)| Some((parse_time(min)?.0, parse_time(max)?.0)));
+    let expected = "expected a range of durations, such as 150ms..300ms, or etcd's number of \
+                    milliseconds, such as 1000";
     range
         .filter(|(min_us, max_us)| 0 < *min_us && min_us <= max_us)
-        .ok_or_else(|| "expected a range of durations, such as 150ms..300ms".to_owned())
+        .map(CurrentTimeout::Range)
+        .ok_or_else(|| expected.to_owned())
 }
 
 pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
-    let conditions = conditions(arguments)?;
-    let (label, candidates) = match arguments.election_timeout {
-        Some((min_us, _)) if min_us <= conditions.heartbeat_us => {
-            return Err("--election-timeout must be longer than --heartbeat".to_owned());
-        }
-        Some(range) => ("Evaluated", vec![range]),
-        None => ("Recommended", conditions.candidates()),
-    };
-    if candidates.is_empty() {
-        return Err("the message loss is so high that no timeout is long enough".to_owned());
+    let for_etcd = arguments.heartbeat_interval.is_some()
+        || matches!(arguments.election_timeout, Some(CurrentTimeout::EtcdMs(_)));
+    let mut cluster = cluster(arguments, for_etcd)?;
+    if for_etcd && !cluster.heartbeat_us().is_multiple_of(1_000) {
+        return Err("etcd's heartbeat interval is a whole number of milliseconds".to_owned());
+    }
+    let given = given_timeout(arguments, cluster.heartbeat_us())?;
+    if let Some(range) = given {
+        cluster = cluster.with_election_timeout(range);
+    }
+    let is_possible = cluster.has_valid_timers() && (!for_etcd || etcd_timers(&cluster).is_some());
+    if arguments.file.is_some() && !is_possible {
+        warning("the file's election timeout is not compared: the options rule it out");
     }
     let search = TimeoutSearch {
-        conditions,
-        candidates,
-        current: None,
+        has_current: is_possible && (given.is_some() || arguments.file.is_some()),
+        cluster,
+        for_etcd,
+        crashes: CRASHES,
     };
-    let assessment = run_experiment(&search, &CacheArgument::default())?.best;
-    if assessment.failover_ms.quantile(0.5).is_infinite() {
-        return Err("most simulated failovers did not complete with these settings".to_owned());
-    }
+    let report = run_experiment(&search, &CacheArgument::default())?;
     let format = ReportFormat::JsonLines.or_text_unless(arguments.json);
-    print_report(&LabeledAssessment { label, assessment }, format)
+    print_report(&TimeoutPlan { search, report }, format)
 }
 
-/// Validates the options that describe the network.
-fn conditions(arguments: &TimeoutArguments) -> Result<NetworkConditions, String> {
-    for (name, Time(us), range) in [
-        ("round-trip", arguments.round_trip, ROUND_TRIP_RANGE_US),
-        ("disk", arguments.disk, DISK_RANGE_US),
+/// Builds the cluster from the file or the defaults, and applies the options.
+fn cluster(arguments: &TimeoutArguments, for_etcd: bool) -> Result<Cluster, String> {
+    for (name, time, range) in [
+        ("round-trip", arguments.round_trip, LATENCY_RANGE_US),
+        ("disk", arguments.disk, LATENCY_RANGE_US),
         ("heartbeat", arguments.heartbeat, HEARTBEAT_RANGE_US),
     ] {
-        if !range.contains(&us) {
+        if time.is_some_and(|time| !range.contains(&time.0)) {
             let (min, max) = (DisplayMicros(*range.start()), DisplayMicros(*range.end()));
             return Err(format!("--{name}: expected a duration from {min} to {max}"));
         }
     }
-    let round_trip_us = arguments.round_trip.0;
-    let round_trip_p99_us = arguments
-        .round_trip_p99
-        .map_or(4 * round_trip_us, |it| it.0);
-    if round_trip_p99_us < round_trip_us {
-        return Err("--round-trip-p99 must not be less than --round-trip".to_owned());
+    let [round_trip_us, p99_us, mut disk_us, heartbeat_us] = [
+        arguments.round_trip,
+        arguments.round_trip_p99,
+        arguments.disk,
+        arguments.heartbeat,
+    ]
+    .map(|time| time.map(|time| time.0));
+    let mut cluster = if let Some(file) = &arguments.file {
+        read_cluster(file)?
+    } else {
+        disk_us = disk_us.or(Some(DEFAULT_DISK_US));
+        let servers = arguments.servers.unwrap_or(5);
+        let etcd = if for_etcd { ETCD_SETTINGS } else { "" };
+        let scenario = Scenario::parse(&format!("servers {servers}\n{DEFAULT_SETTINGS}{etcd}"));
+        Cluster::at_start(Arc::new(scenario.map_err(|error| error.message())?))
+    };
+    if round_trip_us.or(p99_us).is_some() {
+        let median_us = round_trip_us.unwrap_or(cluster.round_trip_us());
+        let p99_us = p99_us.unwrap_or(4 * median_us);
+        if p99_us < median_us {
+            return Err("--round-trip-p99 must not be less than the median round trip".to_owned());
+        }
+        cluster.set_round_trip(median_us, Some(p99_us));
     }
-    Ok(NetworkConditions {
-        round_trip_us,
-        round_trip_p99_us,
-        disk_us: arguments.disk.0,
-        heartbeat_us: arguments.heartbeat.0,
-        loss: arguments.loss,
-        servers: arguments.servers,
-    })
+    if let Some(us) = disk_us {
+        cluster.set_disk(us);
+    }
+    if let Some(loss) = arguments.loss {
+        cluster.set_loss((loss * 1e6).round() as u32);
+    }
+    if let Some(us) = heartbeat_us.or(arguments.heartbeat_interval.map(|ms| ms * 1_000)) {
+        cluster.set_heartbeat(us);
+    }
+    Ok(cluster)
 }
 
-/// An assessment, with a label that says whether its range was given or recommended.
-struct LabeledAssessment {
-    label: &'static str,
-    assessment: TimeoutAssessment,
+/// Reads the cluster of a scenario, and warns about the parts that are not simulated.
+fn read_cluster(file: &std::path::Path) -> Result<Cluster, String> {
+    let scenario = Arc::new(input::scenario(file)?);
+    let cluster = Cluster::at_start(Arc::clone(&scenario));
+    let omits_steps = scenario.steps.len() > cluster.scenario().steps.len();
+    if omits_steps || !scenario.cluster.clients.is_empty() || !scenario.cluster.logs.is_empty() {
+        warning(&with_help(
+            "the scenario's clients, initial logs and faults are not simulated",
+            "to compare timeouts with them, use \"raftworks tune\"",
+        ));
+    }
+    Ok(cluster)
 }
 
-impl PrintableReport for LabeledAssessment {
+/// Validates `--election-timeout` and converts it to a range.
+fn given_timeout(
+    arguments: &TimeoutArguments,
+    heartbeat_us: u64,
+) -> Result<Option<TimeoutRange>, String> {
+    match arguments.election_timeout {
+        None => Ok(None),
+        Some(CurrentTimeout::Range(_)) if arguments.heartbeat_interval.is_some() => Err(with_help(
+            "--heartbeat-interval is etcd's flag, but --election-timeout is a range",
+            "give etcd's number of milliseconds, such as 1000, or use --heartbeat",
+        )),
+        Some(CurrentTimeout::Range((min_us, _))) if min_us <= heartbeat_us => {
+            Err("--election-timeout must be longer than --heartbeat".to_owned())
+        }
+        Some(CurrentTimeout::Range(range)) => Ok(Some(range)),
+        Some(CurrentTimeout::EtcdMs(ms)) => match EtcdTimers::new(heartbeat_us / 1_000, ms) {
+            Some(timers) => Ok(Some(timers.range())),
+            None => Err(format!(
+                "--election-timeout: etcd requires at least {MIN_HEARTBEATS} heartbeat intervals \
+                 ({} ms) and at most {MAX_ELECTION_TIMEOUT_MS} ms",
+                MIN_HEARTBEATS * heartbeat_us / 1_000
+            )),
+        },
+    }
+}
+
+fn etcd_timers(cluster: &Cluster) -> Option<EtcdTimers> {
+    EtcdTimers::matching(cluster.heartbeat_us(), cluster.election_timeout())
+}
+
+fn range_of(cluster: &Cluster) -> DelayDistribution {
+    let (min_us, max_us) = cluster.election_timeout();
+    DelayDistribution::between(min_us, max_us)
+}
+
+/// A search and its result.
+struct TimeoutPlan {
+    search: TimeoutSearch,
+    report: TimeoutReport,
+}
+
+impl TimeoutPlan {
+    fn etcd_timers(&self, assessment: &TimeoutAssessment) -> Option<EtcdTimers> {
+        etcd_timers(&assessment.cluster).filter(|_| self.search.for_etcd)
+    }
+
+    /// Returns the range to switch to or to keep, with a verb that says which.
+    fn chosen(&self) -> Option<(&'static str, &TimeoutAssessment)> {
+        let report = &self.report;
+        match report.advice {
+            TimeoutAdvice::Keep => Some(("Keep", report.current.as_ref()?)),
+            _ => Some(("Recommended", report.recommended()?)),
+        }
+    }
+
+    fn record(&self, assessment: &TimeoutAssessment) -> Value {
+        let mut record = json!({
+            "election_timeout_us": assessment.cluster.election_timeout(),
+            "spurious_timeouts_per_year": assessment.spurious_per_year,
+            "failover_ms": sample_record(&assessment.failover_ms, Statistic::MEDIAN),
+        });
+        if let Some(timers) = self.etcd_timers(assessment) {
+            record["etcd"] = json!({
+                "heartbeat_interval": timers.heartbeat_interval_ms(),
+                "election_timeout": timers.election_timeout_ms(),
+            });
+        }
+        record
+    }
+}
+
+impl PrintableReport for TimeoutPlan {
     fn text(&self) -> TextReport {
-        let TimeoutAssessment {
-            election_timeout,
-            spurious_per_year,
-            failover_ms,
-        } = &self.assessment;
-        let [min_ms, max_ms] =
-            [election_timeout.0, election_timeout.1].map(|us| us.div_ceil(1_000));
-        let [p50, p99] = [0.5, 0.99].map(|fraction| cell(failover_ms.quantile(fraction)));
+        let mut rows = Vec::new();
+        for (label, it) in self.report.assessments() {
+            let mut range = range_of(&it.cluster).to_string();
+            if let Some(timers) = self.etcd_timers(it) {
+                range = format!("{} ({range})", timers.election_timeout_ms());
+            }
+            let [p50, p90, p99] = [0.5, 0.9, 0.99].map(|q| cell(it.failover_ms.quantile(q)));
+            rows.push(cells([
+                label,
+                &range,
+                &p50,
+                &p90,
+                &p99,
+                &it.spurious_text(),
+            ]));
+        }
+        if !rows.is_empty() {
+            let spurious = "Spurious timeouts per year (at most)";
+            let headings = [
+                "Setting", "Timeout", "p50 (ms)", "p90 (ms)", "p99 (ms)", spurious,
+            ];
+            rows.insert(0, cells(headings));
+        }
+        let notes = self.chosen().map_or(Vec::new(), |(verb, it)| {
+            let setting = match self.etcd_timers(it) {
+                Some(timers) => timers.to_string(),
+                None => format!("election-timeout {}", range_of(&it.cluster)),
+            };
+            vec![
+                format!("{verb}: {setting}"),
+                self.report.advice.reason().to_owned(),
+            ]
+        });
+        let cluster = &self.search.cluster;
         TextReport {
-            title: format!("{}: election-timeout {min_ms}ms..{max_ms}ms", self.label),
-            rows: Vec::new(),
-            notes: vec![
-                format!("Failover time: p50 {p50} ms, p99 {p99} ms"),
-                format!("Spurious elections: at most {spurious_per_year:.1} per year"),
-            ],
+            title: format!(
+                "Failover time with {} and a heartbeat every {}",
+                crate::check::counted(cluster.voters().len(), "voter"),
+                DisplayMicros(cluster.heartbeat_us())
+            ),
+            rows,
+            notes,
         }
     }
 
     fn records(&self) -> Vec<Value> {
-        let assessment = &self.assessment;
-        let [p50, p90, p99] = [0.5, 0.9, 0.99].map(|it| assessment.failover_ms.quantile(it));
+        let report = &self.report;
+        let advice = match report.advice {
+            TimeoutAdvice::Use => "use",
+            TimeoutAdvice::FewerSpuriousTimeouts => "fewer-spurious-timeouts",
+            TimeoutAdvice::FasterFailover => "faster-failover",
+            TimeoutAdvice::Keep => "keep",
+            TimeoutAdvice::NoQuorumAfterCrash
+            | TimeoutAdvice::Unreliable
+            | TimeoutAdvice::NoFailover => "none",
+        };
         vec![json!({
-            "election_timeout_us": assessment.election_timeout,
-            "spurious_elections_per_year": assessment.spurious_per_year,
-            "failover_ms": { "p50": p50, "p90": p90, "p99": p99 },
+            "advice": advice,
+            "reason": report.advice.reason(),
+            "recommended": report.recommended().map(|it| self.record(it)),
+            "current": report.current.as_ref().map(|it| self.record(it)),
         })]
+    }
+
+    fn verdict(&self) -> Option<(bool, String)> {
+        let reason = self.report.advice.reason();
+        let summary = format!("no election timeout can be recommended. {reason}");
+        self.chosen().is_none().then_some((false, summary))
     }
 }

@@ -1,10 +1,12 @@
 //! SVG charts of measurements. The same markup is shown in the playground and saved to files.
 
+mod bars;
 mod cdf;
 mod heatmap;
 mod scale;
 mod sweep;
 
+pub use bars::{Bar, with_bars};
 pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
 pub use heatmap::heatmap;
 use raftworks_view::cluster::export_style;

@@ -1,8 +1,8 @@
 //! The election lab, which charts how the time to replace a crashed leader depends on timeouts,
 //! network and disks.
 //!
-//! The curve for the current settings is drawn next to a baseline that the user pinned, or else
-//! next to two curves from Figure 16 of the Raft paper.
+//! The lab starts from the user's cluster. Once a slider has moved, the new curve is drawn next to
+//! the cluster's own, or next to a baseline that the user pinned.
 
 mod parameters;
 mod replay;
@@ -12,65 +12,90 @@ use raftworks_sim::{Action, Run};
 use raftworks_view::i18n;
 pub use replay::{CrashMarker, CrashReplay};
 
-use super::leader_crash::{ElectionTiming, FailoverCase, FailoverResults};
-use super::presets::FailoverPreset;
-use super::set_timeouts;
+use super::cluster::Cluster;
+use super::leader_crash::{CRASHES, ElectionTiming};
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::CsvWriter;
-use crate::experiment::statistics::{Statistic, percent_change};
+use crate::experiment::statistics::{Sample, Statistic, percent_change};
 use crate::experiment::{
-    Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
+    Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, Probe, Series,
+    TrialProgress, TrialSource,
 };
 use crate::t;
 
 /// The ticks of the time axis. They are fixed, so that moving a slider visibly moves the curve.
 const TICKS_MS: [f64; 7] = [10.0, 30.0, 100.0, 300.0, 1_000.0, 3_000.0, 10_000.0];
-/// The timeout ranges of the second and third curve of Figure 16.
-const REFERENCE_RANGES_MS: [(u64, u64); 2] = [(150, 151), (150, 155)];
-/// The chart width below which only two curves fit, in CSS pixels.
-const NARROW_WIDTH: f64 = 480.0;
 
 /// The experiment of the election lab.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct ElectionLab(pub ElectionParameters);
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ElectionLab {
+    /// The timing that the sliders show.
+    pub timing: ElectionTiming,
+    /// An earlier timing that the user pinned for comparison.
+    pub baseline: Option<ElectionTiming>,
+    /// The user's cluster.
+    running: Cluster,
+    /// The scenario that the command reads.
+    text: String,
+}
 
 /// The results of the election lab so far.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ElectionReport {
-    parameters: ElectionParameters,
-    /// The results of the user's timing.
-    current: FailoverResults,
-    /// The results of the baseline, or else of the two curves of Figure 16.
-    references: Vec<FailoverResults>,
+    /// The results of the timing that the sliders show.
+    current: ElectionCurve,
+    /// The results of the baseline, or else of the cluster's own timing if it differs.
+    reference: Option<ElectionCurve>,
+    has_baseline: bool,
+}
+
+/// The failover times with one timing.
+#[derive(Clone, PartialEq, Debug)]
+struct ElectionCurve {
+    cluster: Cluster,
+    /// Whether the cluster is the user's, unchanged.
+    is_running: bool,
+    times_ms: Sample,
+    /// The seed of each finished run, by its index in `times_ms`.
+    seeds: Vec<u64>,
 }
 
 impl ElectionLab {
-    /// Returns the actions that give a running cluster the selected election timeouts.
+    /// Returns the actions that give the user's cluster the simulated timers.
     pub fn actions(&self) -> Vec<Action> {
-        let range = self.0.timing.election_timeout;
-        // With three heartbeats per timeout, two of them may be lost.
-        set_timeouts(range, range.0 / 3)
+        let simulated = self.timing.apply_to(&self.running);
+        self.running.switch_timers_to(&simulated)
+    }
+}
+
+impl ElectionTiming {
+    /// Returns the timing of a cluster.
+    pub fn of(cluster: &Cluster) -> ElectionTiming {
+        ElectionTiming {
+            election_timeout: cluster.election_timeout(),
+            round_trip_us: cluster.round_trip_us(),
+            disk_us: cluster.disk_us(),
+        }
     }
 
-    fn cases(&self) -> Vec<FailoverCase> {
-        let case = |timing: ElectionTiming| timing.case(timing.paper_heartbeat_us());
-        let mut cases = vec![case(self.0.timing)];
-        if let Some(baseline) = self.0.baseline {
-            cases.push(case(baseline));
-            return cases;
+    /// Changes only the parts of a cluster in which its timing differs from this one.
+    fn apply_to(self, cluster: &Cluster) -> Cluster {
+        let (own, mut cluster) = (ElectionTiming::of(cluster), cluster.clone());
+        if self.round_trip_us != own.round_trip_us {
+            cluster.set_round_trip(self.round_trip_us, None);
         }
-        let figure_16 = FailoverPreset::Figure16.cases().into_iter().skip(1);
-        for ((min_ms, max_ms), paper) in REFERENCE_RANGES_MS.into_iter().zip(figure_16) {
-            let timing = ElectionTiming {
-                election_timeout: (min_ms * 1_000, max_ms * 1_000),
-                ..ElectionTiming::PAPER
-            };
-            cases.push(FailoverCase {
-                published: paper.published,
-                ..case(timing)
-            });
+        if self.disk_us != own.disk_us {
+            cluster.set_disk(self.disk_us);
         }
-        cases
+        if self.election_timeout == own.election_timeout {
+            return cluster;
+        }
+        if self.election_timeout.0 < own.election_timeout.0 {
+            // Keep at least three heartbeats per timeout.
+            let heartbeat_us = (self.election_timeout.0 / 3).max(1);
+            cluster.set_heartbeat(cluster.heartbeat_us().min(heartbeat_us));
+        }
+        cluster.with_election_timeout(self.election_timeout)
     }
 }
 
@@ -80,11 +105,26 @@ impl Experiment for ElectionLab {
     const USES_PARTIAL_SERIES: bool = true;
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<ElectionReport> {
-        let mut results = FailoverResults::request(self.cases(), None, trials)?.into_iter();
+        let own = Some(ElectionTiming::of(&self.running)).filter(|own| *own != self.timing);
+        let timings = std::iter::once(self.timing).chain(self.baseline.or(own));
+        let clusters: Vec<Cluster> = timings.map(|it| it.apply_to(&self.running)).collect();
+        let series = clusters
+            .iter()
+            .map(|it| it.series(Probe::LeaderCrash, 0..CRASHES));
+        let results = trials.results(&series.collect::<Vec<Series>>());
+        let mut curves = clusters
+            .into_iter()
+            .zip(&results)
+            .map(|(cluster, results)| ElectionCurve {
+                is_running: cluster == self.running,
+                cluster,
+                times_ms: Sample::from_runs(results.trials().map(|(_, ms)| ms.iter().copied())),
+                seeds: results.trials().map(|(seed, _)| seed).collect(),
+            });
         Some(ElectionReport {
-            parameters: self.0,
-            current: results.next()?,
-            references: results.collect(),
+            current: curves.next()?,
+            reference: curves.next(),
+            has_baseline: self.baseline.is_some(),
         })
     }
 }
@@ -94,8 +134,15 @@ impl MeasuringLab for ElectionLab {
 
     const FILE_STEM: &str = "elections";
 
-    fn new(parameters: &ElectionParameters, _: &Run) -> ElectionLab {
-        ElectionLab(*parameters)
+    fn new(parameters: &ElectionParameters, run: &Run) -> ElectionLab {
+        let running = Cluster::of(run.world());
+        let timing = parameters.timing.unwrap_or(ElectionTiming::of(&running));
+        ElectionLab {
+            timing,
+            baseline: parameters.baseline,
+            text: timing.apply_to(&running).scenario().to_string(),
+            running,
+        }
     }
 
     fn title() -> &'static str {
@@ -103,32 +150,45 @@ impl MeasuringLab for ElectionLab {
     }
 
     fn summary(&self, report: Option<&ElectionReport>) -> LabSummary {
-        let comparison = report.and_then(ElectionReport::comparison);
+        let details = report.and_then(|it| it.failure().or_else(|| it.comparison()));
         LabSummary {
             headline: report.map(ElectionReport::headline).unwrap_or_default(),
-            details: comparison.unwrap_or_else(|| t!("elections-chance").to_owned()),
+            details: details.unwrap_or_else(|| t!("elections-chance").to_owned()),
         }
     }
 
-    /// Counts only the runs of the user's timing.
+    /// Counts only the runs of the timing that the sliders show.
     fn status(&self, report: Option<&ElectionReport>, _: TrialProgress) -> LabStatus {
         let runs = report.map_or(0, |it| it.current.seeds.len());
         LabStatus {
-            text: t!("elections-crashes", runs),
-            is_finished: report.is_some_and(|it| it.current.is_complete),
+            text: t!("elections-runs", runs),
+            is_finished: report.is_some_and(|it| it.current.is_complete()),
         }
     }
 
     fn command(&self) -> String {
-        let timing = self.0.timing;
-        let (min_us, max_us) = timing.election_timeout;
-        format!(
-            "raftworks plan timeouts --round-trip {}us --disk {}us --heartbeat {}us \
-             --election-timeout {min_us}us..{max_us}us",
-            timing.round_trip_us,
-            timing.disk_us,
-            timing.paper_heartbeat_us()
-        )
+        format!("raftworks plan timeouts {}.raft", Self::FILE_STEM)
+    }
+
+    fn scenario_text(&self) -> Option<&str> {
+        Some(&self.text)
+    }
+}
+
+impl ElectionCurve {
+    fn is_complete(&self) -> bool {
+        self.seeds.len() as u64 == CRASHES
+    }
+
+    /// Returns the curve with the name `label`, unless it is that of the user's own cluster.
+    fn named(&self, label: &str) -> CdfCurve<'_> {
+        let label = if self.is_running {
+            t!("elections-yours-now")
+        } else {
+            label
+        };
+        let range = self.cluster.settings.election_timeout;
+        CdfCurve::new(format!("{label}: {range}"), &self.times_ms)
     }
 }
 
@@ -139,14 +199,31 @@ impl ElectionReport {
         }
         match format_failover(self.current.times_ms.quantile(0.5)) {
             Some(median) => t!("elections-half", median),
-            None => t!("experiment-half-never").to_owned(),
+            None => t!("elections-mostly-incomplete").to_owned(),
         }
+    }
+
+    /// Explains why most runs have no failover time, if that is so.
+    fn failure(&self) -> Option<String> {
+        let ElectionCurve {
+            cluster, times_ms, ..
+        } = &self.current;
+        times_ms.quantile(0.5).is_infinite().then(|| {
+            if cluster.has_quorum_without_leader() {
+                t!(
+                    "elections-incomplete",
+                    time = i18n::duration(cluster.scenario().until.0)
+                )
+            } else {
+                t!("timeouts-reason-no-quorum").to_owned()
+            }
+        })
     }
 
     /// Compares the median with that of the baseline, once both are complete.
     fn comparison(&self) -> Option<String> {
-        let (baseline_timing, baseline) = self.parameters.baseline.zip(self.references.first())?;
-        if !self.current.is_complete || !baseline.is_complete {
+        let baseline = self.reference.as_ref().filter(|_| self.has_baseline)?;
+        if !self.current.is_complete() || !baseline.is_complete() {
             return None;
         }
         let ratio = self
@@ -155,59 +232,32 @@ impl ElectionReport {
             .ratio_to(&baseline.times_ms, Statistic::MEDIAN);
         let percent = i18n::decimal(percent_change(ratio.value), 0);
         let risks_spurious_elections =
-            self.parameters.timing.election_timeout.0 < baseline_timing.election_timeout.0;
+            self.current.cluster.election_timeout().0 < baseline.cluster.election_timeout().0;
         Some(match ratio.value {
-            _ if !ratio.is_significant() => t!("elections-same").to_owned(),
+            _ if !ratio.is_significant() || percent == "0" => t!("elections-same").to_owned(),
+            _ if !ratio.has_percentage() => t!("elections-incomplete-before").to_owned(),
             ..1.0 if risks_spurious_elections => {
                 [&t!("elections-less", percent), " ", t!("elections-hasty")].concat()
             }
             ..1.0 => t!("elections-less", percent),
-            value if value.is_finite() => t!("elections-more-time", percent),
-            _ => t!("experiment-half-never").to_owned(),
+            _ => t!("elections-more-time", percent),
         })
     }
 
     fn curves(&self) -> Vec<CdfCurve<'_>> {
-        let results = std::iter::once(&self.current).chain(&self.references);
-        let names: Vec<String> = if self.parameters.baseline.is_some() {
-            let roles = [t!("elections-yours-now"), t!("elections-before")]
-                .into_iter()
-                .zip(results.clone());
-            roles
-                .map(|(role, it)| format!("{role}: {}", it.case.name))
-                .collect()
-        } else {
-            let ranges = REFERENCE_RANGES_MS.map(|(min_ms, max_ms)| {
-                t!(
-                    "elections-from-to",
-                    duration = min_ms,
-                    other_duration = i18n::duration(max_ms * 1_000)
-                )
-            });
-            std::iter::once(t!("elections-yours-now").to_owned())
-                .chain(ranges)
-                .collect()
-        };
-        results
-            .zip(names)
-            .map(|(it, name)| it.curve(name))
-            .collect()
+        let reference = self
+            .reference
+            .iter()
+            .map(|it| it.named(t!("elections-before")));
+        let current = self.current.named(t!("elections-selected"));
+        std::iter::once(current).chain(reference).collect()
     }
 }
 
 impl ExperimentReport for ElectionReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let mut curves = self.curves();
-        if size.0 < NARROW_WIDTH {
-            curves.truncate(2);
-        }
-        Some(cdf_chart(
-            t!("elections-over-after"),
-            t!("elections-paper"),
-            &curves,
-            &time_scale(),
-            size,
-        ))
+        let title = t!("experiment-measures-without-leader.description");
+        Some(cdf_chart(title, "", &self.curves(), &time_scale(), size))
     }
 
     /// Writes a row for each percentile and a column for each curve.
@@ -234,7 +284,7 @@ fn time_scale() -> AxisScale {
     AxisScale::logarithmic(&TICKS_MS, AxisUnit::Milliseconds)
 }
 
-/// Formats a failover time, or returns `None` if no leader was elected.
+/// Formats a failover time, or returns `None` if the failover did not complete.
 fn format_failover(ms: f64) -> Option<String> {
     ms.is_finite()
         .then(|| i18n::duration((ms * 1_000.0) as u64))
@@ -242,75 +292,91 @@ fn format_failover(ms: f64) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_sim::Scenario;
+
     use super::*;
     use crate::experiment::{Runner, report_of};
+    use crate::failover::timeout_lab::{ConditionField, TimeoutLab, TimeoutParameters};
+    use crate::run_of;
 
     const SIZE: ChartSize = (800.0, 600.0);
+    const CLUSTER: &str = "servers 3\nlatency 1ms..2ms\n";
 
-    fn compared_with_paper(timing: ElectionTiming) -> ElectionLab {
-        let baseline = Some(ElectionTiming::PAPER);
-        ElectionLab(ElectionParameters { timing, baseline })
+    pub(super) fn unchanged() -> ElectionLab {
+        ElectionLab::new(&ElectionParameters::default(), &run_of(CLUSTER, 0))
+    }
+
+    /// Pins the cluster's own timing, and then moves a slider.
+    fn compared(slider: TimingSlider, us: u64) -> ElectionLab {
+        let own = unchanged().timing;
+        let parameters = ElectionParameters {
+            timing: Some(slider.set(own, us)),
+            baseline: Some(own),
+        };
+        ElectionLab::new(&parameters, &run_of(CLUSTER, 0))
     }
 
     #[test]
     fn every_slider_position_gives_a_valid_scenario() {
         for slider in TimingSlider::ALL {
             for &us in slider.steps_us() {
-                let timing = slider.set(ElectionTiming::PAPER, us);
-                assert_eq!(slider.value_us(timing), us);
-                let lab = compared_with_paper(timing);
-                assert!(lab.cases()[0].series(None).is_ok(), "{slider:?} {us}");
-                assert_eq!(lab.actions().len(), 2);
+                let lab = compared(slider, us);
+                assert_eq!(slider.value_us(lab.timing), us);
+                assert!(Scenario::parse(&lab.text).is_ok(), "{slider:?} {us}");
             }
-            let default_us = slider.value_us(ElectionTiming::PAPER);
-            assert!(slider.steps_us().contains(&default_us), "{slider:?}");
         }
     }
 
     #[test]
-    fn the_report_is_empty_at_first_and_then_shows_the_published_values() {
-        let lab = ElectionLab::default();
-        let mut runner = Runner::new(lab.into());
+    fn both_failover_labs_report_the_same_numbers_for_the_users_cluster() {
+        let lab = unchanged();
+        let mut runner = Runner::new(lab.clone().into());
         let report = runner.evaluation().report.clone().unwrap();
         assert!(report.is_empty() && report.headline().is_empty());
         let report = runner.run_to_completion().report.clone().unwrap();
         let status = lab.status(Some(&report), runner.progress());
         assert_eq!(
             (status.text.as_str(), status.is_finished),
-            ("1000 crashes", true)
+            ("1000 runs", true)
         );
         assert!(report.headline().starts_with("Half of the time"));
-        let drawing = report.chart(SIZE).unwrap().drawing;
-        assert_eq!(drawing.matches("class=\"dot\"").count(), 6);
-        assert!(
-            !drawing.contains("NaN") && !drawing.contains("inf"),
-            "{drawing}"
-        );
+        assert_eq!(lab.actions(), []);
+
+        let other = TimeoutLab::new(&TimeoutParameters::default(), &run_of(CLUSTER, 0));
+        assert_eq!(other.value(ConditionField::RoundTrip), "3ms");
+        assert_eq!(lab.timing.round_trip_us, 3_000);
+        let current = report_of::<TimeoutLab>(other).unwrap().current.unwrap();
+        assert_eq!(current.failover_ms, report.current.times_ms);
     }
 
     #[test]
     fn a_timing_is_compared_with_the_baseline() {
-        let lab = compared_with_paper(ElectionTiming::PAPER);
-        let unchanged = report_of::<ElectionLab>(lab).unwrap();
-        assert_eq!(unchanged.comparison().unwrap(), t!("elections-same"));
-        assert!(
-            lab.command()
-                .contains("--election-timeout 150000us..300000us")
-        );
-        let timing = TimingSlider::MinTimeout.set(ElectionTiming::PAPER, 50_000);
-        let report = report_of::<ElectionLab>(compared_with_paper(timing)).unwrap();
+        let same = report_of::<ElectionLab>(compared(TimingSlider::MinTimeout, 150_000)).unwrap();
+        assert_eq!(same.comparison().unwrap(), t!("elections-same"));
+        let lab = compared(TimingSlider::MinTimeout, 50_000);
+        assert_eq!(lab.actions().len(), 2);
+        let report = report_of::<ElectionLab>(lab).unwrap();
         let comparison = report.comparison().unwrap();
         assert!(comparison.contains(" % shorter") && comparison.ends_with(t!("elections-hasty")));
         let drawing = report.chart(SIZE).unwrap().drawing;
         assert_eq!(drawing.matches("class=\"curve").count(), 2);
+        assert!(!drawing.contains("NaN") && !drawing.contains("inf"));
         let csv = report.to_csv();
-        assert!(csv.starts_with("%,yours: 50ms..200ms,before: 150ms..300ms\n1,"));
+        assert!(csv.starts_with("%,selected: 50ms..200ms,yours: 150ms..300ms\n1,"));
         assert_eq!(csv.lines().count(), 101);
     }
 
     #[test]
+    fn a_cluster_that_cannot_fail_over_gets_an_explanation() {
+        let lab = ElectionLab::new(&ElectionParameters::default(), &run_of("servers 1\n", 0));
+        let summary = lab.summary(report_of::<ElectionLab>(lab.clone()).as_ref());
+        assert_eq!(summary.headline, t!("elections-mostly-incomplete"));
+        assert_eq!(summary.details, t!("timeouts-reason-no-quorum"));
+    }
+
+    #[test]
     fn lost_and_reordered_batches_do_not_change_the_report() {
-        let mut runner = Runner::new(ElectionLab::default().into());
+        let mut runner = Runner::new(unchanged().into());
         while let Some(first) = runner.next_batch(30) {
             let [_lost, third] = [(); 2].map(|()| runner.next_batch(30));
             for batch in third.into_iter().chain([first]) {
@@ -319,19 +385,12 @@ mod tests {
         }
         assert_eq!(
             runner.evaluation().report,
-            report_of::<ElectionLab>(ElectionLab::default())
+            report_of::<ElectionLab>(unchanged())
         );
         // Cached trials are not run again.
-        runner.set_experiment(compared_with_paper(ElectionTiming::PAPER).into());
+        runner.set_experiment(compared(TimingSlider::MinTimeout, 150_000).into());
         assert_eq!(runner.next_batch(1), None);
-        assert!(
-            runner
-                .evaluation()
-                .report
-                .as_ref()
-                .unwrap()
-                .current
-                .is_complete
-        );
+        let evaluation = runner.evaluation();
+        assert!(evaluation.report.as_ref().unwrap().current.is_complete());
     }
 }

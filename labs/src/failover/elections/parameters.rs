@@ -1,12 +1,15 @@
 //! The settings of the election lab, a page that charts how long it takes to replace a crashed
 //! leader. The user changes the settings with sliders, and they are stored in the page's URL.
 
+use std::ops::RangeInclusive;
+
 use raftworks_sim::scenario::{DisplayMicros, parse_time};
 use raftworks_sim::{DelayDistribution, World};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 use raftworks_view::i18n;
 
+use crate::failover::cluster::{Cluster, LATENCY_RANGE_US, MAX_TIME_US};
 use crate::failover::leader_crash::ElectionTiming;
 use crate::parameters::{InvalidValue, LabParameters, MAIN_PARAM, parse_parameter};
 use crate::t;
@@ -15,40 +18,29 @@ use crate::t;
 const BASELINE_PARAM: &str = "before";
 
 /// The inputs of the election lab.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ElectionParameters {
-    /// The timing that the sliders show.
-    pub timing: ElectionTiming,
+    /// The timing that the user has set, or `None` for that of their cluster.
+    pub timing: Option<ElectionTiming>,
     /// An earlier timing that the user pinned for comparison.
     pub baseline: Option<ElectionTiming>,
-}
-
-impl Default for ElectionParameters {
-    fn default() -> ElectionParameters {
-        ElectionParameters {
-            timing: ElectionTiming::PAPER,
-            baseline: None,
-        }
-    }
 }
 
 impl LabParameters for ElectionParameters {
     const TAB: Tab = Tab::Lab("elections");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        let mut query = vec![(MAIN_PARAM, format_timing(self.timing))];
-        query.extend(
-            self.baseline
-                .map(|timing| (BASELINE_PARAM, format_timing(timing))),
-        );
-        query
+        let timings = [(MAIN_PARAM, self.timing), (BASELINE_PARAM, self.baseline)].into_iter();
+        timings
+            .filter_map(|(name, timing)| Some((name, format_timing(timing?))))
+            .collect()
     }
 
-    fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+    fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError> {
+        let own = ElectionTiming::of(&Cluster::of(world));
         Ok(Some(ElectionParameters {
-            timing: parse_parameter(query, MAIN_PARAM, parse_timing)?
-                .unwrap_or(ElectionTiming::PAPER),
-            baseline: parse_parameter(query, BASELINE_PARAM, parse_timing)?,
+            timing: parse_parameter(query, MAIN_PARAM, |text| parse_timing(text, own))?,
+            baseline: parse_parameter(query, BASELINE_PARAM, |text| parse_timing(text, own))?,
         }))
     }
 }
@@ -89,7 +81,7 @@ impl TimingSlider {
             TimingSlider::RoundTrip => &[
                 100, 250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 70_000, 150_000,
             ],
-            TimingSlider::Disk => &[50, 200, 500, 1_000, 2_780, 5_000, 10_000, 20_000],
+            TimingSlider::Disk => &[50, 200, 500, 1_000, 2_500, 5_000, 10_000, 20_000],
         }
     }
 
@@ -114,6 +106,7 @@ impl TimingSlider {
             TimingSlider::RoundTrip => timing.round_trip_us = us,
             TimingSlider::Disk => timing.disk_us = us,
         }
+        timing.election_timeout.1 = timing.election_timeout.1.min(MAX_TIME_US);
         timing
     }
 
@@ -134,15 +127,15 @@ impl TimingSlider {
             _ => self.value_us(timing),
         })
     }
+}
 
-    /// Parses a time within the slider's range, shifted up by `offset_us`.
-    fn parse(self, text: &str, offset_us: u64) -> Result<u64, InvalidValue<'_>> {
-        let steps = self.steps_us();
-        let [min, max] = [steps.first(), steps.last()].map(|us| offset_us + us.unwrap_or(&0));
-        let us = parse_time(text).map(|time| time.0);
-        us.filter(|us| (min..=max).contains(us))
-            .ok_or((text, ExpectedValue::TimeBetween(min, max)))
-    }
+/// Parses a time. A cluster's own values may lie beyond the ends of the sliders.
+fn parse_us(text: &str, range: RangeInclusive<u64>) -> Result<u64, InvalidValue<'_>> {
+    let us = parse_time(text).map(|time| time.0);
+    us.filter(|us| range.contains(us)).ok_or((
+        text,
+        ExpectedValue::TimeBetween(*range.start(), *range.end()),
+    ))
 }
 
 fn format_timing(timing: ElectionTiming) -> String {
@@ -155,20 +148,22 @@ fn format_timing(timing: ElectionTiming) -> String {
     )
 }
 
-/// Parses the output of [`format_timing`]. Omitted settings default to the paper's.
-fn parse_timing(text: &str) -> Result<ElectionTiming, InvalidValue<'_>> {
-    let mut timing = ElectionTiming::PAPER;
+/// Parses the output of [`format_timing`]. Omitted settings keep their values in `timing`.
+fn parse_timing(
+    text: &str,
+    mut timing: ElectionTiming,
+) -> Result<ElectionTiming, InvalidValue<'_>> {
     let mut words = text.split_whitespace();
     while let Some(name) = words.next() {
         let value = words.next().unwrap_or_default();
         match name {
             "election-timeout" => {
-                let (min, max) = value.split_once("..").unwrap_or((value, ""));
-                let min_us = TimingSlider::MinTimeout.parse(min, 0)?;
-                timing.election_timeout = (min_us, TimingSlider::TimeoutSpread.parse(max, min_us)?);
+                let (min, max) = value.split_once("..").unwrap_or((value, value));
+                let min_us = parse_us(min, 1_000..=MAX_TIME_US)?;
+                timing.election_timeout = (min_us, parse_us(max, min_us..=MAX_TIME_US)?);
             }
-            "round-trip" => timing.round_trip_us = TimingSlider::RoundTrip.parse(value, 0)?,
-            "disk" => timing.disk_us = TimingSlider::Disk.parse(value, 0)?,
+            "round-trip" => timing.round_trip_us = parse_us(value, LATENCY_RANGE_US)?,
+            "disk" => timing.disk_us = parse_us(value, LATENCY_RANGE_US)?,
             _ => {
                 return Err((
                     name,
@@ -188,6 +183,7 @@ mod tests {
     fn a_timing_round_trips_and_invalid_parts_are_named() {
         let timing = TimingSlider::MinTimeout.set(ElectionTiming::PAPER, 50_000);
         let text = format_timing(timing);
+        let parse_timing = |text| parse_timing(text, ElectionTiming::PAPER);
         assert_eq!(
             text,
             "election-timeout 50ms..200ms round-trip 250us disk 2780us"
@@ -198,7 +194,6 @@ mod tests {
             ("disk", ""),
             ("disk 1h", "1h"),
             ("round-trip 0ms", "0ms"),
-            ("election-timeout 150ms", ""),
             ("election-timeout 300ms..150ms", "150ms"),
             ("election-timeout 1us..2us", "1us"),
             ("heartbeat 5ms", "heartbeat"),

@@ -1,11 +1,16 @@
 //! Lets the user click a point on the chart of failover times and replay the simulated leader crash
 //! that produced it.
 
-use raftworks_sim::{Scenario, Time};
+use std::sync::Arc;
+
+use raftworks_sim::{Action, Scenario, Selector, Time};
+use raftworks_view::i18n;
 use raftworks_view::markup::svg::Point;
 
 use super::{ElectionReport, format_failover, time_scale};
 use crate::experiment::charts::{CdfPlot, ChartSize};
+use crate::experiment::idle_cluster::crash_leader;
+use crate::failover::cluster::step_at;
 use crate::t;
 
 /// The quantiles that get a marker: the median and the maximum.
@@ -27,7 +32,7 @@ pub struct CrashMarker {
 pub struct CrashReplay {
     /// The scenario, with its seed and title set.
     pub scenario: Scenario,
-    /// The time from which the failover was measured.
+    /// The time of the crash, or zero if there never was a leader to crash.
     pub crash_time: Time,
 }
 
@@ -54,18 +59,19 @@ impl ElectionReport {
     }
 
     /// Prepares the run with this seed for playback.
-    pub fn replay(&self, seed: u64) -> Option<CrashReplay> {
-        let case = &self.current.case;
-        let series = case.series(None).ok()?;
-        let failover_ms = *series.probe.run(&series.scenario, seed).first()?;
-        let title = format_failover(failover_ms).map(|time| t!("elections-without", time));
-        let mut scenario = Scenario::clone(&series.scenario);
+    pub fn replay(&self, seed: u64) -> CrashReplay {
+        let mut scenario = self.current.cluster.scenario();
+        let crash = crash_leader(&Arc::new(scenario.clone()), seed);
+        let failover_us = crash.and_then(|crash| crash.failover_us);
+        let title = failover_us.map(|us| t!("elections-without", time = i18n::duration(us)));
         scenario.seed = seed;
         scenario.title = title.unwrap_or_else(|| t!("elections-without-end").to_owned());
-        Some(CrashReplay {
+        let steps = crash.map(|it| step_at(it.time, Action::Crash(Selector::Server(it.leader))));
+        scenario.steps.extend(steps);
+        CrashReplay {
             scenario,
-            crash_time: case.crash_time(seed),
-        })
+            crash_time: crash.map_or(Time(0), |crash| crash.time),
+        }
     }
 
     fn nearest_seed(&self, failover_ms: f64) -> Option<u64> {
@@ -76,19 +82,18 @@ impl ElectionReport {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
-    use raftworks_sim::Run;
+    use raftworks_sim::{Host, Run};
 
     use super::*;
     use crate::experiment::{Runner, report_of};
     use crate::failover::elections::ElectionLab;
+    use crate::failover::elections::tests::unchanged;
 
     const SIZE: ChartSize = (800.0, 600.0);
 
     #[test]
     fn markers_refer_to_finished_runs_only() {
-        let mut runner = Runner::new(ElectionLab::default().into());
+        let mut runner = Runner::new(unchanged().into());
         let markers = |runner: &mut Runner<ElectionLab>| {
             runner.evaluation().report.as_ref().unwrap().markers(SIZE)
         };
@@ -102,7 +107,7 @@ mod tests {
 
     #[test]
     fn a_replay_takes_as_long_as_was_measured() {
-        let report = report_of::<ElectionLab>(ElectionLab::default()).unwrap();
+        let report = report_of::<ElectionLab>(unchanged()).unwrap();
         let markers = report.markers(SIZE);
         let [median, longest] = &markers[..] else {
             panic!("{markers:?}");
@@ -113,13 +118,16 @@ mod tests {
         let CrashReplay {
             scenario,
             crash_time,
-        } = report.replay(longest.seed).unwrap();
-        let failover_us = (report.current.times_ms.quantile(1.0) * 1_000.0) as u64;
+        } = report.replay(longest.seed);
+        let failover_us = (report.current.times_ms.quantile(1.0) * 1_000.0).round() as u64;
         let seed = scenario.seed;
         let mut run = Run::new(Arc::new(scenario), seed);
         run.seek_time(crash_time);
-        assert!(run.world().leader().is_none() && !run.world().hosts()[0].is_up());
-        run.seek_time(crash_time.after_us(failover_us + 1_000));
-        assert!(run.world().leader().is_some());
+        assert!(run.world().leader().is_none());
+        let committed = |run: &Run| run.world().hosts().iter().map(Host::committed).max();
+        run.seek_time(crash_time.after_us(failover_us - 1));
+        let before = committed(&run);
+        run.seek_time(crash_time.after_us(failover_us));
+        assert!(committed(&run) > before);
     }
 }

@@ -205,42 +205,43 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "elections")?;
     open_lab(browser, "How long without a leader?")?;
-    // Simulate 1,000 leader crashes with the paper's timeouts, and later with a narrow timeout
+    // Simulate 1,000 leader crashes in the default cluster, and later with a wider timeout
     // range.
     let median = "const it = /within ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
     let wide = browser.wait("all trials to finish", median)?;
     let wide = wide.as_f64().unwrap_or_default();
     check(
-        &format!("the median failover time is 150 to 200 ms (measured: {wide} ms)"),
-        (150.0..200.0).contains(&wide),
+        &format!("the median failover time is 180 to 260 ms (measured: {wide} ms)"),
+        (180.0..260.0).contains(&wide),
     )?;
     let curves = |count: u32| {
         let shown = format!("return document.querySelectorAll('.chart .curve').length === {count}");
         browser.wait(&format!("{count} curves"), &shown).map(drop)
     };
-    curves(3)?;
+    curves(1)?;
     // Keep the current curve for comparison with the next one.
     browser.click("[data-does=compare]")?;
     curves(2)?;
-    browser.run("const it = document.querySelectorAll('.knob input')[1]; it.value = 1; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
+    browser.run("const it = document.querySelectorAll('.knob input')[1]; it.value = 9; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
     browser.wait(
         "a longer median failover time",
         &median.replace(
             "return runs && it &&",
-            "return runs && it && it[1] > 220 &&",
+            "return runs && it && it[1] > 260 &&",
         ),
     )?;
     let longer = "return document.querySelector('.sentence .more').innerText.endsWith('% longer than before.')";
     browser.wait("the comparison with the previous result", longer)?;
     check_controls_did_not_move(browser)?;
     browser.click("[data-does=compare]")?;
-    curves(3)?;
+    // The cluster's own timing remains for comparison.
+    curves(2)?;
     browser.click("[data-menu=save-chart] summary")?;
     browser.click("[data-does=copy-command]")?;
-    let command = "return document.querySelector('.again').innerText.endsWith('--election-timeout 150000us..155000us')";
+    let command = "return document.querySelector('.again').innerText.endsWith('plan timeouts elections.raft')";
     browser.wait("the equivalent CLI command", command)?;
     browser.click("[data-does=use-these]")?;
-    wait_for_action(browser, "election-timeout 150ms..155ms")?;
+    wait_for_action(browser, "election-timeout 150ms..650ms")?;
     let notice = "return document.body.innerText.includes('uses these timeouts from now on')";
     browser
         .wait("the notice about the new timeouts", notice)
@@ -250,7 +251,8 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// The lab recommends timeouts for the user's cluster, or for a round-trip time that the user
 /// enters.
 fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let own = "servers 3\\nlatency 5ms\\nheartbeat 50ms\\nelection-timeout 80ms..120ms\\n";
+    let own =
+        "servers 3\\nlatency 5ms\\nloss 1%\\nheartbeat 50ms\\nelection-timeout 80ms..120ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "timeouts")?;
@@ -298,7 +300,7 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
     open_lab(browser, "How long without a leader?")?;
     browser.run("const it = document.querySelectorAll('.knob input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
-    let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /within 9\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
+    let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /within 1[2-5]\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
     browser.wait("all trials to finish", quick)?;
     let before = browser.run(median)?;
     browser.click("[data-does=share]")?;
@@ -314,7 +316,7 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     // Open the slowest failover, starting at the leader's crash.
     browser.run("document.querySelector('.mark:last-child').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))")?;
-    browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.explore [data-key=server-1]') && !raftworks.state().servers[0].up && !raftworks.state().playing")?;
+    browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.explore [data-key=server-1]') && raftworks.state().servers.some(it => !it.up) && !raftworks.state().playing")?;
     browser.wait(
         "the URL to name the Explore tab",
         "return location.hash.includes('room=explore')",

@@ -1,0 +1,177 @@
+//! Tests that `bench`, `tune`, `load-test` and `plan timeouts` use all of their input, and say so
+//! when they have no result.
+
+use raftworks_labs::experiment::statistics::{Sample, Statistic};
+use serde_json::json;
+
+use crate::common::{file, json, raftworks, stderr, stdout};
+
+/// Asserts that a command fails with status 1, and returns its last line.
+fn failure(arguments: &[&str]) -> String {
+    let output = raftworks(arguments);
+    assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+    let text = stdout(&output);
+    text.lines().last().unwrap().to_owned()
+}
+
+#[test]
+fn experiments_explain_that_a_fixed_timeout_elects_no_leader() {
+    let text = "servers 3\nheartbeat 100ms\nelection-timeout 1000ms\nlatency 150us\n\
+                when leader after 1s crash leader\n";
+    let path = file("fixed.raft", text.as_bytes());
+    for command in [
+        ["bench"].as_slice(),
+        &["tune", "--try", "disk 1ms,2ms"],
+        &["load-test"],
+    ] {
+        let verdict = failure(&[command, &[&path, "--seeds", "0..10"]].concat());
+        for part in ["No leader was elected", "never happened", "such as 1s..2s"] {
+            assert!(verdict.contains(part), "{verdict}");
+        }
+    }
+    let csv = raftworks(&["bench", &path, "--seeds", "0..10", "--csv"]);
+    assert_eq!(csv.status.code(), Some(1));
+    assert!(stdout(&csv).contains("not_measured") && stderr(&csv).contains("No leader"));
+    // A setting that does measure something makes the comparison useful.
+    let range = "election-timeout 1s..2s";
+    let compared = raftworks(&["bench", &path, "--seeds", "0..10", "--compare", range]);
+    assert!(compared.status.success());
+    assert!(stdout(&compared).contains("Not measured (baseline): No leader"));
+}
+
+#[test]
+fn bench_and_reports_agree_on_the_downtime_of_an_isolated_leader() {
+    // Unlike `at`, `after` would make `bench` shift the fault within the heartbeat interval.
+    let path = file(
+        "isolated.raft",
+        b"servers 3\nuntil 5s\nat 1s isolate leader\n",
+    );
+    let bench = json(&["bench", &path, "--seeds", "1..2", "--json"]);
+    let report = stdout(&raftworks(&["run", &path, "--seed", "1", "--reports"]));
+    let ms = bench["p50"].as_f64().unwrap().round();
+    assert!(report.contains(&format!("{ms} ms")), "{ms} ms in {report}");
+
+    let text = b"servers 3\nuntil 5s\nwhen leader after 1s isolate leader\n";
+    let bench = json(&[
+        "bench",
+        &file("after.raft", text),
+        "--seeds",
+        "0..30",
+        "--json",
+    ]);
+    assert!((150.0..300.0).contains(&bench["p50"].as_f64().unwrap()));
+}
+
+#[test]
+fn a_few_seeds_support_no_verdict() {
+    let path = crate::common::scenario("leader-crash");
+    let slow = "election-timeout 400ms..500ms";
+    let output = stdout(&raftworks(&[
+        "bench",
+        &path,
+        "--seeds",
+        "0..2",
+        "--compare",
+        slow,
+    ]));
+    assert!(output.contains("too few runs"), "{output}");
+    let verdict = failure(&["tune", &path, "--seeds", "0..2", "--try", "disk 1ms,9ms"]);
+    assert!(verdict.contains("at least 10 runs"), "{verdict}");
+}
+
+#[test]
+fn load_test_fails_if_even_the_lowest_rate_is_too_high() {
+    let path = file(
+        "slow.raft",
+        b"servers 3\noption apply 300ms\nclient timeout 20s\n",
+    );
+    let verdict = failure(&["load-test", &path, "--seeds", "0..3"]);
+    assert!(verdict.contains("at 10 requests/s"), "{verdict}");
+}
+
+#[test]
+fn plan_timeouts_simulates_the_given_cluster() {
+    let mean = |arguments: &[&str]| {
+        let result = json(&[&["plan", "timeouts", "--json"], arguments].concat());
+        result["current"]["failover_ms"]["mean"].as_f64().unwrap()
+    };
+    let path = file("three.raft", b"servers 3\nlatency 1ms\n");
+    assert!(mean(&[&path, "--loss", "0.1"]) > 1.05 * mean(&[&path]));
+    let verdict = failure(&["plan", "timeouts", "--round-trip", "1ms", "--servers", "2"]);
+    assert!(verdict.contains("no quorum"), "{verdict}");
+    let verdict = failure(&["plan", "timeouts", "--round-trip", "1ms", "--loss", "1"]);
+    assert!(verdict.contains("lost or late"), "{verdict}");
+}
+
+#[test]
+fn plan_timeouts_rejects_settings_that_are_impossible() {
+    for (arguments, reason) in [
+        ("--election-timeout 300ms..150ms", "a range of durations"),
+        ("--election-timeout 20ms..50ms", "longer than --heartbeat"),
+        ("--election-timeout 499", "at least 5 heartbeat intervals"),
+        ("--election-timeout 50001", "at most 50000 ms"),
+        (
+            "--heartbeat-interval 100 --election-timeout 1s..2s",
+            "is a range",
+        ),
+        (
+            "--heartbeat-interval 100 --heartbeat 50ms",
+            "cannot be used with",
+        ),
+    ] {
+        let command = format!("plan timeouts --round-trip 1ms {arguments}");
+        let output = raftworks(&command.split(' ').collect::<Vec<_>>());
+        assert_eq!(output.status.code(), Some(2), "{arguments}");
+        assert!(stderr(&output).contains(reason), "{}", stderr(&output));
+    }
+}
+
+#[test]
+fn the_book_compares_the_prediction_with_measured_etcd_failovers() {
+    let book = include_str!("../../docs/election-timeouts.md");
+    let measured = include_str!("../../docs/data/etcd-failovers-ms.txt").lines();
+    let measured = Sample::new(measured.map(|line| line.parse().unwrap()));
+    let scenario = book.split("Save this as `etcd.raft`").nth(1).unwrap();
+    let scenario = scenario
+        .split("```")
+        .nth(1)
+        .unwrap()
+        .trim_start_matches("raft");
+    let path = file("etcd.raft", scenario.as_bytes());
+    let result = json(&[
+        "plan",
+        "timeouts",
+        &path,
+        "--election-timeout",
+        "1000",
+        "--json",
+    ]);
+    let current = &result["current"];
+    assert_eq!(
+        current["election_timeout_us"],
+        json!([1_000_000, 2_000_000])
+    );
+    let flags = json!({ "heartbeat_interval": 100, "election_timeout": 500 });
+    assert_eq!(result["recommended"]["etcd"], flags);
+
+    let predicted = |name: &str| current["failover_ms"][name].as_f64().unwrap();
+    let (low, high) = measured.confidence_interval(Statistic::MEDIAN);
+    assert!((low..=high).contains(&predicted("p50")));
+    for row in [
+        format!(
+            "| Measured | {} | {:.0} | {low:.0} to {high:.0} | {:.0} |",
+            measured.run_count(),
+            measured.quantile(0.5),
+            measured.quantile(0.9)
+        ),
+        format!(
+            "| Predicted | 1000 | {:.0} | {:.0} to {:.0} | {:.0} |",
+            predicted("p50"),
+            predicted("p50_low"),
+            predicted("p50_high"),
+            predicted("p90")
+        ),
+    ] {
+        assert!(book.contains(&row), "the book has no row {row}");
+    }
+}

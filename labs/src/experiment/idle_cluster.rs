@@ -1,0 +1,115 @@
+//! Measures the two sides of the election timeout trade-off in a cluster without clients or faults:
+//! how long a leader crash stops writes, and how soon a server times out although the leader is
+//! healthy.
+
+use std::sync::Arc;
+
+use raftworks_sim::{Action, ElectionReason, Note, Scenario, Selector, ServerId, Time, World};
+
+use super::outage::{can_commit, heartbeat_phase};
+
+/// The number of events after which a run is cut short.
+const MAX_EVENTS: u64 = 500_000;
+/// The number of heartbeat intervals for which a leader is watched for spurious timeouts.
+const WATCHED_HEARTBEATS: u64 = 100;
+
+/// A crash of a working leader.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeaderCrash {
+    /// The server that crashed.
+    pub leader: ServerId,
+    /// The time of the crash.
+    pub time: Time,
+    /// The length of the resulting [outage](raftworks_sim::check::downtime), or `None` if the run ended first.
+    pub failover_us: Option<u64>,
+}
+
+/// Crashes the first stable leader at an arbitrary point between two heartbeats. Returns `None` if
+/// the run ends before there is such a leader.
+pub fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<LeaderCrash> {
+    let mut run = IdleRun::new(scenario, seed);
+    let cluster = &scenario.cluster;
+    // Let the effects of the election pass, such as key exchanges and leadership transfers.
+    let warm_up = cluster
+        .election_timeout
+        .max_us
+        .div_ceil(cluster.heartbeat_us.max(1));
+    let heartbeats = warm_up.min(WATCHED_HEARTBEATS) as f64 + heartbeat_phase(seed);
+    let delay_us = (heartbeats * cluster.heartbeat_us as f64) as u64;
+    let (leader, time) = loop {
+        let time = run.advance_until_available()?.after_us(delay_us);
+        // Stop before the events at `time`, so that a scenario step can replay the crash.
+        while run.step_by(Time(time.0 - 1)) {}
+        if let Some(leader) = run.world.leader().filter(|_| can_commit(&run.world)) {
+            break (leader, time);
+        }
+    };
+    run.world.act(time, Action::Crash(Selector::Server(leader)));
+    Some(LeaderCrash {
+        leader,
+        time,
+        failover_us: run
+            .advance_until_available()
+            .map(|end| end.0.saturating_sub(time.0)),
+    })
+}
+
+/// Watches the first leader until another server times out. Returns whether one did and for how
+/// many microseconds the leader was watched, or `None` if no leader committed anything.
+pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool, u64)> {
+    let (mut run, cluster) = (IdleRun::new(scenario, seed), &scenario.cluster);
+    // Timers that were started during the election may still expire.
+    let start = run.advance_until_available()?;
+    let start = start.after_us(cluster.election_timeout.max_us);
+    while run.step_by(start) {}
+    let end = start.after_us(WATCHED_HEARTBEATS * cluster.heartbeat_us);
+    let is_timeout = |note: &Note| {
+        matches!(
+            note,
+            Note::ElectionStarted { reason, .. } | Note::PreElectionStarted { reason, .. }
+                if matches!(reason, ElectionReason::TimedOut | ElectionReason::NoWinner)
+        )
+    };
+    let mut timed_out = false;
+    while !timed_out && run.step_by(end) {
+        timed_out = run.has_note(is_timeout);
+    }
+    Some((timed_out, run.world.now().0.saturating_sub(start.0)))
+}
+
+struct IdleRun {
+    world: World,
+    until: Time,
+}
+
+impl IdleRun {
+    fn new(scenario: &Arc<Scenario>, seed: u64) -> IdleRun {
+        let mut world = World::new(Arc::clone(scenario), seed);
+        world.omit_packets();
+        world.record_downtime();
+        IdleRun {
+            world,
+            until: scenario.until,
+        }
+    }
+
+    /// Runs the next event if it is due by `deadline`, and returns whether it was.
+    fn step_by(&mut self, deadline: Time) -> bool {
+        self.world.events() < MAX_EVENTS && self.world.next_event_by(deadline).is_some()
+    }
+
+    fn has_note(&self, matches: impl Fn(&Note) -> bool) -> bool {
+        let event = self.world.last_event();
+        event.is_some_and(|event| event.notes.iter().any(|(_, note)| matches(note)))
+    }
+
+    /// Runs until a leader completes writes, and returns that time.
+    fn advance_until_available(&mut self) -> Option<Time> {
+        while !can_commit(&self.world) {
+            if !self.step_by(self.until) {
+                return None;
+            }
+        }
+        Some(self.world.now())
+    }
+}

@@ -1,0 +1,401 @@
+//! Describes the user's cluster for the failover labs: its members, options, links and disks, but
+//! not its clients, its logs or the servers and links that have failed.
+
+use std::ops::{Range, RangeInclusive};
+use std::sync::Arc;
+
+use raftworks_sim::scenario::{Directive, InitialLink, ScenarioStep, Schedule};
+use raftworks_sim::world::settings::DistributionShape;
+use raftworks_sim::{
+    Action, ClusterSettings, DelayDistribution, DiskFault, Fault, Host, LinkChange, LinkSettings,
+    MemberSettings, Quorums, Scenario, Selector, ServerId, ServerOverride, Setting, Time, World,
+};
+
+use super::leader_crash::TimeoutRange;
+use crate::experiment::statistics::median_delay_us;
+use crate::experiment::{Probe, Series};
+
+/// The round-trip times and disk latencies that the user can enter.
+pub const LATENCY_RANGE_US: RangeInclusive<u64> = 1..=10_000_000;
+/// The heartbeat intervals that the user can enter.
+pub const HEARTBEAT_RANGE_US: RangeInclusive<u64> = 1_000..=10_000_000;
+
+/// The longest time that a scenario can contain.
+pub(super) const MAX_TIME_US: u64 = 3_600_000_000;
+/// The length of a run, in election timeouts.
+const RUN_TIMEOUTS: u64 = 60;
+/// The geometric standard deviation of disk latency, fitted to Figure 16 of the Raft paper.
+pub(super) const DISK_SPREAD: f64 = 2.13;
+/// The 99th percentile of the standard normal distribution.
+const Z_99: f64 = 2.33;
+
+/// A cluster in which all servers run and all links are connected.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Cluster {
+    pub(super) settings: ClusterSettings,
+    /// The sender, receiver and settings of each link between two members.
+    pub(super) links: Vec<(ServerId, ServerId, LinkSettings)>,
+    /// The members whose disks have a latency of their own.
+    disks: Vec<(ServerId, DelayDistribution)>,
+}
+
+impl Cluster {
+    /// Takes the current settings from a world. During a membership change, it takes the new
+    /// members.
+    pub fn of(world: &World) -> Cluster {
+        let mut settings = ClusterSettings {
+            clients: Vec::new(),
+            logs: Vec::new(),
+            application: None,
+            ..world.settings().clone()
+        };
+        settings.members = current_members(world).or(settings.members);
+        let is_member = |host: &&Host| {
+            let members = settings.members.as_ref();
+            members
+                .is_none_or(|it| it.voters.contains(&host.id()) || it.learners.contains(&host.id()))
+        };
+        let members = || world.hosts().iter().filter(is_member);
+        let pairs = members().flat_map(|from| members().map(|to| (from.id(), to.id())));
+        let links = pairs
+            .filter(|(from, to)| from != to)
+            .filter_map(|(from, to)| Some((from, to, world.link(from, to)?.settings)));
+        let disks = members().filter_map(|host| Some((host.id(), host.disk().latency()?)));
+        Cluster {
+            links: links.collect(),
+            disks: disks.collect(),
+            settings,
+        }
+    }
+
+    /// Takes the settings that a scenario has after its steps at time zero.
+    pub fn at_start(scenario: Arc<Scenario>) -> Cluster {
+        let seed = scenario.seed;
+        let mut world = World::new(scenario, seed);
+        while world.next_event_by(Time(0)).is_some() {}
+        Cluster::of(&world)
+    }
+
+    /// Returns the IDs of the voters.
+    pub fn voters(&self) -> Vec<ServerId> {
+        match &self.settings.members {
+            Some(members) => members.voters.clone(),
+            None => (1..=self.settings.servers).map(ServerId).collect(),
+        }
+    }
+
+    /// Returns whether the other voters can still form both quorums when one has crashed.
+    pub fn has_quorum_without_leader(&self) -> bool {
+        self.largest_quorum() < self.voters().len()
+    }
+
+    pub(super) fn largest_quorum(&self) -> usize {
+        let quorums = self.settings.members.as_ref().and_then(|it| it.quorums);
+        let quorums = quorums.unwrap_or(Quorums::majority(self.voters().len()));
+        quorums.election.max(quorums.commit)
+    }
+
+    /// Returns the election timeout of the servers that have none of their own.
+    pub fn election_timeout(&self) -> TimeoutRange {
+        let timeout = self.settings.election_timeout;
+        (timeout.min_us, timeout.max_us)
+    }
+
+    /// Returns the heartbeat interval of the servers that have none of their own.
+    pub fn heartbeat_us(&self) -> u64 {
+        self.settings.heartbeat_us
+    }
+
+    /// Returns the median round-trip time between the two most distant members.
+    pub fn round_trip_us(&self) -> u64 {
+        self.longest_round_trip_us(|link| median_delay_us(link.latency))
+    }
+
+    /// Estimates the highest 99th percentile of the round-trip time between two members.
+    pub fn round_trip_p99_us(&self) -> u64 {
+        self.longest_round_trip_us(latency_p99_us)
+            .max(self.round_trip_us())
+    }
+
+    /// Returns the median latency of the slowest disk.
+    pub fn disk_us(&self) -> u64 {
+        let disks = self.disks.iter().map(|(_, latency)| *latency);
+        let slowest_us = disks.chain([self.settings.disk]).map(median_delay_us).max();
+        slowest_us.unwrap_or(0).max(1)
+    }
+
+    /// Gives all links a log-normal latency. Each direction takes half of the median and of the
+    /// 99th percentile, which by default keeps its ratio to the median.
+    pub fn set_round_trip(&mut self, median_us: u64, p99_us: Option<u64>) {
+        let ratio = match p99_us {
+            Some(p99_us) => p99_us as f64 / median_us as f64,
+            None => self.round_trip_p99_us() as f64 / self.round_trip_us() as f64,
+        };
+        let latency = log_normal(median_us as f64 / 2.0, ratio.powf(1.0 / Z_99));
+        self.change_links(|link| {
+            (link.latency, link.jitter_us, link.straggler_ppm) = (latency, 0, 0);
+            link.straggler = LinkSettings::default().straggler;
+        });
+    }
+
+    /// Gives all links the same message loss.
+    pub fn set_loss(&mut self, loss_ppm: u32) {
+        self.change_links(|link| link.loss_ppm = loss_ppm);
+    }
+
+    /// Gives all disks a log-normal latency with this median.
+    pub fn set_disk(&mut self, median_us: u64) {
+        self.settings.disk = log_normal(median_us as f64, DISK_SPREAD);
+        self.disks.clear();
+    }
+
+    /// Gives all servers this heartbeat interval, including those that had their own.
+    pub fn set_heartbeat(&mut self, heartbeat_us: u64) {
+        self.settings.heartbeat_us = heartbeat_us;
+        let overrides = &mut self.settings.options.overrides;
+        overrides.retain(|(_, it)| !matches!(it, ServerOverride::Heartbeat(_)));
+    }
+
+    /// Gives all servers this election timeout and the cluster-wide heartbeat interval.
+    #[must_use]
+    pub fn with_election_timeout(mut self, (min_us, max_us): TimeoutRange) -> Cluster {
+        self.set_heartbeat(self.heartbeat_us());
+        self.settings.election_timeout = DelayDistribution::between(min_us, max_us);
+        let overrides = &mut self.settings.options.overrides;
+        overrides.retain(|(_, it)| !matches!(it, ServerOverride::ElectionTimeout(_)));
+        self
+    }
+
+    /// Returns whether the heartbeat interval is shorter than the election timeout on all servers.
+    pub fn has_valid_timers(&self) -> bool {
+        let is_valid = |id| self.settings.server_config(ServerId(id)).check().is_ok();
+        self.heartbeat_us() < self.election_timeout().0 && (1..=self.settings.servers).all(is_valid)
+    }
+
+    /// Returns the actions that give a running cluster with these settings the timers of `target`.
+    pub fn switch_timers_to(&self, target: &Cluster) -> Vec<Action> {
+        // A server refuses a heartbeat interval that is not shorter than its election timeout, so
+        // shorter intervals take effect before the new timeouts, and longer ones after them.
+        let mut phases: [Vec<Setting>; 3] = Default::default();
+        let mut set_heartbeat = |old_us: u64, new_us: u64, setting| {
+            phases[if new_us < old_us { 0 } else { 2 }]
+                .extend((new_us != old_us).then_some(setting));
+        };
+        let heartbeat_us = target.heartbeat_us();
+        set_heartbeat(
+            self.heartbeat_us(),
+            heartbeat_us,
+            Setting::Heartbeat(heartbeat_us),
+        );
+        let timeout = target.settings.election_timeout;
+        let is_new = timeout != self.settings.election_timeout;
+        let mut timeouts = Vec::from_iter(is_new.then_some(Setting::ElectionTimeout(timeout)));
+        for &(id, custom) in &self.settings.options.overrides {
+            match custom {
+                _ if target.settings.options.overrides.contains(&(id, custom)) => {}
+                ServerOverride::Heartbeat(old_us) => {
+                    let custom = ServerOverride::Heartbeat(heartbeat_us);
+                    set_heartbeat(old_us, heartbeat_us, Setting::Override(id, custom));
+                }
+                ServerOverride::ElectionTimeout(old) if old != timeout => {
+                    let custom = ServerOverride::ElectionTimeout(timeout);
+                    timeouts.push(Setting::Override(id, custom));
+                }
+                _ => {}
+            }
+        }
+        phases[1] = timeouts;
+        phases.into_iter().flatten().map(Action::Switch).collect()
+    }
+
+    /// Returns a scenario that sets up this cluster, and is long enough for many elections.
+    pub fn scenario(&self) -> Scenario {
+        let timeouts_us = self.voters().into_iter().map(|id| {
+            let config = self.settings.server_config(id);
+            config.election_timeout_max_us
+        });
+        let until_us = RUN_TIMEOUTS * timeouts_us.max().unwrap_or(0);
+        let steps = self.disks.iter().map(|&(id, latency)| {
+            let (target, fault) = (Selector::Server(id), DiskFault::Latency(latency));
+            step_at(Time(0), Action::Fault(Fault::Disk { target, fault }))
+        });
+        Scenario {
+            title: String::new(),
+            description: String::new(),
+            seed: 1,
+            until: Time(until_us.min(MAX_TIME_US)),
+            cluster: self.settings.clone(),
+            links: self.initial_links(),
+            steps: steps.collect(),
+            expectations: Vec::new(),
+            translations: Vec::new(),
+        }
+    }
+
+    pub(super) fn series(&self, probe: Probe, seeds: Range<u64>) -> Series {
+        Series {
+            scenario: Arc::new(self.scenario()),
+            probe,
+            seeds,
+        }
+    }
+
+    pub(super) fn change_links(&mut self, change: impl Fn(&mut LinkSettings)) {
+        let links = self.links.iter_mut().map(|(_, _, link)| link);
+        links.chain([&mut self.settings.link]).for_each(change);
+    }
+
+    fn longest_round_trip_us(&self, one_way_us: fn(LinkSettings) -> u64) -> u64 {
+        let round_trips_us = self.links.iter().filter_map(|&(from, to, there)| {
+            let back = self
+                .links
+                .binary_search_by_key(&(to, from), |it| (it.0, it.1));
+            Some(one_way_us(there) + one_way_us(self.links[back.ok()?].2))
+        });
+        let longest_us = round_trips_us.max();
+        longest_us
+            .unwrap_or(2 * one_way_us(self.settings.link))
+            .max(1)
+    }
+
+    /// Returns one `link` line for each sender and each of its non-default settings.
+    fn initial_links(&self) -> Vec<InitialLink> {
+        let mut groups: Vec<(ServerId, LinkSettings, Vec<Selector>)> = Vec::new();
+        for &(from, to, link) in self.links.iter().filter(|it| it.2 != self.settings.link) {
+            match groups.iter_mut().find(|it| (it.0, it.1) == (from, link)) {
+                Some((_, _, receivers)) => receivers.push(Selector::Server(to)),
+                None => groups.push((from, link, vec![Selector::Server(to)])),
+            }
+        }
+        let line = |(from, link, receivers): (ServerId, LinkSettings, Vec<Selector>)| InitialLink {
+            from: Selector::Server(from),
+            to: match &receivers[..] {
+                [only] => only.clone(),
+                _ => Selector::Several(receivers),
+            },
+            change: LinkChange {
+                latency: Some(link.latency),
+                loss_ppm: Some(link.loss_ppm),
+                duplicate_ppm: Some(link.duplicate_ppm),
+                corrupt_ppm: (link.corrupt_ppm > 0).then_some(link.corrupt_ppm),
+                jitter_us: (link.jitter_us > 0).then_some(link.jitter_us),
+                stragglers: (link.straggler_ppm > 0)
+                    .then_some((link.straggler_ppm, link.straggler)),
+                bandwidth: (link.bandwidth > 0).then_some(link.bandwidth),
+                capacity: (link.capacity > 0).then_some(link.capacity),
+            },
+        };
+        groups.into_iter().map(line).collect()
+    }
+}
+
+/// Returns a scenario step that performs `action` at `time`.
+pub(super) fn step_at(time: Time, action: Action) -> ScenarioStep {
+    ScenarioStep {
+        line: 0,
+        then: false,
+        when: Schedule::At(time),
+        delay_us: 0,
+        directive: Directive::Act(action),
+    }
+}
+
+/// Returns the members according to the leader, or else the server with the most recent log.
+fn current_members(world: &World) -> Option<MemberSettings> {
+    let members_of = |host: &Host| host.node().configuration().members().cloned();
+    let informed = world
+        .hosts()
+        .iter()
+        .filter(|host| members_of(host).is_some());
+    let members = members_of(informed.max_by_key(|host| {
+        let last = host.node().log().last();
+        (world.leader() == Some(host.id()), last.term, last.index)
+    })?)?;
+    let is_majority = members.quorums() == Quorums::majority(members.voters().len());
+    Some(MemberSettings {
+        voters: members.voters().to_vec(),
+        learners: members.learners().to_vec(),
+        witnesses: members.witnesses().to_vec(),
+        quorums: (!is_majority).then(|| members.quorums()),
+    })
+}
+
+/// Returns the log-normal delay with this median and geometric standard deviation.
+fn log_normal(median_us: f64, spread: f64) -> DelayDistribution {
+    let [min_us, max_us] = [median_us / spread, median_us * spread]
+        .map(|us| (us.round() as u64).clamp(1, MAX_TIME_US));
+    if min_us == max_us {
+        DelayDistribution::exactly(min_us)
+    } else {
+        DelayDistribution::log_normal(min_us, max_us)
+    }
+}
+
+/// Estimates the 99th percentile of a link's one-way latency.
+fn latency_p99_us(link: LinkSettings) -> u64 {
+    let DelayDistribution { min_us, max_us, .. } = link.latency;
+    let latency_us = match link.latency.shape {
+        DistributionShape::Uniform => max_us,
+        // The bounds of a log-normal delay are one standard deviation from its median.
+        DistributionShape::LogNormal => {
+            let deviation = (max_us as f64 / min_us.max(1) as f64).sqrt();
+            (median_delay_us(link.latency) as f64 * deviation.powf(Z_99)) as u64
+        }
+    };
+    let stragglers_reach_p99 = link.straggler_ppm >= 10_000;
+    let straggler_us = if stragglers_reach_p99 {
+        link.straggler.max_us
+    } else {
+        0
+    };
+    latency_us + link.jitter_us + straggler_us
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+
+    #[test]
+    fn changes_during_a_run_are_kept_and_failures_are_not() {
+        let text = "servers 5\nmembers 1 2 3\nlatency 1ms..3ms\nclient pause 50ms\n\
+                    link 1 <-> 2 3 latency 10ms jitter 1ms\nat 1s add learner 4\n\
+                    at 1s disk 2 takes 9ms\nat 1s switch pre-vote on\nat 2s crash 3\n";
+        let cluster = Cluster::of(run_of(text, 2_500_000).world());
+        let times_us = [
+            cluster.round_trip_us(),
+            cluster.round_trip_p99_us(),
+            cluster.disk_us(),
+        ];
+        assert_eq!(times_us, [20_000, 22_000, 9_000]);
+        let text = cluster.scenario().to_string();
+        for line in [
+            "members 1 2 3 learners 4",
+            "pre-vote on",
+            "disk 2 takes 9ms",
+        ] {
+            assert!(text.contains(line), "{text}");
+        }
+        assert!(!text.contains("crash") && !text.contains("client"));
+        let parsed = Arc::new(Scenario::parse(&text).unwrap());
+        assert_eq!(Cluster::at_start(parsed), cluster);
+    }
+
+    #[test]
+    fn timers_are_switched_in_an_order_that_servers_accept() {
+        let text = "servers 3\nserver 2 heartbeat 140ms\nserver 3 election-timeout 60ms..70ms\n";
+        for (heartbeat_us, min_us) in [(10_000, 30_000), (100_000, 120_000), (500_000, 2_000_000)] {
+            let mut world = run_of(text, 0).world().clone();
+            let cluster = Cluster::of(&world);
+            let mut target = cluster.clone().with_election_timeout((min_us, 2 * min_us));
+            target.set_heartbeat(heartbeat_us);
+            for action in cluster.switch_timers_to(&target) {
+                world.act(Time(0), action);
+            }
+            for config in world.hosts().iter().map(|host| host.node().config()) {
+                let timers = (config.heartbeat_interval_us, config.election_timeout_min_us);
+                assert_eq!(timers, (heartbeat_us, min_us));
+            }
+        }
+    }
+}

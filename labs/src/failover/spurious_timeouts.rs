@@ -1,0 +1,165 @@
+//! Calculates an upper bound on how often a server times out although its leader is healthy.
+//!
+//! Such timeouts are usually too rare to simulate. A follower times out if all heartbeats that
+//! follow one that it received are lost or too late. For example, with heartbeats every 50 ms, a
+//! timeout of 180 ms and 1% loss, three heartbeats must be lost, so each heartbeat starts such a
+//! streak with a probability of one in a million. That is 630 timeouts per follower and year.
+
+use raftworks_sim::world::settings::DistributionShape;
+use raftworks_sim::{DelayDistribution, LinkSettings};
+
+use super::cluster::Cluster;
+use crate::experiment::statistics::{SECONDS_PER_YEAR, median_delay_us};
+
+/// The number of timeouts from the range at which the probability is evaluated.
+const TIMEOUT_STEPS: u32 = 16;
+/// The longest streak of heartbeats that is considered. Ignoring the rest only raises the bound.
+const MAX_STREAK: u32 = 500;
+/// The number of standard deviations at which the simulator truncates log-normal delays, rounded up.
+const MAX_DEVIATIONS: f64 = 4.05;
+/// The share of log-normal delays that the simulator spreads evenly up to that limit.
+const TAIL_SHARE: f64 = 1.0 / 128.0;
+
+/// Returns an upper bound on spurious timeouts per year, if messages are lost and delayed
+/// independently of each other.
+pub(super) fn spurious_timeouts_per_year(cluster: &Cluster) -> f64 {
+    let voters = cluster.voters();
+    let configs = Vec::from_iter(voters.iter().map(|id| cluster.settings.server_config(*id)));
+    let config = |id| configs.iter().find(|config| config.id == id);
+    // Any voter may be the leader, so assume that every follower has the worst link.
+    let mut cases = Vec::new();
+    for &(from, to, link) in &cluster.links {
+        if let Some((leader, follower)) = config(from).zip(config(to)) {
+            let case = LeaderLink {
+                link,
+                heartbeat_us: leader.heartbeat_interval_us as f64,
+                min_timeout_us: follower.election_timeout_min_us as f64,
+                max_timeout_us: follower.election_timeout_max_us as f64,
+                step_down_us: leader
+                    .check_quorum
+                    .then_some(leader.election_timeout_max_us),
+            };
+            if !cases.contains(&case) {
+                cases.push(case);
+            }
+        }
+    }
+    let followers = voters.len().saturating_sub(1) as f64;
+    // With CheckQuorum, the leader steps down if this many followers are silent.
+    let silent = (voters.len() + 1).saturating_sub(cluster.largest_quorum()) as f64;
+    let per_year = |case: &LeaderLink| {
+        let step_down = case.silence_probability(&cases).powf(silent) * followers.exp2();
+        let per_heartbeat = followers * case.timeout_probability() + step_down.min(1.0);
+        per_heartbeat * SECONDS_PER_YEAR * 1e6 / case.heartbeat_us
+    };
+    cases.iter().map(per_year).fold(0.0, f64::max)
+}
+
+/// The link from a leader to a follower, with the timers at both ends.
+#[derive(PartialEq)]
+struct LeaderLink {
+    link: LinkSettings,
+    heartbeat_us: f64,
+    min_timeout_us: f64,
+    max_timeout_us: f64,
+    /// The time without a quorum after which the leader steps down, if it uses `CheckQuorum`.
+    step_down_us: Option<u64>,
+}
+
+impl LeaderLink {
+    /// Bounds the probability that the follower times out after a given heartbeat.
+    fn timeout_probability(&self) -> f64 {
+        // At worst, that heartbeat arrived as early as possible.
+        let earliest_us = (support_us(self.link.latency).0 - self.link.jitter_us as f64).max(0.0);
+        let step_us = (self.max_timeout_us - self.min_timeout_us) / f64::from(TIMEOUT_STEPS);
+        let probabilities = (0..TIMEOUT_STEPS).map(|step| {
+            let deadline_us = earliest_us + self.min_timeout_us + f64::from(step) * step_us;
+            let misses = self.heartbeat_times_us(deadline_us);
+            let misses = misses.map(|sent_us| miss_probability(self.link, deadline_us - sent_us));
+            misses.product::<f64>()
+        });
+        probabilities.sum::<f64>() / f64::from(TIMEOUT_STEPS)
+    }
+
+    /// Bounds the probability that the leader has no recent response from a given follower.
+    fn silence_probability(&self, all: &[LeaderLink]) -> f64 {
+        let Some(window_us) = self.step_down_us else {
+            return 0.0;
+        };
+        // A round trip is late only if one direction takes more than half of the time.
+        let misses = self.heartbeat_times_us(window_us as f64).map(|age_us| {
+            let one_way = all.iter().map(|it| miss_probability(it.link, age_us / 2.0));
+            (2.0 * one_way.fold(0.0, f64::max)).min(1.0)
+        });
+        misses.product()
+    }
+
+    /// Returns the positive multiples of the heartbeat interval below `limit_us`.
+    fn heartbeat_times_us(&self, limit_us: f64) -> impl Iterator<Item = f64> {
+        let times_us = (1..=MAX_STREAK).map(|count| f64::from(count) * self.heartbeat_us);
+        times_us.take_while(move |us| *us < limit_us)
+    }
+}
+
+/// Bounds the probability that a message is lost or takes at least `us`.
+fn miss_probability(link: LinkSettings, us: f64) -> f64 {
+    let [loss, corrupt, straggler] =
+        [link.loss_ppm, link.corrupt_ppm, link.straggler_ppm].map(|ppm| f64::from(ppm) / 1e6);
+    let us = us - link.jitter_us as f64;
+    let late = tail_probability(link.latency, us)
+        + straggler * tail_probability(link.straggler, us - support_us(link.latency).1);
+    1.0 - (1.0 - loss) * (1.0 - corrupt) * (1.0 - late.min(1.0))
+}
+
+/// Bounds the probability that a delay is at least `us`.
+fn tail_probability(delay: DelayDistribution, us: f64) -> f64 {
+    let (min_us, max_us) = support_us(delay);
+    if us > max_us {
+        return 0.0;
+    }
+    if us <= min_us {
+        return 1.0;
+    }
+    match delay.shape {
+        DistributionShape::Uniform => (max_us - us + 1.0) / (max_us - min_us + 1.0),
+        DistributionShape::LogNormal => {
+            let z = (us / median_delay_us(delay).max(1) as f64).ln() / log_deviation(delay);
+            // The Chernoff bound on the tail of the normal distribution.
+            let tail = (-z * z / 2.0).exp() / 2.0;
+            if z < 0.0 { 1.0 } else { tail.max(TAIL_SHARE) }
+        }
+    }
+}
+
+/// Returns the shortest and the longest possible delay.
+fn support_us(delay: DelayDistribution) -> (f64, f64) {
+    match delay.shape {
+        DistributionShape::Uniform => (delay.min_us as f64, delay.max_us as f64),
+        DistributionShape::LogNormal => {
+            let median_us = median_delay_us(delay).max(1) as f64;
+            let factor = (MAX_DEVIATIONS * log_deviation(delay)).exp();
+            (median_us / factor, median_us * factor)
+        }
+    }
+}
+
+fn log_deviation(delay: DelayDistribution) -> f64 {
+    (delay.max_us.max(1) as f64 / delay.min_us.max(1) as f64).ln() / 2.0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_bound_counts_streaks_of_lost_heartbeats() {
+        let per_year = |settings: &str| {
+            let text = format!("servers 2\nlatency 1ms\nelection-timeout 180ms\n{settings}\n");
+            spurious_timeouts_per_year(&Cluster::of(crate::run_of(&text, 0).world())).round() as u64
+        };
+        assert_eq!(per_year("loss 1%"), 631);
+        assert_eq!(per_year("link 1 -> 2 corrupt 1%"), 631);
+        assert_eq!(per_year("loss 0%"), 0);
+        assert!(per_year("loss 1%\noption check-quorum on") > 5_000);
+    }
+}

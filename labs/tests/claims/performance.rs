@@ -1,0 +1,183 @@
+//! Checks the results of benchmarks, tuning and load tests against plain runs of the scenario.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use raftworks_labs::experiment::metric::Metric;
+use raftworks_labs::experiment::no_measurement::NoMeasurement;
+use raftworks_labs::experiment::variant::{ScenarioVariant, SweepParameter};
+use raftworks_labs::experiment::{Experiment, Runner};
+use raftworks_labs::performance::benchmark::{Benchmark, BottleneckScope};
+use raftworks_labs::performance::load_test::LoadTest;
+use raftworks_labs::performance::tuning::{Tuning, TuningOutcome};
+use raftworks_sim::check::history::OperationStatus;
+use raftworks_sim::{Note, Scenario, World};
+
+use crate::clusters::{cluster_count, random_cluster, random_cluster_text};
+
+const SEEDS: Range<u64> = 0..12;
+const FRESH_SEEDS: Range<u64> = 1_000..1_024;
+
+/// The totals of some runs.
+#[derive(Default, Debug)]
+struct Observed {
+    had_leader: bool,
+    committed: bool,
+    crashed: bool,
+    elections: usize,
+    requests: usize,
+    /// The latency of each successful request, in ascending order.
+    latencies_us: Vec<u64>,
+}
+
+fn observe(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Observed {
+    let mut seen = Observed::default();
+    for seed in seeds {
+        let mut world = World::new(Arc::clone(scenario), seed);
+        while let Some(event) = world.next_event_by(scenario.until) {
+            for (_, note) in &event.notes {
+                seen.elections += usize::from(matches!(note, Note::ElectionStarted { .. }));
+                seen.committed |= matches!(note, Note::CommitAdvanced { .. });
+            }
+            seen.had_leader = seen.had_leader || world.leader().is_some();
+        }
+        seen.crashed |= world.hosts().iter().any(|host| !host.is_up());
+        for record in world.history().records() {
+            seen.requests += 1;
+            if let OperationStatus::Completed { at, .. } = record.status {
+                seen.latencies_us.push(at.time.0 - record.invoked.time.0);
+            }
+        }
+    }
+    seen.latencies_us.sort_unstable();
+    seen
+}
+
+fn report_of<E: Experiment>(experiment: E) -> E::Report {
+    let evaluation = Runner::new(experiment.into()).run_to_completion();
+    Rc::into_inner(evaluation).unwrap().report.unwrap()
+}
+
+/// Calls `check` with each cluster's seed, its text and its shortest election timeout. The runs
+/// last 15 of those timeouts.
+fn check_clusters(check: impl Fn(u64, &str, u64) -> Result<String, String>) {
+    let (mut outcomes, mut failures) = (BTreeMap::new(), Vec::new());
+    for seed in 0..cluster_count(6) {
+        let timeout_us = random_cluster(seed).cluster.election_timeout.min_us;
+        let until = format!("until {}us", 15 * timeout_us);
+        let variant = ScenarioVariant::new(&random_cluster_text(seed), &until).unwrap();
+        let text = variant.scenario.to_string();
+        match check(seed, &text, timeout_us) {
+            Ok(label) => *outcomes.entry(label).or_insert(0) += 1,
+            Err(problem) => failures.push(format!("cluster {seed}: {problem}\n{text}")),
+        }
+    }
+    println!("{outcomes:?}");
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn a_benchmark_reports_what_happened_or_why_nothing_did() {
+    check_clusters(|seed, text, timeout_us| {
+        let metric = [Metric::Failover, Metric::Latency][usize::from(seed % 2 == 1)];
+        let crash = format!("at {}us crash leader", 6 * timeout_us);
+        let variant = ScenarioVariant::new(text, &crash).unwrap();
+        let seen = observe(&variant.scenario, SEEDS);
+        let report = report_of(Benchmark {
+            metric,
+            variants: vec![variant],
+            swept: Vec::new(),
+            seeds: SEEDS,
+            bottlenecks: BottleneckScope::None,
+        });
+        let median_ms = report.samples[0].quantile(0.5);
+        let holds = match report.failures[0] {
+            Some(NoMeasurement::NoLeader { .. }) => !seen.had_leader,
+            Some(NoMeasurement::NoCommit) => seen.had_leader && !seen.committed,
+            Some(NoMeasurement::NoFault) => false,
+            Some(NoMeasurement::FaultNotInjected) => !seen.crashed,
+            Some(NoMeasurement::NoOutage | NoMeasurement::NoRecovery) => seen.committed,
+            Some(NoMeasurement::NoRequests) => seen.requests == 0,
+            Some(NoMeasurement::NoResponses) => seen.requests > 0 && seen.latencies_us.is_empty(),
+            None if metric == Metric::Latency && median_ms.is_finite() => {
+                // Half of the requests succeed within the median, apart from those still in flight.
+                let within = seen
+                    .latencies_us
+                    .partition_point(|us| *us as f64 / 1e3 <= median_ms);
+                2 * within >= report.samples[0].values().len() && within > 0
+            }
+            None if metric == Metric::Latency => 2 * seen.latencies_us.len() < seen.requests,
+            None => seen.committed,
+        };
+        let label = format!("{metric:?} {:?}", report.failures[0]);
+        holds
+            .then_some(label.clone())
+            .ok_or(format!("{label}, median {median_ms} ms"))
+    });
+}
+
+#[test]
+fn tuned_settings_are_valid_and_better_on_fresh_seeds() {
+    check_clusters(|seed, text, us| {
+        let metrics = [Metric::Latency, Metric::Throughput, Metric::Elections];
+        let metric = metrics[usize::try_from(seed % 3).unwrap()];
+        let text = &format!("{text}client pause {}us timeout {}us\n", us / 2, 3 * us);
+        let lines = [
+            format!("election-timeout {us}us..{}us,{us}us..{}us", 2 * us, 3 * us),
+            format!("disk {}us,{}us", us / 100, us / 20),
+            "option pre-vote on,off".to_owned(),
+        ];
+        let parameters = lines.map(|line| SweepParameter::parse(&line).unwrap());
+        let report = report_of(Tuning::new(text, metric, parameters.into(), SEEDS).unwrap());
+        let TuningOutcome::Better { lines, .. } = &report.outcome else {
+            return Ok(format!("{:?}", report.outcome));
+        };
+        let cost = |overrides: &str| {
+            let variant = ScenarioVariant::new(text, overrides).unwrap();
+            let seen = observe(&variant.scenario, FRESH_SEEDS);
+            let median_us = seen.latencies_us.get(seen.requests / 2);
+            match metric {
+                Metric::Latency => median_us.map_or(f64::INFINITY, |us| *us as f64),
+                Metric::Throughput => -(seen.latencies_us.len() as f64),
+                _ => seen.elections as f64,
+            }
+        };
+        let (before, after) = (cost(""), cost(&lines.join(";")));
+        let problem = format!("{lines:?} changes {metric:?} from {before} to {after}");
+        (after < before)
+            .then_some("Better".to_owned())
+            .ok_or(problem)
+    });
+}
+
+#[test]
+fn a_sustained_rate_is_served_on_fresh_seeds() {
+    check_clusters(|_, text, timeout_us| {
+        let mut scenario = Scenario::parse(text).unwrap();
+        // A slow state machine keeps the rates, and with them the runs, small.
+        scenario.cluster.options.apply_latency.apply_us = timeout_us / 15;
+        scenario.cluster.clients.clear();
+        let test = LoadTest {
+            scenario: Arc::new(scenario),
+            // With fewer runs, the lab itself warns that the result depends on the seeds.
+            seeds: 0..10,
+            finds_bottleneck: false,
+        };
+        let report = report_of(test.clone());
+        let Some(rate) = report.max_sustained_rate() else {
+            return Ok(format!("not sustained: {:?}", report.failure));
+        };
+        let served = observe(&test.scenario_at(rate), 1_000..1_005)
+            .latencies_us
+            .len() as f64;
+        let offered = 5.0 * rate as f64 * test.scenario.until.0 as f64 / 1e6;
+        // The margin allows for sampling error, and for the requests in flight at the end.
+        let holds = served >= 0.7 * offered - 3.0 * offered.sqrt();
+        let problem = format!("{served} of {offered} requests succeed at {rate} per second");
+        holds
+            .then_some(format!("{:?}", report.saturation()))
+            .ok_or(problem)
+    });
+}
