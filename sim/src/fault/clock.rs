@@ -20,7 +20,11 @@ impl World {
                 clock.jump(now, 0, us);
                 return true;
             }
-            ClockFault::Reset => clock.reset(now),
+            ClockFault::Reset => {
+                let was_steady = clock.is_steady(now);
+                clock.reset(now);
+                return !was_steady;
+            }
         }
         rate != clock.rate_permille()
     }

@@ -30,6 +30,13 @@ impl Clock {
         self.0.is_none()
     }
 
+    /// Returns whether the clock measures durations correctly at `now`, whatever its offset.
+    pub fn is_steady(&self, now: Time) -> bool {
+        self.0.as_ref().is_none_or(|skew| {
+            skew.rate_permille == NOMINAL_RATE && skew.local_time(now) >= skew.high_water_mark
+        })
+    }
+
     /// Returns the clock's rate in parts per thousand, where 1,000 means no drift.
     pub fn rate_permille(&self) -> u32 {
         self.0
