@@ -4,6 +4,7 @@ mod check;
 mod common;
 mod document;
 mod experiments;
+mod explanations;
 mod fuzz;
 mod gallery;
 mod hostile;

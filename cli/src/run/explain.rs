@@ -6,6 +6,7 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use raftworks_sim::analysis::diagnosis::Diagnoser;
 use raftworks_sim::{Run, Time};
 use raftworks_view::explain::counterexample::{CounterexampleStep, find_counterexample};
 use raftworks_view::explain::status::{ClusterStatus, cluster_status};
@@ -43,13 +44,14 @@ enum TimelineEntryKind {
 #[derive(Serialize)]
 struct Suggestion {
     text: String,
-    /// The action, in the scenario language.
+    /// The actions in the scenario language, separated by commas.
     action: String,
 }
 
 /// Observes a run and builds its timeline.
 #[derive(Default)]
 pub(crate) struct RunExplainer {
+    diagnoser: Diagnoser,
     last_caption_number: u32,
     /// Captions, each with the number of statuses that preceded it and its time.
     captions: Vec<(usize, Time, String)>,
@@ -59,7 +61,8 @@ pub(crate) struct RunExplainer {
 impl RunExplainer {
     /// Records the current state. Call this before the first event and after every event.
     pub(crate) fn observe(&mut self, run: &Run) {
-        let (world, status) = (run.world(), cluster_status(run));
+        let world = run.world();
+        let status = cluster_status(world, self.diagnoser.diagnose(world));
         if let Some(caption) = world
             .caption()
             .filter(|it| it.number > self.last_caption_number)
@@ -139,16 +142,16 @@ impl TimelineEntry {
     }
 
     fn status(time: Time, status: ClusterStatus, needs_explanation: bool) -> TimelineEntry {
-        let help = status.remedies.into_iter().filter(|_| needs_explanation);
-        let help = help.map(|(text, action)| Suggestion {
-            text,
-            action: action.to_string(),
+        let help = status.suggestions.into_iter().filter(|_| needs_explanation);
+        let help = help.map(|suggestion| Suggestion {
+            text: suggestion.label,
+            action: i18n::join(&suggestion.actions, ", "),
         });
         TimelineEntry {
             time_us: time.0,
             kind: TimelineEntryKind::Situation,
             text: status.headline,
-            why: needs_explanation.then_some(status.details),
+            why: Some(status.details).filter(|it| needs_explanation && !it.is_empty()),
             help: help.collect(),
         }
     }

@@ -1,14 +1,14 @@
 //! Quorum analysis of a cluster's current state: which servers can reach each other, which could
 //! win an election, and whether a leader can commit.
 //!
-//! The analysis can also be run on a hypothetical cluster in which some faults are repaired. For
-//! the causes of the current state, see [`why`](crate::analysis::causes).
+//! The analysis is static: it ignores timing, partial loss and messages in flight. For statements to
+//! the user, see [`diagnosis`](crate::analysis::diagnosis).
 //!
 //! ```
 //! use std::sync::Arc;
 //!
 //! use raftworks_sim::check::availability::{QuorumAnalysis, Availability};
-//! use raftworks_sim::{Action, Run, Scenario, Selector, Time};
+//! use raftworks_sim::{Run, Scenario, Time};
 //!
 //! let scenario = Scenario::parse("servers 3\nat 1s crash 1 2").unwrap();
 //! let mut run = Run::new(Arc::new(scenario), 1);
@@ -16,21 +16,16 @@
 //!
 //! let analysis = QuorumAnalysis::new(run.world());
 //! assert_eq!(analysis.availability(), Availability::Unavailable);
-//! let repaired = analysis.after(&Action::Restart(Selector::Down));
-//! assert_ne!(repaired.availability(), Availability::Unavailable);
 //! ```
 
 use raftworks_core::{Mode, Rule as CoreRule, ServerId};
 
-use crate::fault::{DiskFault, Fault};
 use crate::net::link::Link;
 use crate::node::disk::DiskState;
 use crate::node::host::Host;
 use crate::rng::MILLION;
 use crate::world::World;
-use crate::world::action::Action;
 use crate::world::rule::Rule;
-use crate::world::settings::MAX_SERVERS;
 
 /// The reason that a server does not count toward a quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -82,56 +77,16 @@ pub enum Availability {
     Unavailable,
 }
 
-/// Quorum analysis of a cluster, either as it is or with some faults assumed to be repaired.
+/// Quorum analysis of a cluster in its current state.
 #[derive(Clone, Copy, Debug)]
 pub struct QuorumAnalysis<'a> {
     pub(crate) world: &'a World,
-    /// Bit set of the servers whose local faults are assumed to be repaired, indexed by server ID.
-    repaired: u128,
-    /// Whether all cut links are assumed to be restored.
-    healed: bool,
-    unclogged: bool,
 }
-
-// `repaired` needs one bit per server ID, and IDs start at 1.
-const _: () = assert!(MAX_SERVERS < 128);
 
 impl<'a> QuorumAnalysis<'a> {
     /// Analyzes `world`, treating flapping links as connected.
     pub fn new(world: &'a World) -> QuorumAnalysis<'a> {
-        QuorumAnalysis {
-            world,
-            repaired: 0,
-            healed: false,
-            unclogged: false,
-        }
-    }
-
-    /// Returns the analysis of the cluster as it would be after `action`. Actions that repair
-    /// nothing are ignored.
-    #[must_use]
-    pub fn after(mut self, action: &Action) -> QuorumAnalysis<'a> {
-        let selector = match action {
-            Action::Heal => {
-                self.healed = true;
-                return self;
-            }
-            Action::Fault(Fault::Unclog { .. }) => {
-                self.unclogged = true;
-                return self;
-            }
-            Action::Restart(selector)
-            | Action::Resume(selector)
-            | Action::Fault(Fault::Disk {
-                target: selector,
-                fault: DiskFault::Healthy,
-            }) => selector,
-            _ => return self,
-        };
-        for id in self.world.resolve(selector) {
-            self.repaired |= 1 << id.0;
-        }
-        self
+        QuorumAnalysis { world }
     }
 
     /// Returns whether the cluster can commit writes, could elect a leader, or neither.
@@ -175,7 +130,7 @@ impl<'a> QuorumAnalysis<'a> {
             hosts.iter().filter(votes).count()
         };
         let best = hosts.iter().rev().max_by_key(|host| {
-            let healthy = self.local_obstacle(host, Contribution::Vote).is_none();
+            let healthy = Self::local_obstacle(host, Contribution::Vote).is_none();
             let last = host.node().log().last();
             let votes = host.node().configuration().is_voter(host.id());
             (
@@ -258,7 +213,7 @@ impl<'a> QuorumAnalysis<'a> {
         let Some(host) = self.world.host(server) else {
             return Some(Obstacle::Down);
         };
-        if let Some(obstacle) = self.local_obstacle(host, contribution) {
+        if let Some(obstacle) = Self::local_obstacle(host, contribution) {
             return Some(obstacle);
         }
         if from == server {
@@ -279,10 +234,7 @@ impl<'a> QuorumAnalysis<'a> {
     }
 
     /// Returns the local fault (crash, pause or disk) that keeps `host` from contributing, if any.
-    fn local_obstacle(&self, host: &Host, contribution: Contribution) -> Option<Obstacle> {
-        if self.repaired & (1 << host.id().0) != 0 {
-            return None;
-        }
+    fn local_obstacle(host: &Host, contribution: Contribution) -> Option<Obstacle> {
         let disk = host.disk();
         // Writes complete in order, so one that waits for space also blocks later votes.
         let blocked = disk.pending().next().is_some() && disk.next_done_at().is_none();
@@ -306,9 +258,7 @@ impl<'a> QuorumAnalysis<'a> {
         let blocked = |link: &Link| {
             let never_up = link.flaps.is_some_and(|(cycle, _)| cycle.up_ppm == 0);
             let loses_all = link.settings.loss_ppm.max(link.settings.corrupt_ppm) >= MILLION;
-            ((link.cut || never_up) && !self.healed)
-                || (link.clogged && !self.unclogged)
-                || loses_all
+            link.cut || link.clogged || never_up || loses_all
         };
         self.world.link(from, to).is_none_or(|link| !blocked(link))
     }

@@ -30,6 +30,7 @@ use raftworks_core::{Index, Round, ServerId, Term, Time};
 use crate::check::availability::QuorumAnalysis;
 use crate::node::host::Host;
 use crate::replay::chunked_vec::ChunkedVec;
+use crate::replay::digest::Digest;
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::EventKind;
@@ -49,11 +50,15 @@ pub struct Downtime {
     outages: ChunkedVec<Outage>,
     /// The leader that completes writes, and the time of its last progress.
     serving: Option<(ServerId, Time)>,
+    /// During an outage, the last entry that was submitted before it started.
+    last_submitted: (Term, Index),
     /// The last progress of each server as leader, by host index.
     progress: Vec<LeaderProgress>,
     /// A summary of the state that quorums depend on, so that they are not analyzed at every event.
     epoch: u64,
     last_commit: Time,
+    /// The run's digest after the latest fault or administrative action.
+    interventions: Digest,
     /// The commit index that the running members must apply next, and the time when it was chosen.
     catch_up_target: Option<(Index, Time)>,
     caught_up_at: Option<Time>,
@@ -76,9 +81,11 @@ impl Downtime {
         Downtime {
             outages,
             serving: None,
+            last_submitted: (Term(0), Index::ZERO),
             progress: vec![LeaderProgress::default(); world.hosts().len()],
             epoch: 0,
             last_commit: start,
+            interventions: world.digest(),
             catch_up_target: None,
             caught_up_at: None,
         }
@@ -129,6 +136,11 @@ impl Downtime {
         self.caught_up_at
     }
 
+    /// Returns a value that changes with every fault or administrative action.
+    pub(crate) fn interventions(&self) -> Digest {
+        self.interventions
+    }
+
     /// Records the latest event of `world`.
     pub(crate) fn observe(&mut self, world: &World) {
         let now = world.now();
@@ -148,6 +160,11 @@ impl Downtime {
                 match &mut self.serving {
                     Some((leader, since)) if *leader == host.id => *since = now,
                     None if is_able(world, host) => self.end_outage(host.id, now),
+                    // The leader has completed a write from this outage, but will complete no more.
+                    None if applied(host) > self.last_submitted => {
+                        self.end_outage(host.id, now);
+                        self.start_outage(now, applied(host));
+                    }
                     _ => {}
                 }
             }
@@ -157,10 +174,14 @@ impl Downtime {
             let leader = &world.hosts[World::host_index(id)];
             let timeout_us = leader.node().config().election_timeout_max_us;
             if now > last_progress.after_us(timeout_us) {
-                self.start_outage(last_progress);
+                self.start_outage(last_progress, applied(leader));
             } else if !leader.accepts_writes() || (has_changed && !is_able(world, leader)) {
-                self.start_outage(now);
+                let last = leader.node().log().last();
+                self.start_outage(now, (last.term, last.index));
             }
+        }
+        if intervened {
+            self.interventions = world.digest();
         }
         if intervened || self.serving.is_none() {
             (self.catch_up_target, self.caught_up_at) = (None, None);
@@ -190,8 +211,8 @@ impl Downtime {
             || (is_idle && new.term == old.term && new.round > old.round)
     }
 
-    fn start_outage(&mut self, start: Time) {
-        self.serving = None;
+    fn start_outage(&mut self, start: Time, last_submitted: (Term, Index)) {
+        (self.serving, self.last_submitted) = (None, last_submitted);
         self.outages.push(Outage { start, end: None });
     }
 
@@ -212,13 +233,24 @@ impl Downtime {
                 && host.is_running()
                 && node.configuration().contains(host.id)
         };
-        if !world.hosts().iter().any(lags) {
-            self.catch_up_target = None;
-            self.caught_up_at.get_or_insert(now);
-        } else if now > since.after_us(node.config().election_timeout_max_us) {
+        let is_late = now > since.after_us(node.config().election_timeout_max_us);
+        if is_late {
             self.caught_up_at = None;
         }
+        if !world.hosts().iter().any(lags) {
+            self.catch_up_target = None;
+            // After a long round, the entries that were committed meanwhile need another one.
+            if !is_late || target == node.commit_index() {
+                self.caught_up_at.get_or_insert(now);
+            }
+        }
     }
+}
+
+/// Returns the term and index of the last entry that `host` has applied.
+fn applied(host: &Host) -> (Term, Index) {
+    let index = host.node().last_applied();
+    (host.node().log().term_at(index).unwrap_or_default(), index)
 }
 
 /// Returns whether nothing visibly prevents `leader` from completing writes.

@@ -67,6 +67,8 @@ pub struct Host {
     pub(crate) backup: Option<Box<Disk>>,
     /// The server's commit index when it last crashed.
     pub(crate) commit_at_crash: Index,
+    /// Whether the disk has ever lost data that it had reported as durable.
+    pub(crate) has_lost_data: bool,
 }
 
 impl Host {
@@ -92,6 +94,7 @@ impl Host {
             caller: Caller::default(),
             backup: None,
             commit_at_crash: Index(0),
+            has_lost_data: false,
         }
     }
 

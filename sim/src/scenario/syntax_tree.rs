@@ -362,7 +362,7 @@ pub enum ServerScope {
 
 impl ScenarioStep {
     /// Creates a generated step that performs `action` at `time`.
-    pub(crate) fn at(time: Time, action: Action) -> ScenarioStep {
+    pub fn at(time: Time, action: Action) -> ScenarioStep {
         ScenarioStep {
             line: 0,
             then: false,

@@ -76,6 +76,7 @@ impl World {
         self.crash(host_index);
         let disk = &mut self.hosts[host_index].disk;
         let (write, entry) = force(disk).map_err(refused)?;
+        self.forced_terms.push(entry.term);
         disk.begin(PendingWrite {
             id: write.id,
             hard_state: write.hard_state,

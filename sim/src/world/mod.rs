@@ -52,7 +52,7 @@ use std::sync::Arc;
 
 use abort::AbortReason;
 use event::Event;
-use raftworks_core::{Entry, ServerId, Time};
+use raftworks_core::{Entry, ServerId, Term, Time};
 use settings::ClusterSettings;
 pub use upcoming::{UpcomingEvent, UpcomingKind};
 use wake_up_cache::Timers;
@@ -103,6 +103,8 @@ pub struct World {
     downtime: Option<Box<Downtime>>,
     pub(crate) abort_reason: Option<AbortReason>,
     pub(crate) healed_quorum: Option<Arc<HealedQuorum>>,
+    /// The term of each forced reconfiguration so far.
+    pub(crate) forced_terms: Vec<Term>,
     pub(crate) event: Event,
     /// Pool of entry buffers, reused to avoid an allocation per write.
     pub(crate) entry_buffers: Vec<Vec<Entry<Command>>>,
@@ -167,6 +169,7 @@ impl World {
             downtime: None,
             abort_reason: None,
             healed_quorum: None,
+            forced_terms: Vec::new(),
             event: Event::placeholder(),
             entry_buffers: Vec::new(),
             security: None,

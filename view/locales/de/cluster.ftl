@@ -28,6 +28,7 @@ label-ask-nobody = nicht der Leader, und keiner ist bekannt
 label-overwritten = der Eintrag eines anderen Leaders steht an seiner Stelle
 label-busy = überlastet, später versuchen
 label-failed = es ist fehlgeschlagen
+label-set-if-unset = { $key } = { $value }, falls es keinen Wert hat
 label-set-if = { $key } = { $value }, falls es { $expected } ist
 label-read-of = eine Leseanfrage nach { $key }
 label-by-index = von einer Mehrheit bestätigt

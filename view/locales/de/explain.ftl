@@ -1,146 +1,250 @@
-## Status headline and remedies
+## Cluster status
 
 status-count = { $count } Server
-status-trouble-down = Server { $server } ist aus.
-    .several = { $affected } von { $total } sind aus.
-    .leader = Der Leader ist aus.
-status-trouble-paused = Server { $server } ist angehalten.
-    .several = { $affected } von { $total } sind angehalten.
-    .leader = Der Leader ist angehalten.
-status-trouble-cut-off = Server { $server } ist abgeschnitten.
-    .several = { $affected } von { $total } sind abgeschnitten.
-    .leader = Der Leader ist abgeschnitten.
-status-trouble-deaf = Server { $server } hört den Leader nicht.
-    .several = { $affected } von { $total } hören den Leader nicht.
-    .leader = Der Leader wird nicht gehört.
-status-trouble-mute = Der Leader hört Server { $server } nicht.
-    .several = Der Leader hört { $affected } von { $total } nicht.
-    .leader = Der Leader hört niemanden.
-status-trouble-disk-stuck = Die Platte von Server { $server } hängt.
-    .several = { $affected } von { $total } Platten hängen.
-    .leader = Die Platte des Leaders hängt.
-status-trouble-disk-full = Die Platte von Server { $server } ist voll.
-    .several = { $affected } von { $total } Platten sind voll.
-    .leader = Die Platte des Leaders ist voll.
-status-trouble-forgetful = Server { $server } hat verloren, was er wusste.
-    .several = { $affected } von { $total } haben ihr Wissen verloren.
-    .leader = Der Leader hat verloren, was er wusste.
-status-trouble-missing = Server { $server } fehlt.
-    .several = { $affected } von { $total } fehlen.
-    .leader = Der Leader fehlt.
-status-all-down = Alle Server sind aus.
-status-majority-left = Eine Mehrheit bleibt.
-status-nobody-could-write = Dann kann niemand mehr schreiben.
-status-could-be-lost = Dann kann verloren gehen, was schon erledigt war.
-status-why-lost = Zwei Server könnten zugleich führen, oder einer, dem fehlt, was committet ist.
-status-first = Zuerst: { $remedy }
-status-anyway = Trotzdem: { $label }
-status-enough-left = Es bleiben genug.
-status-nobody-can-lead = Niemand kann führen.
-status-nothing-commits = Neues wird nicht committet.
-status-unnoticed = Niemand hat es bemerkt.
-status-election-decides = Eine Wahl entscheidet.
-status-nobody-leads = Niemand führt.
-status-leader-lost-majority = Der Leader hat keine Mehrheit.
-status-healthy = Server { $leader } führt, und alles ist gut.
-status-leads = Server { $leader } führt.
-status-alone = Server { $leader } ist allein die Mehrheit.
-status-joint = Die Mitglieder wechseln: zwei Mehrheiten entscheiden.
-status-learner-missing = Server { $server } fehlt, hat aber keine Stimme.
-status-learners-missing = Es fehlen nur Server ohne Stimme.
-status-removed = Server { $server } wurde entfernt und weiß es nicht.
-status-rule-off = Eine Regel von Raft ist aus.
-status-rules-off = { $rules } Regeln von Raft sind aus.
-status-write = Schreiben { $write }
-status-read = Lesen von { $key }
-status-you-wait = Noch keine Antwort auf: { $request }.
-status-client-waits = Client { $client } bekommt keine Antwort.
-status-commits = Ein Eintrag ist committet, wenn { $commit } von { $total } ihn auf der Platte haben.
-status-elects-and-commits = Mit { $elect } von { $total } Stimmen wird man Leader, und ein Eintrag ist committet, wenn { $commit } von { $total } ihn haben.
-status-none-may-fail = Keiner darf ausfallen.
-status-one-may-fail = Einer darf ausfallen.
-status-many-may-fail = { $spare } dürfen ausfallen.
-status-next-stops-all = Fällt noch einer aus, wird nichts mehr committet.
-status-one-more-may-fail = Einer darf noch ausfallen.
-status-many-more-may-fail = { $spare } dürfen noch ausfallen.
-status-no-successor = Fällt der Leader aus, kann niemand an seine Stelle treten.
-status-serves = Server { $leader } führt, und es wird weiter geschrieben.
-status-alone-more = Er wählt sich selbst und committet, was auf seiner Platte ist. Fällt er aus, steht alles.
+
+## Status: faults and settings
+
+status-down =
+    { $count ->
+        [one] { $servers } ist ausgefallen.
+       *[other] { $servers } sind ausgefallen.
+    }
+status-voters-down = { $down } von { $voters } Votern sind ausgefallen.
+status-all-voters-down = Alle Voter sind ausgefallen.
+status-all-down = Alle Server sind ausgefallen.
+status-paused =
+    { $count ->
+        [one] { $servers } ist pausiert.
+       *[other] { $servers } sind pausiert.
+    }
+status-disk-stuck =
+    { $count ->
+        [one] { $servers } hat eine hängende Platte.
+       *[other] { $servers } haben hängende Platten.
+    }
+status-disk-full =
+    { $count ->
+        [one] { $servers } hat eine volle Platte.
+       *[other] { $servers } haben volle Platten.
+    }
+status-disk-failed =
+    { $count ->
+        [one] { $servers } hat eine defekte Platte.
+       *[other] { $servers } haben defekte Platten.
+    }
+status-disk-slow =
+    { $count ->
+        [one] { $servers } hat eine langsame Platte.
+       *[other] { $servers } haben langsame Platten.
+    }
+status-regressed =
+    { $count ->
+        [one] { $servers } hat bestätigte Einträge verloren.
+       *[other] { $servers } haben bestätigte Einträge verloren.
+    }
+status-slow =
+    { $count ->
+        [one] { $servers } ist langsam.
+       *[other] { $servers } sind langsam.
+    }
+status-clock =
+    { $count ->
+        [one] { $servers } hat eine fehlerhafte Uhr.
+       *[other] { $servers } haben fehlerhafte Uhren.
+    }
+status-removed =
+    { $count ->
+        [one] { $servers } ist kein Mitglied mehr, kann aber noch kandidieren.
+       *[other] { $servers } sind keine Mitglieder mehr, können aber noch kandidieren.
+    }
+status-may-not-campaign =
+    { $count ->
+        [one] { $servers } darf nicht kandidieren.
+       *[other] { $servers } dürfen nicht kandidieren.
+    }
+status-slow-state-machine =
+    { $count ->
+        [one] { $servers } hat eine langsame State Machine.
+       *[other] { $servers } haben langsame State Machines.
+    }
+status-long-timer =
+    { $count ->
+        [one] { $servers } hat einen ungewöhnlich langen Election-Timer.
+       *[other] { $servers } haben ungewöhnlich lange Election-Timer.
+    }
+status-isolated =
+    { $count ->
+        [one] { $servers } ist isoliert.
+       *[other] { $servers } sind isoliert.
+    }
+status-partitioned =
+    { $count ->
+        [one] { $servers } ist vom Rest getrennt.
+       *[other] { $servers } sind vom Rest getrennt.
+    }
+status-partitions = Das Netzwerk ist in { $groups } Partitionen geteilt.
+status-cannot-reach =
+    { $count ->
+        [one] { $from } kann { $to } nicht erreichen.
+       *[other] { $from } können { $to } nicht erreichen.
+    }
+status-cannot-reach-each-other = { $servers } können einander nicht erreichen.
+status-route-from = von { $from } an { $to }
+status-route-between = zwischen Server { $server } und { $others }
+status-route-all = zwischen allen Mitgliedern
+status-route-pairs = zwischen { $pairs } Serverpaaren
+status-links-cut = Verbindungen { $route } sind unterbrochen.
+status-links-clogged = Nachrichten { $route } werden zurückgehalten.
+status-links-dropping = Nachrichten { $route } gehen zu 100 % verloren.
+status-links-flapping = Die Verbindung { $route } fällt immer wieder aus.
+status-links-lossy = Manche Nachrichten { $route } gehen verloren.
+status-links-slow = Nachrichten { $route } können langsam sein.
+status-links-throttled = Der Verkehr { $route } ist gedrosselt.
+status-timeout-too-short = Stimmen können nach dem Election-Timeout eintreffen. Eine Stimme kann { $vote } brauchen, der Timeout aber schon nach { $timeout } ablaufen.
+status-timeout-not-random = Die Election-Timeouts streuen zu wenig, um Split Votes zu vermeiden.
+status-log-full = Das Log des Leaders ist voll.
+status-limit = Das Limit „{ $limit }“ ist niedrig.
+status-attack = Ein Angreifer hat Nachrichten manipuliert.
+status-rule-disabled = Eine Regel von Raft ist deaktiviert.
+status-rules-disabled = { $rules } Regeln von Raft sind deaktiviert.
+status-disabled-rule = Diese Regel gilt nicht: „{ $rule }“
+
+## Status: leaders and elections
+
+status-healthy = Server { $leader } führt einen intakten Cluster.
+status-single-voter = Server { $leader } ist Leader und der einzige Voter.
+status-writes-continue = Server { $leader } ist Leader, und Writes laufen weiter.
+status-leads = Server { $leader } ist Leader.
+status-quorum-remains = Ein Quorum bleibt.
+status-transferring = Writes warten, solange Server { $leader } an Server { $target } übergibt.
+status-no-leader = Es gibt keinen Leader.
+status-unnoticed = Die Follower halten Server { $leader } noch für den Leader, bis ein Election-Timeout abläuft.
 status-stale-leader =
     { $count ->
-        [one] { $servers } hält sich noch für den Leader, kann aber nichts committen.
-       *[other] { $servers } halten sich noch für Leader, können aber nichts committen.
+        [one] { $servers } hält sich noch für den Leader, kann aber keine neuen Writes committen.
+       *[other] { $servers } halten sich noch für Leader, können aber keine neuen Writes committen.
     }
-status-disrupts =
+status-leader-lacks-quorum =
     { $count ->
-        [one] { $servers } wird Wahlen beginnen, und jede setzt den Leader ab.
-       *[other] { $servers } werden Wahlen beginnen, und jede setzt den Leader ab.
+        [0] Server { $leader } braucht zum Committen { $needed } von { $voters } Votern, und keiner ist verfügbar.
+        [one] Server { $leader } braucht zum Committen { $needed } von { $voters } Votern, und nur einer ist verfügbar.
+       *[other] Server { $leader } braucht zum Committen { $needed } von { $voters } Votern, und nur { $available } sind verfügbar.
     }
-status-ignored =
+status-still-follow =
     { $count ->
-        [one] { $servers } hätte gern eine Wahl; die anderen lehnen ab, solange sie den Leader hören.
-       *[other] { $servers } hätten gern eine Wahl; die anderen lehnen ab, solange sie den Leader hören.
+        [one] { $servers } folgt ihm noch.
+       *[other] { $servers } folgen ihm noch.
     }
-status-learns =
-    { $count ->
-        [one] { $servers } ist ein Learner: er erhält das Log und hat keine Stimme.
-       *[other] { $servers } sind Learner: sie erhalten das Log und haben keine Stimme.
-    }
-status-witness =
-    { $count ->
-        [one] { $servers } ist ein Witness: er stimmt ab und behält keine Befehle.
-       *[other] { $servers } sind Witnesses: sie stimmen ab und behalten keine Befehle.
-    }
-status-both-needed = Jede Entscheidung braucht eine Mehrheit von: { $old }, und eine von: { $new }.
-status-stays-joint = Das bleibt so, bis es jemand beendet.
-status-not-raft = „{ $rule }“ Das gilt jetzt nicht, und darum ist dies nicht Raft.
-status-votes-win = Wer { $needed } von { $total } Stimmen bekommt, wird führen.
-status-will-notice = Haben die anderen ein Wahl-Timeout lang nichts gehört, bittet einer von ihnen um Stimmen.
+status-steps-down = Wegen CheckQuorum wird er zurücktreten.
+status-election-follows = Es folgt eine Wahl.
+status-rivals = { $servers } kandidieren im selben Term und teilen sich vielleicht die Stimmen.
 status-only-can-win =
     { $count ->
         [one] Nur { $servers } erreicht genug andere, um zu gewinnen.
        *[other] Nur { $servers } erreichen genug andere, um zu gewinnen.
     }
-status-hears-leader =
+status-logs-behind =
     { $count ->
-        [one] Nur { $servers } könnte eine Wahl gewinnen, hört aber noch den Leader.
-       *[other] Nur { $servers } könnten eine Wahl gewinnen, hören aber noch den Leader.
+        [one] { $servers } kann noch nicht gewinnen, weil sein Log veraltet ist.
+       *[other] { $servers } können noch nicht gewinnen, weil ihre Logs veraltet sind.
     }
-status-rivals = { $servers } bitten zur selben Zeit um Stimmen und teilen sie vielleicht unter sich auf.
-status-cannot-win =
+status-may-disrupt = Kandidaturen von { $servers } können ihn absetzen und Writes unterbrechen.
+
+## Status: writes
+
+status-writes-interrupted = Writes sind unterbrochen.
+status-writes-stalled = Writes hängen.
+status-writes-may-stall = Writes können hängen.
+status-writes-unanswered = Writes werden committet, aber nicht beantwortet.
+status-cannot-commit = Kein Write wird committet.
+status-cannot-elect = Kein Leader ist wählbar.
+status-nothing-committed-for = Seit etwa { $duration } wurde nichts committet.
+status-cause-unknown = Die Ursache ist unbekannt.
+
+## Status: quorums and members
+
+status-commit-quorum = Ein Eintrag ist committet, sobald { $commit } von { $total } Votern ihn gespeichert haben.
+status-quorums = Eine Wahl braucht { $elect } von { $total } Votern, ein Commit { $commit }.
+status-votes-needed = Ein Kandidat braucht { $needed } von { $total } Stimmen.
+status-joint = Der Cluster ist im Joint Consensus.
+status-joint-quorums = Jede Entscheidung braucht zwei Quoren: eines aus { $old } und eines aus { $new }.
+status-tolerates =
     { $count ->
-        [one] { $servers } kann nicht gewinnen: andere haben Einträge, die ihm fehlen.
-       *[other] { $servers } können nicht gewinnen: andere haben Einträge, die ihnen fehlen.
+        [0] Jeder weitere Ausfall kann die Writes stoppen.
+        [one] Der Cluster verkraftet noch einen Ausfall.
+       *[other] Der Cluster verkraftet noch { $failures } Ausfälle.
     }
-status-has-too-few = Server { $leader } führt noch, aber ein Eintrag braucht { $commit } von { $total } Servern, und mit ihm sind es nur { $left }.
-status-has-nobody = Server { $leader } führt noch, aber ein Eintrag braucht { $commit } von { $total } Servern, und er ist allein.
-status-needs = Um zu führen, braucht es { $elect } von { $total } Stimmen.
-status-hears-nobody = Die anderen hören ihn, und so beginnt niemand eine Wahl; doch was sie speichern, erfährt er nie.
-status-steps-down = Mit CheckQuorum wird er zurücktreten.
-status-leader-is-full = Er führt noch, lehnt aber ab, was Clients schreiben wollen.
-status-writes-wait = So lange wartet jedes Schreiben.
-status-you-waited = Deine Anfrage wartet seit { $since } und wird alle { $interval } wieder gesendet: { $request }.
-status-client-waited = Client { $client } wartet seit { $since } und fragt alle { $interval } wieder: { $request }.
-status-asked-stale-leader = Server { $server } hat es im Log, aber keine Mehrheit, um es zu committen.
-status-in-log = Server { $server } hat es im Log als Eintrag { $index }, der noch nicht committet ist.
-status-asked = Die Anfrage ging an Server { $server }, der nicht antwortet.
-status-in-flight = Die Anfrage oder die Antwort ist noch unterwegs.
-status-lost = Die Anfrage oder die Antwort ging verloren.
-status-read-held = Server { $server } darf erst antworten, wenn eine Mehrheit bestätigt, dass er führt.
-status-again-at = Bei { $time } wird sie wieder gesendet.
-status-restart = Server { $server } starten
-status-restart-all = Alle starten, die aus sind
-status-resume = Server { $server } fortsetzen
-status-resume-all = Alle angehaltenen fortsetzen
-status-reconnect = Alle verbinden
-status-release = Alle Nachrichten freigeben
-status-repair-disk = Platte von Server { $server } reparieren
-status-repair-all-disks = Alle Platten reparieren
-status-readmit = Server { $server } wieder zählen
-status-stop = Server { $server } abschalten
-status-switch-on = Wieder einschalten
-status-end-joint = Den neuen Mitgliedern überlassen
-status-send-to-leader = An den aktuellen Leader senden
+status-no-successor = Fällt der Leader aus, kann ihn kein anderer Server ersetzen.
+status-learners =
+    { $count ->
+        [one] { $servers } ist ein Learner und stimmt nicht ab.
+       *[other] { $servers } sind Learner und stimmen nicht ab.
+    }
+status-witnesses =
+    { $count ->
+        [one] { $servers } ist ein Witness: Er stimmt ab, speichert aber keine Befehle.
+       *[other] { $servers } sind Witnesses: Sie stimmen ab, speichern aber keine Befehle.
+    }
+status-end-joint = Joint Consensus beenden
+
+## Status: pending requests
+
+status-write = Write { $write }
+status-read = Read von { $key }
+status-your-request-waits = Dein { $request } wartet seit { $since }.
+status-client-waits = Client { $client } wartet seit { $since }.
+status-uncommitted = Server { $server } hat die Anfrage als Eintrag { $index } angehängt, der noch nicht committet ist.
+status-unapplied = Server { $server } hat die Anfrage als Eintrag { $index } committet, aber noch nicht angewendet.
+status-at-former-leader = Server { $server } hat die Anfrage angenommen, ist aber nicht der aktuelle Leader.
+status-read-held = Server { $server } hält den Read zurück, bis er sicher antworten kann.
+status-in-flight = Die Anfrage oder ihre Antwort ist unterwegs.
+status-at-stopped-server = Die Anfrage ging an Server { $server }, der nicht läuft.
+status-no-result = Der letzte Versuch wurde abgelehnt oder ging verloren.
+status-retries-at = Ohne Antwort versucht es dein Client bei { $time } erneut.
+
+## Status: suggested repairs
+
+remedy-restart = { $servers } neu starten
+remedy-resume = { $servers } fortsetzen
+remedy-repair-disk =
+    { $count ->
+        [one] Platte von { $servers } reparieren
+       *[other] Platten von { $servers } reparieren
+    }
+remedy-remove = { $servers } entfernen und abschalten
+remedy-speed-up = { $servers } beschleunigen
+remedy-repair-clock =
+    { $count ->
+        [one] Uhr von { $servers } reparieren
+       *[other] Uhren von { $servers } reparieren
+    }
+remedy-shut-down = { $servers } abschalten
+remedy-allow-campaign = { $servers } kandidieren lassen
+remedy-time-out = Timeout von { $servers } jetzt auslösen
+remedy-heal = Alle verbinden
+remedy-unclog = Nachrichten freigeben
+remedy-stop-loss = Nachrichtenverlust beenden
+remedy-speed-up-links = Verbindungen beschleunigen
+remedy-longer-timeout = Election-Timeout verlängern
+remedy-wider-timeout = Bereich der Election-Timeouts vergrößern
+remedy-raise-limit = Limit erhöhen
+remedy-enable-rules =
+    { $count ->
+        [one] Regel aktivieren
+       *[other] Regeln aktivieren
+    }
+remedy-all = All das beheben
+remedy-send-to-leader = An den aktuellen Leader senden
+
+## Status: warnings before an action
+
+preflight-writes-stop = Das würde alle Writes stoppen.
+preflight-writes-may-stall = Das kann Writes blockieren.
+preflight-may-lose-writes = Dabei können committete Writes verloren gehen.
+preflight-why-lost = Zwei Leader könnten gleichzeitig committen, oder ein Server ohne alle committeten Einträge könnte Leader werden.
+preflight-afterwards = Danach: { $state }
+preflight-first = Zuerst: { $remedy }
+preflight-anyway = Trotzdem: { $label }
 
 ## The report on the last action
 
@@ -202,7 +306,8 @@ why-committed = Eintrag { $index } ist committet.
 why-no-such-entry = Der Leader hat keinen Eintrag { $index }: er wird nie committet, außer es wird Leader, wer ihn hat.
     .paper = das Log des Leaders entscheidet
     .section = §5.3
-why-works = Es fehlt nichts: Server { $leader } führt und erreicht ein Quorum.
+why-not-accepting = Server { $leader } ist Leader, kann aber gerade keine Writes abschließen.
+why-works = Server { $leader } ist Leader und erreicht ein Quorum.
     .paper = { "" }
     .section = { "" }
 why-no-leader = Niemand führt, also kann nichts committet werden.

@@ -28,6 +28,7 @@ label-ask-nobody = not the leader, and none is known
 label-overwritten = another leader's entry took its place
 label-busy = too busy, try later
 label-failed = it has failed
+label-set-if-unset = { $key } = { $value } if it has no value
 label-set-if = { $key } = { $value } if it is { $expected }
 label-read-of = a read of { $key }
 label-by-index = confirmed by a majority

@@ -1,146 +1,250 @@
-## Status headline and remedies
+## Cluster status
 
 status-count = { $count } servers
-status-trouble-down = Server { $server } is down.
-    .several = { $affected } of { $total } are down.
-    .leader = The leader is down.
-status-trouble-paused = Server { $server } is paused.
-    .several = { $affected } of { $total } are paused.
-    .leader = The leader is paused.
-status-trouble-cut-off = Server { $server } is cut off.
-    .several = { $affected } of { $total } are cut off.
-    .leader = The leader is cut off.
-status-trouble-deaf = Server { $server } does not hear the leader.
-    .several = { $affected } of { $total } do not hear the leader.
-    .leader = The leader is not heard.
-status-trouble-mute = The leader does not hear server { $server }.
-    .several = The leader does not hear { $affected } of { $total }.
-    .leader = The leader hears nobody.
-status-trouble-disk-stuck = The disk of server { $server } is stuck.
-    .several = { $affected } of { $total } disks are stuck.
-    .leader = The leader's disk is stuck.
-status-trouble-disk-full = The disk of server { $server } is full.
-    .several = { $affected } of { $total } disks are full.
-    .leader = The leader's disk is full.
-status-trouble-forgetful = Server { $server } has lost what it knew.
-    .several = { $affected } of { $total } have lost what they knew.
-    .leader = The leader has lost what it knew.
-status-trouble-missing = Server { $server } is missing.
-    .several = { $affected } of { $total } are missing.
-    .leader = The leader is missing.
+
+## Status: faults and settings
+
+status-down =
+    { $count ->
+        [one] { $servers } is down.
+       *[other] { $servers } are down.
+    }
+status-voters-down = { $down } of { $voters } voters are down.
+status-all-voters-down = All voters are down.
 status-all-down = All servers are down.
-status-majority-left = A majority remains.
-status-nobody-could-write = Then nobody can write.
-status-could-be-lost = Then writes that were done can be lost.
-status-why-lost = Two servers could lead at the same time, or one that lacks what is committed.
-status-first = { $remedy } first
-status-anyway = { $label } anyway
-status-enough-left = Enough are left.
-status-nobody-can-lead = Nobody can lead.
-status-nothing-commits = Nothing new can be committed.
-status-unnoticed = No follower has noticed.
-status-election-decides = An election will follow.
-status-nobody-leads = There is no leader.
-status-leader-lost-majority = The leader has no majority.
+status-paused =
+    { $count ->
+        [one] { $servers } is paused.
+       *[other] { $servers } are paused.
+    }
+status-disk-stuck =
+    { $count ->
+        [one] { $servers } has a stuck disk.
+       *[other] { $servers } have stuck disks.
+    }
+status-disk-full =
+    { $count ->
+        [one] { $servers } has a full disk.
+       *[other] { $servers } have full disks.
+    }
+status-disk-failed =
+    { $count ->
+        [one] { $servers } has a faulty disk.
+       *[other] { $servers } have faulty disks.
+    }
+status-disk-slow =
+    { $count ->
+        [one] { $servers } has a slow disk.
+       *[other] { $servers } have slow disks.
+    }
+status-regressed =
+    { $count ->
+        [one] { $servers } has lost entries that it had acknowledged.
+       *[other] { $servers } have lost entries that they had acknowledged.
+    }
+status-slow =
+    { $count ->
+        [one] { $servers } is slow.
+       *[other] { $servers } are slow.
+    }
+status-clock =
+    { $count ->
+        [one] { $servers } has a faulty clock.
+       *[other] { $servers } have faulty clocks.
+    }
+status-removed =
+    { $count ->
+        [one] { $servers } is no longer a member, but can still campaign.
+       *[other] { $servers } are no longer members, but can still campaign.
+    }
+status-may-not-campaign =
+    { $count ->
+        [one] { $servers } is not allowed to campaign.
+       *[other] { $servers } are not allowed to campaign.
+    }
+status-slow-state-machine =
+    { $count ->
+        [one] { $servers } has a slow state machine.
+       *[other] { $servers } have slow state machines.
+    }
+status-long-timer =
+    { $count ->
+        [one] { $servers } has an unusually long election timer running.
+       *[other] { $servers } have unusually long election timers running.
+    }
+status-isolated =
+    { $count ->
+        [one] { $servers } is isolated.
+       *[other] { $servers } are isolated.
+    }
+status-partitioned =
+    { $count ->
+        [one] { $servers } is partitioned from the rest.
+       *[other] { $servers } are partitioned from the rest.
+    }
+status-partitions = The network is split into { $groups } partitions.
+status-cannot-reach =
+    { $count ->
+        [one] { $from } cannot reach { $to }.
+       *[other] { $from } cannot reach { $to }.
+    }
+status-cannot-reach-each-other = { $servers } cannot reach each other.
+status-route-from = from { $from } to { $to }
+status-route-between = between server { $server } and { $others }
+status-route-all = between all members
+status-route-pairs = between { $pairs } pairs of servers
+status-links-cut = Links { $route } are cut.
+status-links-clogged = Messages { $route } are held back.
+status-links-dropping = Messages { $route } are being lost at a rate of 100%.
+status-links-flapping = Connectivity { $route } is intermittent.
+status-links-lossy = Some messages { $route } are lost.
+status-links-slow = Messages { $route } can be slow.
+status-links-throttled = Traffic { $route } is throttled.
+status-timeout-too-short = Votes can take longer than the election timeout. A vote can take { $vote }, and the timeout can be as short as { $timeout }.
+status-timeout-not-random = The election timeouts vary too little to avoid split votes.
+status-log-full = The leader's log is full.
+status-limit = The “{ $limit }” limit is low.
+status-attack = An attacker has interfered with messages.
+status-rule-disabled = A rule of Raft is disabled.
+status-rules-disabled = { $rules } rules of Raft are disabled.
+status-disabled-rule = This rule is not enforced: “{ $rule }”
+
+## Status: leaders and elections
+
 status-healthy = Server { $leader } leads a healthy cluster.
-status-leads = Server { $leader } leads.
-status-alone = Server { $leader } is a majority of one.
-status-joint = The members are changing: two majorities decide.
-status-learner-missing = Server { $server } is missing, and has no vote.
-status-learners-missing = Some are missing who have no vote.
-status-removed = Server { $server } was removed, and does not know it.
-status-rule-off = A rule of Raft is off.
-status-rules-off = { $rules } rules of Raft are off.
-status-write = write { $write }
-status-read = read of { $key }
-status-you-wait = Your { $request } has no answer yet.
-status-client-waits = Client { $client } gets no answer.
-status-commits = An entry is committed when { $commit } of { $total } have it on their disks.
-status-elects-and-commits = { $elect } of { $total } elect a leader, and { $commit } of { $total } commit an entry.
-status-none-may-fail = None may fail.
-status-one-may-fail = One may fail.
-status-many-may-fail = { $spare } may fail.
-status-next-stops-all = If one more fails, nothing can be committed.
-status-one-more-may-fail = One more may fail.
-status-many-more-may-fail = { $spare } more may fail.
-status-no-successor = If the leader fails, nobody can take its place.
-status-serves = Server { $leader } leads, and writes go on.
-status-alone-more = It elects itself, and commits what is on its disk. If it fails, everything stops.
+status-single-voter = Server { $leader } is the leader and the only voter.
+status-writes-continue = Server { $leader } is the leader, and writes continue.
+status-leads = Server { $leader } is the leader.
+status-quorum-remains = A quorum remains.
+status-transferring = Writes wait while server { $leader } hands over to server { $target }.
+status-no-leader = There is no leader.
+status-unnoticed = The followers still regard server { $leader } as the leader, until an election timeout expires.
 status-stale-leader =
     { $count ->
-        [one] { $servers } still takes itself for the leader, but can commit nothing.
-       *[other] { $servers } still take themselves for leaders, but can commit nothing.
+        [one] { $servers } still considers itself the leader, but cannot commit new writes.
+       *[other] { $servers } still consider themselves leaders, but cannot commit new writes.
     }
-status-disrupts =
+status-leader-lacks-quorum =
     { $count ->
-        [one] { $servers } will start elections, and each one unseats the leader.
-       *[other] { $servers } will start elections, and each one unseats the leader.
+        [0] Server { $leader } needs { $needed } of { $voters } voters to commit, and none are available.
+        [one] Server { $leader } needs { $needed } of { $voters } voters to commit, and only one is available to it.
+       *[other] Server { $leader } needs { $needed } of { $voters } voters to commit, and only { $available } are available to it.
     }
-status-ignored =
+status-still-follow =
     { $count ->
-        [one] { $servers } would like an election; the others refuse while they hear the leader.
-       *[other] { $servers } would like an election; the others refuse while they hear the leader.
+        [one] { $servers } still follows it.
+       *[other] { $servers } still follow it.
     }
-status-learns =
-    { $count ->
-        [one] { $servers } is a learner: it receives the log, and has no vote.
-       *[other] { $servers } are learners: they receive the log, and have no vote.
-    }
-status-witness =
-    { $count ->
-        [one] { $servers } is a witness: it votes, and keeps no commands.
-       *[other] { $servers } are witnesses: they vote, and keep no commands.
-    }
-status-both-needed = Whatever is decided needs a majority of { $old }, and one of { $new }.
-status-stays-joint = It stays so until somebody ends it.
-status-not-raft = “{ $rule }” That does not hold now, and so this is not Raft.
-status-votes-win = Whoever gets { $needed } of { $total } votes will lead.
-status-will-notice = When the others have heard nothing for an election timeout, one of them will ask for votes.
+status-steps-down = CheckQuorum will make it step down.
+status-election-follows = An election will follow.
+status-rivals = { $servers } are candidates in the same term, and may split the vote.
 status-only-can-win =
     { $count ->
         [one] Only { $servers } reaches enough others to win.
        *[other] Only { $servers } reach enough others to win.
     }
-status-hears-leader =
+status-logs-behind =
     { $count ->
-        [one] Only { $servers } could win an election, but still hears the leader.
-       *[other] Only { $servers } could win an election, but still hear the leader.
+        [one] { $servers } cannot win yet, because its log is behind.
+       *[other] { $servers } cannot win yet, because their logs are behind.
     }
-status-rivals = { $servers } ask for votes at the same time, and may split them.
-status-cannot-win =
+status-may-disrupt = Elections by { $servers } may depose it and interrupt writes.
+
+## Status: writes
+
+status-writes-interrupted = Writes are interrupted.
+status-writes-stalled = Writes are stalled.
+status-writes-may-stall = Writes may stall.
+status-writes-unanswered = Writes commit, but get no response.
+status-cannot-commit = New writes cannot commit.
+status-cannot-elect = No leader can be elected.
+status-nothing-committed-for = Nothing has been committed for about { $duration }.
+status-cause-unknown = The cause is unknown.
+
+## Status: quorums and members
+
+status-commit-quorum = An entry is committed once { $commit } of { $total } voters have stored it.
+status-quorums = An election takes { $elect } of { $total } voters, and a commit takes { $commit }.
+status-votes-needed = A candidate needs { $needed } of { $total } votes.
+status-joint = The cluster is in joint consensus.
+status-joint-quorums = Every decision needs a quorum of { $old }, and a quorum of { $new }.
+status-tolerates =
     { $count ->
-        [one] { $servers } cannot win: others have entries that it lacks.
-       *[other] { $servers } cannot win: others have entries that they lack.
+        [0] Any further failure may stop writes.
+        [one] The cluster tolerates one more failure.
+       *[other] The cluster tolerates { $failures } more failures.
     }
-status-has-too-few = Server { $leader } still leads, but an entry needs { $commit } of { $total } servers, and it has { $left }, itself included.
-status-has-nobody = Server { $leader } still leads, but an entry needs { $commit } of { $total } servers, and it is alone.
-status-needs = It takes { $elect } of { $total } votes to lead.
-status-hears-nobody = The others hear it, so nobody starts an election; but what they store, it never learns.
-status-steps-down = With CheckQuorum on, it will step down.
-status-leader-is-full = It still leads, but refuses what clients want to write.
-status-writes-wait = Meanwhile, writes wait.
-status-you-waited = Your { $request } has waited since { $since }, and is sent again every { $interval }.
-status-client-waited = Client { $client } has waited for its { $request } since { $since }, and asks again every { $interval }.
-status-asked-stale-leader = Server { $server } has it in its log, but no majority to commit it.
-status-in-log = Server { $server } has it in its log as entry { $index }, which is not committed yet.
-status-asked = It went to server { $server }, which does not answer.
-status-in-flight = The request, or the answer, is still on its way.
-status-lost = The request, or the answer, got lost.
-status-read-held = Server { $server } may not answer before a majority confirms that it leads.
-status-again-at = It is sent again at { $time }.
-status-restart = Restart server { $server }
-status-restart-all = Restart all that are down
-status-resume = Resume server { $server }
-status-resume-all = Resume all that are paused
-status-reconnect = Reconnect all
-status-release = Let all messages go
-status-repair-disk = Mend the disk of server { $server }
-status-repair-all-disks = Mend all disks
-status-readmit = Let server { $server } count again
-status-stop = Stop server { $server }
-status-switch-on = Switch it on again
-status-end-joint = Leave it to the new members
-status-send-to-leader = Send it to the current leader
+status-no-successor = If the leader fails, no other server can replace it.
+status-learners =
+    { $count ->
+        [one] { $servers } is a learner, and does not vote.
+       *[other] { $servers } are learners, and do not vote.
+    }
+status-witnesses =
+    { $count ->
+        [one] { $servers } is a witness: it votes, but stores no commands.
+       *[other] { $servers } are witnesses: they vote, but store no commands.
+    }
+status-end-joint = Leave joint consensus
+
+## Status: pending requests
+
+status-write = write { $write }
+status-read = read of { $key }
+status-your-request-waits = Your { $request } has been waiting since { $since }.
+status-client-waits = Client { $client } has been waiting since { $since }.
+status-uncommitted = Server { $server } has appended the request as entry { $index }, which is not committed yet.
+status-unapplied = Server { $server } has committed the request as entry { $index }, but has not applied it yet.
+status-at-former-leader = Server { $server } accepted the request, but is not the current leader.
+status-read-held = Server { $server } is holding the read until it can answer safely.
+status-in-flight = The request or its response is in flight.
+status-at-stopped-server = The request went to server { $server }, which is not running.
+status-no-result = The last attempt was refused or lost.
+status-retries-at = Without a response, your client retries at { $time }.
+
+## Status: suggested repairs
+
+remedy-restart = Restart { $servers }
+remedy-resume = Resume { $servers }
+remedy-repair-disk =
+    { $count ->
+        [one] Repair the disk of { $servers }
+       *[other] Repair the disks of { $servers }
+    }
+remedy-remove = Remove and shut down { $servers }
+remedy-speed-up = Speed up { $servers }
+remedy-repair-clock =
+    { $count ->
+        [one] Repair the clock of { $servers }
+       *[other] Repair the clocks of { $servers }
+    }
+remedy-shut-down = Shut down { $servers }
+remedy-allow-campaign = Allow { $servers } to campaign
+remedy-time-out = Make { $servers } time out now
+remedy-heal = Reconnect all
+remedy-unclog = Release the messages
+remedy-stop-loss = Stop the message loss
+remedy-speed-up-links = Speed up the links
+remedy-longer-timeout = Use a longer election timeout
+remedy-wider-timeout = Widen the range of election timeouts
+remedy-raise-limit = Raise the limit
+remedy-enable-rules =
+    { $count ->
+        [one] Enable the rule
+       *[other] Enable the rules
+    }
+remedy-all = Repair all of these
+remedy-send-to-leader = Send it to the current leader
+
+## Status: warnings before an action
+
+preflight-writes-stop = This would stop all writes.
+preflight-writes-may-stall = This may stall writes.
+preflight-may-lose-writes = This may lose committed writes.
+preflight-why-lost = Two leaders could commit at once, or a server that lacks committed entries could become leader.
+preflight-afterwards = Afterwards: { $state }
+preflight-first = { $remedy } first
+preflight-anyway = { $label } anyway
 
 ## The report on the last action
 
@@ -202,7 +306,8 @@ why-committed = Entry { $index } is committed.
 why-no-such-entry = The leader has no entry { $index }: it will never be committed unless it becomes leader who has it.
     .paper = the leader's log is what counts
     .section = §5.3
-why-works = Nothing is missing: server { $leader } leads and reaches a quorum.
+why-not-accepting = Server { $leader } is the leader, but cannot complete writes at the moment.
+why-works = Server { $leader } is the leader and reaches a quorum.
     .paper = { "" }
     .section = { "" }
 why-no-leader = There is no leader, so nothing can be committed.

@@ -92,10 +92,10 @@ pub fn command(command: &Command) -> String {
     let key = command.key();
     match command.kind() {
         CommandKind::Set { value } => format!("{key} = {value}"),
-        CommandKind::CompareAndSet { expected, value } => {
-            let expected = value_or_nothing(expected.as_deref());
-            t!("label-set-if", key, value, expected)
-        }
+        CommandKind::CompareAndSet { expected, value } => match expected {
+            Some(expected) => t!("label-set-if", key, value, expected),
+            None => t!("label-set-if-unset", key, value),
+        },
         CommandKind::Get => read_of(key),
     }
 }

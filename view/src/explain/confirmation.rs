@@ -2,61 +2,71 @@
 //! unavailable or endanger committed entries. The user sees the warning before the action is
 //! performed.
 //!
-//! The check simulates two copies of the cluster for a short time, one with the action and one
-//! without. It warns only about problems that the action causes.
+//! The check simulates copies of the cluster with and without the action, and warns only about
+//! problems that the action causes.
 
-use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
+use raftworks_sim::analysis::diagnosis::{Diagnosis, Forecast, Outlook};
+use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, Host, Index, Run, ServerId, Term, World};
 
-use super::status::labels::remedy;
+use super::status::{Claim, problem_claims, remedy_label};
 use crate::describe::action_label;
-use crate::explain::status::cluster_status;
-use crate::t;
+use crate::{i18n, t};
 
-/// How long to simulate each copy, in virtual microseconds. Membership changes need time to take
-/// effect.
-const DRY_RUN_US: u64 = 1_000_000;
-/// Maximum number of events to simulate on each copy.
+/// Number of election timeouts for which to simulate a copy before looking for endangered entries.
+const DRY_RUN_TIMEOUTS: u64 = 3;
+/// Maximum number of events to simulate in that time.
 const MAX_DRY_RUN_EVENTS: u32 = 5_000;
+
+/// The harm that some actions would do.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Hazard {
+    /// No new write would commit.
+    WritesStop,
+    /// A trial write did not complete, but another might.
+    WritesMayStall,
+    /// A server that lacks committed entries could lead, or two leaders could commit at once.
+    MayLoseWrites,
+}
 
 /// A warning against performing some actions now.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PreflightWarning {
     /// The predicted outcome.
+    pub hazard: Hazard,
+    /// The predicted outcome as a sentence.
     pub headline: &'static str,
     /// Explanation of the state that the cluster would be in.
     pub details: String,
-    /// A button label and an action that, if performed first, would keep the cluster available.
-    pub precaution: Option<(String, Action)>,
+    /// A button label and actions that, if performed first, would keep the cluster available.
+    pub precaution: Option<(String, Vec<Action>)>,
     /// A button label and the original actions, for proceeding despite the warning.
     pub proceed_anyway: (String, Vec<Action>),
     /// The server that would be crashed or paused, if any.
     pub server: Option<ServerId>,
 }
 
-/// Returns a copy of `world` that has run for a short time after `actions`.
-fn dry_run(world: &World, actions: &[Action]) -> World {
+/// Returns a copy of `world` just after `actions`.
+fn after(world: &World, actions: &[Action]) -> World {
     let mut copy = world.clone();
-    let until = copy.now().0 + DRY_RUN_US;
     // Stop the scenario's script, so that it injects no faults of its own.
-    let now = copy.now();
-    copy.act(now, Action::TakeOver);
-    for action in actions {
-        let now = copy.now();
-        copy.act(now, action.clone());
-    }
-    for _ in 0..MAX_DRY_RUN_EVENTS {
-        if copy.next_time().is_none_or(|time| time.0 > until) {
-            break;
-        }
-        copy.step();
+    for action in [Action::TakeOver].iter().chain(actions) {
+        copy.act(world.now(), action.clone());
     }
     copy
 }
 
-/// Returns whether the cluster can neither commit nor elect a leader that could.
-fn is_unavailable(world: &World) -> bool {
-    QuorumAnalysis::new(world).availability() == Availability::Unavailable
+/// Returns a copy of `world` that has run for a short time after `actions`.
+fn dry_run(world: &World, actions: &[Action]) -> World {
+    let mut copy = after(world, actions);
+    let timeout_us = world.settings().election_timeout.max_us;
+    let until = copy.now().after_us(DRY_RUN_TIMEOUTS * timeout_us);
+    for _ in 0..MAX_DRY_RUN_EVENTS {
+        if copy.next_event_by(until).is_none() {
+            break;
+        }
+    }
+    copy
 }
 
 /// Returns the index and term of the last entry known to be committed.
@@ -107,34 +117,44 @@ pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
         return None;
     }
     let world = run.world();
-    let with_actions = dry_run(world, actions);
-    let endangered = last_committed(world).filter(|entry| is_at_risk(&with_actions, *entry));
-    let unavailable = is_unavailable(&with_actions);
-    if !unavailable && endangered.is_none() {
-        return None;
-    }
-    let without_actions = dry_run(world, &[]);
-    let risks_loss = endangered.is_some_and(|entry| !is_at_risk(&without_actions, entry));
-    if !risks_loss && (!unavailable || is_unavailable(&without_actions)) {
-        return None;
-    }
-    let mut remedies = QuorumAnalysis::new(&with_actions).remedies().into_iter();
-    let precaution = remedies.find(|precaution| {
-        let trial = [std::slice::from_ref(precaution), actions].concat();
-        !risks_loss && !actions.contains(precaution) && !is_unavailable(&dry_run(world, &trial))
-    });
-    let mut trial = run.fork();
-    for action in actions {
-        let now = trial.world().now();
-        trial.act(now, action.clone());
-    }
-    let (headline, details) = if risks_loss {
-        (t!("status-could-be-lost"), t!("status-why-lost").to_owned())
-    } else {
+    let endangers = |entry| {
+        is_at_risk(&dry_run(world, actions), entry) && !is_at_risk(&dry_run(world, &[]), entry)
+    };
+    let (hazard, details, precaution) = if last_committed(world).is_some_and(endangers) {
         (
-            t!("status-nobody-could-write"),
-            cluster_status(&trial).headline,
+            Hazard::MayLoseWrites,
+            t!("preflight-why-lost").to_owned(),
+            None,
         )
+    } else {
+        let changed = after(world, actions);
+        let diagnosis = Diagnosis::new(&changed);
+        let hazard = match diagnosis.outlook {
+            Outlook::Blocked => Hazard::WritesStop,
+            Outlook::Stalled if diagnosis.forecast.completed_us.is_none() => Hazard::WritesMayStall,
+            _ => return None,
+        };
+        let current = Diagnosis::new(world);
+        current.forecast.completed_us?;
+        let is_serving = matches!(current.outlook, Outlook::Serving(_));
+        let precaution = current
+            .remedies
+            .into_iter()
+            .filter(|_| is_serving)
+            .find(|remedy| {
+                let forecast = Forecast::new(world, &[&remedy.actions, actions].concat());
+                forecast.ends_stable && !forecast.violates
+            });
+        let claims = diagnosis
+            .causes
+            .iter()
+            .flat_map(|it| problem_claims(&changed, it));
+        let state = i18n::join(claims.map(|claim| Claim::text(&claim)), " ");
+        let details = match &*state {
+            "" => state,
+            _ => t!("preflight-afterwards", state),
+        };
+        (hazard, details, precaution)
     };
     let label = actions.first().map_or_else(String::new, action_label);
     let server = actions.iter().find_map(|action| match action {
@@ -142,10 +162,18 @@ pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
         _ => None,
     });
     Some(PreflightWarning {
-        headline,
+        hazard,
+        headline: match hazard {
+            Hazard::WritesStop => t!("preflight-writes-stop"),
+            Hazard::WritesMayStall => t!("preflight-writes-may-stall"),
+            Hazard::MayLoseWrites => t!("preflight-may-lose-writes"),
+        },
         details,
-        precaution: precaution.map(|action| (t!("status-first", remedy = remedy(&action)), action)),
-        proceed_anyway: (t!("status-anyway", label), actions.to_vec()),
+        precaution: precaution.map(|it| {
+            let remedy = remedy_label(&it.problems);
+            (t!("preflight-first", remedy), it.actions)
+        }),
+        proceed_anyway: (t!("preflight-anyway", label), actions.to_vec()),
         server,
     })
 }
@@ -168,9 +196,9 @@ mod tests {
         assert_eq!(warning_for(five, "crash 3"), None);
         let two_down = "servers 5\nat 1s crash 4\nat 1s crash 5\n";
         let preflight = warning_for(two_down, "crash leader").unwrap();
-        assert_eq!(preflight.headline, "Then nobody can write.");
+        assert_eq!(preflight.headline, "This would stop all writes.");
         let (label, first) = preflight.precaution.unwrap();
-        assert!(matches!(first, Action::Restart(_)), "{label}");
+        assert!(matches!(first[..], [Action::Restart(_)]), "{label}");
         assert!(label.ends_with(" first"), "{label}");
         assert!(preflight.server.is_some());
         // The cluster is already unavailable, so there is nothing to warn about.
@@ -184,7 +212,7 @@ mod tests {
     fn warns_if_committed_entries_could_be_lost() {
         let lost = |text: &str, action: &str| {
             let preflight = warning_for(text, action);
-            preflight.is_some_and(|preflight| preflight.headline == t!("status-could-be-lost"))
+            preflight.is_some_and(|preflight| preflight.hazard == Hazard::MayLoseWrites)
         };
         // The other servers continue, so there are two leaders.
         assert!(lost("servers 5\n", "force members 1 on 1"));

@@ -7,14 +7,19 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Action, EventKind, Run, Term, World};
+use raftworks_sim::analysis::diagnosis::Diagnoser;
+use raftworks_sim::{EventKind, Run, Term, World};
 
 use crate::describe::Sentence;
+use crate::explain::status::{Suggestion, cluster_status};
 use crate::i18n::localize;
 use crate::markup::term_colours::term_class;
 use crate::timeline::Playhead;
 use crate::timeline::caption_pacing::split_first_sentence;
 use crate::{describe, t};
+
+/// Maximum length of a headline that consists of several sentences, in characters.
+const MAX_HEADLINE_CHARS: usize = 60;
 
 /// A piece of a caption: either text or an inline icon.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -49,8 +54,8 @@ pub struct Narration {
     pub paper: String,
     /// The number of the last event, if any.
     pub event: Option<u64>,
-    /// A button label and an action that would repair the cluster.
-    pub remedy: Option<(String, Action)>,
+    /// The actions that would best repair the cluster.
+    pub remedy: Option<Suggestion>,
     /// CSS class for the color of the leader's term, used for inline icons.
     pub term_class: String,
 }
@@ -68,7 +73,12 @@ pub enum Audience {
 }
 
 /// Returns the caption for the current playhead position.
-pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
+pub fn narration(
+    run: &Run,
+    playhead: Playhead,
+    audience: Audience,
+    diagnoser: &mut Diagnoser,
+) -> Narration {
     let world = run.world();
     let last = world.last_event();
     let event = last.map_or_else(describe::initial_sentence, describe::event_sentence);
@@ -122,13 +132,18 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
             }
         }
         _ if playhead.playing || is_user_action => {
-            let status = crate::explain::status::cluster_status(run);
+            let status = cluster_status(world, diagnoser.diagnose(world));
             narration.source = CaptionSource::Status;
-            narration.headline = status.headline;
-            if !status.details.is_empty() {
-                narration.details = vec![CaptionPiece::Text(status.details)];
+            let (mut headline, mut rest) = (status.headline.as_str(), "");
+            if headline.chars().count() > MAX_HEADLINE_CHARS {
+                (headline, rest) = split_first_sentence(headline);
             }
-            narration.remedy = status.remedies.into_iter().next();
+            headline.clone_into(&mut narration.headline);
+            let details = format!("{rest} {}", status.details).trim().to_owned();
+            if !details.is_empty() {
+                narration.details = vec![CaptionPiece::Text(details)];
+            }
+            narration.remedy = status.suggestions.into_iter().next();
         }
         _ => {}
     }
@@ -251,6 +266,10 @@ fn event_label(number: u64) -> String {
 mod tests {
     use super::*;
     use crate::run_of;
+
+    fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
+        super::narration(run, playhead, audience, &mut Diagnoser::default())
+    }
     use crate::timeline::caption_pacing::reading_ms;
 
     fn at(run: &Run, playing: bool) -> Narration {

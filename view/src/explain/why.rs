@@ -8,6 +8,7 @@ use raftworks_sim::analysis::causes::{
 use raftworks_sim::{ClientId, Run, ServerId};
 
 use crate::describe::{Sentence, event_sentence, sentence, servers};
+use crate::explain::status::Claim;
 use crate::i18n::time;
 use crate::selection::Selection;
 use crate::t;
@@ -138,6 +139,11 @@ fn fact_sentence(fact: &CausalFact) -> Sentence {
         CausalFact::Committed { index } => sentence!("why-committed", index),
         CausalFact::NoSuchEntry { index } => sentence!("why-no-such-entry", index),
         CausalFact::Available { leader } => sentence!("why-works", leader),
+        CausalFact::Cause(problem) => plain(Claim::Problem(problem.clone()).text()),
+        CausalFact::UnexplainedStall => {
+            plain([Claim::WritesMayStall.text(), Claim::CauseUnknown.text()].join(" "))
+        }
+        CausalFact::NotAccepting { leader } => plain(t!("why-not-accepting", leader)),
         CausalFact::NoLeader => sentence!("why-no-leader"),
         CausalFact::MayNotLead(server) => sentence!("why-never-leads", server),
         CausalFact::NoElectableServer => sentence!("why-nobody-can-win"),
@@ -209,11 +215,16 @@ fn client_fact_sentence(fact: &CausalFact) -> Sentence {
                 sentence!("why-takes-any", enough, servers = servers(ids))
             }
         }
-        _ => Sentence {
-            text: String::new(),
-            paper: "",
-            section: "",
-        },
+        _ => plain(String::new()),
+    }
+}
+
+/// Returns a sentence that cites no part of the paper.
+fn plain(text: String) -> Sentence {
+    Sentence {
+        text,
+        paper: "",
+        section: "",
     }
 }
 

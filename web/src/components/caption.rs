@@ -1,6 +1,7 @@
 //! The pane next to the cluster view that narrates the run. It shows the scenario's title, a
 //! caption that explains what is happening, and any quiz question or notice for the user.
 
+use raftworks_sim::analysis::diagnosis::Diagnoser;
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::header;
 use raftworks_view::app::header::HeaderView;
@@ -45,12 +46,13 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
         Tab::Learn => Audience::Learner,
         _ => Audience::Explorer,
     };
-    let key = (player.clone(), audience);
+    let diagnoser = use_mut_ref(Diagnoser::default);
+    let key = (player.clone(), audience, diagnoser);
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
         key,
-        |(player, audience), run, playhead| {
+        |(player, audience, diagnoser), run, playhead| {
             let messages = (
                 player.notice(),
                 run.world().abort_reason().map(describe::abort_reason),
@@ -62,7 +64,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 _ => *audience,
             };
             (
-                narration(run, playhead, audience),
+                narration(run, playhead, audience, &mut diagnoser.borrow_mut()),
                 header,
                 player.scenario_key(),
                 messages,
@@ -82,8 +84,8 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 { replacement.clone() }
             } else {
                 { caption(narration) }
-                if let Some((label, action)) = narration.remedy.clone().filter(|_| is_sandbox) {
-                    <p class="help-it"><button type="button" class="pill is-line" data-does="help-it" onclick={ui.run_on_click(UiCommand::Act(vec![action]))}>{ label }</button></p>
+                if let Some(remedy) = narration.remedy.clone().filter(|_| is_sandbox) {
+                    <p class="help-it"><button type="button" class="pill is-line" data-does="help-it" onclick={ui.run_on_click(UiCommand::Act(remedy.actions))}>{ remedy.label }</button></p>
                 }
                 { props.after.clone() }
                 { question }

@@ -118,8 +118,8 @@ fn PreflightPrompt(props: &PreflightPromptProps) -> Html {
     html! {
         <div key={at.clone().unwrap_or_default()} ref={dialog_ref} class={classes!("on", "gate", warning.server.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={warning.headline}>
             <p><b>{ warning.headline }</b><br />{ &warning.details }</p>
-            if let Some((first, action)) = &warning.precaution {
-                <button type="button" class="pill" data-does="safe-first" onclick={ui.run_on_click(UiCommand::ForceAct(vec![action.clone()]))}>{ first }</button>
+            if let Some((first, actions)) = &warning.precaution {
+                <button type="button" class="pill" data-does="safe-first" onclick={ui.run_on_click(UiCommand::ForceAct(actions.clone()))}>{ first }</button>
             }
             <button type="button" class="plain" data-does="anyway" onclick={ui.run_on_click(UiCommand::ForceAct(actions))}>{ anyway }</button>
         </div>

@@ -5,6 +5,7 @@
 use raftworks_core::{Index, ServerId, Term, Time};
 
 use super::Obstacle;
+use crate::analysis::diagnosis::Problem;
 use crate::client::ClientId;
 use crate::world::event::Event;
 
@@ -70,6 +71,16 @@ pub enum CausalFact {
     },
     /// The cluster has a leader that reaches a quorum.
     Available {
+        /// The leader.
+        leader: ServerId,
+    },
+    /// A fault or setting that stalls the cluster. Repairing all that an answer lists ends the stall.
+    Cause(Problem),
+    /// A trial write did not complete, and no repair helped.
+    UnexplainedStall,
+    /// The leader reaches a quorum, but is transferring leadership, has been superseded by a later
+    /// term, or is waiting for room in its log.
+    NotAccepting {
         /// The leader.
         leader: ServerId,
     },

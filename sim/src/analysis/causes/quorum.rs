@@ -7,7 +7,8 @@ use super::{
     CausalFact, CausalQuery, ExplanationStep, Obstacle, QuorumPurpose, commit_status, event_step,
     explain, lane_of, last_action, last_before, step,
 };
-use crate::check::availability::{Availability, Contribution, QuorumAnalysis};
+use crate::analysis::diagnosis::{Diagnosis, Outlook};
+use crate::check::availability::{Contribution, QuorumAnalysis};
 use crate::net::message::Address;
 use crate::node::host::Host;
 use crate::replay::event_index::{EventFlags, EventTag};
@@ -126,8 +127,20 @@ pub(super) fn explain_not_elected(run: &Run, id: ServerId) -> Vec<ExplanationSte
 pub(super) fn explain_no_progress(run: &Run) -> Vec<ExplanationStep> {
     let world = run.world();
     let analysis = QuorumAnalysis::new(world);
-    if let Availability::Available(leader) = analysis.availability() {
-        return vec![step(None, CausalFact::Available { leader })];
+    let diagnosis = Diagnosis::new(world);
+    match diagnosis.outlook {
+        Outlook::Serving(leader) | Outlook::Unsteady(leader) => {
+            return vec![step(None, CausalFact::Available { leader })];
+        }
+        // A quorum exists, so counting servers would explain nothing.
+        Outlook::Stalled if diagnosis.causes.is_empty() => {
+            return vec![step(None, CausalFact::UnexplainedStall)];
+        }
+        Outlook::Stalled => {
+            let causes = diagnosis.causes.into_iter();
+            return causes.map(|it| step(None, CausalFact::Cause(it))).collect();
+        }
+        Outlook::Recovering | Outlook::Blocked => {}
     }
     if let Some(leader) = world.leader() {
         return explain_blocked_leader(run, analysis, leader);
@@ -197,7 +210,10 @@ fn explain_blocked_leader(
     let configuration = host.node().configuration();
     let missing = configuration.missing(can_store);
     if missing.is_empty() {
-        // A quorum is reachable, so the leader itself must be blocked.
+        // A quorum is reachable, so the leader has been superseded or is itself blocked.
+        if can_store(leader) {
+            return vec![step(None, CausalFact::NotAccepting { leader })];
+        }
         return vec![obstacle(run, leader, leader)];
     }
     let voters = configuration.voters().iter().copied();

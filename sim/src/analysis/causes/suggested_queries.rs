@@ -4,7 +4,6 @@
 use raftworks_core::{Index, Role, ServerId};
 
 use super::{CausalQuery, client, last_flagged};
-use crate::check::availability::{Availability, QuorumAnalysis};
 use crate::client::ClientId;
 use crate::node::host::Host;
 use crate::replay::event_index::EventFlags;
@@ -36,12 +35,10 @@ pub fn cluster_queries(run: &Run) -> Vec<CausalQuery> {
     queries.chain(others).chain(fallback).collect()
 }
 
-/// Returns whether the cluster can commit writes.
+/// Returns whether a leader is completing writes.
 fn is_available(run: &Run) -> bool {
-    matches!(
-        QuorumAnalysis::new(run.world()).availability(),
-        Availability::Available(_)
-    )
+    let downtime = run.world().downtime();
+    downtime.is_some_and(|it| it.unavailable_since().is_none())
 }
 
 /// Returns the highest index committed up to the playhead.

@@ -473,7 +473,7 @@ fn preflight_confirmation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let up = "return raftworks.state().servers.filter(server => server.up).length";
     browser.click("[data-key=server-2] .body")?;
     browser.click("[data-part=verbs] button")?;
-    wait_for_text(browser, "[data-part=gate]", "Then nobody can write.")?;
+    wait_for_text(browser, "[data-part=gate]", "This would stop all writes.")?;
     check_eq(
         "running servers before confirmation",
         browser.run(up)?,
@@ -488,12 +488,12 @@ fn preflight_confirmation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     browser.click("[data-part=verbs] button")?;
     browser.click("[data-does=safe-first]")?;
-    browser.wait("a server to restart", &format!("{up} === 4"))?;
-    // The cluster now tolerates one failure, so no confirmation is needed.
+    browser.wait("the servers to restart", &format!("{up} === 5"))?;
+    // The cluster now tolerates failures, so no confirmation is needed.
     browser.click("[data-key=server-3] .body")?;
     browser.click("[data-part=verbs] button")?;
     browser
-        .wait("the server to crash", &format!("{up} === 3"))
+        .wait("the server to crash", &format!("{up} === 4"))
         .map(drop)
 }
 

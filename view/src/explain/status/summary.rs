@@ -1,441 +1,403 @@
-//! Chooses the sentences that summarize the cluster's status, such as who leads or why no leader
-//! can be elected.
+//! Chooses the claims that summarize a cluster's status, such as who leads or why writes stall.
 
-use raftworks_sim::check::availability::Availability;
+use raftworks_sim::analysis::diagnosis::{
+    Diagnosis, LinkFault, Outlook, Problem, ServerFault, disruptors, is_uniform,
+};
+use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{
-    Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
+    Action, ClientId, Configuration, Host, Leave, MemberChange, Members, Role, ServerId, World,
 };
 
-use super::labels::{ServerProblem, leader_problem_text, server_problem_text, shared_problem_text};
-use super::unavailable_voters::ClusterPerspective;
-use super::{ClusterStatus, request};
-use crate::describe::{capitalize, number_word, rule_text, servers_or_count};
-use crate::{about_servers, t};
+use super::request::waiting_claim;
+use super::{Claim, problem_claims};
 
-/// Returns the cluster's status at the playhead.
-pub fn cluster_status(run: &Run) -> ClusterStatus {
-    let Some(cluster) = ClusterPerspective::of(run.world()) else {
-        return ClusterStatus::default();
-    };
-    match cluster.availability {
-        Availability::Available(leader) => {
-            let stalled = request::stalled_request_status(&cluster);
-            stalled.unwrap_or_else(|| ClusterStatus {
-                is_serving: true,
-                ..serving_status(&cluster, leader)
-            })
+/// Maximum number of faults to mention if they do not cause a stall.
+const MAX_FAULTS: usize = 3;
+
+/// Number of election timeouts without a commit after which the status says so.
+const SILENCE_TIMEOUTS: u64 = 2;
+
+/// The claims of a status, in the order in which they are shown.
+pub(super) struct Summary {
+    pub(super) headline: Vec<Claim>,
+    pub(super) details: Vec<Claim>,
+}
+
+impl Summary {
+    /// Opens with the first of `facts` and its `consequence`, and continues with the other facts.
+    fn new(mut facts: Vec<Claim>, consequence: Option<Claim>) -> Summary {
+        let details = facts.split_off(facts.len().min(1));
+        facts.extend(consequence);
+        Summary {
+            headline: facts,
+            details,
         }
-        Availability::Electable(_) if !cluster.is_leader() => leaderless_status(&cluster),
-        // A disabled rule may let a leader commit without a majority, so report the rule instead of
-        // claiming that nothing commits.
-        _ => disabled_rules_status(cluster.world)
-            .filter(|_| cluster.is_leader())
-            .unwrap_or_else(|| unavailable_status(&cluster)),
     }
 }
 
-/// Describes a cluster whose leader can commit.
-fn serving_status(cluster: &ClusterPerspective<'_>, leader: ServerId) -> ClusterStatus {
-    let disruptive = cluster.disruptive_servers();
-    let elections = disruption_text(cluster.world, &disruptive);
-    if !cluster.unavailable.is_empty() {
-        let details = [
-            t!("status-serves", leader),
-            if disruptive.is_empty() {
-                tolerance_text(cluster)
-            } else {
-                elections
-            },
-            stale_leader_text(cluster),
-        ];
-        return ClusterStatus::new(
-            unavailable_text(cluster, quorum_remains_text(cluster)),
-            &details,
-            ids(&cluster.unavailable),
-        )
-        .with_remedies(cluster.analysis.remedies());
-    }
-    if let Some(&removed) = disruptive.first() {
-        let details = [elections, t!("status-serves", leader)];
-        let stop = Action::Crash(Selector::Server(removed));
-        return ClusterStatus::new(
-            t!("status-removed", server = removed),
-            &details,
-            vec![removed],
-        )
-        .with_remedies([stop]);
-    }
-    disabled_rules_status(cluster.world)
-        .or_else(|| joint_consensus_status(cluster))
-        .or_else(|| missing_learners_status(cluster, leader))
-        .unwrap_or_else(|| healthy_status(cluster, leader))
-}
-
-/// Returns the text stating that the remaining voters form a quorum.
-fn quorum_remains_text(cluster: &ClusterPerspective<'_>) -> &'static str {
-    if cluster.has_majorities() {
-        t!("status-majority-left")
-    } else {
-        t!("status-enough-left")
-    }
-}
-
-/// Describes a cluster in which every member is reachable.
-fn healthy_status(cluster: &ClusterPerspective<'_>, leader: ServerId) -> ClusterStatus {
-    if let Some(violation) = cluster.world.violations().first() {
-        let violated = t!(
-            "counterexample-is-violated",
-            property = violation.property.name()
-        );
-        return ClusterStatus::new(t!("status-leads", leader), &[violated + "."], vec![leader]);
-    }
-    if cluster.voters.len() == 1 {
-        let details = [t!("status-alone-more").to_owned()];
-        return ClusterStatus::new(t!("status-alone", leader), &details, vec![leader]);
-    }
-    let (quorums, voters) = (cluster.quorums(), number_word(cluster.voters.len()));
-    let (commit, elect) = (number_word(quorums.commit), number_word(quorums.election));
-    let rule = if cluster.has_majorities() {
-        t!("status-commits", commit, total = voters)
-    } else {
-        t!("status-elects-and-commits", commit, total = voters, elect)
+pub(super) fn summarize(world: &World, diagnosis: &Diagnosis) -> Summary {
+    let analysis = QuorumAnalysis::new(world);
+    let cluster = Cluster {
+        world,
+        diagnosis,
+        analysis,
+        authority: analysis.authority(),
     };
-    let spare = cluster.voters.len() - quorums.commit.max(quorums.election);
-    let may_fail = match spare {
-        0 => t!("status-none-may-fail").to_owned(),
-        _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
-        1 => t!("status-one-may-fail").to_owned(),
-        _ => capitalize(&t!("status-many-may-fail", spare = number_word(spare))),
+    let mut summary = match diagnosis.outlook {
+        Outlook::Serving(_) | Outlook::Unsteady(_) => cluster.serving(),
+        Outlook::Recovering => cluster.recovering(),
+        Outlook::Stalled | Outlook::Blocked => cluster.stalled(),
     };
-    let learners = cluster.members().map_or(&[][..], Members::learners);
-    let witnesses = cluster.members().map_or(&[][..], Members::witnesses);
-    let details = [
-        capitalize(&rule),
-        may_fail,
-        match learners {
-            [] => String::new(),
-            ids => about_servers!(ids, "status-learns"),
-        },
-        match witnesses {
-            [] => String::new(),
-            ids => about_servers!(ids, "status-witness"),
-        },
-    ];
-    ClusterStatus::new(t!("status-healthy", leader), &details, vec![leader])
-}
-
-/// Describes how many more failures the cluster can tolerate.
-fn tolerance_text(cluster: &ClusterPerspective<'_>) -> String {
-    let quorums = cluster.quorums();
-    if cluster.configuration().is_joint() {
-        return joint_quorum_text(cluster);
+    if let Some(violation) = world.violations().first() {
+        summary
+            .details
+            .insert(0, Claim::Violated(violation.property.name()));
     }
-    if !cluster.has_majorities() && cluster.available_voters() <= quorums.election {
-        return t!("status-no-successor").to_owned();
-    }
-    let spare = cluster.available_voters().saturating_sub(quorums.commit);
-    match spare {
-        0 => t!("status-next-stops-all").to_owned(),
-        _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
-        1 => t!("status-one-more-may-fail").to_owned(),
-        _ => capitalize(&t!("status-many-more-may-fail", spare = number_word(spare))),
-    }
+    summary
 }
 
-/// Describes a cluster that has no working leader but can elect one.
-fn leaderless_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
-    if let Some((leader, problem)) = cluster.undetected_leader_failure() {
-        let headline = format!(
-            "{} {}",
-            leader_problem_text(problem),
-            t!("status-unnoticed")
-        );
-        let others_text = match cluster.unavailable.len() {
-            1 => String::new(),
-            _ => unavailable_text(cluster, quorum_remains_text(cluster)),
-        };
-        let details = [
-            others_text,
-            t!("status-will-notice").to_owned(),
-            stale_leader_text(cluster),
-        ];
-        return ClusterStatus::new(headline, &details, vec![leader])
-            .with_remedies(cluster.analysis.remedies());
-    }
-    let (needed, voters) = (cluster.quorums().election, cluster.voters.len());
-    let quorum_text = if cluster.configuration().is_joint() {
-        joint_quorum_text(cluster)
-    } else {
-        t!(
-            "status-votes-win",
-            needed = number_word(needed),
-            total = number_word(voters)
-        )
-    };
-    let could_win = |id: &ServerId| cluster.analysis.could_win(*id);
-    let winners: Vec<ServerId> = cluster.voters.iter().copied().filter(could_win).collect();
-    if let Some(blocked) = blocked_election_status(cluster, &winners) {
-        return blocked;
-    }
-    let (behind, candidates) = (cluster.lagging_voters(), cluster.candidates());
-    let winner_text = match &behind[..] {
-        _ if candidates.len() > 1 => capitalize(&t!(
-            "status-rivals",
-            servers = servers_or_count(&candidates)
-        )),
-        [] if winners.len() < cluster.available_voters() => {
-            about_servers!(&winners, "status-only-can-win")
-        }
-        [] => String::new(),
-        behind => about_servers!(behind, "status-cannot-win"),
-    };
-    let stale_leader_text = stale_leader_text(cluster);
-    let headline = if !cluster.unavailable.is_empty() {
-        unavailable_text(cluster, t!("status-election-decides"))
-    } else if stale_leader_text.is_empty() {
-        format!(
-            "{} {}",
-            t!("status-nobody-leads"),
-            t!("status-election-decides")
-        )
-    } else {
-        format!(
-            "{} {}",
-            t!("status-leader-lost-majority"),
-            t!("status-election-decides")
-        )
-    };
-    let remedies = cluster.analysis.remedies();
-    ClusterStatus::new(
-        headline,
-        &[quorum_text, winner_text, stale_leader_text],
-        winners,
-    )
-    .with_remedies(remedies)
-}
-
-/// Describes the case in which no election starts: the servers that could win still hear from a
-/// leader that cannot commit, and pre-vote or stickiness blocks all other candidates.
-fn blocked_election_status(
-    cluster: &ClusterPerspective<'_>,
-    winners: &[ServerId],
-) -> Option<ClusterStatus> {
-    let leaders = cluster.stale_leaders();
-    let hears_leader = |id: &ServerId| {
-        let mut leaders = leaders.iter();
-        leaders.any(|&leader| cluster.analysis.can_reach(leader, *id))
-    };
-    if !resists_disruption(cluster.world) || !winners.iter().all(hears_leader) {
-        return None;
-    }
-    let check_quorum = leaders.iter().all(|&id| checks_quorum(cluster.world, id));
-    let headline = format!(
-        "{} {}",
-        t!("status-leader-lost-majority"),
-        t!("status-nothing-commits")
-    );
-    let details = [
-        about_servers!(winners, "status-hears-leader"),
-        if check_quorum {
-            t!("status-steps-down")
-        } else {
-            ""
-        }
-        .to_owned(),
-        request::waiting_client_text(cluster),
-    ];
-    Some(ClusterStatus::new(headline, &details, leaders).with_remedies(cluster.analysis.remedies()))
-}
-
-/// Describes a cluster that cannot commit until something is repaired.
-fn unavailable_status(cluster: &ClusterPerspective<'_>) -> ClusterStatus {
-    let own_problem = cluster.problem(cluster.reference.id());
-    let receives_nothing = cluster.is_leader() && cluster.available_voters() == 1;
-    let receives_nothing = receives_nothing
-        && cluster
-            .unavailable
-            .iter()
-            .all(|(_, problem)| *problem == ServerProblem::CannotSend);
-    // A problem with the leader is more informative than a list of unreachable followers.
-    let leader_problem = if receives_nothing && cluster.voters.len() > 1 {
-        Some(ServerProblem::CannotSend)
-    } else {
-        own_problem.filter(|_| cluster.is_leader())
-    };
-    let implication = if cluster.is_leader() {
-        t!("status-nothing-commits")
-    } else {
-        t!("status-nobody-can-lead")
-    };
-    let headline = match leader_problem {
-        Some(problem) => format!("{} {implication}", leader_problem_text(problem)),
-        None => unavailable_text(cluster, implication),
-    };
-    let check_quorum = checks_quorum(cluster.world, cluster.reference.id());
-    let steps_down = if cluster.is_leader() && check_quorum && own_problem.is_none() {
-        t!("status-steps-down").to_owned()
-    } else {
-        String::new()
-    };
-    let details = [
-        requirement_text(cluster, leader_problem),
-        steps_down,
-        request::waiting_client_text(cluster),
-    ];
-    ClusterStatus::new(headline, &details, ids(&cluster.unavailable))
-        .with_remedies(cluster.analysis.remedies())
-}
-
-/// Describes what the cluster lacks to elect a leader or to commit.
-fn requirement_text(
-    cluster: &ClusterPerspective<'_>,
-    leader_problem: Option<ServerProblem>,
-) -> String {
-    let quorums = cluster.quorums();
-    let voters = number_word(cluster.voters.len());
-    let (elect, commit) = (number_word(quorums.election), number_word(quorums.commit));
-    let leader = cluster.reference.id();
-    let behind = cluster.lagging_voters();
-    match leader_problem {
-        Some(ServerProblem::DiskFull) => t!("status-leader-is-full").to_owned(),
-        Some(ServerProblem::CannotSend) => t!("status-hears-nobody").to_owned(),
-        _ if cluster.voters.len() == 1 => String::new(),
-        _ if cluster.configuration().is_joint() => joint_quorum_text(cluster),
-        Some(_) => capitalize(&t!("status-commits", commit, total = voters)),
-        None if cluster.is_leader() && cluster.available_voters() == 1 => {
-            t!("status-has-nobody", leader, commit, total = voters)
-        }
-        None if cluster.is_leader() => {
-            let available = number_word(cluster.available_voters());
-            t!(
-                "status-has-too-few",
-                leader,
-                commit,
-                total = voters,
-                left = available
-            )
-        }
-        None if !behind.is_empty() => about_servers!(&behind, "status-cannot-win"),
-        None => t!("status-needs", elect, total = voters),
-    }
-}
-
-/// Describes which voters are unavailable, followed by `implication`.
-fn unavailable_text(cluster: &ClusterPerspective<'_>, implication: &str) -> String {
-    let Some(&(first, kind)) = cluster.unavailable.first() else {
-        return implication.to_owned();
-    };
-    let same = cluster
-        .unavailable
-        .iter()
-        .all(|(_, problem)| *problem == kind);
-    let kind = if same { kind } else { ServerProblem::Mixed };
-    let text = match cluster.unavailable.len() {
-        1 => server_problem_text(kind, first),
-        count if count == cluster.voters.len() && kind == ServerProblem::Down => {
-            t!("status-all-down").to_owned()
-        }
-        count => shared_problem_text(kind, count, cluster.voters.len()),
-    };
-    format!("{text} {implication}")
-}
-
-/// Describes the effect of servers that do not hear from the leader but can still request votes.
-fn disruption_text(world: &World, disruptive: &[ServerId]) -> String {
-    match disruptive {
-        [] => String::new(),
-        _ if resists_disruption(world) => about_servers!(disruptive, "status-ignored"),
-        _ => about_servers!(disruptive, "status-disrupts"),
-    }
-}
-
-/// Returns whether every server has pre-vote or leader stickiness enabled, and so refuses to vote
-/// while it hears from a leader.
-fn resists_disruption(world: &World) -> bool {
-    let mut configs = world.hosts().iter().map(|host| host.node().config());
-    configs.all(|config| config.pre_vote || config.leader_stickiness)
-}
-
-/// Returns whether `leader` has `CheckQuorum` enabled.
-fn checks_quorum(world: &World, leader: ServerId) -> bool {
-    let host = world.host(leader);
-    host.is_some_and(|host| host.node().config().check_quorum)
-}
-
-/// Describes any stale leaders, such as one on the minority side of a partition.
-fn stale_leader_text(cluster: &ClusterPerspective<'_>) -> String {
-    match &cluster.stale_leaders()[..] {
-        [] => String::new(),
-        others => about_servers!(others, "status-stale-leader"),
-    }
-}
-
-/// Describes a cluster with disabled rules, or returns `None` if all are enabled.
-fn disabled_rules_status(world: &World) -> Option<ClusterStatus> {
-    let off = world.disabled_rules();
-    let rule = *off.first()?;
-    let headline = match off.len() {
-        1 => t!("status-rule-off").to_owned(),
-        count => capitalize(&t!("status-rules-off", rules = number_word(count))),
-    };
-    let details = [t!("status-not-raft", rule = rule_text(rule).sentence)];
-    let on = off
-        .iter()
-        .map(|&rule| Action::Switch(Setting::Rule(rule, true)));
-    Some(ClusterStatus::new(headline, &details, Vec::new()).with_remedies(on.take(1)))
-}
-
-/// Describes a membership change in joint consensus (§6), if one is in progress.
-fn joint_consensus_status(cluster: &ClusterPerspective<'_>) -> Option<ClusterStatus> {
-    let configuration = cluster.configuration();
-    let outgoing = configuration.outgoing()?;
-    let stays = configuration.leave() == Leave::OnRequest;
-    let details = [
-        joint_quorum_text(cluster),
-        if stays { t!("status-stays-joint") } else { "" }.to_owned(),
-    ];
-    let mut servers = outgoing.voters().to_vec();
-    servers.extend(configuration.voters());
-    servers.sort_unstable();
-    servers.dedup();
-    let leave = Action::Change {
+/// Returns the action that ends joint consensus, if `leader` is waiting for it.
+pub(super) fn leave_joint_consensus(world: &World, leader: ServerId) -> Option<Action> {
+    let node = world.host(leader)?.node();
+    let configuration = node.configuration();
+    let waits = configuration.is_joint() && configuration.leave() == Leave::OnRequest;
+    let has_committed = node.log().term_at(node.commit_index()) == Some(node.term());
+    let is_ready = has_committed && node.configuration_index() <= node.commit_index();
+    (waits && is_ready).then_some(Action::Change {
         change: MemberChange::Leave,
-        by: None,
-    };
-    let remedies = stays.then_some(leave);
-    Some(
-        ClusterStatus::new(t!("status-joint").to_owned(), &details, servers)
-            .with_remedies(remedies),
-    )
+        by: Some(leader.into()),
+    })
 }
 
-fn joint_quorum_text(cluster: &ClusterPerspective<'_>) -> String {
-    let voters = |members: Option<&Members>| servers_or_count(members.map_or(&[], Members::voters));
-    let configuration = cluster.configuration();
-    let (old, new) = (
-        voters(configuration.outgoing()),
-        voters(configuration.members()),
-    );
-    t!("status-both-needed", old, new)
+struct Cluster<'a> {
+    world: &'a World,
+    diagnosis: &'a Diagnosis,
+    analysis: QuorumAnalysis<'a>,
+    /// The server whose configuration the claims refer to. It is the leader, if one can commit.
+    authority: &'a Host,
 }
 
-/// Describes the unreachable learners, if there are any.
-fn missing_learners_status(
-    cluster: &ClusterPerspective<'_>,
-    leader: ServerId,
-) -> Option<ClusterStatus> {
-    let learners = cluster.members()?.learners().iter().copied();
-    let missing = learners.filter(|&id| cluster.problem(id).is_some());
-    let missing: Vec<ServerId> = missing.collect();
-    let headline = match &missing[..] {
-        [] => return None,
-        [one] => t!("status-learner-missing", server = one),
-        _ => t!("status-learners-missing").to_owned(),
-    };
-    let details = [t!("status-serves", leader)];
-    Some(ClusterStatus::new(headline, &details, missing).with_remedies(cluster.analysis.remedies()))
+impl<'a> Cluster<'a> {
+    /// Describes a cluster whose leader has a quorum.
+    fn serving(&self) -> Summary {
+        let leader = self.authority.id();
+        let is_certain = matches!(self.diagnosis.outlook, Outlook::Serving(_));
+        let faults = self.faults();
+        let mut summary = if !faults.is_empty() {
+            let takes_voters = self.available_voters(self.authority).len() < self.voters().len();
+            let remains = Some(Claim::QuorumRemains(leader)).filter(|_| takes_voters && is_certain);
+            let mut summary = Summary::new(faults, remains);
+            summary.details.push(if is_certain {
+                Claim::WritesContinue(leader)
+            } else {
+                Claim::Leads(leader)
+            });
+            summary
+        } else if !is_certain {
+            Summary::new(vec![Claim::Leads(leader)], None)
+        } else if self.configuration().is_joint() {
+            Summary::new(vec![Claim::Joint, Claim::WritesContinue(leader)], None)
+        } else if self.voters().len() == 1 {
+            Summary::new(vec![Claim::SingleVoter(leader)], None)
+        } else {
+            let mut summary = Summary::new(vec![Claim::Healthy(leader)], None);
+            let quorums = self.configuration().members().map(Members::quorums);
+            let rule = quorums.map(|quorums| Claim::Quorums(quorums, self.voters().len()));
+            summary.details.extend(rule);
+            summary
+        };
+        let details = &mut summary.details;
+        details.extend(self.joint_quorums());
+        if is_certain {
+            details.extend(self.tolerance());
+        } else {
+            // Without a fault to blame, a warning would only alarm.
+            let is_hazard =
+                |it: &Problem| it.is_fault() && !matches!(it, Problem::RulesDisabled(_));
+            let may_stall = self.diagnosis.problems.iter().any(is_hazard);
+            let disruptors = listing(Claim::MayDisrupt, disruptors(self.world, self.authority));
+            details.extend(disruptors.or(may_stall.then_some(Claim::WritesMayStall)));
+        }
+        details.extend(self.stale_leaders());
+        if let Some(members) = self.configuration().members() {
+            details.extend(listing(Claim::Learners, members.learners().to_vec()));
+            details.extend(listing(Claim::Witnesses, members.witnesses().to_vec()));
+        }
+        summary
+    }
+
+    /// Describes a cluster that is not completing writes, but can recover by itself.
+    fn recovering(&self) -> Summary {
+        let (authority, mut facts) = (self.authority, self.faults());
+        if let Some(target) = authority
+            .node()
+            .transfer_target()
+            .filter(|_| authority.is_running())
+        {
+            facts.insert(0, Claim::Transferring(authority.id(), target));
+            return Summary::new(facts, None);
+        }
+        if !self.diagnosis.forecast.elects {
+            return Summary::new(facts, Some(self.interruption(Claim::WritesInterrupted)));
+        }
+        if self.leaders().next().is_none() && facts.is_empty() {
+            facts.push(Claim::NoLeader);
+        }
+        let mut summary = Summary::new(facts, Some(Claim::ElectionFollows));
+        let details = &mut summary.details;
+        details.extend(self.silence());
+        details.extend(self.unnoticed_failure().or_else(|| self.votes_needed()));
+        details.extend(self.rivals().or_else(|| self.logs_behind()));
+        details.extend(self.stale_leaders());
+        summary
+    }
+
+    /// Describes a cluster in which a new write does not complete, and the causes.
+    fn stalled(&self) -> Summary {
+        let Diagnosis {
+            outlook,
+            forecast,
+            causes,
+            ..
+        } = self.diagnosis;
+        let leader = self.leaders().max_by_key(|host| host.node().term());
+        let consequence = match (outlook, leader) {
+            (Outlook::Blocked, None) => Claim::CannotElect,
+            (Outlook::Blocked, Some(_)) => Claim::CannotCommit,
+            (_, Some(leader)) if forecast.commits && self.never_responds(leader) => {
+                Claim::WritesUnanswered
+            }
+            _ => self.interruption(Claim::WritesStalled),
+        };
+        let facts = match &causes[..] {
+            [] => self.faults(),
+            _ => self.claims_of(causes.iter()),
+        };
+        let mut summary = Summary::new(facts, Some(consequence));
+        let details = &mut summary.details;
+        details.extend(self.silence());
+        if causes.is_empty() {
+            details.push(Claim::CauseUnknown);
+        }
+        match leader {
+            Some(leader) => details.extend(self.missing_quorum(leader)),
+            None if *outlook == Outlook::Blocked => {
+                details.extend(self.logs_behind().or_else(|| self.votes_needed()));
+            }
+            None => {}
+        }
+        let user = self.world.clients().get(ClientId::USER.0 as usize);
+        details.extend(user.and_then(waiting_claim));
+        summary
+    }
+
+    /// Returns whether `leader` keeps its followers, although its disk keeps it from applying.
+    fn never_responds(&self, leader: &Host) -> bool {
+        let is_stuck = |it: &Problem| matches!(it, Problem::Servers(ServerFault::DiskStuck, ids) if ids.contains(&leader.id()));
+        let is_only_fault = |it: &Problem| is_stuck(it) || !it.is_fault();
+        let (problems, forecast) = (&self.diagnosis.problems, self.diagnosis.forecast);
+        problems.iter().any(is_stuck)
+            && problems.iter().all(is_only_fault)
+            && forecast.completed_us.is_none()
+            && !forecast.elects
+    }
+
+    /// Returns `claim` during an outage, and otherwise a warning that one may come.
+    fn interruption(&self, claim: Claim) -> Claim {
+        let since = self.world.downtime().and_then(|it| it.unavailable_since());
+        since.map_or(Claim::WritesMayStall, |_| claim)
+    }
+
+    /// States for how long nothing has been committed, if that is longer than a failover takes.
+    fn silence(&self) -> Option<Claim> {
+        let downtime = self.world.downtime()?;
+        let since = downtime.unavailable_since()?.max(downtime.last_commit());
+        let us = self.world.now().0 - since.0;
+        // Round, so that the text does not change with every event.
+        let unit = 10_u64.pow(us.checked_ilog10()?.min(6));
+        let is_long = us > SILENCE_TIMEOUTS * self.world.settings().election_timeout.max_us;
+        is_long.then(|| Claim::NothingCommittedFor((us + unit / 2) / unit * unit))
+    }
+
+    /// Explains why `leader` cannot commit, and whether it will be replaced.
+    fn missing_quorum(&self, leader: &Host) -> Vec<Claim> {
+        let configuration = leader.node().configuration();
+        let available = self.available_voters(leader);
+        let Some(members) = configuration.members() else {
+            return Vec::new();
+        };
+        if configuration
+            .missing(|id| available.contains(&id))
+            .is_empty()
+        {
+            return Vec::new();
+        }
+        let mut claims = vec![match configuration.outgoing() {
+            Some(old) => Claim::JointQuorums(old.voters().to_vec(), members.voters().to_vec()),
+            None => Claim::LeaderLacksQuorum {
+                leader: leader.id(),
+                needed: members.quorums().commit,
+                voters: members.voters().len(),
+                available: available.len(),
+            },
+        }];
+        let hears = |id| {
+            let is_running = self.world.host(id).is_some_and(Host::is_running);
+            is_running && self.analysis.can_reach(id, leader.id())
+        };
+        if !leader.node().config().check_quorum {
+            let follows = |host: &&Host| {
+                host.node().leader() == Some(leader.id())
+                    && self.analysis.can_reach(leader.id(), host.id())
+                    && configuration.is_voter(host.id())
+                    && !available.contains(&host.id())
+                    && host.id() != leader.id()
+            };
+            let followers = self.running().filter(follows).map(Host::id).collect();
+            claims.extend(listing(Claim::StillFollow, followers));
+        } else if leader.clock().is_steady(self.world.now())
+            && leader.slow_us() == 0
+            && !configuration.missing(hears).is_empty()
+        {
+            claims.push(Claim::WillStepDown(leader.id()));
+        }
+        claims
+    }
+
+    /// States how many more failures the cluster tolerates, if their number is all that matters.
+    fn tolerance(&self) -> Option<Claim> {
+        let quorums = self.configuration().members()?.quorums();
+        let may_succeed =
+            |host: &Host| host.id() != self.authority.id() && host.node().may_campaign();
+        if !self.running().any(may_succeed) && self.voters().len() > 1 && self.faults().is_empty() {
+            let is_settled = |host: &Host| {
+                host.node().configuration_index() == self.authority.node().configuration_index()
+                    || host.node().configuration().members().is_none()
+            };
+            return self.running().all(is_settled).then_some(Claim::NoSuccessor);
+        }
+        let available = self.available_voters(self.authority);
+        let is_out_of_contact = |other: &Host| {
+            let is_connected = |&id: &ServerId| {
+                self.analysis.can_reach(other.id(), id) || self.analysis.can_reach(id, other.id())
+            };
+            available.contains(&other.id())
+                || !other.node().may_campaign() && !self.configuration().is_voter(other.id())
+                || !available.iter().any(is_connected)
+        };
+        let is_simple = |problem: &Problem| {
+            matches!(
+                problem,
+                Problem::Servers(ServerFault::Down | ServerFault::Paused, _)
+                    | Problem::Links(LinkFault::Cut, _)
+            )
+        };
+        let is_countable = self.diagnosis.problems.iter().all(is_simple)
+            && self.running().all(is_out_of_contact)
+            && is_uniform(self.world, self.authority, &available);
+        let needed = quorums.commit.max(quorums.election);
+        is_countable.then(|| Claim::Tolerates(available.len().saturating_sub(needed)))
+    }
+
+    fn unnoticed_failure(&self) -> Option<Claim> {
+        let is_member = |host: &&Host| self.configuration().contains(host.id());
+        let mut leaders = self
+            .running()
+            .filter(is_member)
+            .map(|it| it.node().leader());
+        let leader = leaders.next()??;
+        let has_stopped = !self.world.host(leader)?.is_running();
+        (has_stopped && leaders.all(|it| it == Some(leader)))
+            .then_some(Claim::LeaderFailureUnnoticed(leader))
+    }
+
+    fn votes_needed(&self) -> Option<Claim> {
+        let members = self.configuration().members()?;
+        let votes = Claim::VotesNeeded(members.quorums().election, members.voters().len());
+        self.joint_quorums()
+            .or(Some(votes).filter(|_| members.voters().len() > 1))
+    }
+
+    fn joint_quorums(&self) -> Option<Claim> {
+        let (old, new) = (
+            self.configuration().outgoing()?,
+            self.configuration().members()?,
+        );
+        Some(Claim::JointQuorums(
+            old.voters().to_vec(),
+            new.voters().to_vec(),
+        ))
+    }
+
+    fn rivals(&self) -> Option<Claim> {
+        let term = self.running().map(|host| host.node().term()).max()?;
+        let is_rival = |it: &&Host| it.node().role() == Role::Candidate && it.node().term() == term;
+        let rivals: Vec<ServerId> = self.running().filter(is_rival).map(Host::id).collect();
+        (rivals.len() > 1).then_some(Claim::Rivals(rivals))
+    }
+
+    fn logs_behind(&self) -> Option<Claim> {
+        let mut voters = self.voters();
+        voters.retain(|&id| self.analysis.lacks_entries(id));
+        listing(Claim::LogsBehind, voters)
+    }
+
+    fn stale_leaders(&self) -> Option<Claim> {
+        // With a rule disabled, a leader may commit without a quorum.
+        let needs_quorum = self.world.settings().options.rules.never_disabled();
+        let stale = self
+            .leaders()
+            .filter(|it| needs_quorum && !self.analysis.can_commit(it));
+        listing(Claim::StaleLeaders, stale.map(Host::id).collect())
+    }
+
+    fn faults(&self) -> Vec<Claim> {
+        let faults = self.diagnosis.problems.iter().filter(|it| it.is_fault());
+        self.claims_of(faults.take(MAX_FAULTS))
+    }
+
+    fn claims_of(&self, problems: impl Iterator<Item = &'a Problem>) -> Vec<Claim> {
+        problems
+            .flat_map(|it| problem_claims(self.world, it))
+            .collect()
+    }
+
+    fn configuration(&self) -> &'a Configuration {
+        self.authority.node().configuration()
+    }
+
+    /// Returns the voters, including those of both configurations during joint consensus.
+    fn voters(&self) -> Vec<ServerId> {
+        voters_of(self.configuration())
+    }
+
+    /// Returns the voters that can store the entries of `leader` and tell it so.
+    fn available_voters(&self, leader: &Host) -> Vec<ServerId> {
+        let mut voters = voters_of(leader.node().configuration());
+        voters.retain(|&id| {
+            self.analysis
+                .obstacle(leader.id(), id, Contribution::Store)
+                .is_none()
+        });
+        voters
+    }
+
+    fn running(&self) -> impl Iterator<Item = &'a Host> + use<'a> {
+        self.world.hosts().iter().filter(|host| host.is_running())
+    }
+
+    fn leaders(&self) -> impl Iterator<Item = &'a Host> + use<'a> {
+        self.running().filter(|host| host.is_leader())
+    }
 }
 
-fn ids(unavailable: &[(ServerId, ServerProblem)]) -> Vec<ServerId> {
-    unavailable.iter().map(|(id, _)| *id).collect()
+fn voters_of(configuration: &Configuration) -> Vec<ServerId> {
+    let mut voters = configuration.all();
+    voters.retain(|&id| configuration.is_voter(id));
+    voters
+}
+
+/// Returns the claim about `ids`, unless there are none.
+fn listing(claim: fn(Vec<ServerId>) -> Claim, ids: Vec<ServerId>) -> Option<Claim> {
+    (!ids.is_empty()).then(|| claim(ids))
 }

@@ -1,0 +1,118 @@
+//! Tests that `raftworks run --explain --reports` tells the truth about incidents in which it
+//! once did not.
+
+use crate::common::{raftworks_with_stdin, stdout};
+
+/// Explains the scenario whose lines are separated by `;`.
+fn explain(scenario: &str) -> String {
+    let arguments = ["run", "-", "--explain", "--reports"];
+    stdout(&raftworks_with_stdin(
+        &arguments,
+        &scenario.replace("; ", "\n"),
+    ))
+}
+
+#[track_caller]
+fn assert_says(output: &str, phrases: &[&str]) {
+    for phrase in phrases {
+        assert!(output.contains(phrase), "no “{phrase}” in:\n{output}");
+    }
+}
+
+#[test]
+fn lost_replies_are_an_outage() {
+    let output = explain(
+        "servers 3; until 6s; client pause 50ms; at 10ms timeout 1; at 1s set 2 3 -> 1 loss 100%",
+    );
+    let phrases = [
+        "Messages from servers 2 and 3 to server 1 are being lost",
+        "Nothing has been committed for about 5 s.",
+        "writes unavailable for 5000 ms; they had not resumed",
+        "Stop the message loss",
+    ];
+    assert_says(&output, &phrases);
+}
+
+#[test]
+fn servers_lost_to_a_forced_reconfiguration_are_not_restarted() {
+    let output = explain(
+        "servers 5; until 8s; at 10ms timeout 1; at 1s crash 2 3 4 5; at 2s force members 1 2 on 1",
+    );
+    let advice = output.lines().rfind(|line| line.contains('→')).unwrap();
+    assert!(advice.ends_with("Restart server 2: restart 2"), "{output}");
+}
+
+#[test]
+fn violation_is_blamed_on_the_action_that_caused_it() {
+    let output = explain(
+        "servers 3; until 4s; at 10ms timeout 1; at 500ms isolate 3; at 600ms write x=1 to 1; \
+         at 1s crash 1 2; at 2s force members 3 on 3",
+    );
+    let report = |title: &str| {
+        let mut reports = output.split("\n\n");
+        reports.find(|it| it.starts_with(title)).unwrap()
+    };
+    assert!(
+        report("1000 ms: crash").ends_with("no violations"),
+        "{output}"
+    );
+    assert!(
+        !report("2000 ms: force").ends_with("no violations"),
+        "{output}"
+    );
+}
+
+#[test]
+fn late_votes_are_explained() {
+    let output = explain("servers 3; until 10s; latency 200ms..250ms");
+    let phrases = [
+        "Votes can take longer than the election timeout.",
+        "Use a longer election timeout: switch election-timeout",
+    ];
+    assert_says(&output, &phrases);
+}
+
+#[test]
+fn learner_is_told_apart_from_the_voters() {
+    let output = explain(
+        "servers 4; members 1 2 3 learners 4; until 3s; at 1s crash voters; \
+         at 1100ms cas lock nothing mine",
+    );
+    assert_says(
+        &output,
+        &["All voters are down.", "lock = mine if it has no value"],
+    );
+    assert!(!output.contains("All servers are down"), "{output}");
+}
+
+#[test]
+fn each_kind_of_stall_names_its_cause() {
+    for (steps, cause) in [
+        (
+            "at 1s set all -> all loss 95%",
+            "Some messages between all members are lost.",
+        ),
+        ("at 1s disk all takes 5s", "have slow disks."),
+        ("at 1s disk 2 3 full", "Servers 2 and 3 have full disks."),
+        ("option limit log-entries 10", "The leader's log is full."),
+        (
+            "at 1s flap all -> all every 100ms up 1%",
+            "is intermittent.",
+        ),
+        (
+            "server 2 campaign off; server 3 campaign off; at 1s crash 1",
+            "Server 1 is down. No leader can be elected.",
+        ),
+        (
+            "at 0s switch server 1 campaign off; server 2 campaign off; server 3 campaign off",
+            "Servers 1, 2 and 3 are not allowed to campaign.",
+        ),
+        (
+            "at 1s crash 2; at 1s transfer 2",
+            "Writes wait while server 1 hands over to server 2.",
+        ),
+    ] {
+        let cluster = "servers 3; until 4s; client pause 50ms; at 10ms timeout 1";
+        assert_says(&explain(&format!("{cluster}; {steps}")), &[cause]);
+    }
+}
