@@ -30,6 +30,11 @@ const STEPS: &[TaskStep] = &[
         run: seeds,
     },
     TaskStep {
+        name: "claims",
+        description: "every statement about 100,000 random runs is true",
+        run: claims,
+    },
+    TaskStep {
         name: "convictions",
         description: "fuzzing of a million seeds with signed messages; no honest server is accused",
         run: false_accusations,
@@ -135,6 +140,11 @@ fn run_extended_test(
     let (name, value) = variable;
     println!("{name}={value}");
     run_command(command.args([filter, "--", "--nocapture"]).env(name, value))
+}
+
+fn claims() -> TaskResult {
+    let seeds = ("CLAIM_SEEDS", "0..100000");
+    run_extended_test("raftworks-view", "claims", "every_statement", seeds)
 }
 
 fn differential() -> TaskResult {

@@ -1,0 +1,96 @@
+//! Experiments on copies of a cluster in which the scenario has stopped.
+
+use raftworks_sim::scenario::parse_action;
+use raftworks_sim::{Action, Host, Payload, Selector, ServerId, World};
+
+/// The outcome of a write by the user's client.
+pub(crate) struct Probe {
+    pub(crate) is_committed: bool,
+    pub(crate) is_answered: bool,
+    /// The cluster when the client had its response, or gave up.
+    pub(crate) world: World,
+}
+
+/// Returns the longest election timeout of any server.
+pub(crate) fn timeout_us(world: &World) -> u64 {
+    let configs = world.hosts().iter().map(|host| host.node().config());
+    configs.map(|it| it.election_timeout_max_us).max().unwrap()
+}
+
+/// Returns a copy of `world` just after `actions`.
+pub(crate) fn after(world: &World, actions: &[Action]) -> World {
+    let mut fork = world.clone();
+    fork.omit_packets();
+    for action in [Action::TakeOver].iter().chain(actions) {
+        fork.act(world.now(), action.clone());
+    }
+    fork
+}
+
+/// Returns a copy of `world` just after the actions in `text`, one per line.
+pub(crate) fn after_text(world: &World, text: &str) -> World {
+    let parse = |line| parse_action(line).unwrap_or_else(|error| panic!("{line}: {error}"));
+    after(world, &text.lines().map(parse).collect::<Vec<_>>())
+}
+
+/// Returns whether `holds` is true at some point within this many election timeouts.
+pub(crate) fn eventually(world: &World, timeouts: u64, holds: impl Fn(&World) -> bool) -> bool {
+    let mut fork = after(world, &[]);
+    let deadline = world.now().after_us(timeouts * timeout_us(world));
+    while !holds(&fork) {
+        if fork.next_event_by(deadline).is_none() {
+            return false;
+        }
+    }
+    true
+}
+
+/// Writes to a copy of `world`, and waits for up to this many election timeouts.
+pub(crate) fn probe(world: &World, timeouts: u64) -> Probe {
+    probe_at(world, timeouts, None)
+}
+
+/// Like [`probe`], but sends the write to `first` before any other server.
+pub(crate) fn probe_at(world: &World, timeouts: u64, first: Option<ServerId>) -> Probe {
+    let mut fork = after(world, &[]);
+    while fork.clients()[0].current().is_some() {
+        fork.act(world.now(), Action::Abandon);
+    }
+    let to = first.or(fork.leader()).map(Selector::Server);
+    let (key, value) = ("p".to_owned(), "1".to_owned());
+    fork.act(world.now(), Action::Write { key, value, to });
+    let completed = fork.clients()[0].completed();
+    let is_answered = |fork: &World| fork.clients()[0].completed() > completed;
+    // Retry twice per timeout, because the client's own timeout does not scale with the cluster's.
+    for step in 1..=2 * timeouts {
+        let deadline = world.now().after_us(step * timeout_us(world) / 2);
+        while !is_answered(&fork) && fork.next_event_by(deadline).is_some() {}
+        if is_answered(&fork) {
+            break;
+        }
+        for id in leaders(&fork) {
+            let to = Some(id.into());
+            fork.act(deadline, Action::SendAgain { to });
+        }
+    }
+    Probe {
+        is_committed: is_answered(&fork) || fork.hosts().iter().any(has_committed_probe),
+        is_answered: is_answered(&fork),
+        world: fork,
+    }
+}
+
+fn has_committed_probe(host: &Host) -> bool {
+    let node = host.node();
+    let mut entries = node
+        .log()
+        .range(node.last_applied().next(), node.commit_index());
+    host.store().values().any(|(key, _)| key == "p")
+        || entries.any(|it| matches!(&it.payload, Payload::Command(it) if it.key() == "p"))
+}
+
+/// Returns the running servers that consider themselves leaders.
+pub(crate) fn leaders(world: &World) -> Vec<ServerId> {
+    let leads = |host: &&Host| host.is_leader() && !host.is_paused();
+    world.hosts().iter().filter(leads).map(Host::id).collect()
+}

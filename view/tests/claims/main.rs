@@ -1,0 +1,194 @@
+//! Fuzzes the statements that Raftworks makes about a run.
+//!
+//! At random moments of random runs, the test checks every claim of the status, its suggestions,
+//! the warning before a random action, the comparison of the replicas and the downtime. The oracles
+//! use only the simulator's public state and forks of the run, never its analysis.
+//!
+//! `CLAIM_SEEDS=A..B` selects the seeds. `cargo xtask campaign --only claims` runs 100,000.
+//!
+//! - `runs`: generates the scenarios.
+//! - `fork`: experiments on copies of a cluster.
+//! - `status`: the oracles for the status.
+//! - `reports`: the oracles for everything else.
+
+mod fork;
+mod reports;
+mod runs;
+mod status;
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::ops::Range;
+use std::sync::Arc;
+
+use raftworks_sim::analysis::diagnosis::{Diagnoser, Problem, ServerFault};
+use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
+use raftworks_sim::{Action, Host, Run, Selector, Time, World};
+use raftworks_view::explain::status::{Claim, ClusterStatus, Promise, Suggestion, cluster_status};
+
+/// Number of moments to check in each run.
+const MOMENTS: usize = 3;
+
+/// The results of checking some runs.
+#[derive(Default)]
+struct Tally {
+    /// Number of checks of each kind of statement.
+    checked: BTreeMap<String, u64>,
+    /// Number of moments at which a write did not complete, and the seeds of those without a cause.
+    stalls: u64,
+    unexplained: Vec<u64>,
+    failures: Vec<String>,
+}
+
+impl Tally {
+    /// Counts `statement` by the first word of its debug format, and records it if it is false.
+    fn check(&mut self, statement: &dyn std::fmt::Debug, is_true: bool) {
+        let text = format!("{statement:?}");
+        let mut words = text
+            .split(|c: char| !c.is_alphabetic())
+            .filter(|it| !it.is_empty());
+        let kind = words.next().unwrap_or_default();
+        *self.checked.entry(kind.to_owned()).or_default() += 1;
+        if !is_true {
+            self.failures.push(text);
+        }
+    }
+}
+
+/// Checks the runs of `seeds`, after passing each status through `tamper`.
+fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)) -> Tally {
+    let mut tally = Tally::default();
+    for seed in seeds {
+        let rng = &mut runs::Rng(seed);
+        let (scenario, until) = runs::generate(seed, rng);
+        let mut run = Run::new(Arc::new(scenario), seed);
+        let mut times: Vec<u64> = (0..MOMENTS).map(|_| rng.between(0, until.0)).collect();
+        times.sort_unstable();
+        let (mut diagnoser, mut commits) = (Diagnoser::default(), reports::Commits::default());
+        for time in times {
+            // Diagnose a little earlier too, as a view that follows the run would have.
+            let earlier = time.saturating_sub(rng.between(0, fork::timeout_us(run.world())));
+            for time in [earlier, time] {
+                while run.next_event_by(Time(time)).is_some() {
+                    commits.observe(run.world());
+                }
+                diagnoser.diagnose(run.world());
+            }
+            let world = run.world();
+            if world.abort_reason().is_some() {
+                break;
+            }
+            let diagnosis = diagnoser.diagnose(world);
+            let mut status = cluster_status(world, diagnosis);
+            tamper(world, &mut status);
+            let known = tally.failures.len();
+            let probe = fork::probe(world, 10);
+            status::check(world, &status, diagnosis, &probe, &commits, &mut tally);
+            reports::check(
+                &run,
+                &probe,
+                &commits,
+                &runs::action(rng, world),
+                &mut tally,
+            );
+            if !probe.is_answered {
+                tally.stalls += 1;
+                tally
+                    .unexplained
+                    .extend(diagnosis.causes.is_empty().then_some(seed));
+            }
+            for failure in &mut tally.failures[known..] {
+                let (at, problems) = (world.now().0, &diagnosis.problems);
+                let _ = write!(failure, "\n  seed {seed} at {at}us: {problems:?}");
+                *failure = failure.replace("ServerId", "");
+                let _ = write!(failure, "\n  {} {}", status.headline, status.details);
+            }
+        }
+    }
+    tally
+}
+
+fn seeds(default: Range<u64>) -> Range<u64> {
+    let Ok(text) = std::env::var("CLAIM_SEEDS") else {
+        return default;
+    };
+    let (first, end) = text.split_once("..").expect("a range such as 0..1000");
+    first.parse().unwrap()..end.parse().unwrap()
+}
+
+#[test]
+fn every_statement_about_a_random_run_is_true() {
+    let seeds = seeds(0..100);
+    let tally = fuzz(seeds.clone(), |_, _| {});
+    let (stalls, unexplained) = (tally.stalls, tally.unexplained.len() as u64);
+    let statements: u64 = tally.checked.values().sum();
+    println!(
+        "seeds {seeds:?}: {statements} statements: {:?}",
+        tally.checked
+    );
+    println!("{unexplained} of {stalls} stalls are unexplained");
+    println!(
+        "first seeds: {:?}",
+        &tally.unexplained[..tally.unexplained.len().min(20)]
+    );
+    if seeds.end - seeds.start == 1 {
+        println!(
+            "{}",
+            runs::generate(seeds.start, &mut runs::Rng(seeds.start)).0
+        );
+        return assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
+    }
+    assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
+    assert!(20 * unexplained < stalls, "over 5% are unexplained");
+    for kind in [
+        "Healthy",
+        "CannotElect",
+        "Causes",
+        "RestoresWrites",
+        "WritesStop",
+    ] {
+        assert!(tally.checked.contains_key(kind), "{kind} was never checked");
+    }
+}
+
+/// Asserts that the fuzzer rejects a statement that starts with `kind` once `tamper` adds it.
+fn assert_detects(kind: &str, tamper: fn(&World, &mut ClusterStatus)) {
+    let is_detected = |seed| {
+        let failures = fuzz(seed..=seed, tamper).failures;
+        failures.iter().any(|failure| failure.starts_with(kind))
+    };
+    assert!((0..300).any(is_detected));
+}
+
+#[test]
+fn detects_reassurance_that_rests_on_the_links_alone() {
+    assert_detects("WritesContinue", |world, status| {
+        if let Availability::Available(leader) = QuorumAnalysis::new(world).availability() {
+            status.claims = vec![Claim::WritesContinue(leader)];
+        }
+    });
+}
+
+#[test]
+fn detects_a_cut_link_that_is_called_isolation() {
+    assert_detects("Isolated", |world, status| {
+        let is_cut = |leader, id| world.link(leader, id).is_some_and(|link| link.cut);
+        let mut ids = world.hosts().iter().map(Host::id);
+        let found = ids.find(|&id| world.leader().is_some_and(|leader| is_cut(leader, id)));
+        status
+            .claims
+            .extend(found.map(|id| Claim::Isolated(vec![id])));
+    });
+}
+
+#[test]
+fn detects_advice_to_restart_servers_that_must_stay_down() {
+    assert_detects("Harmless", |world, status| {
+        let down = world.resolve(&Selector::Down);
+        status.suggestions = vec![Suggestion {
+            label: String::new(),
+            actions: vec![Action::Restart(Selector::Down)],
+            promise: Promise::Repairs(vec![Problem::Servers(ServerFault::Down, down)]),
+        }];
+    });
+}

@@ -1,0 +1,221 @@
+//! The oracles for downtime, for the comparison of the replicas and for the warning before an action.
+
+use raftworks_sim::analysis::replicas::ReplicaComparison;
+use raftworks_sim::check::history::OperationStatus;
+use raftworks_sim::{Action, CommitReason, Host, Index, Note, ResourceLimit, Run, Time, World};
+use raftworks_view::explain::confirmation::{Hazard, preflight};
+
+use crate::Tally;
+use crate::fork::{Probe, after, probe, timeout_us};
+use crate::status::current_configurations;
+
+/// The commits and leaders of a run.
+#[derive(Default)]
+pub(crate) struct Commits {
+    /// The times at which leaders advanced their commit indexes.
+    advances: Vec<(Time, Index)>,
+    /// The leaders after each event, as a bit set of server IDs.
+    leaders: Vec<u128>,
+}
+
+impl Commits {
+    pub(crate) fn observe(&mut self, world: &World) {
+        let leaders = world.hosts().iter().filter(|host| host.is_leader());
+        self.leaders
+            .push(leaders.map(|host| 1 << host.id().0).sum());
+        for (_, note) in &world.last_event().unwrap().notes {
+            if let Note::CommitAdvanced {
+                index,
+                reason: CommitReason::Majority,
+            } = note
+            {
+                self.advances.push((world.now(), *index));
+            }
+        }
+    }
+
+    pub(crate) fn last_advance(&self) -> Time {
+        self.advances.last().map_or(Time(0), |(time, _)| *time)
+    }
+
+    fn index_at(&self, time: Time) -> Index {
+        let mut earlier = self.advances.iter().rev().skip_while(|(at, _)| *at > time);
+        earlier.next().map_or(Index(0), |(_, index)| *index)
+    }
+}
+
+pub(crate) fn check(
+    run: &Run,
+    probe: &Probe,
+    commits: &Commits,
+    actions: &[Action],
+    tally: &mut Tally,
+) {
+    check_downtime(run.world(), probe, commits, tally);
+    check_replicas(run.world(), commits, tally);
+    check_preflight(run, actions, tally);
+}
+
+/// Compares the outages with the clients' history.
+fn check_downtime(world: &World, probe: &Probe, commits: &Commits, tally: &mut Tally) {
+    let later = &probe.world;
+    let downtime = later.downtime().unwrap();
+    // No write is both submitted and completed by a leader within one outage.
+    let mut writes = world.history().records().filter_map(|record| {
+        let OperationStatus::Completed { at, by, .. } = record.status else {
+            return None;
+        };
+        let applied = record.effect.as_ref()?.at;
+        let leaders = commits
+            .leaders
+            .get(applied.event as usize..=at.event as usize)?;
+        let is_by_leader = leaders.iter().all(|leaders| leaders & 1 << by.0 != 0);
+        is_by_leader.then_some((record.invoked.time, at.time))
+    });
+    let is_within_outage = |&(invoked, returned): &(Time, Time)| {
+        let mut outages = downtime.outages();
+        outages.any(|it| it.start < invoked && it.end.is_none_or(|end| returned < end))
+    };
+    // With a rule disabled, a server may acknowledge a write that it has not committed.
+    let write = writes
+        .find(is_within_outage)
+        .filter(|_| later.ever_disabled_rules().is_empty());
+    tally.check(
+        &format_args!("Outage despite the write {write:?}"),
+        write.is_none(),
+    );
+
+    // A long period in which a write is waiting and nothing is applied is downtime.
+    let applied = |world: &World| -> Vec<Index> {
+        world
+            .hosts()
+            .iter()
+            .map(|it| it.node().last_applied())
+            .collect()
+    };
+    let refuses_all = world
+        .settings()
+        .limit_override(ResourceLimit::CommandBytes)
+        .is_some();
+    // A write that waits in the queue of a slow server is late, although the leader makes progress.
+    let is_queued = world.hosts().iter().any(|host| host.slow_us() > 0);
+    if !probe.is_answered && applied(later) == applied(world) && !refuses_all && !is_queued {
+        let (from, to) = (world.now(), later.now());
+        let uptime_us = to.0 - from.0 - downtime.between(from, to);
+        let latency_us = 4 * world.settings().link.latency.max_us;
+        let is_short = uptime_us <= 2 * timeout_us(world) + latency_us;
+        tally.check(
+            &format_args!("Uptime of {uptime_us}us without a write"),
+            is_short,
+        );
+    }
+}
+
+fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
+    let comparison = ReplicaComparison::new(world);
+    let reference = world.host(comparison.reference).unwrap().node();
+    let members = reference.configuration().all();
+    let members: Vec<&Host> = members.iter().map(|&id| world.host(id).unwrap()).collect();
+    let committed = members
+        .iter()
+        .map(|it| it.committed())
+        .max()
+        .unwrap_or_default();
+    let conflict = |host: &Host| {
+        (1..=reference.log().last().index.0)
+            .map(Index)
+            .find(|&index| {
+                let terms = (
+                    host.node().log().term_at(index),
+                    reference.log().term_at(index),
+                );
+                matches!(terms, (Some(one), Some(other)) if one != other)
+            })
+    };
+    let is_right = |host: &&Host| {
+        let lists = [
+            &comparison.down,
+            &comparison.conflicting,
+            &comparison.diverged,
+            &comparison.behind,
+        ];
+        let differs = |other: &&Host| {
+            let are_comparable = other.is_up()
+                && other.node().last_applied() == host.node().last_applied()
+                && other.node().has_commands()
+                && host.node().has_commands();
+            are_comparable && !other.store().values().eq(host.store().values())
+        };
+        let is_behind = host.node().log().last().index < committed;
+        match lists.iter().position(|list| list.contains(&host.id())) {
+            Some(0) => !host.is_up(),
+            Some(1) => conflict(host).is_some(),
+            Some(2) => members.iter().any(differs),
+            Some(_) => is_behind,
+            None => {
+                host.is_up()
+                    && conflict(host).is_none()
+                    && !is_behind
+                    && !members.iter().any(differs)
+            }
+        }
+    };
+    let first = members
+        .iter()
+        .filter(|it| it.is_up())
+        .filter_map(|it| conflict(it))
+        .min();
+    let is_current = current_configurations(world).contains(&reference.configuration());
+    let is_true = members.iter().all(is_right)
+        && first.unwrap_or_default() == comparison.first_conflict
+        && (is_current || members.is_empty());
+    tally.check(&comparison, is_true);
+
+    let caught_up_at = world.downtime().unwrap().caught_up_at();
+    if caught_up_at.is_some() && world.violations().is_empty() {
+        let due = commits.index_at(Time(world.now().0.saturating_sub(2 * timeout_us(world))));
+        let has_applied = |it: &&Host| !it.is_running() || it.node().last_applied() >= due;
+        let is_true = members.iter().all(has_applied);
+        tally.check(&format_args!("CaughtUp at {caught_up_at:?}"), is_true);
+    }
+}
+
+fn check_preflight(run: &Run, actions: &[Action], tally: &mut Tally) {
+    let world = run.world();
+    let Some(warning) = preflight(run, actions) else {
+        return;
+    };
+    let changed = after(world, actions);
+    let is_true = match warning.hazard {
+        Hazard::WritesStop => !probe(&changed, 10).is_committed,
+        // The stall depends on chance, but the warning must name a problem or predict a stall.
+        Hazard::WritesMayStall => !warning.details.is_empty() || !probe(&changed, 3).is_answered,
+        Hazard::MayLoseWrites => {
+            let text = raftworks_view::i18n::join(actions, " ");
+            ["force", "wipe", "rule", "forge"]
+                .iter()
+                .any(|it| text.contains(it))
+                || !world.ever_disabled_rules().is_empty()
+                || has_broken_assumptions(run)
+        }
+    };
+    tally.check(
+        &format_args!("{:?} after {actions:?}", warning.hazard),
+        is_true,
+    );
+    if let Some((_, precaution)) = &warning.precaution {
+        let is_true = probe(&after(&after(world, precaution), actions), 30).is_answered;
+        tally.check(
+            &format_args!("Precaution {precaution:?} for {actions:?}"),
+            is_true,
+        );
+    }
+}
+
+/// Returns whether the scenario does anything that can lose committed entries.
+fn has_broken_assumptions(run: &Run) -> bool {
+    let text = run.scenario().to_string();
+    ["force", "wipe", "lying", "forge"]
+        .iter()
+        .any(|it| text.contains(it))
+}
