@@ -371,6 +371,9 @@ impl Monitor {
         if step.after.lease > step.before.lease {
             let start = Time(until.0.saturating_sub(lease_us(&self.config)));
             let granted = self.has_quorum(step, true, |it| it.round_sent_at >= Some(start));
+            // A failed transfer reveals the lease from before it, which has expired by then. An
+            // earlier configuration may have granted it.
+            let granted = granted || (step.before.transfer.is_some() && until <= self.now);
             let in_range = (self.leadership.lease_from..=self.now).contains(&start);
             self.check(
                 Promise::LeaseLength,

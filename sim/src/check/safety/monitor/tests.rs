@@ -184,3 +184,13 @@ fn overlapping_lease_is_reported_only_if_clocks_are_assumed_accurate() {
         assert_eq!(broken(&world), expected);
     }
 }
+
+#[test]
+fn expired_lease_may_reappear_after_a_transfer_under_new_members() {
+    let text = "servers 3\nlatency 10ms\ndisk 1ms\noption lease drift 10%\nuntil 2s\n\
+        at 200ms campaign 3\nat 500ms pause 2\nat 1s reconfigure 1 2\nat 1s transfer 2\n";
+    let world = run(text, |_| {});
+    assert_eq!(broken(&world), []);
+    let leader = world.host(ServerId(3)).expect("server 3");
+    assert!(leader.node.lease_until().is_some());
+}
