@@ -1,6 +1,6 @@
 //! A list of handwritten bugs (mutants) that the tests should catch. Each replaces one expression
-//! in `raftworks-core` and causes a failure only when several events coincide. Most affect reads,
-//! leases or durability.
+//! in `raftworks-core` and does harm only when several events coincide. Most affect reads,
+//! leases or durability. A few only break a documented promise of the core.
 
 /// A bug, defined as a textual substitution in the core's source.
 pub struct HandwrittenMutant {
@@ -13,19 +13,16 @@ pub struct HandwrittenMutant {
     pub original: &'static str,
     /// Source text of the faulty expression.
     pub replacement: &'static str,
-    /// Reason why the mutant cannot cause a failure in the simulator, if it cannot.
-    pub harmless: Option<&'static str>,
 }
 
 /// All handwritten mutants. A mutant's ID is its position in this list, starting from 1.
-pub const MUTANTS: [HandwrittenMutant; 28] = [
+pub const MUTANTS: [HandwrittenMutant; 32] = [
     HandwrittenMutant {
         name: "read-joins-earlier-round",
         description: "A read joins a confirmation round that started before the read arrived.",
         file: "read",
         original: "leader.round_in_use || leader.round <= leader.confirmed.0",
         replacement: "leader.round <= leader.confirmed.0",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "read-confirmed-by-new-members",
@@ -33,7 +30,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "round",
         original: "(!self.config.rule_enabled(Rule::ReadMajority))\n            .then(|| configuration.with_smaller_commit_quorum())",
         replacement: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "read-ids-reused",
@@ -41,7 +37,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "read",
         original: "ReadId(high.saturating_mul(1 << 31))",
         replacement: "ReadId(0)",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "round-of-an-earlier-term",
@@ -49,7 +44,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "append",
         original: "round = Round(0)",
         replacement: "()",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "lease-starts-at-response",
@@ -57,7 +51,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "round",
         original: "started.or(leader.confirmed.1)",
         replacement: "Some(self.now)",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "lease-without-drift",
@@ -65,7 +58,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "config",
         original: "scaled.checked_div(drift).unwrap_or(0) as u64",
         replacement: "self.election_timeout_min_us",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "lease-after-transfer",
@@ -73,7 +65,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "transfer",
         original: "leader.lease_lost = true",
         replacement: "()",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "stale-timeout-now",
@@ -81,7 +72,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "server",
         original: "term == self.hard_state.term || self.accepts_stale_reply(term, body)",
         replacement: "term == self.hard_state.term || matches!(body, Body::TimeoutNow)",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "campaign-during-lease",
@@ -89,7 +79,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "server",
         original: "self.may_campaign && !self.is_leader() && !promised",
         replacement: "self.may_campaign && !self.is_leader()",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "higher-term-clears-lease",
@@ -97,7 +86,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "election",
         original: "self\n            .leader()\n            .map_or(self.last_leader_contact, |_| self.started_at)",
         replacement: "self.started_at",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "chunk-is-not-leader-contact",
@@ -105,7 +93,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "snapshot",
         original: "self.on_leader_contact(leader)",
         replacement: "let (knows, heard) = (self.leader() == Some(leader), self.last_leader_contact); self.on_leader_contact(leader); if knows { self.last_leader_contact = heard; }",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "chunk-does-not-reset-timer",
@@ -113,7 +100,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "snapshot",
         original: "self.on_leader_contact(leader)",
         replacement: "let deadline = self.deadline; self.on_leader_contact(leader); self.deadline = deadline;",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "late-pre-votes-count",
@@ -121,7 +107,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "election",
         original: "matches!(self.role, RoleState::PreCandidate { .. }) && is_for_next_term",
         replacement: "matches!(self.role, RoleState::PreCandidate { .. })",
-        harmless: Some("PreVote is only advisory, and the real election counts its own votes"),
     },
     HandwrittenMutant {
         name: "own-vote-counts-early",
@@ -129,7 +114,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "election",
         original: "durable && !already_counted",
         replacement: "!already_counted",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "responses-outlive-their-term",
@@ -137,9 +121,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "server",
         original: "self.outbox.retain(|&(after, _)| after <= durable)",
         replacement: "()",
-        harmless: Some(
-            "the message was accurate when persisted, and servers in a later term ignore it",
-        ),
     },
     HandwrittenMutant {
         name: "old-write-covers-new-entries",
@@ -147,7 +128,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "durability",
         original: "pending.last_index = pending.last_index.min(kept)",
         replacement: "()",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "truncated-entries-stay-durable",
@@ -155,7 +135,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "durability",
         original: "self.stable = self.stable.min(kept)",
         replacement: "()",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "issued-is-durable",
@@ -163,7 +142,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "append",
         original: "early || verified <= self.durability.stable()",
         replacement: "early || self.durability.is_issued(verified)",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "snapshot-acknowledged-early",
@@ -171,7 +149,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "snapshot",
         original: "installed && last.index <= self.durability.stable()",
         replacement: "installed",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "applied-before-written",
@@ -179,9 +156,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "apply",
         original: "self.commit.min(self.durability.stable())",
         replacement: "self.commit",
-        harmless: Some(
-            "an in-memory state machine is rebuilt from the log; a transcript test catches the bug",
-        ),
     },
     HandwrittenMutant {
         name: "restored-before-written",
@@ -189,7 +163,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "apply",
         original: "restoring.after <= self.durability.durable()",
         replacement: "true",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "snapshot-of-later-configuration",
@@ -197,7 +170,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "snapshot",
         original: "Arc::clone(self.configurations.at(index))",
         replacement: "Arc::clone(&self.configurations.latest().1)",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "committed-by-new-members",
@@ -205,7 +177,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "replication",
         original: "(!self.config.rule_enabled(Rule::CommitMajority))\n            .then(|| configuration.with_smaller_commit_quorum())",
         replacement: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "witness-runs-ahead",
@@ -213,7 +184,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "replication",
         original: "return self.durability.stable()",
         replacement: "return self.log.last().index",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "uncommitted-bytes-leak",
@@ -221,7 +191,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "replication",
         original: "leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes)",
         replacement: "()",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "in-flight-bytes-leak",
@@ -229,7 +198,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "progress",
         original: "self.bytes_in_flight = self.bytes_in_flight.saturating_sub(bytes)",
         replacement: "()",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "dead-follower-blocks-snapshots",
@@ -237,7 +205,6 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "replication",
         original: "SnapshotQueue::of(behind.filter(|f| f.last_heard().after_us(timeout_us) > self.now))",
         replacement: "SnapshotQueue::of(behind)",
-        harmless: None,
     },
     HandwrittenMutant {
         name: "transfer-never-times-out",
@@ -245,6 +212,33 @@ pub const MUTANTS: [HandwrittenMutant; 28] = [
         file: "transfer",
         original: "leader.transfer.take_if(|transfer| transfer.deadline <= now)",
         replacement: "None::<Transfer>",
-        harmless: None,
+    },
+    HandwrittenMutant {
+        name: "commit-up-to-own-last",
+        description: "A follower commits entries that the leader's request did not verify.",
+        file: "append",
+        original: "leader_commit.min(verified)",
+        replacement: "leader_commit.min(self.log.last().index)",
+    },
+    HandwrittenMutant {
+        name: "later-append-forgets-earlier",
+        description: "Of two appends before one write, only the second reaches the disk.",
+        file: "durability",
+        original: "Some(self.unwritten.map_or(first, |other| other.min(first)))",
+        replacement: "Some(first)",
+    },
+    HandwrittenMutant {
+        name: "check-quorum-hides-check-disk",
+        description: "With CheckQuorum, a leader whose disk has stalled never steps down.",
+        file: "replication",
+        original: "self.disk_has_stalled()",
+        replacement: "!self.config.check_quorum && self.disk_has_stalled()",
+    },
+    HandwrittenMutant {
+        name: "second-transfer-returns-lease",
+        description: "A transfer that times out early restores the lease that an earlier one ended.",
+        file: "transfer",
+        original: "leader.transfer.take_if(|transfer| transfer.deadline <= now)",
+        replacement: "leader.transfer.take_if(|transfer| transfer.deadline <= now).inspect(|transfer| leader.lease_lost = transfer.timeout_now_sent)",
     },
 ];

@@ -14,8 +14,6 @@ use catalog::{HandwrittenMutant, MUTANTS};
 
 /// CPU time limit for detecting one mutant.
 const TIME_LIMIT_SECONDS: u64 = 60;
-/// CPU time limit for a mutant that is expected to be harmless.
-const HARMLESS_TIME_LIMIT_SECONDS: u64 = 10;
 
 /// Manifest of a workspace that contains only the fuzzer, so that it builds quickly.
 const FUZZER_WORKSPACE: &str = r#"
@@ -35,7 +33,7 @@ struct Detection {
 
 /// Fuzzes the named mutants, or all of them if `names` is empty. With `list`, only prints them.
 ///
-/// Fails if a harmful mutant goes undetected or a harmless one causes a failure.
+/// Fails if a mutant goes undetected.
 pub fn run(root: &Path, names: &[String], list: bool) -> Outcome {
     if let Some(name) = names
         .iter()
@@ -56,27 +54,26 @@ pub fn run(root: &Path, names: &[String], list: bool) -> Outcome {
         return Ok(());
     }
     let program = build(root, &files)?;
-    let mut unexpected = Vec::new();
+    let mut missed = Vec::new();
     for (id, mutant) in mutants {
-        let found = search(&program, id, mutant)?;
-        let outcome = match (&found, mutant.harmless) {
-            (Some(Detection { seed, failure, .. }), _) => format!("{failure}, seed {seed}"),
-            (None, Some(reason)) => format!("harmless: {reason}"),
-            (None, None) => "NOT FOUND".to_owned(),
+        let found = search(&program, id)?;
+        let outcome = match &found {
+            Some(Detection { seed, failure, .. }) => format!("{failure}, seed {seed}"),
+            None => "NOT FOUND".to_owned(),
         };
         let seconds = found
             .as_ref()
             .map(|found| format!("{:.1} s", found.seconds));
         let seconds = seconds.unwrap_or_default();
         println!("{:<35} {seconds:>6}  {outcome}", mutant.name);
-        if found.is_some() == mutant.harmless.is_some() {
-            unexpected.push(mutant.name);
+        if found.is_none() {
+            missed.push(mutant.name);
         }
     }
-    if unexpected.is_empty() {
+    if missed.is_empty() {
         Ok(())
     } else {
-        Err(format!("unexpected results: {}", unexpected.join(", ")))
+        Err(format!("not found: {}", missed.join(", ")))
     }
 }
 
@@ -149,11 +146,8 @@ fn build(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
 
 /// Fuzzes a mutant until a seed fails or time runs out. Returns an error if that seed also fails
 /// without the mutant.
-fn search(program: &Path, id: u32, mutant: &HandwrittenMutant) -> Outcome<Option<Detection>> {
-    let limit = mutant
-        .harmless
-        .map_or(TIME_LIMIT_SECONDS, |_| HARMLESS_TIME_LIMIT_SECONDS);
-    let text = fuzz(program, id, 0, limit)?;
+fn search(program: &Path, id: u32) -> Outcome<Option<Detection>> {
+    let text = fuzz(program, id, 0, TIME_LIMIT_SECONDS)?;
     let mut words = text.trim().splitn(3, ' ');
     let mut next = || words.next().unwrap_or_default();
     let (Ok(seed), Ok(seconds), failure) = (next().parse(), next().parse(), next().to_owned())
