@@ -5,9 +5,10 @@
 use std::sync::Arc;
 
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
-use raftworks_sim::fuzz::swarm;
-use raftworks_sim::{Rule, Scenario};
+use raftworks_sim::fuzz::swarm::{self, SwarmProfile, SwarmResult};
+use raftworks_sim::{Rule, Setting};
 
+use crate::fixed_config;
 use crate::search::{Budget, Search, Stopwatch, TrialResult};
 
 /// Distance between the first seeds of consecutive trials.
@@ -16,16 +17,25 @@ const SEEDS_PER_TRIAL: u64 = 1_000_000;
 /// A strategy that generates and simulates one scenario per seed.
 pub struct Fuzzer {
     pub name: &'static str,
-    pub scenario: fn(u64) -> Scenario,
+    /// The profile of the swarm fuzzer, or `None` for fixed settings.
+    pub profile: Option<SwarmProfile>,
 }
 
 impl Fuzzer {
     fn run_seed(&self, seed: u64, disabled: Option<Rule>) -> Option<ShrinkTarget> {
-        let mut scenario = (self.scenario)(seed);
-        if let Some(rule) = disabled {
-            scenario.cluster.options.rules.set_enabled(rule, false);
+        ShrinkTarget::from_swarm_result(&self.simulate(seed, disabled))
+    }
+
+    fn simulate(&self, seed: u64, disabled: Option<Rule>) -> SwarmResult {
+        let setting = disabled.map(|rule| Setting::Rule(rule, false));
+        if let Some(profile) = &self.profile {
+            return swarm::generate(seed, profile, setting.as_slice(), None).1;
         }
-        ShrinkTarget::from_swarm_result(&swarm::run_scenario(Arc::new(scenario), seed))
+        let mut scenario = fixed_config::scenario(seed);
+        if let Some(setting) = setting {
+            scenario.cluster.set(setting);
+        }
+        swarm::run_scenario(Arc::new(scenario), seed)
     }
 }
 

@@ -6,7 +6,7 @@
 //! and random searches of the model. A failure counts only if the same seed passes with the rule
 //! enabled.
 //!
-//! The strategies cover different ground. A fuzzer run simulates ten seconds of one to seven
+//! The strategies cover different ground. A fuzzer run simulates up to ten seconds of one to seven
 //! servers with disks, clocks, clients, membership changes and snapshots, and checks 30 properties
 //! and liveness. The model has three servers and five safety properties. Rules that do not affect
 //! the model are detected by taking the same steps with and without them, and are marked in the
@@ -21,7 +21,7 @@ mod search;
 use std::process::ExitCode;
 
 use raftworks_sim::Rule;
-use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
+use raftworks_sim::fuzz::swarm::SwarmProfile;
 
 use fuzz::Fuzzer;
 use model_check::{BreadthFirst, RandomWalks};
@@ -72,19 +72,15 @@ impl Options {
 }
 
 fn searches() -> [Box<dyn Search>; 5] {
-    let swarm = |seed| swarm::scenario(seed, &SwarmProfile::default());
-    let fixed = |seed| {
-        let fixed = SwarmProfile {
-            membership: false,
-            ..SwarmProfile::default()
-        };
-        swarm::scenario(seed, &fixed)
+    let fixed = SwarmProfile {
+        membership: false,
+        ..SwarmProfile::default()
     };
-    let fuzzer = |name, scenario| Box::new(Fuzzer { name, scenario });
+    let fuzzer = |name, profile| Box::new(Fuzzer { name, profile });
     [
-        fuzzer("swarm", swarm),
-        fuzzer("fixed members", fixed),
-        fuzzer("fixed settings", fixed_config::scenario),
+        fuzzer("swarm", Some(SwarmProfile::default())),
+        fuzzer("fixed members", Some(fixed)),
+        fuzzer("fixed settings", None),
         Box::new(BreadthFirst),
         Box::new(RandomWalks),
     ]
