@@ -211,8 +211,8 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let wide = browser.wait("all trials to finish", median)?;
     let wide = wide.as_f64().unwrap_or_default();
     check(
-        &format!("the median failover time is 180 to 260 ms (measured: {wide} ms)"),
-        (180.0..260.0).contains(&wide),
+        &format!("the median failover time is 180 to 235 ms (measured: {wide} ms)"),
+        (180.0..235.0).contains(&wide),
     )?;
     let curves = |count: u32| {
         let shown = format!("return document.querySelectorAll('.chart .curve').length === {count}");
@@ -227,7 +227,7 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "a longer median failover time",
         &median.replace(
             "return runs && it &&",
-            "return runs && it && it[1] > 260 &&",
+            "return runs && it && it[1] > 235 &&",
         ),
     )?;
     let longer = "return document.querySelector('.sentence .more').innerText.endsWith('% longer than before.')";
@@ -300,7 +300,7 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
     open_lab(browser, "How long without a leader?")?;
     browser.run("const it = document.querySelectorAll('.knob input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
-    let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /within 1[2-5]\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
+    let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /within 1[12]\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
     browser.wait("all trials to finish", quick)?;
     let before = browser.run(median)?;
     browser.click("[data-does=share]")?;
