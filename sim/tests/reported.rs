@@ -256,5 +256,6 @@ fn fuzzer_finds_the_power_cut_that_erases_votes() {
         let found = result.violations;
         found.iter().any(|it| it.property == wanted)
     };
-    assert!((0..1_000).filter(violates_election_safety).nth(2).is_some());
+    // Vote Durable fails at once, but only about one seed in 400 goes on to elect two leaders.
+    assert!((0..2_500).any(|seed| violates_election_safety(&seed)));
 }
