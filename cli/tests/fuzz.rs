@@ -431,6 +431,10 @@ fn failing_seeds_that_are_not_listed_are_counted() {
     let failing = fuzz(&arguments)["failing"].as_u64().expect("a number");
     assert!(failing > 100, "more than one record can store");
     let text = stdout(&raftworks(&[&["fuzz"], &arguments[..]].concat()));
-    let expected = format!("and {} more seeds\n", failing - 20);
+    // A seed can have several lines.
+    let lines = text.lines().filter(|line| line.starts_with("seed "));
+    let mut listed: Vec<_> = lines.map(|line| line.split(',').next()).collect();
+    listed.dedup();
+    let expected = format!("and {} more seeds\n", failing - listed.len() as u64);
     assert!(text.contains(&expected), "{text}");
 }

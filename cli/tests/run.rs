@@ -293,9 +293,9 @@ fn explain_prints_a_timeline_with_suggestions() {
     let parts = [
         "   0.000 s  There is no leader. An election will follow.\n",
         "   1.000 s  \u{201c}Three will go.\u{201d}\n",
-        "   1.000 s  Three of five are down. ",
-        "Your write x = 9 has waited since 1.000 s, and is sent again every 400 ms.\n",
-        "\u{2192} Restart server 1: restart 1\n",
+        "   1.000 s  Three of five voters are down. ",
+        "Your write x = 9 has been waiting since 1.000 s.\n",
+        "\u{2192} Restart servers 1, 3 and 4: restart 1 3 4\n",
     ];
     for part in parts {
         assert!(output.contains(part), "{part:?} in {output}");
@@ -314,7 +314,7 @@ fn explain_prints_a_timeline_with_suggestions() {
             .as_str()
             .is_some_and(|expected| expected.contains("x = 9"))
     );
-    assert_eq!(last["help"][0]["action"], "restart 1");
+    assert_eq!(last["help"][0]["action"], "restart 1 3 4");
     assert_eq!(
         json(&["run", "--json", &path])["story"],
         serde_json::Value::Null

@@ -220,8 +220,8 @@ const CASES: &[Case] = &[
     (
         "servers 5; at 1s cut leader -> 1",
         1001,
-        "Server 2 cannot reach server 1.",
-        "Server 2 is the leader. Elections by server 1 may depose it and interrupt writes.",
+        "Server 2 cannot reach server 1. Server 2 is the leader.",
+        "Elections by server 1 may depose it and interrupt writes.",
         Some("Reconnect all"),
     ),
     (
@@ -266,8 +266,8 @@ const CASES: &[Case] = &[
     (
         "servers 5; at 1s cut 2 -> 3; at 1s cut 3 -> 2",
         1001,
-        "Servers 2 and 3 cannot reach each other.",
-        "Server 2 is the leader. Elections by server 3 may depose it and interrupt writes.",
+        "Servers 2 and 3 cannot reach each other. Server 2 is the leader.",
+        "Elections by server 3 may depose it and interrupt writes.",
         Some("Reconnect all"),
     ),
     // Disk faults.
@@ -304,8 +304,8 @@ const CASES: &[Case] = &[
     (
         "servers 4; members 1 2 3 learners 4; at 1s crash 4",
         1001,
-        "Server 4 is down.",
-        "Server 2 is the leader, and writes continue. The cluster tolerates one more failure. \
+        "Server 4 is down. Server 2 is the leader, and writes continue.",
+        "The cluster tolerates one more failure. \
          Server 4 is a learner, and does not vote.",
         Some("Restart server 4"),
     ),
@@ -337,9 +337,8 @@ const CASES: &[Case] = &[
     (
         "servers 5; rule one-vote off",
         1000,
-        "A rule of Raft is disabled.",
-        "This rule is not enforced: “A server votes for at most one candidate per term.” Server \
-         2 is the leader.",
+        "A rule of Raft is disabled. Server 2 is the leader.",
+        "This rule is not enforced: “A server votes for at most one candidate per term.”",
         Some("Enable the rule"),
     ),
     // Pending client requests.

@@ -138,11 +138,6 @@ status-still-follow =
 status-steps-down = Wegen CheckQuorum wird er zurücktreten.
 status-election-follows = Es folgt eine Wahl.
 status-rivals = { $servers } kandidieren im selben Term und teilen sich vielleicht die Stimmen.
-status-only-can-win =
-    { $count ->
-        [one] Nur { $servers } erreicht genug andere, um zu gewinnen.
-       *[other] Nur { $servers } erreichen genug andere, um zu gewinnen.
-    }
 status-logs-behind =
     { $count ->
         [one] { $servers } kann noch nicht gewinnen, weil sein Log veraltet ist.

@@ -138,11 +138,6 @@ status-still-follow =
 status-steps-down = CheckQuorum will make it step down.
 status-election-follows = An election will follow.
 status-rivals = { $servers } are candidates in the same term, and may split the vote.
-status-only-can-win =
-    { $count ->
-        [one] Only { $servers } reaches enough others to win.
-       *[other] Only { $servers } reach enough others to win.
-    }
 status-logs-behind =
     { $count ->
         [one] { $servers } cannot win yet, because its log is behind.

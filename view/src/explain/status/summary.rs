@@ -85,14 +85,15 @@ impl<'a> Cluster<'a> {
         let faults = self.faults();
         let mut summary = if !faults.is_empty() {
             let takes_voters = self.available_voters(self.authority).len() < self.voters().len();
-            let remains = Some(Claim::QuorumRemains(leader)).filter(|_| takes_voters && is_certain);
-            let mut summary = Summary::new(faults, remains);
-            summary.details.push(if is_certain {
-                Claim::WritesContinue(leader)
+            if !is_certain {
+                Summary::new(faults, Some(Claim::Leads(leader)))
+            } else if takes_voters {
+                let mut summary = Summary::new(faults, Some(Claim::QuorumRemains(leader)));
+                summary.details.push(Claim::WritesContinue(leader));
+                summary
             } else {
-                Claim::Leads(leader)
-            });
-            summary
+                Summary::new(faults, Some(Claim::WritesContinue(leader)))
+            }
         } else if !is_certain {
             Summary::new(vec![Claim::Leads(leader)], None)
         } else if self.configuration().is_joint() {
@@ -120,7 +121,10 @@ impl<'a> Cluster<'a> {
         }
         details.extend(self.stale_leaders());
         if let Some(members) = self.configuration().members() {
-            details.extend(listing(Claim::Learners, members.learners().to_vec()));
+            // During joint consensus, a new learner may still vote in the old configuration.
+            let mut learners = members.learners().to_vec();
+            learners.retain(|&id| !self.configuration().is_voter(id));
+            details.extend(listing(Claim::Learners, learners));
             details.extend(listing(Claim::Witnesses, members.witnesses().to_vec()));
         }
         summary
