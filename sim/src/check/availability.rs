@@ -119,6 +119,22 @@ impl<'a> QuorumAnalysis<'a> {
         hosts.max_by_key(rank).expect("at least one server")
     }
 
+    /// Returns the members of the [authority](Self::authority)'s configuration, sorted by ID. A
+    /// leader that is removing itself still counts.
+    pub fn members(&self) -> Vec<ServerId> {
+        let authority = self.authority();
+        let is_member = |host: &&Host| {
+            authority.node().configuration().contains(host.id())
+                || (host.id() == authority.id() && host.is_leader())
+        };
+        self.world
+            .hosts()
+            .iter()
+            .filter(is_member)
+            .map(Host::id)
+            .collect()
+    }
+
     /// Returns the server closest to having a quorum, whose view best shows what is missing.
     ///
     /// Prefers working servers, then leaders, voters, servers that reach more peers, and servers

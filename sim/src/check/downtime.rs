@@ -25,7 +25,7 @@
 //! assert!(outage.end.is_some());
 //! ```
 
-use raftworks_core::{Index, Round, ServerId, Term, Time};
+use raftworks_core::{CommitReason, Index, Note, Round, ServerId, Term, Time};
 
 use crate::check::availability::QuorumAnalysis;
 use crate::node::host::Host;
@@ -67,7 +67,6 @@ pub struct Downtime {
 #[derive(Clone, Copy, Debug, Default)]
 struct LeaderProgress {
     term: Term,
-    commit: Index,
     applied: Index,
     round: Round,
 }
@@ -149,6 +148,18 @@ impl Downtime {
             EventKind::Acted { action, skipped: None, .. }
                 if !action.is_request() && *action != Action::TakeOver
         );
+        let is_commit = |(_, note): &(ServerId, Note)| {
+            matches!(
+                note,
+                Note::CommitAdvanced {
+                    reason: CommitReason::Majority,
+                    ..
+                }
+            )
+        };
+        if world.event.notes.iter().any(is_commit) {
+            self.last_commit = now;
+        }
         let mut epoch = 0_u64;
         for host in world.hosts() {
             let node = host.node();
@@ -156,17 +167,8 @@ impl Downtime {
             epoch = epoch
                 .wrapping_mul(31)
                 .wrapping_add(state ^ u64::from(host.up) << 63);
-            if host.is_leader() && self.has_progressed(host, now) {
-                match &mut self.serving {
-                    Some((leader, since)) if *leader == host.id => *since = now,
-                    None if is_able(world, host) => self.end_outage(host.id, now),
-                    // The leader has completed a write from this outage, but will complete no more.
-                    None if applied(host) > self.last_submitted => {
-                        self.end_outage(host.id, now);
-                        self.start_outage(now, applied(host));
-                    }
-                    _ => {}
-                }
+            if host.is_leader() {
+                self.observe_leader(world, host);
             }
         }
         let has_changed = std::mem::replace(&mut self.epoch, epoch) != epoch || intervened;
@@ -191,24 +193,30 @@ impl Downtime {
         }
     }
 
-    /// Returns whether `leader` has made progress since the previous event.
-    fn has_progressed(&mut self, leader: &Host, now: Time) -> bool {
-        let node = leader.node();
+    /// Records the progress that `leader` has made since the previous event.
+    fn observe_leader(&mut self, world: &World, leader: &Host) {
+        let (now, node) = (world.now(), leader.node());
         let new = LeaderProgress {
             term: node.term(),
-            commit: node.commit_index(),
             applied: node.last_applied(),
             round: node.confirmed_round(),
         };
         let old = std::mem::replace(&mut self.progress[World::host_index(leader.id)], new);
-        let is_own = |index| node.log().term_at(index) == Some(new.term);
-        if (new.term, new.commit) > (old.term, old.commit) && is_own(new.commit) {
-            self.last_commit = now;
-        }
         let last = node.log().last();
         let is_idle = last.term < new.term || last.index <= new.applied;
-        ((new.term, new.applied) > (old.term, old.applied) && is_own(new.applied))
-            || (is_idle && new.term == old.term && new.round > old.round)
+        let has_applied = (new.term, new.applied) > (old.term, old.applied);
+        let has_progressed = (has_applied && applied(leader).0 == new.term)
+            || (is_idle && new.term == old.term && new.round > old.round);
+        match &mut self.serving {
+            Some((id, since)) if has_progressed && *id == leader.id => *since = now,
+            None if has_progressed && is_able(world, leader) => self.end_outage(leader.id, now),
+            // A write from this outage has completed, but a new one would not.
+            None if has_applied && applied(leader) > self.last_submitted => {
+                self.end_outage(leader.id, now);
+                self.start_outage(now, applied(leader));
+            }
+            _ => {}
+        }
     }
 
     fn start_outage(&mut self, start: Time, last_submitted: (Term, Index)) {

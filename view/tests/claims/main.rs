@@ -27,7 +27,7 @@ use raftworks_sim::{Action, Host, Run, Selector, Time, World};
 use raftworks_view::explain::status::{Claim, ClusterStatus, Promise, Suggestion, cluster_status};
 
 /// Number of moments to check in each run.
-const MOMENTS: usize = 3;
+const MOMENTS: usize = 2;
 
 /// The results of checking some runs.
 #[derive(Default)]
@@ -118,7 +118,7 @@ fn seeds(default: Range<u64>) -> Range<u64> {
 
 #[test]
 fn every_statement_about_a_random_run_is_true() {
-    let seeds = seeds(0..100);
+    let seeds = seeds(0..200);
     let tally = fuzz(seeds.clone(), |_, _| {});
     let (stalls, unexplained) = (tally.stalls, tally.unexplained.len() as u64);
     let statements: u64 = tally.checked.values().sum();

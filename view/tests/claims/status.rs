@@ -99,6 +99,20 @@ impl Oracle<'_> {
         let for_members = |holds: &dyn Fn(&Configuration) -> bool| {
             current_configurations(world).into_iter().any(holds)
         };
+        let for_servers = |holds: &dyn Fn(&[ServerId]) -> bool| {
+            for_members(&|it| {
+                // A leader that is removing itself still takes part.
+                let leaving = world.hosts().iter().filter(|host| {
+                    host.is_leader()
+                        && std::ptr::eq(host.node().configuration(), it)
+                        && !it.contains(host.id())
+                });
+                holds(&it.all())
+                    || leaving
+                        .map(|host| [it.all(), vec![host.id()]].concat())
+                        .any(|ids| holds(&ids))
+            })
+        };
         let is_cut = |from, to| world.link(from, to).unwrap().cut;
         let pending =
             |client: raftworks_sim::ClientId| world.clients()[client.0 as usize].current();
@@ -108,7 +122,7 @@ impl Oracle<'_> {
                 ids,
             )) => {
                 ids.iter().all(|&id| has_fault(world, id, *fault))
-                    && for_members(&|it| ids.iter().all(|&id| it.contains(id)))
+                    && for_servers(&|it| ids.iter().all(|id| it.contains(id)))
             }
             Claim::Problem(problem) => is_present(world, problem),
             Claim::VotersDown { down, voters } => for_members(&|it| {
@@ -118,10 +132,10 @@ impl Oracle<'_> {
             }),
             Claim::RuleDisabled(rule) => is_disabled(world, *rule),
             Claim::AllDown => world.resolve(&Selector::Up).is_empty(),
-            Claim::Links(fault, route) => for_members(&|it| {
+            Claim::Links(fault, route) => for_servers(&|it| {
                 let is_faulty =
                     |from, to| link_has_fault(world, world.link(from, to).unwrap(), *fault);
-                let pairs = pairs(&it.all());
+                let pairs = pairs(it);
                 let matches = |expected: &dyn Fn(ServerId, ServerId) -> bool| {
                     pairs
                         .iter()
@@ -141,15 +155,15 @@ impl Oracle<'_> {
                     }
                 }
             }),
-            Claim::Isolated(ids) => for_members(&|it| {
+            Claim::Isolated(ids) => for_servers(&|it| {
                 let is_right = |&(a, b): &_| is_cut(a, b) == (ids.contains(&a) || ids.contains(&b));
-                ids.iter().all(|&id| it.contains(id)) && pairs(&it.all()).iter().all(is_right)
+                ids.iter().all(|&id| it.contains(&id)) && pairs(it).iter().all(is_right)
             }),
-            Claim::Partitioned(groups) => for_members(&|it| {
+            Claim::Partitioned(groups) => for_servers(&|it| {
                 let are_together =
                     |a, b| groups.iter().any(|it| it.contains(&a) && it.contains(&b));
-                groups.concat().len() == it.all().len()
-                    && pairs(&it.all())
+                groups.concat().len() == it.len()
+                    && pairs(it)
                         .iter()
                         .all(|&(a, b)| is_cut(a, b) != are_together(a, b))
             }),
@@ -536,7 +550,7 @@ fn is_present(world: &World, problem: &Problem) -> bool {
         }
         Problem::TimeoutNotRandom => timeout_ranges(world)
             .iter()
-            .any(|(min, max)| max - min <= 2 * longest_vote_us),
+            .any(|(min, max)| max - min < longest_vote_us),
         Problem::LogFull => world.hosts().iter().any(|host| {
             host.is_leader() && host.node().log().len() >= host.node().config().max_log_entries
         }),
@@ -585,7 +599,7 @@ fn without(world: &World, problems: &[Problem]) -> World {
                     ServerFault::SlowStateMachine => {
                         "switch server # apply 0s\nswitch server # load 0s"
                     }
-                    ServerFault::LongTimer => "timeout #",
+                    ServerFault::LongTimer => "switch backoff redraw\ntimeout #",
                 };
                 lines.extend(ids.iter().map(|id| template.replace('#', &id.to_string())));
             }

@@ -42,6 +42,7 @@ use crate::check::availability::{Availability, QuorumAnalysis};
 use crate::check::downtime::Downtime;
 use crate::replay::digest::Digest;
 use crate::world::World;
+use crate::world::action::Action;
 
 /// Number of election timeouts after which an outage counts as a stall. A normal failover takes one
 /// timeout, or two after a split vote.
@@ -132,29 +133,43 @@ fn find_causes(
     problems: &[Problem],
     unrepaired: Forecast,
 ) -> Option<(Vec<Problem>, Forecast)> {
-    let try_repairing = |problems: &[Problem]| match problems {
-        [] => unrepaired,
-        _ => Forecast::new(world, &problem::repairs(world, problems)),
+    let repair = |problems: &[Problem]| {
+        let mut fork = world.clone();
+        fork.act(world.now(), Action::TakeOver);
+        for action in problem::repairs(world, problems) {
+            fork.act(world.now(), action);
+        }
+        fork
     };
     let mut causes = problems.to_vec();
-    let mut forecast = try_repairing(&causes);
+    let mut forecast = Forecast::new(&repair(&causes), &[]);
     forecast.completed_us?;
     // The least likely causes come last, and are ruled out first.
     for index in (0..causes.len()).rev() {
         let mut fewer = causes.clone();
-        fewer.remove(index);
-        let result = try_repairing(&fewer);
-        // A write that completes in an unstable cluster may have been lucky, which proves nothing.
-        if result.completed_us.is_some() && result.ends_stable {
+        let left = fewer.remove(index);
+        let fork = repair(&fewer);
+        if QuorumAnalysis::new(&fork).availability() == Availability::Unavailable {
+            continue;
+        }
+        let result = match fewer[..] {
+            [] => unrepaired,
+            _ => Forecast::new(&fork, &[]),
+        };
+        // A write that completes may have been lucky, which proves nothing.
+        let is_conclusive = match left {
+            Problem::Servers(ServerFault::DiskFailed, _) => false,
+            Problem::Servers(ServerFault::DiskFull, _)
+            | Problem::TimeoutTooShort { .. }
+            | Problem::TimeoutNotRandom => result.ends_stable && !result.elects,
+            _ => result.ends_stable,
+        };
+        if result.completed_us.is_some() && is_conclusive {
             (causes, forecast) = (fewer, result);
         }
     }
     // One action can repair several faults of a link, and any of them may have mattered.
-    let mut repaired = world.clone();
-    for action in problem::repairs(world, &causes) {
-        repaired.act(world.now(), action);
-    }
-    let remaining = problem::problems(&repaired);
+    let remaining = problem::problems(&repair(&causes));
     let is_cause = |it: &&Problem| {
         causes.contains(it) || (matches!(it, Problem::Links(..)) && !remaining.contains(it))
     };

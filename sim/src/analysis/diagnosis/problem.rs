@@ -110,15 +110,15 @@ impl Problem {
     }
 }
 
-/// Returns the problems of the [authoritative](QuorumAnalysis::authority) configuration's members,
-/// most serious first.
+/// Returns the problems of the cluster's [members](QuorumAnalysis::members), most serious first.
 pub fn problems(world: &World) -> Vec<Problem> {
     use {LinkFault as L, ServerFault as S};
-    let authority = QuorumAnalysis::new(world).authority();
-    let members = authority.node().configuration().all();
-    let members: Vec<&Host> = members.iter().filter_map(|&id| world.host(id)).collect();
+    let analysis = QuorumAnalysis::new(world);
+    let (authority, ids) = (analysis.authority(), analysis.members());
+    let members: Vec<&Host> = ids.iter().filter_map(|&id| world.host(id)).collect();
     let on_servers = |fault: ServerFault| {
-        let hosts = world.hosts().iter();
+        let is_in_scope = |host: &&Host| ids.contains(&host.id) != (fault == S::Removed);
+        let hosts = world.hosts().iter().filter(is_in_scope);
         let faulty = hosts.filter(|host| has_fault(world, authority, host, fault));
         let ids: Vec<ServerId> = faulty.map(Host::id).collect();
         (!ids.is_empty()).then_some(Problem::Servers(fault, ids))
@@ -166,10 +166,17 @@ pub fn problems(world: &World) -> Vec<Problem> {
     all.extend([S::MayNotCampaign, S::SlowStateMachine, S::LongTimer].map(on_servers));
     let defaults = Config::new(authority.id());
     for &(limit, max) in &world.settings().options.limits {
-        let is_reported = limit == ResourceLimit::LogEntries && is_log_full;
-        all.push(
-            (!is_reported && max < limit.value_in(&defaults)).then_some(Problem::Limit(limit)),
-        );
+        let can_stall = match limit {
+            ResourceLimit::LogEntries => !is_log_full,
+            // These only reduce throughput, or affect reads.
+            ResourceLimit::MessageBytes
+            | ResourceLimit::InFlightBytes
+            | ResourceLimit::Reads
+            | ResourceLimit::Snapshots
+            | ResourceLimit::SnapshotParts => false,
+            _ => true,
+        };
+        all.push((can_stall && max < limit.value_in(&defaults)).then_some(Problem::Limit(limit)));
     }
     all.into_iter().flatten().collect()
 }
@@ -177,7 +184,7 @@ pub fn problems(world: &World) -> Vec<Problem> {
 fn has_fault(world: &World, authority: &Host, host: &Host, fault: ServerFault) -> bool {
     let (id, node, disk, now) = (host.id(), host.node(), host.disk(), world.now());
     let configuration = authority.node().configuration();
-    let has_fault = match fault {
+    match fault {
         ServerFault::Down => !host.is_up(),
         ServerFault::Paused => host.is_paused(),
         ServerFault::DiskStuck => disk.state() == DiskState::Stuck,
@@ -208,8 +215,7 @@ fn has_fault(world: &World, authority: &Host, host: &Host, fault: ServerFault) -
             let is_late = node.timer().is_some_and(|at| at > latest);
             is_late && host.is_running() && !host.is_leader() && host.clock().is_steady(now)
         }
-    };
-    has_fault && configuration.contains(id) != (fault == ServerFault::Removed)
+    }
 }
 
 fn link_has_fault(world: &World, link: &Link, fault: LinkFault) -> bool {
@@ -276,7 +282,7 @@ fn timeout_problem(world: &World, members: &[&Host]) -> Option<Problem> {
             timeout_us,
         });
     }
-    let is_narrow = ranges().any(|(min, max)| max - min <= 2 * vote_us);
+    let is_narrow = ranges().any(|(min, max)| max - min < vote_us);
     (is_narrow && members.len() > 1).then_some(Problem::TimeoutNotRandom)
 }
 
@@ -373,7 +379,11 @@ fn repair_servers(fault: ServerFault, ids: &[ServerId]) -> Vec<Action> {
             Action::Fault(Fault::Clock { target, fault })
         }
         ServerFault::Removed => Action::Crash(target),
-        ServerFault::LongTimer => Action::TimeOut(target),
+        ServerFault::LongTimer => {
+            // With backoff, the next timeout would be just as long.
+            let no_backoff = Action::Switch(Setting::Backoff(Backoff::Redraw));
+            return vec![no_backoff, Action::TimeOut(target)];
+        }
         ServerFault::MayNotCampaign => return on_each(&[ServerOverride::Campaign(true)]),
         ServerFault::SlowStateMachine => {
             return on_each(&[ServerOverride::Apply(0), ServerOverride::Load(0)]);

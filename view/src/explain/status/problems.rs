@@ -26,11 +26,11 @@ pub enum Route {
 
 /// Returns the claims that state `problem`.
 pub fn problem_claims(world: &World, problem: &Problem) -> Vec<Claim> {
-    let configuration = QuorumAnalysis::new(world)
-        .authority()
-        .node()
-        .configuration();
-    let members = configuration.all();
+    let analysis = QuorumAnalysis::new(world);
+    let (configuration, members) = (
+        analysis.authority().node().configuration(),
+        analysis.members(),
+    );
     match problem {
         Problem::Servers(ServerFault::Down, ids) if ids.len() > 1 => {
             if !world.hosts().iter().any(Host::is_up) {

@@ -5,7 +5,8 @@ use raftworks_sim::analysis::diagnosis::{
 };
 use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{
-    Action, ClientId, Configuration, Host, Leave, MemberChange, Members, Role, ServerId, World,
+    Action, ClientId, Configuration, DiskState, Host, Leave, MemberChange, Members, Role, ServerId,
+    World,
 };
 
 use super::request::waiting_claim;
@@ -141,7 +142,9 @@ impl<'a> Cluster<'a> {
             facts.insert(0, Claim::Transferring(authority.id(), target));
             return Summary::new(facts, None);
         }
-        if !self.diagnosis.forecast.elects {
+        // A leader with a faulty disk is replaced only once a write gets stuck on it.
+        let has_faulty_disk = |host: &Host| host.disk().state() != DiskState::Healthy;
+        if !self.diagnosis.forecast.elects || self.leaders().any(has_faulty_disk) {
             return Summary::new(facts, Some(self.interruption(Claim::WritesInterrupted)));
         }
         if self.leaders().next().is_none() && facts.is_empty() {
@@ -349,9 +352,10 @@ impl<'a> Cluster<'a> {
     fn stale_leaders(&self) -> Option<Claim> {
         // With a rule disabled, a leader may commit without a quorum.
         let needs_quorum = self.world.settings().options.rules.never_disabled();
-        let stale = self
-            .leaders()
-            .filter(|it| needs_quorum && !self.analysis.can_commit(it));
+        // With check-disk, a leader with a full disk commits through its followers.
+        let lacks_quorum =
+            |it: &&Host| it.disk().state() != DiskState::Full && !self.analysis.can_commit(it);
+        let stale = self.leaders().filter(|_| needs_quorum).filter(lacks_quorum);
         listing(Claim::StaleLeaders, stale.map(Host::id).collect())
     }
 
