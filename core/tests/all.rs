@@ -9,6 +9,7 @@ mod lab;
 mod limits;
 mod members;
 mod memory;
+mod mutant_witnesses;
 mod network;
 mod notes;
 mod old_answers;

@@ -16,16 +16,21 @@ use std::process::ExitCode;
 
 use mutate::Mutant;
 use runner::MutantStatus;
+use subtle::Suite;
 
 fn main() -> ExitCode {
     let mut filters: Vec<String> = std::env::args().skip(1).collect();
-    if filters
-        .first()
-        .is_some_and(|argument| argument == "--subtle")
-    {
-        let list = filters.iter().any(|argument| argument == "--list");
+    let has = |option: &str| filters.iter().any(|argument| argument == option);
+    let suite = match filters.first().map(String::as_str) {
+        Some("--subtle") => Some(Suite::Subtle),
+        Some("--unseen") if has("--witnesses") => Some(Suite::WitnessesOnly),
+        Some("--unseen") => Some(Suite::Unseen),
+        _ => None,
+    };
+    if let Some(suite) = suite {
+        let list = has("--list");
         filters.retain(|argument| !argument.starts_with("--"));
-        return exit_code(root().and_then(|root| subtle::run(root, &filters, list)));
+        return exit_code(root().and_then(|root| subtle::run(root, suite, &filters, list)));
     }
     let is_named = |file: &&str| {
         let mut names = filters.iter().filter_map(|name| name.split(':').next());

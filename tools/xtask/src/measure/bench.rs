@@ -6,7 +6,7 @@ use std::process::Command;
 
 use clap::Args;
 
-use super::mutants::handwritten_mutants;
+use super::mutants::mutants;
 use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::install::tools::WASM;
@@ -85,7 +85,9 @@ fn time_to_detection(arguments: &[String]) -> TaskResult {
 /// applies to
 /// the core.
 pub(crate) fn compile() -> TaskResult {
-    handwritten_mutants(&[], true)?;
+    for suite in ["--subtle", "--unseen"] {
+        mutants(&[suite.to_owned(), "--list".to_owned()])?;
+    }
     let mut check = cargo(&["check", "--workspace", "--quiet"]);
     check.args(["--manifest-path", "tools/bench/Cargo.toml"]);
     check.args(["--target-dir", "target/bench-simulators"]);

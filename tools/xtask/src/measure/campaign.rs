@@ -85,6 +85,11 @@ const STEPS: &[TaskStep] = &[
         run: handwritten_mutants,
     },
     TaskStep {
+        name: "unseen",
+        description: "the fuzzer finds 90% of the mutants written without knowledge of it",
+        run: unseen_mutants,
+    },
+    TaskStep {
         name: "mutants",
         description: "mutation testing of the core",
         run: mutants,
@@ -178,7 +183,11 @@ fn model_check() -> TaskResult {
 }
 
 fn handwritten_mutants() -> TaskResult {
-    mutants::handwritten_mutants(&[], false)
+    mutants::mutants(&["--subtle".to_owned()])
+}
+
+fn unseen_mutants() -> TaskResult {
+    mutants::mutants(&["--unseen".to_owned()])
 }
 
 fn mutants() -> TaskResult {

@@ -8,35 +8,39 @@ use crate::TaskResult;
 
 /// Options of `cargo xtask mutants`.
 #[derive(Args)]
+#[expect(clippy::struct_excessive_bools, reason = "command-line flags")]
 pub(crate) struct MutantsArguments {
     /// Use the hand-written mutants instead, and measure how soon the fuzzer finds each
-    #[arg(long)]
+    #[arg(long, group = "handwritten")]
     subtle: bool,
+    /// Like --subtle, with mutants that were written without knowledge of the fuzzer
+    #[arg(long, group = "handwritten")]
+    unseen: bool,
+    /// Only check that each unseen mutant fails its witness test
+    #[arg(long, requires = "unseen", conflicts_with_all = ["subtle", "list"])]
+    witnesses: bool,
     /// List the hand-written mutants
-    #[arg(long, requires = "subtle")]
+    #[arg(long, requires = "handwritten")]
     list: bool,
-    /// Modules of core/src or lines (e.g. read:70); with --subtle, mutant names [default: all]
+    /// Modules of core/src or lines (e.g. read:70), or names of hand-written mutants [default: all]
     names: Vec<String>,
 }
 
 /// Runs `cargo xtask mutants`.
 pub(crate) fn run(arguments: &MutantsArguments) -> TaskResult {
-    if arguments.subtle {
-        handwritten_mutants(&arguments.names, arguments.list)
-    } else {
-        mutants(&arguments.names)
-    }
+    let flags = [
+        ("--subtle", arguments.subtle),
+        ("--unseen", arguments.unseen),
+        ("--witnesses", arguments.witnesses),
+        ("--list", arguments.list),
+    ];
+    let flags = flags.into_iter().filter(|&(_, is_set)| is_set);
+    let mut forwarded: Vec<String> = flags.map(|(flag, _)| flag.to_owned()).collect();
+    forwarded.extend_from_slice(&arguments.names);
+    mutants(&forwarded)
 }
 
-/// Runs mutation testing on the core.
-pub(crate) fn mutants(files: &[String]) -> TaskResult {
-    run_package("mutants", files)
-}
-
-/// Measures how soon the fuzzer finds each hand-written mutant, or lists the mutants.
-pub(crate) fn handwritten_mutants(names: &[String], list: bool) -> TaskResult {
-    let mut arguments = vec!["--subtle".to_owned()];
-    arguments.extend(list.then(|| "--list".to_owned()));
-    arguments.extend_from_slice(names);
-    run_package("mutants", &arguments)
+/// Runs the mutation testing tool with the given command-line arguments.
+pub(crate) fn mutants(arguments: &[String]) -> TaskResult {
+    run_package("mutants", arguments)
 }

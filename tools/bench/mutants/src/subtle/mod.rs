@@ -1,9 +1,11 @@
 //! Measures how quickly the fuzzer finds bugs that were planted on purpose. These bugs, called
-//! mutants, are written by hand and listed in `catalog`.
+//! mutants, are written by hand and listed in `catalog` and `unseen`.
 //!
-//! All mutants are compiled into one fuzzer binary and activated one at a time.
+//! The mutants of a list are compiled into one fuzzer binary and activated one at a time.
 
 mod catalog;
+mod unseen;
+mod witnesses;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -14,6 +16,8 @@ use catalog::{HandwrittenMutant, MUTANTS};
 
 /// CPU time limit for detecting one mutant.
 const TIME_LIMIT_SECONDS: u64 = 60;
+/// Share of the unseen mutants that the fuzzer must find.
+const REQUIRED_PERCENT: usize = 90;
 
 /// Manifest of a workspace that contains only the fuzzer, so that it builds quickly.
 const FUZZER_WORKSPACE: &str = r#"
@@ -24,6 +28,16 @@ members = ["fuzzer"]
 debug = false
 "#;
 
+/// The list of mutants to use.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Suite {
+    Subtle,
+    /// The unseen mutants, whose witnesses are verified before fuzzing.
+    Unseen,
+    /// The unseen mutants, without fuzzing.
+    WitnessesOnly,
+}
+
 /// The first failing seed for a mutant, and the CPU time that it took to reach it.
 struct Detection {
     seed: u64,
@@ -33,27 +47,38 @@ struct Detection {
 
 /// Fuzzes the named mutants, or all of them if `names` is empty. With `list`, only prints them.
 ///
-/// Fails if a mutant goes undetected.
-pub fn run(root: &Path, names: &[String], list: bool) -> Outcome {
+/// Fails if a mutant goes undetected. Of the unseen
+/// mutants, only [`REQUIRED_PERCENT`] must be detected.
+pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
+    let all: &[HandwrittenMutant] = match suite {
+        Suite::Subtle => &MUTANTS,
+        Suite::Unseen | Suite::WitnessesOnly => unseen::UNSEEN,
+    };
     if let Some(name) = names
         .iter()
-        .find(|name| MUTANTS.iter().all(|m| m.name != **name))
+        .find(|name| all.iter().all(|m| m.name != **name))
     {
         return Err(format!(
             "unknown mutant {name}; use --list to see all names"
         ));
     }
-    let files = mutated_sources(root)?;
+    let files = mutated_sources(root, all)?;
     let is_selected =
         |mutant: &HandwrittenMutant| names.is_empty() || names.iter().any(|n| n == mutant.name);
-    let mutants = (1..)
-        .zip(&MUTANTS)
-        .filter(|(_, mutant)| is_selected(mutant));
+    let mutants = (1..).zip(all).filter(|(_, mutant)| is_selected(mutant));
     if list {
         mutants.for_each(|(_, mutant)| println!("{:<35} {}", mutant.name, mutant.description));
         return Ok(());
     }
-    let program = build(root, &files)?;
+    let folder = copy_sources(root, &files)?;
+    if suite != Suite::Subtle {
+        witnesses::verify(&folder, mutants.clone())?;
+    }
+    if suite == Suite::WitnessesOnly {
+        return Ok(());
+    }
+    let program = build(root, &folder)?;
+    let total = mutants.clone().count();
     let mut missed = Vec::new();
     for (id, mutant) in mutants {
         let found = search(&program, id)?;
@@ -70,24 +95,36 @@ pub fn run(root: &Path, names: &[String], list: bool) -> Outcome {
             missed.push(mutant.name);
         }
     }
-    if missed.is_empty() {
+    if suite == Suite::Unseen {
+        check_detection_rate(total - missed.len(), total)
+    } else if missed.is_empty() {
         Ok(())
     } else {
         Err(format!("not found: {}", missed.join(", ")))
     }
 }
 
+fn check_detection_rate(found: usize, total: usize) -> Outcome {
+    println!("{found} of {total} found");
+    if found * 100 < total * REQUIRED_PERCENT {
+        return Err(format!("fewer than {REQUIRED_PERCENT}% were found"));
+    }
+    Ok(())
+}
+
 /// Returns the mutated source of each affected file. Mutants that replace the same expression share
 /// one `match`.
-fn mutated_sources(root: &Path) -> Outcome<BTreeMap<&'static str, String>> {
+fn mutated_sources(
+    root: &Path,
+    all: &[HandwrittenMutant],
+) -> Outcome<BTreeMap<&'static str, String>> {
     let mut files = BTreeMap::new();
-    for first in &MUTANTS {
+    for first in all {
         let (file, original) = (first.file, first.original);
         let same = |(_, other): &(u32, &HandwrittenMutant)| {
             (other.file, other.original) == (file, original)
         };
-        let alternatives: Vec<(u32, &HandwrittenMutant)> =
-            (1..).zip(&MUTANTS).filter(same).collect();
+        let alternatives: Vec<(u32, &HandwrittenMutant)> = (1..).zip(all).filter(same).collect();
         if !std::ptr::eq(alternatives[0].1, first) {
             continue;
         }
@@ -117,12 +154,17 @@ fn source(root: &Path, file: &str) -> PathBuf {
     root.join("core/src").join(file).with_extension("rs")
 }
 
-fn build(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
+/// Copies the core and the simulator to the build folder, applies the mutants, and returns it.
+fn copy_sources(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
     let folder = root.join("target/mutants/subtle");
     project::copy(root, &folder, &["core", "sim"])?;
     for (file, text) in files {
         project::write(&source(&folder, file), text)?;
     }
+    Ok(folder)
+}
+
+fn build(root: &Path, folder: &Path) -> Outcome<PathBuf> {
     let workspace = folder.join("tools/bench");
     project::copy_folder(&root.join("tools/bench/fuzzer"), &workspace.join("fuzzer"))?;
     project::write(&workspace.join("Cargo.toml"), FUZZER_WORKSPACE)?;

@@ -1,0 +1,677 @@
+//! Shows that the mutants of `cargo xtask mutants --unseen` are harmful. Each test passes on the
+//! real core and fails with the mutant of the same name.
+//!
+//! The tests drive whole clusters through the public API and never forge a message. The cluster
+//! checks that each term has one leader, that all servers apply the same entries, that reads are
+//! not stale, and that servers can restart.
+
+use std::collections::BTreeMap;
+
+use raftworks_core::{
+    Body, Change, Config, Configuration, Entry, Index, Install, Leave, Members, Message, Output,
+    Position, Quorums, ReadId, ReadKind, Saved, Server, ServerId, Snapshot, SnapshotWrite, Term,
+    Time, Write, WriteId,
+};
+
+type Bytes = Vec<u8>;
+
+const ALL: &[u64] = &[1, 2, 3, 4, 5, 6];
+
+/// A server with its disk and its state machine, which concatenates the commands.
+struct Node {
+    server: Server<Bytes>,
+    initial: Configuration,
+    disk: Saved<Bytes>,
+    snapshot_files: BTreeMap<(Position, ServerId), Bytes>,
+    pending_writes: Vec<(Write, Vec<Entry<Bytes>>)>,
+    last_write: WriteId,
+    disk_is_stalled: bool,
+    skips_compaction: bool,
+    state: Bytes,
+    /// The state that each pending read must see.
+    reads: BTreeMap<ReadId, Bytes>,
+}
+
+impl Node {
+    fn persist(&mut self, mut write: Write, entries: Vec<Entry<Bytes>>) {
+        if let Some(SnapshotWrite::Part {
+            snapshot,
+            offset,
+            data,
+            ..
+        }) = write.snapshot.as_deref()
+        {
+            let file = self.snapshot_files.entry(file_name(snapshot)).or_default();
+            file.truncate(*offset as usize);
+            file.extend(data);
+        }
+        if self.skips_compaction {
+            write.compact = None;
+        }
+        self.disk.apply(&write, entries);
+    }
+}
+
+fn file_name(snapshot: &Snapshot) -> (Position, ServerId) {
+    (snapshot.last, snapshot.taken_by)
+}
+
+/// Encodes a state with a salt, so that the snapshots of different servers differ in their bytes.
+fn encode(state: &[u8], salt: u8) -> Bytes {
+    let salted = state.iter().map(|byte| byte ^ salt);
+    std::iter::once(salt).chain(salted).collect()
+}
+
+fn decode(file: &[u8]) -> Bytes {
+    file.iter().skip(1).map(|byte| byte ^ file[0]).collect()
+}
+
+fn members(ids: &[u64]) -> Members {
+    Members::new(ids.iter().copied().map(ServerId).collect()).expect("valid members")
+}
+
+fn is_among(message: &Message<Bytes>, ids: &[u64]) -> bool {
+    ids.contains(&message.from.0) && ids.contains(&message.to.0)
+}
+
+fn is_vote(message: &Message<Bytes>) -> bool {
+    matches!(
+        message.body,
+        Body::RequestVote { .. } | Body::RequestVoteReply { .. }
+    )
+}
+
+fn is_acknowledgement(message: &Message<Bytes>) -> bool {
+    matches!(message.body, Body::AppendEntriesAccepted { .. })
+}
+
+fn chunk_offset(message: &Message<Bytes>) -> Option<u64> {
+    match message.body {
+        Body::InstallSnapshot { offset, .. } => Some(offset),
+        _ => None,
+    }
+}
+
+fn with_leases(config: &mut Config) {
+    config.leader_stickiness = true;
+    config.lease_reads = true;
+}
+
+fn with_small_chunks(config: &mut Config) {
+    config.snapshot_chunk_bytes = 2;
+    config.max_snapshot_parts_in_flight = 1;
+}
+
+fn without_catch_up(config: &mut Config) {
+    config.require_catch_up = false;
+}
+
+struct Cluster {
+    nodes: Vec<Node>,
+    now: Time,
+    /// Messages that were not delivered. They are lost unless the test releases them.
+    delayed: Vec<Message<Bytes>>,
+    leaders: BTreeMap<Term, ServerId>,
+    applied_terms: BTreeMap<Index, Term>,
+    /// The latest state that a leader has reached, and may have acknowledged to a client.
+    acknowledged: Bytes,
+}
+
+impl Cluster {
+    /// Creates three voters and elects server 1.
+    fn new(adjust: impl Fn(&mut Config)) -> Cluster {
+        Cluster::with_members(&members(&[1, 2, 3]), adjust)
+    }
+
+    /// Creates six servers and elects server 1. Servers that are not members wait to be added.
+    fn with_members(members: &Members, adjust: impl Fn(&mut Config)) -> Cluster {
+        let node = |&id: &u64| {
+            let mut config = Config::new(ServerId(id));
+            adjust(&mut config);
+            let initial = if members.contains(config.id) {
+                Configuration::from(members.clone())
+            } else {
+                Configuration::joining()
+            };
+            let server = Server::new(config, initial.clone(), Saved::default(), id, Time(0));
+            Node {
+                server: server.expect("valid settings"),
+                initial,
+                disk: Saved::default(),
+                snapshot_files: BTreeMap::new(),
+                pending_writes: Vec::new(),
+                last_write: WriteId(0),
+                disk_is_stalled: false,
+                skips_compaction: false,
+                state: Vec::new(),
+                reads: BTreeMap::new(),
+            }
+        };
+        let mut cluster = Cluster {
+            nodes: ALL.iter().map(node).collect(),
+            now: Time(0),
+            delayed: Vec::new(),
+            leaders: BTreeMap::new(),
+            applied_terms: BTreeMap::new(),
+            acknowledged: Vec::new(),
+        };
+        cluster.wait(150);
+        cluster.elect(1, ALL);
+        cluster
+    }
+
+    fn node(&mut self, id: u64) -> &mut Node {
+        &mut self.nodes[id as usize - 1]
+    }
+
+    fn server(&mut self, id: u64) -> &mut Server<Bytes> {
+        &mut self.node(id).server
+    }
+
+    /// Handles a server's outputs, checks them, and returns the messages that it sent.
+    fn poll(&mut self, id: u64) -> Vec<Message<Bytes>> {
+        let node = &mut self.nodes[id as usize - 1];
+        let mut sent = Vec::new();
+        while let Some(output) = node.server.poll() {
+            match output {
+                Output::Write(write) => {
+                    let entries = node.server.entries_of(&write).cloned().collect();
+                    if node.disk_is_stalled {
+                        node.pending_writes.push((write, entries));
+                    } else {
+                        node.last_write = write.id;
+                        node.persist(write, entries);
+                        let reported = node.server.written(self.now, node.last_write);
+                        reported.expect("an issued write");
+                    }
+                }
+                Output::Send(message) => sent.push(message),
+                Output::SendSnapshot {
+                    message,
+                    snapshot,
+                    offset,
+                    size_bytes,
+                } => {
+                    let file = &node.snapshot_files[&file_name(&snapshot)];
+                    let chunk = &file[offset as usize..][..size_bytes as usize];
+                    sent.push(message.with_data(chunk.to_vec()));
+                }
+                Output::Restore(snapshot) => {
+                    node.state = decode(&node.snapshot_files[&file_name(&snapshot)]);
+                }
+                Output::Apply { first, last } => {
+                    for entry in node.server.log().range(first, last) {
+                        let term = *self.applied_terms.entry(entry.index).or_insert(entry.term);
+                        assert_eq!(term, entry.term, "two entries applied at {}", entry.index);
+                        node.state.extend(entry.command().into_iter().flatten());
+                    }
+                }
+                Output::Read { read, .. } => {
+                    let expected = &node.reads[&read];
+                    assert!(node.state.starts_with(expected), "stale read");
+                }
+                Output::ReadRefused { .. } => {}
+            }
+        }
+        if node.server.is_leader() {
+            let term = node.server.term();
+            let leader = *self.leaders.entry(term).or_insert(ServerId(id));
+            assert_eq!(leader, ServerId(id), "two leaders in term {term}");
+            if node.state.len() > self.acknowledged.len() {
+                self.acknowledged.clone_from(&node.state);
+            }
+        }
+        sent
+    }
+
+    /// Delivers the allowed messages as one batch and delays the others.
+    fn deliver(&mut self, messages: Vec<Message<Bytes>>, allow: impl Fn(&Message<Bytes>) -> bool) {
+        let now = self.now;
+        for message in messages {
+            if allow(&message) {
+                let received = self.server(message.to.0).receive(now, message);
+                received.expect("a message from a correct server");
+            } else {
+                self.delayed.push(message);
+            }
+        }
+    }
+
+    /// Delivers the allowed messages until no server sends any more.
+    fn exchange(&mut self, allow: impl Fn(&Message<Bytes>) -> bool) {
+        loop {
+            let messages: Vec<_> = ALL.iter().flat_map(|&id| self.poll(id)).collect();
+            if messages.is_empty() {
+                return;
+            }
+            self.deliver(messages, &allow);
+        }
+    }
+
+    fn exchange_among(&mut self, ids: &[u64]) {
+        self.exchange(|message| is_among(message, ids));
+    }
+
+    /// Delivers the delayed messages that `allow` selects.
+    fn release(&mut self, allow: impl Fn(&Message<Bytes>) -> bool) {
+        assert!(self.delayed.iter().any(&allow), "nothing to release");
+        let messages = std::mem::take(&mut self.delayed);
+        self.deliver(messages, allow);
+    }
+
+    /// Lets time pass without firing timers.
+    fn wait(&mut self, ms: u64) {
+        self.now = self.now.after_us(ms * 1000);
+    }
+
+    /// Runs the servers in `ids` for five seconds, with a reliable network between them.
+    fn run(&mut self, ids: &[u64]) {
+        for _ in 0..500 {
+            self.wait(10);
+            let now = self.now;
+            for &id in ids {
+                self.server(id).advance(now);
+            }
+            self.exchange_among(ids);
+        }
+    }
+
+    /// Advances to a leader's next heartbeat, without delivering it.
+    fn heartbeat(&mut self, id: u64) {
+        let now = self.server(id).timer().expect("a timer").max(self.now);
+        self.now = now;
+        self.server(id).advance(now);
+    }
+
+    fn campaign(&mut self, id: u64) {
+        let now = self.now;
+        assert!(self.server(id).campaign(now), "server {id} may campaign");
+    }
+
+    fn elect(&mut self, id: u64, ids: &[u64]) {
+        self.campaign(id);
+        self.exchange_among(ids);
+        assert!(self.server(id).is_leader(), "server {id} is elected");
+    }
+
+    fn leader_among(&mut self, ids: &[u64]) -> u64 {
+        let leader = ids.iter().find(|&&id| self.server(id).is_leader());
+        *leader.expect("no leader was elected")
+    }
+
+    fn propose(&mut self, id: u64, command: &[u8]) {
+        let now = self.now;
+        let proposed = self.server(id).propose(now, command.to_vec());
+        proposed.expect("a leader accepts commands");
+    }
+
+    /// Proposes a command and exchanges messages among `ids`.
+    fn write(&mut self, id: u64, command: &[u8], ids: &[u64]) {
+        self.propose(id, command);
+        self.exchange_among(ids);
+    }
+
+    /// Requests a read. The server may refuse it, but must not serve stale data.
+    fn read(&mut self, id: u64, kind: ReadKind) {
+        let (now, expected) = (self.now, self.acknowledged.clone());
+        if let Ok(read) = self.server(id).read(now, kind) {
+            self.node(id).reads.insert(read, expected);
+        }
+        self.exchange_among(&[]);
+    }
+
+    fn change(&mut self, id: u64, change: Change) {
+        let now = self.now;
+        let changed = self.server(id).change_configuration(now, change);
+        changed.expect("a valid change");
+    }
+
+    fn take_snapshot(&mut self, id: u64) {
+        let node = self.node(id);
+        let file = encode(&node.state, id as u8);
+        let index = node.server.last_applied();
+        let snapshot = node.server.snapshot_taken(index, file.len() as u64);
+        let name = file_name(&snapshot.expect("a new snapshot"));
+        node.snapshot_files.insert(name, file);
+        self.exchange_among(&[]);
+    }
+
+    /// Crashes and restarts a server. Its state machine survives only if `disk.applied` is set.
+    fn restart(&mut self, id: u64) {
+        let now = self.now;
+        let node = self.node(id);
+        let (config, initial) = (node.server.config().clone(), node.initial.clone());
+        let server = Server::new(config, initial, node.disk.clone(), now.0 + id, now);
+        node.server = server.expect("a server restarts from its own disk");
+        node.pending_writes.clear();
+        node.disk_is_stalled = false;
+        if node.disk.applied == Index::ZERO {
+            node.state.clear();
+        }
+    }
+
+    #[track_caller]
+    fn assert_state(&mut self, id: u64, expected: &str) {
+        let state = String::from_utf8_lossy(&self.node(id).state);
+        assert_eq!(state, expected, "state of server {id}");
+    }
+}
+
+#[test]
+fn vote_in_known_term_not_persisted() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.campaign(2);
+    cluster.campaign(3);
+    // Server 1 learns of term 2 from a rejected heartbeat, before it is asked for its vote.
+    cluster.heartbeat(1);
+    cluster.exchange(|message| !is_vote(message));
+    cluster.release(|message| is_among(message, &[1, 2]));
+    cluster.exchange(is_vote);
+    assert!(cluster.server(2).is_leader());
+    cluster.restart(1);
+    cluster.release(|message| is_among(message, &[1, 3]));
+    cluster.exchange(is_vote);
+}
+
+#[test]
+fn ineligible_voter_keeps_priority() {
+    let members = members(&[1, 2, 3]).with_witnesses(vec![ServerId(3)]);
+    let mut cluster = Cluster::with_members(&members.expect("valid members"), |config| {
+        config.priority = config.id.0 / 3;
+    });
+    cluster.run(&[2, 3]);
+    assert_eq!(cluster.leader_among(&[2, 3]), 2);
+}
+
+#[test]
+fn requested_election_is_a_transfer() {
+    let mut cluster = Cluster::new(with_leases);
+    for _ in 0..4 {
+        cluster.heartbeat(1);
+        cluster.exchange_among(&[1, 2]);
+    }
+    cluster.campaign(3);
+    cluster.exchange_among(&[2, 3]);
+    if cluster.server(3).is_leader() {
+        cluster.write(3, b"a", &[2, 3]);
+    }
+    cluster.read(1, ReadKind::Lease);
+}
+
+#[test]
+fn outgoing_voters_not_asked() {
+    let mut cluster = Cluster::new(without_catch_up);
+    let (members, leave) = (members(&[4, 5, 6]), Leave::OnRequest);
+    cluster.change(1, Change::Replace { members, leave });
+    cluster.run(ALL);
+    let survivors = &ALL[1..];
+    cluster.run(survivors);
+    let leader = cluster.leader_among(survivors);
+    cluster.write(leader, b"a", survivors);
+    cluster.assert_state(leader, "a");
+}
+
+#[test]
+fn reordered_rejection_is_data_loss() {
+    let mut cluster = Cluster::new(|_| {});
+    // The second request overtakes the first, and the replies are reordered too.
+    cluster.write(1, b"a", &[]);
+    cluster.propose(1, b"b");
+    cluster.exchange(|message| message.to.0 == 2);
+    cluster.release(|message| message.to.0 == 2);
+    cluster.exchange_among(&[1, 2]);
+    cluster.release(|message| message.from.0 == 2);
+    cluster.run(&[1, 2]);
+    cluster.assert_state(1, "ab");
+}
+
+#[test]
+fn truncation_keeps_cut_chunk() {
+    let mut cluster = Cluster::new(|_| {});
+    for _ in 0..70 {
+        cluster.write(1, b"x", &[]);
+    }
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"a", &[2, 3]);
+    cluster.heartbeat(2);
+    cluster.exchange_among(ALL);
+    cluster.assert_state(1, "a");
+}
+
+#[test]
+fn abandoned_bytes_stay_in_flight() {
+    let mut cluster = Cluster::new(|config| config.max_bytes_in_flight = 4);
+    for command in [b"ab", b"cd"] {
+        cluster.write(1, command, &[]);
+        cluster.run(ALL);
+    }
+    cluster.write(1, b"e", ALL);
+    cluster.run(ALL);
+    cluster.assert_state(1, "abcde");
+}
+
+#[test]
+fn repeated_report_completes_write() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.node(2).disk_is_stalled = true;
+    cluster.write(1, b"a", &[1, 2]);
+    let (now, durable) = (cluster.now, cluster.node(2).last_write);
+    let reported = cluster.server(2).written_up_to(now, durable);
+    reported.expect("an issued write");
+    cluster.exchange_among(&[1, 2]);
+    cluster.restart(2);
+    cluster.elect(2, &[2, 3]);
+}
+
+#[test]
+fn snapshot_keeps_unwritten_log() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.node(3).skips_compaction = true;
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.heartbeat(1);
+    cluster.exchange(|message| chunk_offset(message).is_none());
+    // The delayed entry and the snapshot that covers it arrive in one batch.
+    cluster.release(|message| message.to.0 == 3);
+    cluster.exchange_among(ALL);
+    cluster.write(1, b"b", ALL);
+    cluster.restart(3);
+    cluster.run(ALL);
+    cluster.assert_state(3, "ab");
+}
+
+#[test]
+fn long_stale_log_stays_on_disk() {
+    let mut cluster = Cluster::new(|_| {});
+    for _ in 0..5 {
+        cluster.write(1, b"x", &[]);
+    }
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"a", &[2, 3]);
+    cluster.take_snapshot(2);
+    cluster.node(1).disk_is_stalled = true;
+    cluster.heartbeat(2);
+    cluster.exchange_among(&[1, 2]);
+    // Server 1 crashes after storing the snapshot and before deleting its conflicting log.
+    let (mut write, _) = cluster.node(1).pending_writes.remove(0);
+    let Some(SnapshotWrite::Part { installs, .. }) = write.snapshot.as_deref_mut() else {
+        panic!("the write stores a chunk");
+    };
+    assert_eq!(installs.replace(Install::KeepLog), Some(Install::DropLog));
+    (write.compact, write.log) = (None, None);
+    cluster.node(1).persist(write, Vec::new());
+    cluster.restart(1);
+    cluster.heartbeat(2);
+    cluster.write(2, b"b", &[1, 2]);
+    cluster.assert_state(2, "ab");
+    cluster.restart(1);
+    cluster.elect(1, &[1, 3]);
+    cluster.assert_state(1, "ab");
+}
+
+#[test]
+fn durable_state_skips_restore() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.write(1, b"a", ALL);
+    cluster.run(ALL);
+    cluster.write(1, b"b", &[1, 2]);
+    cluster.take_snapshot(1);
+    // Server 3 stores the snapshot and crashes before its durable state machine restores it.
+    let applied = cluster.server(3).last_applied();
+    cluster.server(3).apply_up_to(applied);
+    cluster.run(ALL);
+    cluster.node(3).disk.applied = applied;
+    cluster.restart(3);
+    cluster.write(1, b"c", ALL);
+    cluster.run(ALL);
+    cluster.assert_state(3, "abc");
+}
+
+#[test]
+fn chunks_of_two_snapshots_mixed() {
+    let mut cluster = Cluster::new(with_small_chunks);
+    cluster.write(1, b"abcdef", &[1, 2]);
+    cluster.run(&[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.take_snapshot(2);
+    cluster.heartbeat(1);
+    cluster.exchange(|message| chunk_offset(message).is_none_or(|offset| offset < 4));
+    cluster.elect(2, &[2, 3]);
+    cluster.run(&[2, 3]);
+    cluster.assert_state(3, "abcdef");
+}
+
+#[test]
+fn snapshot_transfer_never_rewinds() {
+    let mut cluster = Cluster::new(with_small_chunks);
+    cluster.write(1, b"abcdef", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.heartbeat(1);
+    cluster.exchange(|message| chunk_offset(message).is_none_or(|offset| offset < 4));
+    // A storage need not recover a partial snapshot; see `storage::check`.
+    assert!(cluster.node(3).disk.partial.take().is_some());
+    cluster.restart(3);
+    cluster.write(1, b"g", &[1, 3]);
+    cluster.run(&[1, 3]);
+    cluster.assert_state(1, "abcdefg");
+}
+
+#[test]
+fn old_snapshot_replaces_unapplied() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.server(3).apply_up_to(Index(1));
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.heartbeat(1);
+    cluster.exchange(|message| chunk_offset(message).is_none());
+    cluster.write(1, b"b", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.run(ALL);
+    cluster.write(1, b"c", &[1, 3]);
+    cluster.assert_state(1, "abc");
+    // A copy of the first snapshot arrives after the second, which is not restored yet.
+    cluster.release(|message| chunk_offset(message).is_some());
+    cluster.exchange_among(&[]);
+    cluster.server(3).apply_up_to(Index(u64::MAX));
+    cluster.run(&[2, 3]);
+    cluster.assert_state(2, "abc");
+}
+
+#[test]
+fn new_commit_quorum_unchecked() {
+    let mut cluster = Cluster::new(|_| {});
+    let change = Change::SetQuorums(Quorums {
+        election: 3,
+        commit: 1,
+    });
+    let now = cluster.now;
+    // The leader may refuse the change, but must not lose what it commits.
+    let _ = cluster.server(1).change_configuration(now, change);
+    cluster.write(1, b"a", &[]);
+    cluster.elect(2, &[2, 3]);
+}
+
+#[test]
+fn inherited_joint_never_left() {
+    let mut cluster = Cluster::new(without_catch_up);
+    let (members, leave) = (members(&[2, 3, 4]), Leave::Automatic);
+    cluster.change(1, Change::Replace { members, leave });
+    // The followers learn that the joint configuration is committed, but miss the next entry.
+    cluster.exchange(|message| match &message.body {
+        Body::AppendEntries { entries, .. } => entries.iter().all(|entry| entry.index.0 <= 2),
+        _ => true,
+    });
+    cluster.elect(2, &[2, 3, 4]);
+    cluster.write(2, b"a", &[2, 3, 4]);
+    cluster.run(&[2, 3, 4]);
+    let is_joint = cluster.server(2).configuration().is_joint();
+    assert!(!is_joint, "the membership change never finishes");
+}
+
+#[test]
+fn old_round_starts_longer_lease() {
+    let mut cluster = Cluster::new(with_leases);
+    cluster.heartbeat(1);
+    cluster.exchange(|message| !is_acknowledgement(message));
+    cluster.wait(200);
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"a", &[2, 3]);
+    for &id in ALL {
+        let config = Config {
+            election_timeout_min_us: 1_000_000,
+            election_timeout_max_us: 2_000_000,
+            ..cluster.server(id).config().clone()
+        };
+        let reconfigured = cluster.server(id).reconfigure(config);
+        reconfigured.expect("valid settings");
+    }
+    cluster.release(is_acknowledgement);
+    cluster.read(1, ReadKind::Lease);
+}
+
+#[test]
+fn lease_read_before_first_commit() {
+    let mut cluster = Cluster::new(with_leases);
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.wait(200);
+    // Server 3 rejects the first probe, which gives the new leader a lease but commits nothing.
+    cluster.campaign(2);
+    cluster.exchange(|message| is_among(message, &[2, 3]) && !is_acknowledgement(message));
+    assert!(cluster.server(2).lease_until().is_some());
+    cluster.read(2, ReadKind::Lease);
+    cluster.run(&[2, 3]);
+}
+
+#[test]
+fn idle_pass_reopens_round() {
+    let mut cluster = Cluster::new(|config| config.max_messages_in_flight = 1);
+    cluster.heartbeat(1);
+    cluster.exchange(|message| !is_acknowledgement(message));
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"a", &[2, 3]);
+    // The first command fills the old leader's window, so it sends nothing for the second.
+    cluster.write(1, b"x", &[]);
+    cluster.write(1, b"y", &[]);
+    cluster.read(1, ReadKind::Index);
+    cluster.release(is_acknowledgement);
+    cluster.exchange_among(&[]);
+}
+
+#[test]
+fn ineligible_target_takes_over() {
+    let members = members(&[1, 2, 3]).with_witnesses(vec![ServerId(3)]);
+    let mut cluster = Cluster::with_members(&members.expect("valid members"), without_catch_up);
+    cluster.write(1, b"a", ALL);
+    cluster.change(1, Change::Remove(ServerId(3)));
+    cluster.run(ALL);
+    // The former witness returns as a voter, and has not yet reported that it lacks commands.
+    cluster.change(1, Change::AddVoter(ServerId(3)));
+    let now = cluster.now;
+    let started = cluster.server(1).transfer_leadership(now, ServerId(3));
+    started.expect("a target that appears eligible");
+    cluster.run(ALL);
+    let leader = cluster.leader_among(ALL);
+    cluster.change(leader, Change::AddLearner(ServerId(4)));
+    cluster.run(ALL);
+    cluster.assert_state(4, "a");
+}

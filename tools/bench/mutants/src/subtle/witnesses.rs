@@ -1,0 +1,94 @@
+//! Checks that mutants are harmful, by running the witness test of each.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+
+use serde_json::Value;
+
+use super::catalog::HandwrittenMutant;
+use crate::project::{self, Outcome};
+
+/// Manifest of a package that contains only the witnesses, so that it builds quickly.
+const MANIFEST: &str = r#"
+[workspace]
+
+[package]
+name = "witnesses"
+edition = "2024"
+
+[lib]
+path = "../core/tests/mutant_witnesses.rs"
+
+[dependencies]
+raftworks-core = { path = "../core" }
+
+[profile.dev]
+debug = false
+"#;
+
+/// Checks that all witnesses pass without a mutant, and that each of `mutants` fails its own.
+/// `folder` contains the mutated core.
+pub fn verify<'a>(
+    folder: &Path,
+    mutants: impl Iterator<Item = (u32, &'a HandwrittenMutant)>,
+) -> Outcome {
+    let program = build(folder)?;
+    let baseline = run(&program, 0, None)?;
+    if !baseline.status.success() {
+        let report = String::from_utf8_lossy(&baseline.stdout);
+        return Err(format!("a witness fails without any mutant:\n{report}"));
+    }
+    let mut verified = 0;
+    let mut unverified = Vec::new();
+    for (id, mutant) in mutants {
+        let witness = mutant.name.replace('-', "_");
+        if run(&program, id, Some(&witness))?.status.success() {
+            unverified.push(mutant.name);
+        } else {
+            verified += 1;
+        }
+    }
+    let total = verified + unverified.len();
+    println!("{verified} of {total} witnesses verified");
+    if unverified.is_empty() {
+        Ok(())
+    } else {
+        let names = unverified.join(", ");
+        Err(format!("the witness is missing or does not fail: {names}"))
+    }
+}
+
+fn build(folder: &Path) -> Outcome<PathBuf> {
+    let package = folder.join("witnesses");
+    std::fs::create_dir_all(&package).map_err(|error| format!("{}: {error}", package.display()))?;
+    project::write(&package.join("Cargo.toml"), MANIFEST)?;
+    let output = Command::new("cargo")
+        .args(["test", "--lib", "--no-run", "--quiet"])
+        .args(["--message-format", "json-render-diagnostics"])
+        .env("RUSTFLAGS", "-A warnings")
+        .env("CARGO_TARGET_DIR", folder.join("target"))
+        .current_dir(&package)
+        .stderr(Stdio::inherit())
+        .output()
+        .map_err(|error| format!("cargo: {error}"))?;
+    let executable = |line: &str| {
+        let message: Value = serde_json::from_str(line).ok()?;
+        message["executable"].as_str().map(PathBuf::from)
+    };
+    let messages = String::from_utf8_lossy(&output.stdout);
+    let program = messages.lines().find_map(executable);
+    program.ok_or_else(|| "the witnesses do not compile with these mutants".to_owned())
+}
+
+/// Runs one witness, or all of them, with mutant `id` active.
+fn run(program: &Path, id: u32, witness: Option<&str>) -> Outcome<Output> {
+    // A mutant may loop forever or allocate without bound.
+    let limited = "ulimit -t 30; ulimit -v 4000000; exec \"$0\" --test-threads 1 --exact \"$@\"";
+    Command::new("sh")
+        .args(["-c", limited])
+        .arg(program)
+        .args(witness)
+        .env("RAFTWORKS_MUTANT", id.to_string())
+        .output()
+        .map_err(|error| format!("sh: {error}"))
+}
