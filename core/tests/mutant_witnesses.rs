@@ -675,3 +675,376 @@ fn ineligible_target_takes_over() {
     cluster.run(ALL);
     cluster.assert_state(4, "a");
 }
+
+impl Cluster {
+    /// Completes the oldest pending write of a server whose disk is stalled.
+    fn complete_write(&mut self, id: u64) {
+        let now = self.now;
+        let node = self.node(id);
+        let (write, entries) = node.pending_writes.remove(0);
+        node.last_write = write.id;
+        node.persist(write, entries);
+        let reported = node.server.written(now, node.last_write);
+        reported.expect("an issued write");
+    }
+
+    /// Delivers what `from` sends to `to`, without polling the recipient.
+    fn send_without_polling(&mut self, from: u64, to: u64) {
+        let messages = self.poll(from);
+        self.deliver(messages, |message| message.to.0 == to);
+    }
+
+    /// Reports a snapshot of `state` as of `index`, without polling the server.
+    fn report_snapshot(&mut self, id: u64, index: u64, state: &[u8], salt: u8) {
+        let node = self.node(id);
+        let file = encode(state, salt);
+        let snapshot = node.server.snapshot_taken(Index(index), file.len() as u64);
+        let name = file_name(&snapshot.expect("a new snapshot"));
+        node.snapshot_files.insert(name, file);
+    }
+
+    fn reconfigure(&mut self, id: u64, adjust: impl Fn(&mut Config)) {
+        let mut config = self.server(id).config().clone();
+        adjust(&mut config);
+        let reconfigured = self.server(id).reconfigure(config);
+        reconfigured.expect("valid settings");
+    }
+
+    /// Gives server 1 a long uncommitted log, and has leader 2 send it a conflicting snapshot of
+    /// the state "a". The write that installs the snapshot stays pending.
+    fn send_snapshot_over_stale_log(&mut self) {
+        for _ in 0..5 {
+            self.write(1, b"x", &[]);
+        }
+        self.elect(2, &[2, 3]);
+        self.write(2, b"a", &[2, 3]);
+        self.take_snapshot(2);
+        self.node(1).disk_is_stalled = true;
+        self.heartbeat(2);
+        self.exchange_among(&[1, 2]);
+    }
+
+    /// Crashes server 1 after it has stored a snapshot and before it has deleted its stale log.
+    fn crash_during_installation(&mut self) {
+        self.send_snapshot_over_stale_log();
+        let (mut write, _) = self.node(1).pending_writes.remove(0);
+        let Some(SnapshotWrite::Part { installs, .. }) = write.snapshot.as_deref_mut() else {
+            panic!("the write stores a chunk");
+        };
+        assert_eq!(installs.replace(Install::KeepLog), Some(Install::DropLog));
+        (write.compact, write.log) = (None, None);
+        self.node(1).persist(write, Vec::new());
+        self.restart(1);
+    }
+
+    /// Creates three voters with the state "a", which server 3 lacks because it was a witness.
+    fn with_former_witness() -> Cluster {
+        let members = members(&[1, 2, 3]).with_witnesses(vec![ServerId(3)]);
+        let mut cluster = Cluster::with_members(&members.expect("valid members"), without_catch_up);
+        cluster.write(1, b"a", ALL);
+        cluster.change(1, Change::Remove(ServerId(3)));
+        cluster.run(ALL);
+        cluster.change(1, Change::AddVoter(ServerId(3)));
+        cluster.run(ALL);
+        cluster
+    }
+
+    /// Sends server 3 the first four bytes of leader 1's snapshot.
+    fn start_snapshot_transfer(&mut self) {
+        self.heartbeat(1);
+        self.exchange(|message| chunk_offset(message).is_none_or(|offset| offset < 4));
+    }
+}
+
+#[test]
+fn interim_ack_covers_unwritten() {
+    let mut cluster = Cluster::new(|config| config.check_quorum = true);
+    cluster.node(2).disk_is_stalled = true;
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.wait(160);
+    cluster.heartbeat(1);
+    cluster.exchange_among(&[1, 2]);
+    cluster.restart(2);
+    cluster.elect(2, &[2, 3]);
+}
+
+#[test]
+fn snapshot_sent_one_write_early() {
+    let mut cluster = Cluster::new(with_small_chunks);
+    cluster.write(1, b"abcdef", &[1, 2]);
+    cluster.node(1).disk_is_stalled = true;
+    cluster.take_snapshot(1);
+    cluster.start_snapshot_transfer();
+    // The leader forgets its snapshot, and takes one with other bytes at the same index.
+    cluster.restart(1);
+    cluster.elect(1, &[1, 2]);
+    cluster.report_snapshot(1, 2, b"abcdef", 9);
+    cluster.run(ALL);
+    cluster.assert_state(3, "abcdef");
+}
+
+#[test]
+fn ack_ignores_postponed_log_write() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.write(1, b"a", ALL);
+    cluster.write(1, b"b", ALL);
+    cluster.run(ALL);
+    // An entry and two snapshots are in one batch, so the entry goes with the second write.
+    cluster.node(2).disk_is_stalled = true;
+    cluster.propose(1, b"c");
+    cluster.send_without_polling(1, 2);
+    cluster.report_snapshot(2, 2, b"a", 2);
+    cluster.report_snapshot(2, 3, b"ab", 2);
+    cluster.exchange_among(&[1, 2]);
+    cluster.complete_write(2);
+    cluster.exchange_among(&[1, 2]);
+    cluster.restart(2);
+    cluster.elect(2, &[2, 3]);
+}
+
+#[test]
+fn barrier_omits_cleanup_write() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.crash_during_installation();
+    cluster.node(1).disk_is_stalled = true;
+    cluster.heartbeat(2);
+    cluster.exchange_among(&[1, 2]);
+    // The stale log is still on disk, and an entry arrives before the first poll.
+    cluster.restart(1);
+    cluster.node(1).disk_is_stalled = true;
+    cluster.propose(2, b"b");
+    cluster.send_without_polling(2, 1);
+    cluster.exchange_among(&[1, 2]);
+    cluster.complete_write(1);
+    cluster.exchange_among(&[1, 2]);
+    cluster.restart(1);
+    cluster.elect(1, &[1, 3]);
+}
+
+#[test]
+fn dropped_log_write_still_counts() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.node(1).disk_is_stalled = true;
+    cluster.send_snapshot_over_stale_log();
+    while !cluster.node(1).pending_writes.is_empty() {
+        cluster.complete_write(1);
+    }
+    cluster.exchange_among(&[1, 2]);
+    cluster.write(2, b"b", &[1, 2]);
+    cluster.restart(1);
+    cluster.elect(1, &[1, 3]);
+}
+
+#[test]
+fn former_witness_takes_full_snapshot() {
+    let mut cluster = Cluster::with_former_witness();
+    cluster.take_snapshot(3);
+    cluster.restart(3);
+    cluster.run(ALL);
+    cluster.read(3, ReadKind::Index);
+    let requests = std::mem::take(&mut cluster.delayed);
+    cluster.deliver(requests, |_| true);
+    cluster.run(ALL);
+}
+
+#[test]
+fn first_truncated_configuration_stays() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.change(1, Change::Remove(ServerId(3)));
+    cluster.exchange_among(&[]);
+    cluster.elect(2, &[2, 3]);
+    cluster.run(ALL);
+    cluster.elect(1, ALL);
+    cluster.write(1, b"a", &[1, 3]);
+    cluster.run(&[1, 3]);
+    cluster.assert_state(1, "a");
+}
+
+#[test]
+fn forced_entry_follows_stale_log() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.crash_during_installation();
+    // Servers 2 and 3 are permanently lost.
+    let node = cluster.node(1);
+    let forced = node.disk.force_members(&node.initial, members(&[1]));
+    let (write, entry) = forced.expect("a server with all commands");
+    node.persist(write, vec![entry]);
+    cluster.restart(1);
+    cluster.run(&[1]);
+    cluster.write(1, b"b", &[1]);
+    cluster.assert_state(1, "ab");
+}
+
+#[test]
+fn unconfirmed_read_outlives_term() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.server(1).apply_up_to(Index(1));
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"a", &[2, 3]);
+    cluster.read(1, ReadKind::Index);
+    cluster.heartbeat(2);
+    cluster.exchange_among(ALL);
+    cluster.elect(1, ALL);
+    cluster.heartbeat(1);
+    cluster.exchange_among(ALL);
+}
+
+#[test]
+fn read_reply_matches_oldest_read() {
+    let is_reply = |message: &Message<Bytes>| matches!(message.body, Body::ReadIndexReply { .. });
+    let mut cluster = Cluster::new(|_| {});
+    cluster.read(3, ReadKind::Index);
+    cluster.release(|_| true);
+    cluster.exchange(|message| !is_reply(message));
+    let duplicates = cluster.delayed.clone();
+    cluster.release(is_reply);
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.read(3, ReadKind::Index);
+    cluster.deliver(duplicates, is_reply);
+    cluster.exchange_among(&[]);
+}
+
+#[test]
+fn lease_starts_one_round_late() {
+    let mut cluster = Cluster::new(with_leases);
+    cluster.heartbeat(1);
+    cluster.exchange(|message| !is_acknowledgement(message));
+    cluster.wait(200);
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"a", &[2, 3]);
+    cluster.heartbeat(1);
+    cluster.release(is_acknowledgement);
+    cluster.read(1, ReadKind::Lease);
+}
+
+#[test]
+fn enabled_lease_uses_old_rounds() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"a", &[2, 3]);
+    for &id in ALL {
+        cluster.reconfigure(id, with_leases);
+    }
+    cluster.read(1, ReadKind::Lease);
+}
+
+#[test]
+fn deadline_omits_read_timeout() {
+    let members = members(&[1, 2, 3]).with_learners(vec![ServerId(4)]);
+    let mut cluster = Cluster::with_members(&members.expect("valid members"), |config| {
+        config.max_pending_reads = 1;
+    });
+    // The request is lost. The learner is advanced only when its deadline passes.
+    cluster.read(4, ReadKind::Index);
+    for _ in 0..200 {
+        cluster.heartbeat(1);
+        let now = cluster.now;
+        if cluster.server(4).deadline().is_some_and(|at| at <= now) {
+            cluster.server(4).advance(now);
+        }
+        cluster.exchange_among(ALL);
+    }
+    let now = cluster.now;
+    let read = cluster.server(4).read(now, ReadKind::Index);
+    read.expect("the lost read no longer blocks others");
+}
+
+#[test]
+fn reserved_slot_blocks_its_holder() {
+    let mut cluster = Cluster::with_members(&members(&[1, 2, 3, 4, 5]), |config| {
+        config.max_snapshots_in_flight = 1;
+    });
+    cluster.write(1, b"a", &[1, 2, 3]);
+    cluster.take_snapshot(1);
+    cluster.run(ALL);
+    cluster.write(1, b"b", &[1, 4, 5]);
+    cluster.run(&[1, 4, 5]);
+    cluster.assert_state(1, "ab");
+}
+
+#[test]
+fn overlapping_chunk_not_trimmed() {
+    let mut cluster = Cluster::new(with_small_chunks);
+    cluster.write(1, b"abcdef", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.heartbeat(1);
+    // The second chunk arrives, but its reply is lost. The leader then resends a larger one.
+    cluster.exchange(|message| {
+        !matches!(message.body, Body::InstallSnapshotReply { received: 4, .. })
+    });
+    cluster.reconfigure(1, |config| config.snapshot_chunk_bytes = 3);
+    cluster.run(ALL);
+    cluster.assert_state(3, "abcdef");
+}
+
+#[test]
+fn full_buffer_drops_next_chunk() {
+    let mut cluster = Cluster::new(with_small_chunks);
+    cluster.reconfigure(1, |config| config.max_snapshot_parts_in_flight = 2);
+    cluster.write(1, b"abcdef", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.heartbeat(1);
+    // The first chunk is lost, and the second fills the follower's buffer.
+    cluster.exchange(|message| chunk_offset(message) != Some(0));
+    cluster.write(1, b"g", &[]);
+    cluster.run(&[1, 3]);
+    cluster.assert_state(1, "abcdefg");
+}
+
+#[test]
+fn election_ignores_custom_quorum() {
+    let members = members(&[1, 2, 3]).with_quorums(Quorums {
+        election: 3,
+        commit: 1,
+    });
+    let mut cluster = Cluster::with_members(&members.expect("valid members"), |_| {});
+    cluster.write(1, b"a", &[]);
+    cluster.campaign(2);
+    cluster.exchange_among(&[2, 3]);
+}
+
+#[test]
+fn last_complete_voter_removed() {
+    let mut cluster = Cluster::with_former_witness();
+    cluster.change(1, Change::Remove(ServerId(2)));
+    cluster.run(&[1, 3]);
+    // The leader may refuse the change, but the cluster must stay available.
+    let (now, change) = (cluster.now, Change::Remove(ServerId(1)));
+    let _ = cluster.server(1).change_configuration(now, change);
+    cluster.run(&[1, 3]);
+    let leader = cluster.leader_among(&[1, 3]);
+    cluster.write(leader, b"b", &[1, 3]);
+    cluster.assert_state(leader, "ab");
+}
+
+#[test]
+fn installed_reply_credits_newest_snapshot() {
+    let mut cluster = Cluster::new(with_small_chunks);
+    cluster.write(1, b"abcdef", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.start_snapshot_transfer();
+    cluster.write(1, b"g", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.run(ALL);
+    cluster.write(1, b"h", &[1, 3]);
+    cluster.run(&[1, 3]);
+    cluster.assert_state(1, "abcdefgh");
+}
+
+#[test]
+fn priority_outlasts_failed_campaign() {
+    let mut cluster = Cluster::with_members(&members(&[1, 2, 3, 4, 5]), |config| {
+        config.pre_vote = true;
+        config.priority = u64::from(config.id.0 == 3);
+    });
+    // Servers 1 and 5 are down, and only server 2 can reach both of the other survivors.
+    for _ in 0..1000 {
+        cluster.wait(10);
+        let now = cluster.now;
+        for id in [2, 3, 4] {
+            cluster.server(id).advance(now);
+        }
+        cluster.exchange(|message| is_among(message, &[2, 3]) || is_among(message, &[2, 4]));
+    }
+    assert_eq!(cluster.leader_among(&[2, 3, 4]), 2);
+}
