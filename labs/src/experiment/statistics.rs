@@ -153,7 +153,7 @@ impl Sample {
     /// Divides a statistic by that of a baseline that was measured with the same seeds.
     pub fn ratio_to(&self, baseline: &Sample, statistic: Statistic) -> Ratio {
         // Two zeros or two infinite values do not differ.
-        let divide = |a: f64, b: f64| if a >= b && a <= b { 1.0 } else { a / b };
+        let divide = |a: f64, b: f64| if a.total_cmp(&b).is_eq() { 1.0 } else { a / b };
         let run_count = self.run_count.min(baseline.run_count);
         let measured = self.measured_run_count().min(baseline.measured_run_count());
         Ratio {

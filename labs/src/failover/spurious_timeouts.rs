@@ -24,7 +24,10 @@ const TAIL_SHARE: f64 = 1.0 / 128.0;
 /// independently of each other.
 pub(super) fn spurious_timeouts_per_year(cluster: &Cluster) -> f64 {
     let voters = cluster.voters();
-    let configs = Vec::from_iter(voters.iter().map(|id| cluster.settings.server_config(*id)));
+    let configs: Vec<_> = voters
+        .iter()
+        .map(|id| cluster.settings.server_config(*id))
+        .collect();
     let config = |id| configs.iter().find(|config| config.id == id);
     // Any voter may be the leader, so assume that every follower has the worst link.
     let mut cases = Vec::new();

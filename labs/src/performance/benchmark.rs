@@ -101,7 +101,10 @@ impl Experiment for Benchmark {
         if !results.iter().all(SeriesResults::is_complete) {
             return None;
         }
-        let samples = Vec::from_iter(results.iter().filter_map(SeriesResults::complete_sample));
+        let samples: Vec<_> = results
+            .iter()
+            .filter_map(SeriesResults::complete_sample)
+            .collect();
         let failures = series
             .iter()
             .zip(&samples)
@@ -180,7 +183,9 @@ impl BenchmarkReport {
     /// Returns the variants that measured something, best first.
     fn ranking(&self) -> Vec<usize> {
         let indexes = 0..self.samples.len();
-        let mut ranking = Vec::from_iter(indexes.filter(|index| self.failures[*index].is_none()));
+        let mut ranking: Vec<_> = indexes
+            .filter(|index| self.failures[*index].is_none())
+            .collect();
         ranking.sort_by(|a, b| self.value(*a).total_cmp(&self.value(*b)));
         if !self.benchmark.metric.lower_is_better() {
             ranking.reverse();

@@ -324,6 +324,6 @@ mod tests {
         );
         let report = saturating_above(u64::MAX);
         assert_eq!(report.levels.last().unwrap().rate, MAX_RATE);
-        assert!(report.levels.iter().all(|level| level.is_sustained()));
+        assert!(report.levels.iter().all(LoadLevel::is_sustained));
     }
 }

@@ -183,7 +183,7 @@ fn last_entry_after_delivery(world: &World, host: &Host) -> Position {
                 let Body::AppendEntries { entries, .. } = &message.body else {
                     return None;
                 };
-                entries.last().map(|entry| entry.position())
+                entries.last().map(raftworks_sim::Entry::position)
             }
             _ => None,
         }

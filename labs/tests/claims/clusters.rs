@@ -6,19 +6,19 @@
 use raftworks_sim::Scenario;
 
 /// Returns the number of clusters to check: `LAB_CLUSTERS` if it is set, or else `default`.
-pub fn cluster_count(default: u64) -> u64 {
+pub(crate) fn cluster_count(default: u64) -> u64 {
     let count = std::env::var("LAB_CLUSTERS").ok();
     count.map_or(default, |count| count.parse().expect("a number"))
 }
 
 /// Returns a scenario that has settings but no steps. The same seed gives the same cluster.
-pub fn random_cluster(seed: u64) -> Scenario {
+pub(crate) fn random_cluster(seed: u64) -> Scenario {
     let text = random_cluster_text(seed);
     Scenario::parse(&text).unwrap_or_else(|errors| panic!("{errors:?} in\n{text}"))
 }
 
 /// Returns the source of [`random_cluster`], for failure messages.
-pub fn random_cluster_text(seed: u64) -> String {
+pub(crate) fn random_cluster_text(seed: u64) -> String {
     let rng = &mut Rng(seed);
     let servers = rng.pick(&[1, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 9]);
     let timeout_us = 1_000 * rng.pick(&[10, 50, 150, 150, 150, 150, 300, 1_000, 1_000, 5_000]);
@@ -36,11 +36,11 @@ pub fn random_cluster_text(seed: u64) -> String {
 }
 
 /// A `SplitMix64` generator.
-pub struct Rng(pub u64);
+pub(crate) struct Rng(pub(crate) u64);
 
 impl Rng {
     /// Returns a number in `min..=max`.
-    pub fn between(&mut self, min: u64, max: u64) -> u64 {
+    pub(crate) fn between(&mut self, min: u64, max: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut bits = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         bits = (bits ^ bits >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -48,12 +48,12 @@ impl Rng {
     }
 
     /// Returns `true` with the given probability.
-    pub fn chance(&mut self, percent: u64) -> bool {
+    pub(crate) fn chance(&mut self, percent: u64) -> bool {
         self.between(1, 100) <= percent
     }
 
     /// Returns one of `choices`.
-    pub fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+    pub(crate) fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
         let index = self.between(0, choices.len() as u64 - 1);
         choices[usize::try_from(index).unwrap()]
     }

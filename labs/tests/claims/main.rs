@@ -2,7 +2,7 @@
 //!
 //! Set the `LAB_CLUSTERS` environment variable to change the number of clusters.
 
-pub mod clusters;
+mod clusters;
 mod crdt;
 mod failover;
 mod performance;

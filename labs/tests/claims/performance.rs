@@ -96,6 +96,7 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
         let holds = match report.failures[0] {
             Some(NoMeasurement::NoLeader { .. }) => !seen.had_leader,
             Some(NoMeasurement::NoCommit) => seen.had_leader && !seen.committed,
+            #[expect(clippy::match_same_arms, reason = "the scenario always has a fault")]
             Some(NoMeasurement::NoFault) => false,
             Some(NoMeasurement::FaultNotInjected) => !seen.crashed,
             Some(NoMeasurement::NoOutage | NoMeasurement::NoRecovery) => seen.committed,

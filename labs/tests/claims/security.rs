@@ -31,7 +31,7 @@ impl Evidence {
         let mut statements = Vec::new();
         match &message.body {
             Body::RequestVoteReply { granted: true } => {
-                statements.push((0, message.to.to_string()))
+                statements.push((0, message.to.to_string()));
             }
             Body::AppendEntries { entries, .. } => {
                 let commands = entries
@@ -175,7 +175,7 @@ fn reason_is_true(reason: NotApplicable, protection: Protection, cluster: &Scena
     }
     let voters = members.voters.len();
     let quorums = members.quorums.unwrap_or(Quorums::majority(voters));
-    let [election, commit] = [quorums.election, quorums.commit].map(|it| it as usize);
+    let [election, commit] = [quorums.election, quorums.commit];
     let candidates = members.voters.iter();
     let candidates = candidates
         .filter(|id| settings.server_config(**id).campaigns && !members.witnesses.contains(id));

@@ -2,6 +2,7 @@
 //! were unavailable, how long the members took to catch up, and how long clients waited.
 
 use super::replicas::ReplicaComparison;
+use crate::check::downtime::Downtime;
 use crate::check::history::Moment;
 use crate::{Action, EventKind, Run, Time, World};
 
@@ -34,7 +35,7 @@ impl ImpactReport {
     /// [`Run`] at `until`.
     pub fn measure(world: &World, action: Moment, until: Time) -> ImpactReport {
         let downtime = world.downtime();
-        let caught_up_at = downtime.and_then(|it| it.caught_up_at());
+        let caught_up_at = downtime.and_then(Downtime::caught_up_at);
         let violations = world.violations().iter();
         let mut report = ImpactReport {
             at: action.time,

@@ -186,7 +186,7 @@ impl<'a> QuorumAnalysis<'a> {
         !self.could_win(id) && self.would_win(id, |_| false)
     }
 
-    fn would_win(&self, id: ServerId, refuses: impl Fn(ServerId) -> bool) -> bool {
+    fn would_win(self, id: ServerId, refuses: impl Fn(ServerId) -> bool) -> bool {
         let votes = |voter| self.obstacle(id, voter, Contribution::Vote).is_none();
         let Some(host) = self.world.host(id) else {
             return false;

@@ -319,7 +319,7 @@ fn unload_visits_applied_commands(host: &Host) -> bool {
     let first = Index(last.0.saturating_sub(8));
     let mut visited = Vec::new();
     let next = server.unload(first, |index, command| {
-        visited.push((index, command.clone()))
+        visited.push((index, command.clone()));
     });
     let first = first.max(node.log().base().index.next());
     let entries = node.log().range(first, last);

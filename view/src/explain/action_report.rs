@@ -15,7 +15,10 @@ use crate::t;
 
 /// Caches the event of the last action for [`action_report`], because finding it takes a replay.
 #[derive(Default)]
-pub struct ActionReporter(RefCell<Option<(u64, Vec<RunAction>, Option<Event>)>>);
+pub struct ActionReporter(RefCell<Option<LastAction>>);
+
+/// The seed and the actions that identify a run, and the event of its last action.
+type LastAction = (u64, Vec<RunAction>, Option<Event>);
 
 /// Returns the report on the user's last action, from that action up to the playhead. Client
 /// requests do not count as actions here.

@@ -631,7 +631,7 @@ fn without(world: &World, problems: &[Problem]) -> World {
                 lines.extend(ids.map(|id| format!("switch server {id} {range}")));
             }
             Problem::Limit(limit) => {
-                actions.push(Action::Switch(Setting::Limit(*limit, 1_000_000)))
+                actions.push(Action::Switch(Setting::Limit(*limit, 1_000_000)));
             }
             Problem::LogFull => lines.push("switch limit log-entries 1000000".to_owned()),
             Problem::Attack => lines.push("heal".to_owned()),

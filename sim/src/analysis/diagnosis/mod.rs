@@ -40,6 +40,7 @@ pub use stability::{disruptors, is_stable, is_uniform};
 
 use crate::check::availability::{Availability, QuorumAnalysis};
 use crate::check::downtime::Downtime;
+use crate::node::host::Host;
 use crate::replay::digest::Digest;
 use crate::world::World;
 use crate::world::action::Action;
@@ -212,7 +213,7 @@ impl Situation {
             interventions: world.downtime().map(Downtime::interventions),
             problems: problems(world),
             availability,
-            leader: leader.map(|host| host.id()),
+            leader: leader.map(Host::id),
             leaders: leaders
                 .map(|it| (it.id(), it.node().term(), it.node().configuration_index()))
                 .collect(),

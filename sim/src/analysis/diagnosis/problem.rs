@@ -100,13 +100,13 @@ impl Problem {
     /// that are often deliberate.
     pub fn is_fault(&self) -> bool {
         use ServerFault::{LongTimer, MayNotCampaign, SlowStateMachine};
-        match self {
+        !matches!(
+            self,
             Problem::Servers(MayNotCampaign | SlowStateMachine | LongTimer, _)
-            | Problem::TimeoutTooShort { .. }
-            | Problem::TimeoutNotRandom
-            | Problem::Limit(_) => false,
-            _ => true,
-        }
+                | Problem::TimeoutTooShort { .. }
+                | Problem::TimeoutNotRandom
+                | Problem::Limit(_)
+        )
     }
 }
 

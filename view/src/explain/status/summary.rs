@@ -4,6 +4,7 @@ use raftworks_sim::analysis::diagnosis::{
     Diagnosis, LinkFault, Outlook, Problem, ServerFault, disruptors, is_uniform,
 };
 use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::check::downtime::Downtime;
 use raftworks_sim::{
     Action, ClientId, Configuration, DiskState, Host, Leave, MemberChange, Members, Role, ServerId,
     World,
@@ -211,7 +212,7 @@ impl<'a> Cluster<'a> {
 
     /// Returns `claim` during an outage, and otherwise a warning that one may come.
     fn interruption(&self, claim: Claim) -> Claim {
-        let since = self.world.downtime().and_then(|it| it.unavailable_since());
+        let since = self.world.downtime().and_then(Downtime::unavailable_since);
         since.map_or(Claim::WritesMayStall, |_| claim)
     }
 
