@@ -96,10 +96,8 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
         let holds = match report.failures[0] {
             Some(NoMeasurement::NoLeader { .. }) => !seen.had_leader,
             Some(NoMeasurement::NoCommit) => seen.had_leader && !seen.committed,
-            #[expect(clippy::match_same_arms, reason = "the scenario always has a fault")]
             Some(NoMeasurement::NoFault) => false,
             Some(NoMeasurement::FaultNotInjected) => !seen.crashed,
-            Some(NoMeasurement::NoOutage | NoMeasurement::NoRecovery) => seen.committed,
             Some(NoMeasurement::NoRequests) => seen.requests == 0,
             Some(NoMeasurement::NoResponses) => seen.requests > 0 && seen.latencies_us.is_empty(),
             None if metric == Metric::Latency && median_ms.is_finite() => {
@@ -110,7 +108,7 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
                 2 * within >= report.samples[0].values().len() && within > 0
             }
             None if metric == Metric::Latency => 2 * seen.latencies_us.len() < seen.requests,
-            None => seen.committed,
+            Some(NoMeasurement::NoOutage | NoMeasurement::NoRecovery) | None => seen.committed,
         };
         let label = format!("{metric:?} {:?}", report.failures[0]);
         holds
