@@ -29,15 +29,15 @@ pub struct LeaderCrash {
 pub fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<LeaderCrash> {
     let mut run = IdleRun::new(scenario, seed);
     let cluster = &scenario.cluster;
-    // Let the effects of the election pass, such as key exchanges and leadership transfers.
-    let warm_up = cluster
-        .election_timeout
-        .max_us
-        .div_ceil(cluster.heartbeat_us.max(1));
-    let heartbeats = warm_up.min(WATCHED_HEARTBEATS) as f64 + heartbeat_phase(seed);
-    let delay_us = (heartbeats * cluster.heartbeat_us as f64) as u64;
     let (leader, time) = loop {
-        let time = run.advance_until_available()?.after_us(delay_us);
+        let (start, heartbeat_us) = (run.advance_until_available()?, run.heartbeat_us());
+        // Let the effects of the election pass, such as key exchanges and leadership transfers.
+        let warm_up = cluster
+            .election_timeout
+            .max_us
+            .div_ceil(heartbeat_us.max(1));
+        let heartbeats = warm_up.min(WATCHED_HEARTBEATS) as f64 + heartbeat_phase(seed);
+        let time = start.after_us((heartbeats * heartbeat_us as f64) as u64);
         // Stop before the events at `time`, so that a scenario step can replay the crash.
         while run.step_by(Time(time.0 - 1)) {}
         if let Some(leader) = run.world.leader().filter(|_| can_commit(&run.world)) {
@@ -62,7 +62,7 @@ pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool,
     let start = run.advance_until_available()?;
     let start = start.after_us(cluster.election_timeout.max_us);
     while run.step_by(start) {}
-    let end = start.after_us(WATCHED_HEARTBEATS * cluster.heartbeat_us);
+    let end = start.after_us(WATCHED_HEARTBEATS * run.heartbeat_us());
     let is_timeout = |note: &Note| {
         matches!(
             note,
@@ -96,6 +96,14 @@ impl IdleRun {
     /// Runs the next event if it is due by `deadline`, and returns whether it was.
     fn step_by(&mut self, deadline: Time) -> bool {
         self.world.events() < MAX_EVENTS && self.world.next_event_by(deadline).is_some()
+    }
+
+    /// Returns the leader's heartbeat interval, or the cluster's if there is no leader.
+    fn heartbeat_us(&self) -> u64 {
+        let leader = self.world.leader().and_then(|id| self.world.host(id));
+        leader.map_or(self.world.settings().heartbeat_us, |it| {
+            it.node().config().heartbeat_interval_us
+        })
     }
 
     fn has_note(&self, matches: impl Fn(&Note) -> bool) -> bool {

@@ -68,7 +68,10 @@ pub(crate) fn heartbeat_phase(seed: u64) -> f64 {
 /// second after an election would always come just after a heartbeat, and bias the results.
 pub(super) fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
     let mut scenario = scenario.clone();
-    let extra_us = (heartbeat_phase(seed) * scenario.cluster.heartbeat_us as f64) as u64;
+    let configs =
+        (1..=scenario.cluster.servers).map(|id| scenario.cluster.server_config(ServerId(id)));
+    let heartbeat_us = configs.map(|it| it.heartbeat_interval_us).max();
+    let extra_us = (heartbeat_phase(seed) * heartbeat_us.unwrap_or(0) as f64) as u64;
     for step in scenario.steps.iter_mut().filter(|step| step.delay_us > 0) {
         step.delay_us += extra_us;
     }

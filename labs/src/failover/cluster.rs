@@ -106,6 +106,36 @@ impl Cluster {
         self.settings.heartbeat_us
     }
 
+    /// Returns the shortest and the longest heartbeat interval of the voters.
+    pub fn heartbeat_range_us(&self) -> (u64, u64) {
+        let intervals_us = self.voters().into_iter();
+        let intervals_us =
+            intervals_us.map(|id| self.settings.server_config(id).heartbeat_interval_us);
+        intervals_us.fold((u64::MAX, 0), |(min, max), us| (min.min(us), max.max(us)))
+    }
+
+    /// Returns the longest heartbeat interval in the settings, which a shared election timeout must
+    /// exceed.
+    pub fn longest_heartbeat_us(&self) -> u64 {
+        let configs =
+            (1..=self.settings.servers).map(|id| self.settings.server_config(ServerId(id)));
+        configs.fold(self.heartbeat_us(), |us, it| {
+            us.max(it.heartbeat_interval_us)
+        })
+    }
+
+    /// Returns the per-server election timeouts and heartbeat intervals.
+    pub fn timer_overrides(&self) -> Vec<Setting> {
+        let overrides = self.settings.options.overrides.iter();
+        let timers = overrides.filter(|(_, it)| {
+            matches!(
+                it,
+                ServerOverride::ElectionTimeout(_) | ServerOverride::Heartbeat(_)
+            )
+        });
+        timers.map(|&(id, it)| Setting::Override(id, it)).collect()
+    }
+
     /// Returns the median round-trip time between the two most distant members.
     pub fn round_trip_us(&self) -> u64 {
         self.longest_round_trip_us(|link| median_delay_us(link.latency))
@@ -156,13 +186,17 @@ impl Cluster {
         overrides.retain(|(_, it)| !matches!(it, ServerOverride::Heartbeat(_)));
     }
 
-    /// Gives all servers this election timeout and the cluster-wide heartbeat interval.
+    /// Gives all servers this election timeout. A server keeps its own heartbeat interval if that
+    /// is shorter than the timeout.
     #[must_use]
     pub fn with_election_timeout(mut self, (min_us, max_us): TimeoutRange) -> Cluster {
-        self.set_heartbeat(self.heartbeat_us());
         self.settings.election_timeout = DelayDistribution::between(min_us, max_us);
         let overrides = &mut self.settings.options.overrides;
-        overrides.retain(|(_, it)| !matches!(it, ServerOverride::ElectionTimeout(_)));
+        overrides.retain(|(_, it)| match it {
+            ServerOverride::ElectionTimeout(_) => false,
+            ServerOverride::Heartbeat(us) => *us < min_us,
+            _ => true,
+        });
         self
     }
 

@@ -29,6 +29,8 @@ pub(super) fn spurious_timeouts_per_year(cluster: &Cluster) -> f64 {
         .map(|id| cluster.settings.server_config(*id))
         .collect();
     let config = |id| configs.iter().find(|config| config.id == id);
+    // A message may wait this long before it is sent.
+    let poll_us = cluster.settings.options.poll_delay_us;
     // Any voter may be the leader, so assume that every follower has the worst link.
     let mut cases = Vec::new();
     for &(from, to, link) in &cluster.links {
@@ -36,11 +38,11 @@ pub(super) fn spurious_timeouts_per_year(cluster: &Cluster) -> f64 {
             let case = LeaderLink {
                 link,
                 heartbeat_us: leader.heartbeat_interval_us as f64,
-                min_timeout_us: follower.election_timeout_min_us as f64,
-                max_timeout_us: follower.election_timeout_max_us as f64,
+                min_timeout_us: follower.election_timeout_min_us.saturating_sub(poll_us) as f64,
+                max_timeout_us: follower.election_timeout_max_us.saturating_sub(poll_us) as f64,
                 step_down_us: leader
                     .check_quorum
-                    .then_some(leader.election_timeout_max_us),
+                    .then_some(leader.election_timeout_max_us.saturating_sub(2 * poll_us)),
             };
             if !cases.contains(&case) {
                 cases.push(case);

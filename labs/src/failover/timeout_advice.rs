@@ -5,7 +5,7 @@
 //! candidate with the lowest mean failover time. The winner is then compared with the current range
 //! on fresh seeds, and recommended only if it is better.
 
-use raftworks_sim::Action;
+use raftworks_sim::{Action, Setting};
 use raftworks_view::i18n;
 
 use super::cluster::{Cluster, MAX_TIME_US};
@@ -91,11 +91,23 @@ pub struct TimeoutAssessment {
 }
 
 impl TimeoutSearch {
+    /// Returns the cluster that the candidates are applied to. The advice for etcd includes one
+    /// heartbeat interval for all servers.
+    fn base(&self) -> Cluster {
+        let mut cluster = self.cluster.clone();
+        if self.for_etcd {
+            cluster.set_heartbeat(cluster.heartbeat_us());
+        }
+        cluster
+    }
+
     /// Returns the ranges to choose from, which is none if too many heartbeats are lost or late.
     fn candidates(&self) -> Vec<TimeoutRange> {
         let heartbeat_us = self.cluster.heartbeat_us();
-        let vote_us = self.cluster.round_trip_us() + 2 * self.cluster.disk_us();
-        let Some(min_us) = self.shortest_safe_timeout_us(vote_us.max(heartbeat_us)) else {
+        let poll_us = self.cluster.settings.options.poll_delay_us;
+        let vote_us = self.cluster.round_trip_us() + 2 * (self.cluster.disk_us() + poll_us);
+        let floor_us = vote_us.max(self.base().longest_heartbeat_us());
+        let Some(min_us) = self.shortest_safe_timeout_us(floor_us) else {
             return Vec::new();
         };
         if self.for_etcd {
@@ -119,7 +131,7 @@ impl TimeoutSearch {
 
     /// Finds the shortest whole number of milliseconds above `floor_us` that is safe as a timeout.
     fn shortest_safe_timeout_us(&self, floor_us: u64) -> Option<u64> {
-        let mut lossy = self.cluster.clone();
+        let mut lossy = self.base();
         lossy.change_links(|link| link.loss_ppm = link.loss_ppm.max(MIN_LOSS_PPM));
         let is_safe = |ms: u64| {
             let cluster = lossy
@@ -145,7 +157,7 @@ impl TimeoutSearch {
     /// Returns the candidate with the fewest incomplete failovers, and then the lowest mean.
     /// Returns `None` while trials are pending.
     fn fastest(&self, ranges: &[TimeoutRange], trials: &mut dyn TrialSource) -> Option<Cluster> {
-        let with_range = |range: &TimeoutRange| self.cluster.clone().with_election_timeout(*range);
+        let with_range = |range: &TimeoutRange| self.base().with_election_timeout(*range);
         let seeds = self.crashes..self.crashes + self.crashes / 2;
         let series = ranges
             .iter()
@@ -267,6 +279,29 @@ impl TimeoutReport {
         recommended.map_or(Vec::new(), |it| running.switch_timers_to(&it.cluster))
     }
 
+    /// Returns the per-server timers of `running` that must be removed to follow the advice.
+    pub fn obsolete_overrides(&self, running: &Cluster) -> Vec<Setting> {
+        let Some(chosen) = self.recommended().or(self.current.as_ref()) else {
+            return Vec::new();
+        };
+        let (mut overrides, kept) = (running.timer_overrides(), chosen.cluster.timer_overrides());
+        overrides.retain(|it| !kept.contains(it));
+        overrides
+    }
+
+    /// Says what the advice means for the per-server timers of `running`, in the current language.
+    pub fn describe_overrides(&self, running: &Cluster) -> Vec<String> {
+        let (obsolete, mut kept) = (self.obsolete_overrides(running), running.timer_overrides());
+        kept.retain(|it| !obsolete.contains(it));
+        let list = |settings: Vec<Setting>| {
+            let lines: Vec<String> = settings.iter().map(Setting::to_string).collect();
+            (!lines.is_empty()).then(|| lines.join("; "))
+        };
+        let obsolete = list(obsolete).map(|settings| t!("timeouts-remove-overrides", settings));
+        let kept = list(kept).map(|settings| t!("timeouts-keep-overrides", settings));
+        obsolete.into_iter().chain(kept).collect()
+    }
+
     /// Returns the assessed ranges with their labels, starting with the one to use.
     pub fn assessments(&self) -> Vec<(&'static str, &TimeoutAssessment)> {
         let current = self.current.iter().map(|it| (t!("timeouts-current"), it));
@@ -366,6 +401,16 @@ mod tests {
         assert!(best("latency 250us\nloss 20%").0 > 2 * lan.0);
         let wan = best("latency 35ms");
         assert!(wan.1 - wan.0 > 200_000, "{wan:?}");
+    }
+
+    #[test]
+    fn the_minimum_allows_for_late_heartbeats() {
+        let min_us = |more: &str| {
+            let best = report(&format!("servers 3\nlatency 1ms\nloss 1%\n{more}")).best;
+            best.unwrap().cluster.election_timeout().0
+        };
+        assert!(min_us("server 2 heartbeat 140ms") > 4 * 140_000);
+        assert!(min_us("option poll-delay 30ms") >= min_us("") + 30_000);
     }
 
     #[test]

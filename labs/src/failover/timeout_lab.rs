@@ -203,7 +203,7 @@ impl MeasuringLab for TimeoutLab {
                 round_trip_us.unwrap_or(running.round_trip_us()),
                 p99_us.unwrap_or(cluster.round_trip_p99_us()),
                 disk_us.unwrap_or(running.disk_us()),
-                cluster.heartbeat_us(),
+                cluster.heartbeat_range_us().1,
             ],
             search: TimeoutSearch {
                 has_current: cluster.has_valid_timers(),
@@ -242,10 +242,12 @@ impl MeasuringLab for TimeoutLab {
         };
         let [p50, p99] =
             [0.5, 0.99].map(|it| AxisUnit::Milliseconds.format(chosen.failover_ms.quantile(it)));
-        let failover = t!("timeouts-failover", p50, p99);
+        let mut sentences = vec![report.advice.reason().to_owned()];
+        sentences.push(t!("timeouts-failover", p50, p99));
+        sentences.extend(report.describe_overrides(&self.running));
         LabSummary {
             headline,
-            details: [report.advice.reason(), " ", &failover].concat(),
+            details: sentences.join(" "),
         }
     }
 
@@ -265,7 +267,7 @@ impl MeasuringLab for TimeoutLab {
 
     fn command(&self) -> String {
         let mut command = format!("raftworks plan timeouts {}.raft", Self::FILE_STEM);
-        if self.search.cluster.heartbeat_us() != self.running.heartbeat_us() {
+        if self.search.cluster.heartbeat_range_us() != self.running.heartbeat_range_us() {
             command = [
                 &command,
                 " --heartbeat ",
@@ -327,6 +329,28 @@ mod tests {
         let advice = report(&after);
         assert_eq!(after.actions(&advice), []);
         assert!(after.summary(Some(&advice)).headline.starts_with("Keep"));
+    }
+
+    #[test]
+    fn applying_the_advice_replaces_per_server_timeouts_and_keeps_heartbeats() {
+        let text = "servers 3\nlatency 1ms\nserver 1 heartbeat 60ms\n\
+                    server 2 election-timeout 2s..3s\nserver 3 election-timeout 2s..3s\n";
+        let lab = lab(text, [""; 4]);
+        let (report, mut world) = (report(&lab), run_of(text, 0).world().clone());
+        let details = lab.summary(Some(&report)).details;
+        assert!(details.contains("precedence: server 2 election-timeout 2s..3s; server 3"));
+        for action in lab.actions(&report) {
+            world.act(world.now(), action);
+        }
+        let best = report.recommended().unwrap().cluster.election_timeout();
+        for (host, heartbeat_us) in world.hosts().iter().zip([60_000, 50_000, 50_000]) {
+            let it = host.node().config();
+            assert_eq!(
+                (it.election_timeout_min_us, it.election_timeout_max_us),
+                best
+            );
+            assert_eq!(it.heartbeat_interval_us, heartbeat_us);
+        }
     }
 
     #[test]

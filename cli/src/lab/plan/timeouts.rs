@@ -12,8 +12,8 @@ use raftworks_labs::failover::leader_crash::{CRASHES, TimeoutRange};
 use raftworks_labs::failover::timeout_advice::{
     TimeoutAdvice, TimeoutAssessment, TimeoutReport, TimeoutSearch,
 };
-use raftworks_sim::scenario::{DisplayMicros, parse_time};
-use raftworks_sim::{DelayDistribution, Scenario, Time};
+use raftworks_sim::scenario::{Directive, DisplayMicros, ScenarioStep, Schedule, parse_time};
+use raftworks_sim::{Action, DelayDistribution, DiskFault, Fault, Scenario, Time};
 use serde_json::{Value, json};
 
 use crate::diagnostic::with_help;
@@ -92,11 +92,12 @@ fn parse_timeout(text: &str) -> Result<CurrentTimeout, String> {
 pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     let for_etcd = arguments.heartbeat_interval.is_some()
         || matches!(arguments.election_timeout, Some(CurrentTimeout::EtcdMs(_)));
-    let mut cluster = cluster(arguments, for_etcd)?;
+    let written = arguments.file.as_deref().map(read_cluster).transpose()?;
+    let mut cluster = cluster(arguments, written.as_ref(), for_etcd)?;
     if for_etcd && !cluster.heartbeat_us().is_multiple_of(1_000) {
         return Err("etcd's heartbeat interval is a whole number of milliseconds".to_owned());
     }
-    let given = given_timeout(arguments, cluster.heartbeat_us())?;
+    let given = given_timeout(arguments, &cluster)?;
     if let Some(range) = given {
         cluster = cluster.with_election_timeout(range);
     }
@@ -112,11 +113,23 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     };
     let report = run_experiment(&search, &CacheArgument::default())?;
     let format = ReportFormat::JsonLines.or_text_unless(arguments.json);
-    print_report(&TimeoutPlan { search, report }, format)
+    let written = written.unwrap_or_else(|| search.cluster.clone());
+    print_report(
+        &TimeoutPlan {
+            written,
+            search,
+            report,
+        },
+        format,
+    )
 }
 
 /// Builds the cluster from the file or the defaults, and applies the options.
-fn cluster(arguments: &TimeoutArguments, for_etcd: bool) -> Result<Cluster, String> {
+fn cluster(
+    arguments: &TimeoutArguments,
+    written: Option<&Cluster>,
+    for_etcd: bool,
+) -> Result<Cluster, String> {
     for (name, time, range) in [
         ("round-trip", arguments.round_trip, LATENCY_RANGE_US),
         ("disk", arguments.disk, LATENCY_RANGE_US),
@@ -134,8 +147,8 @@ fn cluster(arguments: &TimeoutArguments, for_etcd: bool) -> Result<Cluster, Stri
         arguments.heartbeat,
     ]
     .map(|time| time.map(|time| time.0));
-    let mut cluster = if let Some(file) = &arguments.file {
-        read_cluster(file)?
+    let mut cluster = if let Some(cluster) = written {
+        cluster.clone()
     } else {
         disk_us = disk_us.or(Some(DEFAULT_DISK_US));
         let servers = arguments.servers.unwrap_or(5);
@@ -167,7 +180,20 @@ fn cluster(arguments: &TimeoutArguments, for_etcd: bool) -> Result<Cluster, Stri
 fn read_cluster(file: &std::path::Path) -> Result<Cluster, String> {
     let scenario = Arc::new(input::scenario(file)?);
     let cluster = Cluster::at_start(Arc::clone(&scenario));
-    let omits_steps = scenario.steps.len() > cluster.scenario().steps.len();
+    let is_used = |step: &ScenarioStep| {
+        matches!(step.when, Schedule::At(Time(0)))
+            && matches!(
+                step.directive,
+                Directive::Act(
+                    Action::Switch(_)
+                        | Action::Fault(Fault::Disk {
+                            fault: DiskFault::Latency(_),
+                            ..
+                        })
+                )
+            )
+    };
+    let omits_steps = !scenario.steps.iter().all(is_used);
     if omits_steps || !scenario.cluster.clients.is_empty() || !scenario.cluster.logs.is_empty() {
         warning(&with_help(
             "the scenario's clients, initial logs and faults are not simulated",
@@ -180,8 +206,9 @@ fn read_cluster(file: &std::path::Path) -> Result<Cluster, String> {
 /// Validates `--election-timeout` and converts it to a range.
 fn given_timeout(
     arguments: &TimeoutArguments,
-    heartbeat_us: u64,
+    cluster: &Cluster,
 ) -> Result<Option<TimeoutRange>, String> {
+    let (heartbeat_us, longest_us) = (cluster.heartbeat_us(), cluster.longest_heartbeat_us());
     match arguments.election_timeout {
         None => Ok(None),
         Some(CurrentTimeout::Range(_)) if arguments.heartbeat_interval.is_some() => Err(with_help(
@@ -191,6 +218,10 @@ fn given_timeout(
         Some(CurrentTimeout::Range((min_us, _))) if min_us <= heartbeat_us => {
             Err("--election-timeout must be longer than --heartbeat".to_owned())
         }
+        Some(CurrentTimeout::Range((min_us, _))) if min_us <= longest_us => Err(format!(
+            "--election-timeout must be longer than every server's heartbeat interval ({})",
+            DisplayMicros(longest_us)
+        )),
         Some(CurrentTimeout::Range(range)) => Ok(Some(range)),
         Some(CurrentTimeout::EtcdMs(ms)) => match EtcdTimers::new(heartbeat_us / 1_000, ms) {
             Some(timers) => Ok(Some(timers.range())),
@@ -214,6 +245,8 @@ fn range_of(cluster: &Cluster) -> DelayDistribution {
 
 /// A search and its result.
 struct TimeoutPlan {
+    /// The cluster as the file describes it, without the options.
+    written: Cluster,
     search: TimeoutSearch,
     report: TimeoutReport,
 }
@@ -278,17 +311,20 @@ impl PrintableReport for TimeoutPlan {
                 Some(timers) => timers.to_string(),
                 None => format!("election-timeout {}", range_of(&it.cluster)),
             };
-            vec![
-                format!("{verb}: {setting}"),
-                self.report.advice.reason().to_owned(),
-            ]
+            let mut notes = vec![format!("{verb}: {setting}")];
+            notes.extend(self.report.describe_overrides(&self.written));
+            notes.push(self.report.advice.reason().to_owned());
+            notes
         });
-        let cluster = &self.search.cluster;
+        let cluster = self
+            .chosen()
+            .map_or(&self.search.cluster, |(_, it)| &it.cluster);
+        let (min_us, max_us) = cluster.heartbeat_range_us();
         TextReport {
             title: format!(
                 "Failover time with {} and a heartbeat every {}",
                 crate::check::counted(cluster.voters().len(), "voter"),
-                DisplayMicros(cluster.heartbeat_us())
+                DelayDistribution::between(min_us, max_us)
             ),
             rows,
             notes,
@@ -306,8 +342,10 @@ impl PrintableReport for TimeoutPlan {
             | TimeoutAdvice::Unreliable
             | TimeoutAdvice::NoFailover => "none",
         };
+        let obsolete = report.obsolete_overrides(&self.written);
         vec![json!({
             "advice": advice,
+            "remove": obsolete.iter().map(ToString::to_string).collect::<Vec<_>>(),
             "reason": report.advice.reason(),
             "recommended": report.recommended().map(|it| self.record(it)),
             "current": report.current.as_ref().map(|it| self.record(it)),
