@@ -10,7 +10,7 @@ use raftworks_labs::experiment::variant::SweepParameter;
 use raftworks_labs::performance::tuning::{Tuning, TuningOutcome, TuningReport};
 use serde_json::{Value, json};
 
-use super::bench::{override_error, parse_sweep, reject_seed};
+use super::bench::{override_error, parse_sweep, reject_seed, warn_about_shadowing};
 use super::experiment_output::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
     nothing_measured, print_report,
@@ -43,11 +43,15 @@ pub(crate) struct TuneArguments {
 
 pub(crate) fn run(arguments: &TuneArguments) -> Result<u8, String> {
     let metric = arguments.measured.metric;
-    let (_, text) = input::scenario_with_text(&arguments.file)?;
+    let (scenario, text) = input::scenario_with_text(&arguments.file)?;
     reject_seed(
         "--try",
         arguments.parameters.iter().flat_map(SweepParameter::lines),
     )?;
+    warn_about_shadowing(
+        &scenario,
+        arguments.parameters.iter().flat_map(SweepParameter::lines),
+    );
     let tuning = Tuning::new(
         &text,
         metric,
@@ -61,12 +65,25 @@ pub(crate) fn run(arguments: &TuneArguments) -> Result<u8, String> {
 
 impl PrintableReport for TuningReport {
     fn text(&self) -> TextReport {
-        let mut rows = vec![cells(["Setting", RATIO_HEADING, "Decision"])];
+        let mut rows = vec![cells([
+            "Setting",
+            RATIO_HEADING,
+            "Compared with",
+            "Decision",
+        ])];
         rows.extend(self.attempts.iter().map(|attempt| {
-            let decision = if attempt.is_kept { "kept" } else { "discarded" };
+            let decision = match (attempt.is_kept, attempt.loses_progress) {
+                (true, _) => "kept",
+                (false, true) => raftworks_labs::t!("performance-loses-progress"),
+                (false, false) => "discarded",
+            };
+            let reference = match &attempt.compared_with[..] {
+                [] => "baseline".to_owned(),
+                lines => lines.join("; "),
+            };
             let change = attempt.ratio.as_ref().map(format_ratio);
             let change = change.as_deref().unwrap_or("conflicts with kept settings");
-            cells([&attempt.line, change, decision])
+            cells([&attempt.line, change, &reference, decision])
         }));
         let notes = match &self.outcome {
             TuningOutcome::Better { lines, ratio } => vec![
@@ -78,6 +95,9 @@ impl PrintableReport for TuningReport {
             ],
             TuningOutcome::NotConfirmed => {
                 vec!["The improvement did not recur on fresh seeds. Keep the baseline.".to_owned()]
+            }
+            TuningOutcome::NothingBetter if self.attempts.iter().any(|it| it.loses_progress) => {
+                vec!["No usable setting gave a significant improvement of 5% or more.".to_owned()]
             }
             TuningOutcome::NothingBetter => {
                 vec!["No setting gave a significant improvement of 5% or more.".to_owned()]
@@ -106,7 +126,12 @@ impl PrintableReport for TuningReport {
 
     fn records(&self) -> Vec<Value> {
         let tried = self.attempts.iter().map(|attempt| {
-            let mut record = json!({ "settings": attempt.line, "kept": attempt.is_kept });
+            let mut record = json!({
+                "settings": attempt.line,
+                "compared_with": attempt.compared_with,
+                "loses_progress": attempt.loses_progress,
+                "kept": attempt.is_kept,
+            });
             insert_ratio(&mut record, attempt.ratio);
             record
         });

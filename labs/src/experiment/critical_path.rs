@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::{Address, EventKind, Host, Index, MessageId, Scenario, ServerId, World};
+use raftworks_sim::{
+    Address, Effect, Event, EventKind, Host, Index, MessageId, Scenario, ServerId, World,
+};
 
 use super::metric::Metric;
 use super::outage::{run_to_end, with_heartbeat_phase};
@@ -39,15 +41,19 @@ pub enum DelaySource {
     StateMachine,
     /// A busy or stalled server or link.
     Stalls,
-    /// A timeout, as before an election or a retry.
+    /// The delay between a server's input and the poll that collects its outputs.
+    Polling,
+    /// An election, heartbeat or retry timer.
     Timer,
+    /// Time for which the analysis found no cause.
+    Unknown,
     /// Time in which the clients had no request outstanding.
     Idle,
 }
 
 impl DelaySource {
     /// All sources, in the order of their discriminants.
-    const ALL: [DelaySource; 9] = [
+    const ALL: [DelaySource; 11] = [
         DelaySource::Clients,
         DelaySource::Network,
         DelaySource::Bandwidth,
@@ -55,7 +61,9 @@ impl DelaySource {
         DelaySource::Disks,
         DelaySource::StateMachine,
         DelaySource::Stalls,
+        DelaySource::Polling,
         DelaySource::Timer,
+        DelaySource::Unknown,
         DelaySource::Idle,
     ];
 
@@ -69,7 +77,9 @@ impl DelaySource {
             DelaySource::Disks => "disks",
             DelaySource::StateMachine => "state-machine",
             DelaySource::Stalls => "stalls",
+            DelaySource::Polling => "polling",
             DelaySource::Timer => "timer",
+            DelaySource::Unknown => "unknown",
             DelaySource::Idle => "idle",
         }
     }
@@ -212,6 +222,24 @@ struct CausalNode {
     waits: [(DelaySource, u64); 3],
 }
 
+/// The kinds of input, ordered from least to most likely to be the one that a request waits for.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum InputKind {
+    Timer,
+    Other,
+    /// The input appended, stored or committed entries.
+    Progress,
+}
+
+/// The inputs of a server since it was last polled.
+#[derive(Default)]
+struct UnpolledInputs {
+    /// The last log index and the commit index after the latest input.
+    indexes: (Index, Index),
+    /// The kind and event number of the input that counts as the cause of the next poll.
+    cause: Option<(InputKind, u64)>,
+}
+
 /// The events of a run, each linked to its cause.
 #[derive(Default)]
 struct CausalGraph {
@@ -221,6 +249,7 @@ struct CausalGraph {
     in_flight: BTreeMap<MessageId, (u64, u64)>,
     /// For each host, its successive commit indexes and the events that set them.
     commits: Vec<Vec<(Index, u64)>>,
+    unpolled: BTreeMap<ServerId, UnpolledInputs>,
 }
 
 impl CausalGraph {
@@ -252,7 +281,20 @@ impl CausalGraph {
                 cause = self.commit_of_last_applied(world, server);
                 [(StateMachine, now); 3]
             }
-            _ => [(DelaySource::Timer, now); 3],
+            EventKind::Polled { server } => {
+                let input = self
+                    .unpolled
+                    .get_mut(&server)
+                    .and_then(|it| it.cause.take());
+                cause = input.map(|(_, event)| event);
+                [(DelaySource::Polling, now); 3]
+            }
+            _ => [(DelaySource::Unknown, now); 3],
+        };
+        let waits = match cause {
+            Some(_) => waits,
+            None if is_timeout(event) => [(DelaySource::Timer, now); 3],
+            None => [(DelaySource::Unknown, now); 3],
         };
         if let EventKind::Lost { message, .. } = event.kind {
             self.in_flight.remove(&message);
@@ -264,6 +306,39 @@ impl CausalGraph {
         });
         self.track_messages(world, &event.sent, now);
         self.track_commits(world, event.number);
+        self.track_input(world, event);
+    }
+
+    fn track_input(&mut self, world: &World, event: &Event) {
+        let (server, mut kind) = match event.kind {
+            EventKind::Delivered {
+                message:
+                    MessageId {
+                        to: Address::Server(server),
+                        ..
+                    },
+                ..
+            }
+            | EventKind::Written { server, .. }
+            | EventKind::Applied { server } => (server, InputKind::Other),
+            EventKind::DeadlinePassed { server } => (server, InputKind::Timer),
+            _ => return,
+        };
+        let Some(host) = world.host(server) else {
+            return;
+        };
+        let inputs = self.unpolled.entry(server).or_default();
+        let (last, commit) = (host.node().log().last().index, host.node().commit_index());
+        let (old_last, old_commit) = std::mem::replace(&mut inputs.indexes, (last, commit));
+        let completes = if host.is_leader() {
+            commit != old_commit
+        } else {
+            matches!(event.kind, EventKind::Written { .. })
+        };
+        if completes || last != old_last {
+            kind = InputKind::Progress;
+        }
+        inputs.cause = inputs.cause.max(Some((kind, event.number)));
     }
 
     fn track_messages(&mut self, world: &World, sent: &[MessageId], now: u64) {
@@ -312,20 +387,23 @@ impl CausalGraph {
         while let Some(node) = next.filter(|node| node.time_us > start_us) {
             let cause = node.cause.and_then(|cause| self.nodes.get(cause as usize));
             let mut from_us = cause.map_or(start_us, |cause| cause.time_us.max(start_us));
-            // An event without a cause was triggered by a timer.
-            let timer = [(DelaySource::Timer, node.time_us)];
-            let waits = if cause.is_some() {
-                &node.waits[..]
-            } else {
-                &timer
-            };
-            for &(source, until_us) in waits {
+            for (source, until_us) in node.waits {
                 delays_us[source as usize] += until_us.saturating_sub(from_us) as f64;
                 from_us = from_us.max(until_us);
             }
             next = cause;
         }
         delays_us
+    }
+}
+
+/// Returns whether an event is a server's timeout or a client's retry.
+fn is_timeout(event: &Event) -> bool {
+    let is_new_request = |effect: &Effect| matches!(effect, Effect::Invoked { .. });
+    match event.kind {
+        EventKind::DeadlinePassed { .. } => true,
+        EventKind::ClientActed { .. } => !event.effects.iter().any(is_new_request),
+        _ => false,
     }
 }
 
@@ -426,6 +504,11 @@ mod tests {
                 DelaySource::StateMachine,
                 [("apply 40ms", "apply 1ms"), disk],
             ),
+            (
+                [NEAR, "option poll-delay 30ms\n"].concat(),
+                DelaySource::Polling,
+                [("poll-delay 30ms", "poll-delay 1ms"), disk],
+            ),
         ];
         for (text, source, edits) in cases {
             assert_bottleneck(Metric::Latency, &[&text, client].concat(), source, edits);
@@ -441,6 +524,25 @@ mod tests {
         let busy = "latency 1ms\ndisk 1ms\noption apply 50ms\nclient pause 1ms\n";
         let edits = [("apply 50ms", "apply 1ms"), disk];
         assert_bottleneck(Metric::Throughput, busy, DelaySource::StateMachine, edits);
+    }
+
+    #[test]
+    fn only_a_wait_that_a_timer_ends_is_attributed_to_timers() {
+        let source = |steps: &str| {
+            let scenario = Scenario::parse(&[CLUSTER, NEAR, steps].concat()).unwrap();
+            let bottleneck = LatencyBreakdown::measure(&scenario, 1).bottleneck(Metric::Latency);
+            bottleneck.unwrap().source
+        };
+        let cut = "at 1s cut 1 -> all\nat 1001ms write x=1 to 1\nat 1020ms heal\n";
+        assert_eq!(
+            source(&["heartbeat 140ms\n", cut].concat()),
+            DelaySource::Timer
+        );
+        // A later request reveals the loss, so no timer ends the wait.
+        let second = "heartbeat 140ms\nclient every 20ms outstanding 8\n";
+        let scenario = Scenario::parse(&[CLUSTER, NEAR, cut, second].concat()).unwrap();
+        let shares = LatencyBreakdown::measure(&scenario, 1).request_shares;
+        assert!(shares[DelaySource::Unknown as usize] > 0.5, "{shares:?}");
     }
 
     #[test]

@@ -122,6 +122,21 @@ fn latencies_ms(world: &World) -> Vec<f64> {
         .collect()
 }
 
+/// Runs a scenario, and returns the share of its requests that succeeded, if any did. A pending
+/// request counts as a failure once it has waited longer than the fastest one took.
+pub(super) fn success_share(scenario: &Scenario, seed: u64) -> Option<f64> {
+    let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+    let world = run_to_end(&scenario, seed, |_| {});
+    let mut successes_ms = latencies_ms(&world);
+    successes_ms.retain(|ms| ms.is_finite());
+    let fastest_ms = successes_ms.iter().copied().reduce(f64::min)?;
+    let end = end_of(&world);
+    let due = world.history().records().filter(|it| {
+        it.ended().is_some() || to_ms(end.0.saturating_sub(it.invoked.time.0)) > fastest_ms
+    });
+    Some(successes_ms.len() as f64 / due.count() as f64)
+}
+
 fn requests_completed(world: &World) -> Option<usize> {
     let effects = world.last_event()?.effects.iter();
     Some(

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::Directive;
-use raftworks_sim::{Action, DelayDistribution, EventKind, Scenario, ServerId};
+use raftworks_sim::{Action, DelayDistribution, EventKind, Host, Scenario, ServerId};
 
 use super::metric::Metric;
 use super::outage::{run_to_end, with_heartbeat_phase};
@@ -129,7 +129,7 @@ pub(crate) fn has_faults(scenario: &Scenario) -> bool {
 }
 
 /// Runs a scenario, and returns 1 or 0 for whether a leader was elected, an entry was committed, a
-/// fault was injected and a request was sent.
+/// fault was injected, a request was sent and a leader was running at the end.
 pub(super) fn milestones(scenario: &Scenario, seed: u64) -> Vec<f64> {
     let (mut elected, mut committed, mut injected) = (false, false, false);
     let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
@@ -142,8 +142,19 @@ pub(super) fn milestones(scenario: &Scenario, seed: u64) -> Vec<f64> {
         );
     });
     let requested = world.history().records().next().is_some();
-    let reached = [elected, committed, injected, requested];
+    let has_leader = world
+        .leader()
+        .and_then(|id| world.host(id))
+        .is_some_and(Host::is_running);
+    let reached = [elected, committed, injected, requested, has_leader];
     reached.map(|it| f64::from(u8::from(it))).into()
+}
+
+/// Runs a scenario, and returns the value of [`Probe::Progress`].
+pub(super) fn progress(scenario: &Scenario, seed: u64) -> f64 {
+    let reached = milestones(scenario, seed);
+    let [committed, injected, has_leader] = [1, 2, 4].map(|index| reached[index]);
+    committed * (1.0 + injected + has_leader)
 }
 
 fn actions(scenario: &Scenario) -> impl Iterator<Item = &Action> {

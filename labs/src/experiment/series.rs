@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use super::critical_path::LatencyBreakdown;
 use super::idle_cluster::{crash_leader, watch_leader};
-use super::metric::Metric;
-use super::no_measurement::milestones;
+use super::metric::{Metric, success_share};
+use super::no_measurement::{milestones, progress};
 use super::outage::{ElectionEnd, first_election, heartbeat_phase};
 use super::statistics::Sample;
 
@@ -25,6 +25,11 @@ pub enum Probe {
     CriticalPath,
     /// The milestones that explain a [`NoMeasurement`](super::no_measurement::NoMeasurement).
     Milestones,
+    /// A score from 0 to 3 for how far a run got. It is 0 if nothing was committed. Otherwise,
+    /// injecting a fault and ending with a leader each add a point.
+    Progress,
+    /// The share of requests that succeeded, among those that had enough time to.
+    SuccessShare,
     /// The failover time after [`crash_leader`], in milliseconds. It is infinite if the run ends
     /// first, or if there never was a leader to crash.
     LeaderCrash,
@@ -48,6 +53,8 @@ impl Probe {
             Probe::Metric(metric) => metric.measure(scenario, seed),
             Probe::CriticalPath => LatencyBreakdown::measure(scenario, seed).to_values(),
             Probe::Milestones => milestones(scenario, seed),
+            Probe::Progress => vec![progress(scenario, seed)],
+            Probe::SuccessShare => success_share(scenario, seed).into_iter().collect(),
             Probe::LeaderCrash => {
                 let failover_us = crash_leader(scenario, seed).and_then(|crash| crash.failover_us);
                 vec![failover_us.map_or(f64::INFINITY, |us| us as f64 / 1_000.0)]
@@ -74,7 +81,12 @@ impl Probe {
     /// finish at about the same time.
     pub(super) fn max_batch_size(self) -> usize {
         match self {
-            Probe::Metric(_) | Probe::CriticalPath | Probe::Milestones | Probe::HealthyLeader => 5,
+            Probe::Metric(_)
+            | Probe::CriticalPath
+            | Probe::Milestones
+            | Probe::Progress
+            | Probe::SuccessShare
+            | Probe::HealthyLeader => 5,
             Probe::FirstElection { .. } | Probe::LeaderCrash => 20,
         }
     }

@@ -38,6 +38,8 @@ pub fn bottleneck(bottleneck: &Bottleneck) -> String {
         DelaySource::Disks => t!("performance-limits-disks", percent),
         DelaySource::StateMachine => t!("performance-limits-state-machine", percent),
         DelaySource::Stalls => t!("performance-limits-turn", percent),
+        DelaySource::Polling => t!("performance-limits-polling", percent),
+        DelaySource::Unknown => t!("performance-limits-unknown", percent),
         DelaySource::Timer => t!("performance-limits-timer", percent),
         DelaySource::Idle => t!("performance-limits-pauses", percent),
     }

@@ -112,15 +112,17 @@ impl Experiment for LoadTest {
     type Report = LoadReport;
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<LoadReport> {
-        let series = |rate| Series {
+        let latency = Probe::Metric(Metric::Latency);
+        let series = |rate, probe| Series {
             scenario: self.scenario_at(rate),
-            probe: Probe::Metric(Metric::Latency),
+            probe,
             seeds: self.seeds.clone(),
         };
         let seconds = self.scenario.until.0 as f64 / 1e6;
-        let mut report = find_saturation(seconds, |rate| trials.sample(series(rate)));
+        let mut report = find_saturation(seconds, |rate, probe| trials.sample(series(rate, probe)));
         let lowest = &report.levels.first()?.latency_ms;
-        report.failure = NoMeasurement::find(&series(MIN_RATE), Metric::Latency, lowest, trials)?;
+        report.failure =
+            NoMeasurement::find(&series(MIN_RATE, latency), Metric::Latency, lowest, trials)?;
         report.omitted_clients = self.scenario.cluster.clients.len().saturating_sub(1);
         let saturated = report.levels.iter().find(|level| !level.is_sustained());
         let rate = saturated.or(report.levels.last())?.rate;
@@ -134,19 +136,25 @@ impl Experiment for LoadTest {
     }
 }
 
-/// Runs the search until it ends or until `latency_at` has no result for a rate yet.
+/// Runs the search until it ends or until `sample_at` has no result for a rate yet.
 fn find_saturation(
     run_seconds: f64,
-    mut latency_at: impl FnMut(u64) -> Option<Sample>,
+    mut sample_at: impl FnMut(u64, Probe) -> Option<Sample>,
 ) -> LoadReport {
     let mut levels: Vec<LoadLevel> = Vec::new();
     while let Some(rate) = next_rate(&levels)
-        && let Some(latency_ms) = latency_at(rate)
+        && let Some(latency_ms) = sample_at(rate, Probe::Metric(Metric::Latency))
     {
         let unloaded_ms = levels
             .first()
             .map_or(&latency_ms, |first| &first.latency_ms);
-        let saturation = saturation(rate, &latency_ms, unloaded_ms.quantile(0.5), run_seconds);
+        let mut saturation = saturation(rate, &latency_ms, unloaded_ms.quantile(0.5), run_seconds);
+        if saturation.is_none() && may_hide_backlog(rate, &latency_ms, run_seconds) {
+            let Some(shares) = sample_at(rate, Probe::SuccessShare) else {
+                break;
+            };
+            saturation = (shares.mean() < MIN_SUCCESS_SHARE).then_some(Saturation::Throughput);
+        }
         let index = levels.partition_point(|level| level.rate < rate);
         levels.insert(
             index,
@@ -184,6 +192,14 @@ fn saturation(
     } else {
         (median_ms > SATURATION_FACTOR * unloaded_ms).then_some(Saturation::Latency)
     }
+}
+
+/// Returns whether the allowances in [`saturation`] could hide a growing backlog, as they can in
+/// short runs. The requests that were really sent must then be counted.
+fn may_hide_backlog(rate: u64, latency_ms: &Sample, run_seconds: f64) -> bool {
+    let offered = rate as f64 * run_seconds * latency_ms.run_count() as f64;
+    let succeeded = latency_ms.values().partition_point(|ms| ms.is_finite()) as f64;
+    succeeded < MIN_SUCCESS_SHARE * offered + 2.0 * offered.sqrt()
 }
 
 /// Returns the rate to test after `levels`, or `None` if the search has ended.
@@ -292,7 +308,10 @@ mod tests {
     use super::*;
 
     fn saturating_above(limit: u64) -> LoadReport {
-        find_saturation(1.0, |rate| {
+        find_saturation(1.0, |rate, probe| {
+            if probe == Probe::SuccessShare {
+                return Some(Sample::new([1.0]));
+            }
             let ms = if rate > limit { 1_000.0 } else { 20.0 };
             Some(Sample::from_runs([vec![ms; rate as usize]]))
         })
@@ -301,7 +320,11 @@ mod tests {
     #[test]
     fn a_rate_is_not_sustained_if_requests_are_shed() {
         let completing_at_most = |limit: u64| {
-            find_saturation(10.0, |rate| {
+            find_saturation(10.0, |rate, probe| {
+                // The client sends no more requests than the cluster takes.
+                if probe == Probe::SuccessShare {
+                    return Some(Sample::new([1.0]));
+                }
                 Some(Sample::from_runs([vec![
                     20.0;
                     10 * rate.min(limit) as usize
@@ -312,6 +335,25 @@ mod tests {
         assert!((500..600).contains(&report.max_sustained_rate().unwrap()));
         assert_eq!(report.saturation(), Some(Saturation::Throughput));
         assert_eq!(completing_at_most(5).max_sustained_rate(), None);
+    }
+
+    #[test]
+    fn short_runs_do_not_hide_a_growing_backlog() {
+        for (apply_ms, ceiling) in [(200, 5), (150, 6), (90, 11), (50, 20), (20, 50)] {
+            let text = format!("servers 3\nuntil 2s\noption apply {apply_ms}ms\n");
+            let test = LoadTest {
+                scenario: Arc::new(Scenario::parse(&text).unwrap()),
+                seeds: 0..2,
+                finds_bottleneck: false,
+            };
+            let report = experiment::report_of::<LoadTest>(test).unwrap();
+            let rate = report.max_sustained_rate().unwrap_or(0);
+            assert!(rate <= ceiling * 11 / 10, "{rate} with {text}");
+            assert!(
+                ceiling < 2 * MIN_RATE || rate >= ceiling / 2,
+                "{rate} with {text}"
+            );
+        }
     }
 
     #[test]

@@ -4,6 +4,9 @@
 //! The search is a coordinate descent. It tries the values of one parameter at a time, keeps each
 //! change that is a significant improvement, and repeats until a round changes nothing. The best
 //! of many attempts may just have been lucky, so it must then beat the baseline on fresh seeds too.
+//!
+//! A cluster that does nothing has no elections and sends no messages, so a change is not kept if
+//! the runs make less progress with it.
 
 use std::ops::Range;
 
@@ -12,7 +15,7 @@ use super::{format_change, labels, samples_to_csv};
 use crate::experiment::charts::{Chart, ChartSize};
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
-use crate::experiment::statistics::{MIN_RUNS, Ratio, Sample};
+use crate::experiment::statistics::{MIN_RUNS, Ratio, Sample, Statistic};
 use crate::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter};
 use crate::experiment::{Experiment, ExperimentReport, LabSummary, Probe, Series, TrialSource};
 use crate::t;
@@ -71,6 +74,11 @@ pub struct TuningAttempt {
     /// The ratio of the result to the best result before this attempt, or `None` if the line
     /// conflicts with the changes that were kept.
     pub ratio: Option<Ratio>,
+    /// The lines that gave the best result before this attempt. The baseline has none.
+    pub compared_with: Vec<String>,
+    /// Whether the metric improved, but the runs committed nothing, or more of them missed their
+    /// faults or ended without a leader.
+    pub loses_progress: bool,
     /// Whether the change was kept.
     pub is_kept: bool,
 }
@@ -126,11 +134,11 @@ impl Experiment for Tuning {
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<TuningReport> {
         let metric = self.metric;
-        let (attempts, lines) = descend(metric, &self.parameters, |lines| {
+        let (attempts, lines) = descend(metric, &self.parameters, |lines, probe| {
             let Some(series) = self.series(lines, &self.seeds) else {
                 return Measurement::Invalid;
             };
-            let sample = trials.sample(series);
+            let sample = trials.sample(Series { probe, ..series });
             sample.map_or(Measurement::Pending, Measurement::Finished)
         })?;
         let series = self.series(&[], &self.seeds)?;
@@ -166,9 +174,9 @@ impl Experiment for Tuning {
 fn descend(
     metric: Metric,
     parameters: &[SweepParameter],
-    mut measure: impl FnMut(&[String]) -> Measurement,
+    mut measure: impl FnMut(&[String], Probe) -> Measurement,
 ) -> Option<(Vec<TuningAttempt>, Vec<String>)> {
-    let Measurement::Finished(mut best) = measure(&[]) else {
+    let Measurement::Finished(mut best) = measure(&[], Probe::Metric(metric)) else {
         return None;
     };
     let mut kept: Vec<Option<String>> = vec![None; parameters.len()];
@@ -183,8 +191,8 @@ fn descend(
                 if visited.contains(&lines) {
                     continue;
                 }
-                let measurement = measure(&lines);
-                visited.push(lines);
+                let measurement = measure(&lines, Probe::Metric(metric));
+                visited.push(lines.clone());
                 let sample = match measurement {
                     Measurement::Finished(sample) => Some(sample),
                     Measurement::Invalid => None,
@@ -193,13 +201,20 @@ fn descend(
                 let ratio = sample
                     .as_ref()
                     .map(|it| it.ratio_to(&best, metric.statistic()));
-                let is_kept = ratio.is_some_and(|ratio| is_improvement(metric, &ratio));
+                let is_better = ratio.is_some_and(|ratio| is_improvement(metric, &ratio));
+                // Latency and throughput get worse by themselves if the cluster stops working.
+                let loses_progress =
+                    is_better && !metric.needs_requests() && loses_progress(&lines, &mut measure)?;
+                let is_kept = is_better && !loses_progress;
+                let compared_with = kept.iter().flatten().cloned().collect();
                 if let Some(sample) = sample.filter(|_| is_kept) {
                     (kept, best) = (candidate, sample);
                 }
                 attempts.push(TuningAttempt {
                     line,
                     ratio,
+                    compared_with,
+                    loses_progress,
                     is_kept,
                 });
             }
@@ -209,6 +224,23 @@ fn descend(
         }
     }
     Some((attempts, kept.into_iter().flatten().collect()))
+}
+
+/// Returns whether the runs with `lines` make no progress, or clearly less than the baseline's.
+/// Returns `None` while that is pending.
+fn loses_progress(
+    lines: &[String],
+    mut measure: impl FnMut(&[String], Probe) -> Measurement,
+) -> Option<bool> {
+    let [
+        Measurement::Finished(baseline),
+        Measurement::Finished(changed),
+    ] = [&[], lines].map(|lines| measure(lines, Probe::Progress))
+    else {
+        return None;
+    };
+    let ratio = changed.ratio_to(&baseline, Statistic::Mean);
+    Some(changed.mean() <= 0.0 || (ratio.is_significant() && ratio.value < 1.0 - MIN_IMPROVEMENT))
 }
 
 fn is_improvement(metric: Metric, ratio: &Ratio) -> bool {
@@ -238,8 +270,11 @@ impl TuningReport {
         let Some(ratio) = &attempt.ratio else {
             return t!("performance-conflicts").to_owned();
         };
+        if attempt.loses_progress {
+            return t!("performance-loses-progress").to_owned();
+        }
         let percent = format_change(ratio.value);
-        if ratio.value.is_nan() {
+        let change = if ratio.value.is_nan() {
             t!("performance-not-comparable").to_owned()
         } else if !ratio.is_significant() || percent == "0" {
             t!("performance-unclear").to_owned()
@@ -253,7 +288,15 @@ impl TuningReport {
             t!("performance-hardly", percent)
         } else {
             t!("performance-worse-by", percent)
+        };
+        if attempt.compared_with.is_empty() {
+            return change;
         }
+        t!(
+            "performance-compared-with",
+            change,
+            settings = attempt.compared_with.join("; ")
+        )
     }
 
     pub(super) fn summary(&self) -> LabSummary {
@@ -298,7 +341,7 @@ mod tests {
     fn only_significant_improvements_of_five_percent_are_kept() {
         let parameters =
             ["latency 3,2,1", "loss 1,2,no"].map(|it| SweepParameter::parse(it).unwrap());
-        let measure = |lines: &[String]| {
+        let measure = |lines: &[String], _| {
             let mut base = 100.0;
             for line in lines {
                 base += match line.as_str() {

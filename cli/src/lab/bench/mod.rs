@@ -18,6 +18,7 @@ use raftworks_labs::failover::presets::FailoverPreset;
 use raftworks_labs::failover::reproduction::ReproductionLab;
 use raftworks_labs::performance;
 use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
+use raftworks_sim::{Scenario, Setting};
 use serde_json::Value;
 
 use super::experiment_output::{
@@ -139,6 +140,22 @@ pub(super) fn reject_seed(
     Ok(())
 }
 
+/// Warns about per-server settings that take precedence over the cluster-wide ones in `overrides`.
+pub(super) fn warn_about_shadowing(scenario: &Scenario, overrides: impl Iterator<Item = String>) {
+    let lines = overrides.collect::<Vec<_>>().join(";");
+    for &(id, custom) in &scenario.cluster.options.overrides {
+        let setting = Setting::Override(id, custom).to_string();
+        // The setting's name follows `server N` there, and an optional `option` here.
+        let name = setting.split(' ').nth(2);
+        let has_name = |line: &str| line.split_whitespace().find(|it| *it != "option") == name;
+        if lines.split(';').any(has_name) {
+            crate::output::warning(&format!(
+                "\"{setting}\" takes precedence over the values that are compared"
+            ));
+        }
+    }
+}
+
 /// Returns the variants to measure, in output order.
 fn variants(file: &Path, arguments: &BenchArguments) -> Result<Vec<ScenarioVariant>, String> {
     let (scenario, text) = input::scenario_with_text(file)?;
@@ -147,6 +164,8 @@ fn variants(file: &Path, arguments: &BenchArguments) -> Result<Vec<ScenarioVaria
         "--sweep",
         arguments.swept.iter().flat_map(SweepParameter::lines),
     )?;
+    let swept = arguments.swept.iter().flat_map(SweepParameter::lines);
+    warn_about_shadowing(&scenario, swept.chain(arguments.compared.iter().cloned()));
     match arguments.swept.len() {
         0 => {
             let baseline = ScenarioVariant {
