@@ -47,7 +47,8 @@ pub struct MembershipStep {
     pub fault_tolerance: usize,
     /// The fault tolerance before the step.
     pub fault_tolerance_before: usize,
-    /// Availability, from 0 to 1, if the cluster remained in this configuration.
+    /// Availability, from 0 to 1, if the cluster remained in this configuration and the servers
+    /// that are down stayed down.
     pub availability: f64,
     /// A reason not to remain in this configuration, if there is one.
     pub warning: Option<StepWarning>,
@@ -215,13 +216,20 @@ impl Planner {
         } else {
             (is_even && fault_tolerance == before).then_some(StepWarning::Even)
         };
+        let down_probability = |id| {
+            if self.state.is_down(id) {
+                1.0
+            } else {
+                self.failure_probability
+            }
+        };
         self.steps.push(MembershipStep {
             change,
             is_joint: next.is_joint(),
             voters,
             fault_tolerance,
             fault_tolerance_before: before,
-            availability: quorums.availability(|_| self.failure_probability, &[]),
+            availability: quorums.availability(down_probability, &[]),
             warning,
         });
         Ok(())

@@ -4,14 +4,21 @@
 //! sites, the latency depends on where the leader is.
 
 use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{Configuration, Host, Index, ServerId, World};
+use raftworks_sim::world::settings::DistributionShape;
+use raftworks_sim::{Backoff, Configuration, DelayDistribution, Host, Index, ServerId, World};
 
 use crate::experiment::statistics::median_delay_us;
 
+/// The simulated size of a heartbeat or an acknowledgement.
+const EMPTY_MESSAGE_BYTES: u64 = 40;
+/// The approximate simulated size of a message with one small write.
+const APPEND_BYTES: u64 = 80;
+
 /// Returns each suitable leader with its estimated commit latency in microseconds, fastest first.
 ///
-/// The estimate uses median link and disk latencies. Apart from the current leader, a server is
-/// suitable only if it would win the election that a leadership transfer starts.
+/// The estimate uses median link, disk and poll delays, and the time to transmit a small write.
+/// Apart from the current leader, a server is suitable only if it would win the election that a
+/// leadership transfer starts.
 pub fn rank_leaders(world: &World, configuration: &Configuration) -> Vec<(ServerId, u64)> {
     let estimate = |host: &Host| {
         let id = host.id();
@@ -50,10 +57,29 @@ fn could_take_over(world: &World, configuration: &Configuration, host: &Host) ->
         });
         analysis.obstacle(id, voter, Contribution::Vote).is_none()
             && !is_behind
+            && !is_vote_always_late(world, host, voter)
             && !(outranks && leader.is_some())
     };
     let is_replica = |leader: &Host| ack_latency_us(world, leader.id(), id).is_some();
     may_lead && leader.is_none_or(is_replica) && configuration.is_quorum(grants)
+}
+
+/// Returns whether `candidate` is certain to start another election before it has `voter`'s vote.
+fn is_vote_always_late(world: &World, candidate: &Host, voter: ServerId) -> bool {
+    let (id, config) = (candidate.id(), candidate.node().config());
+    let shortest_us = |delay: DelayDistribution| match delay.shape {
+        DistributionShape::Uniform => delay.min_us,
+        DistributionShape::LogNormal => 0,
+    };
+    let one_way_us = |from, to| {
+        let link = world.link(from, to).map(|link| link.settings);
+        link.map_or(0, |it| shortest_us(it.latency).saturating_sub(it.jitter_us))
+    };
+    voter != id
+        && config.backoff == Backoff::Redraw
+        && !config.pre_vote
+        && candidate.clock().rate_permille() >= 1_000
+        && one_way_us(id, voter) + one_way_us(voter, id) > config.election_timeout_max_us
 }
 
 /// Returns the time from the leader receiving a write until it knows that `server` has stored it,
@@ -61,21 +87,34 @@ fn could_take_over(world: &World, configuration: &Configuration, host: &Host) ->
 fn ack_latency_us(world: &World, leader: ServerId, server: ServerId) -> Option<u64> {
     let obstacle = QuorumAnalysis::new(world).obstacle(leader, server, Contribution::Store);
     let host = world.host(server).filter(|_| obstacle.is_none())?;
-    let disk_us =
-        |host: &Host| median_delay_us(host.disk().latency().unwrap_or(world.settings().disk));
+    // Each write and each message waits for a poll.
+    let poll_us = world.settings().options.poll_delay_us / 2;
+    let disk_us = |host: &Host| {
+        poll_us + median_delay_us(host.disk().latency().unwrap_or(world.settings().disk))
+    };
+    let leader_host = world.host(leader)?;
+    let heartbeat_us = leader_host.node().config().heartbeat_interval_us;
     let protection_us = world.settings().options.protection.cost_us();
-    let one_way_us = |from, to| {
-        let latency = world.link(from, to)?.settings.latency;
-        Some(median_delay_us(latency) + protection_us + world.host(to)?.slow_us())
+    let one_way_us = |from, to, bytes: u64| {
+        let link = world.link(from, to)?.settings;
+        let transmit_us = |bytes: u64| (bytes * 1_000_000).checked_div(link.bandwidth).unwrap_or(0);
+        // If heartbeats alone exceed the bandwidth, the queue grows without bound.
+        if transmit_us(EMPTY_MESSAGE_BYTES) > heartbeat_us {
+            return None;
+        }
+        let straggler_us =
+            u64::from(link.straggler_ppm > 500_000) * median_delay_us(link.straggler);
+        let network_us = transmit_us(bytes) + median_delay_us(link.latency) + straggler_us;
+        Some(poll_us + network_us + protection_us + world.host(to)?.slow_us())
     };
     if leader == server {
         return Some(disk_us(host));
     }
     // A witness is sent an entry only once the leader has stored it.
-    let leader_host = world.host(leader)?;
     let wait_us =
         u64::from(leader_host.node().configuration().is_witness(server)) * disk_us(leader_host);
-    Some(wait_us + one_way_us(leader, server)? + disk_us(host) + one_way_us(server, leader)?)
+    let append_us = one_way_us(leader, server, APPEND_BYTES)?;
+    Some(wait_us + append_us + disk_us(host) + one_way_us(server, leader, EMPTY_MESSAGE_BYTES)?)
 }
 
 #[cfg(test)]
@@ -115,6 +154,28 @@ mod tests {
         let mut left = left.map(|(id, latency)| (ServerId(id), latency));
         left.sort();
         assert_eq!(ranking(&world), left);
+    }
+
+    fn ranking_of(text: &str) -> Vec<(ServerId, u64)> {
+        ranking(crate::run_of(&["servers 3\n", text].concat(), 0).world())
+    }
+
+    #[test]
+    fn bandwidth_and_poll_delay_add_to_the_estimate() {
+        let ranking = ranking_of("latency 1ms\nlink 1 -> 2 3 bandwidth 2000\n");
+        assert!(
+            matches!(ranking[2], (ServerId(1), 40_000..55_000)),
+            "{ranking:?}"
+        );
+        assert!(ranking[1].1 < 4_000);
+        assert!(ranking_of("latency 1ms\noption poll-delay 30ms\n")[0].1 > 45_000);
+    }
+
+    #[test]
+    fn a_server_that_times_out_before_any_vote_arrives_is_not_ranked() {
+        assert_eq!(ranking_of("latency 200ms\n"), []);
+        let ranking = ranking_of("latency 1ms\nlink 1 <-> 2 3 latency 200ms\n");
+        assert!(matches!(ranking[..], [(ServerId(2), _), (ServerId(3), _)]));
     }
 
     /// The measured latency should equal the estimate plus the client's round trip of 4 ms.

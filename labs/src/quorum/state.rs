@@ -131,6 +131,11 @@ impl ClusterState {
         &self.cannot_lead
     }
 
+    /// Returns whether a server has crashed or is paused.
+    pub(super) fn is_down(&self, id: ServerId) -> bool {
+        self.down.contains(&id)
+    }
+
     /// Returns the leader, if one is running.
     pub(super) fn leader(&self) -> Option<ServerId> {
         self.leader.as_ref().map(|leader| leader.id)

@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_labs::quorum::placement::rank_leaders;
-use raftworks_sim::{Run, ServerId, Time, UpcomingEvent, UpcomingKind};
+use raftworks_labs::quorum::state::depends_on_chance;
+use raftworks_sim::{Action, Run, ServerId, Time, UpcomingEvent, UpcomingKind, World};
 use serde_json::{Value, json};
 
 use crate::input;
@@ -14,6 +15,8 @@ use crate::lab::table::{cell, cells, table};
 use crate::output::{SUCCESS, print, print_json, status, success_if, verdict, warning};
 
 const NO_LEADER: &str = "no server can both become leader and reach a commit quorum";
+/// The number of simulated events within which a leader must be elected.
+const ELECTION_EVENTS: u64 = 50_000;
 
 /// Arguments of `raftworks plan leader`.
 #[derive(Args)]
@@ -38,17 +41,28 @@ pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
         );
     }
     let configuration = raftworks_view::panels::members::effective_configuration(world);
-    let estimates = configuration.map_or(Vec::new(), |it| rank_leaders(world, it));
+    let mut estimates = configuration.map_or(Vec::new(), |it| rank_leaders(world, it));
+    let mut failure = NO_LEADER;
+    if !estimates.is_empty() && !elects_leader(world.clone()) {
+        estimates.clear();
+        failure = "no leader was elected in a simulation of this cluster";
+    }
+    if !estimates.is_empty() && depends_on_chance(world) {
+        warning("the estimate does not include lost messages, queueing or repeated elections");
+    }
+    if !estimates.is_empty() && !world.settings().clients.is_empty() {
+        warning("the estimate is for a single write; the scenario's clients are not simulated");
+    }
     if arguments.json {
         let record = |&(ServerId(id), latency_us): &(_, u64)| json!({ "leader": id, "commit_us": latency_us });
         print_json(&estimates.iter().map(record).collect::<Vec<Value>>())?;
         if estimates.is_empty() {
-            status(&format!("FAILED: {NO_LEADER}"));
+            status(&format!("FAILED: {failure}"));
         }
         return Ok(success_if(!estimates.is_empty()));
     }
     if estimates.is_empty() {
-        return verdict(false, NO_LEADER);
+        return verdict(false, failure);
     }
     let row = |(id, latency_us): &(_, u64)| {
         vec![format!("server {id}"), cell(*latency_us as f64 / 1_000.0)]
@@ -57,4 +71,14 @@ pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
     rows.extend(estimates.iter().map(row));
     print(&table(&rows))?;
     Ok(SUCCESS)
+}
+
+/// Returns whether the cluster elects a leader when the rest of its scenario is dropped.
+fn elects_leader(mut world: World) -> bool {
+    world.act(Time(0), Action::TakeOver);
+    while world.leader().is_none()
+        && world.events() < ELECTION_EVENTS
+        && world.next_event_by(Time(u64::MAX)).is_some()
+    {}
+    world.leader().is_some()
 }

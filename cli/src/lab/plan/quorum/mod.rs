@@ -17,6 +17,9 @@ use serde::Serialize;
 use crate::check::counted;
 use crate::lab::{conclude, format_set, join, parse_probability, raw_ids};
 
+/// The number of sets that the text output lists on one line.
+const MAX_LISTED_SETS: usize = 20;
+
 /// Arguments of `raftworks plan quorum`.
 #[derive(Args)]
 pub(crate) struct QuorumArguments {
@@ -144,6 +147,15 @@ impl QuorumArguments {
     fn down(&self) -> &[ServerId] {
         self.down.as_ref().map_or(&[], |down| &down.0)
     }
+
+    /// Returns the fraction of the time that a server is down.
+    fn down_probability(&self, id: ServerId) -> f64 {
+        if self.down().contains(&id) {
+            1.0
+        } else {
+            self.failure_probability
+        }
+    }
 }
 
 pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
@@ -223,7 +235,7 @@ fn analyze(arguments: &QuorumArguments) -> Result<QuorumReport, String> {
         best_case_fault_tolerance: quorums.best_case_fault_tolerance(),
         minimal_quorums: numbers(quorums.minimal_quorums()),
         minimal_blocking_sets: numbers(quorums.minimal_blocking_sets()),
-        availability: quorums.availability(|_| arguments.failure_probability, &sites),
+        availability: quorums.availability(|id| arguments.down_probability(id), &sites),
         down: arguments.failure_probability,
         remaining_fault_tolerance: down.map(|down| quorums.remaining_fault_tolerance(down)),
         survives_site_failure: sites
@@ -254,7 +266,7 @@ fn availability_with_extra_voter(
     let newest = voters.iter().max().filter(|_| is_plain)?;
     voters.push(ServerId(newest.0.checked_add(1)?));
     let quorums = QuorumSystem::of(&Members::new(voters).ok()?.into()).ok()?;
-    Some(quorums.availability(|_| arguments.failure_probability, sites))
+    Some(quorums.availability(|id| arguments.down_probability(id), sites))
 }
 
 /// Returns every voter's weight.
@@ -303,17 +315,27 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
 fn format_availability(availability: f64) -> String {
     let percent = availability * 100.0;
     let is_enough = |digits: &i32| 100.0 - percent >= 0.1_f64.powi(*digits);
-    let digits = (4..=10).find(is_enough).unwrap_or(10) as usize;
-    format!("{percent:.digits$}%")
+    match (4..=10).find(is_enough) {
+        Some(digits) => format!("{percent:.*}%", digits as usize),
+        None => ">99.9999999999%".to_owned(),
+    }
 }
 
 fn text(report: &QuorumReport, down: &[ServerId]) -> String {
+    let is_any_down = !down.is_empty();
     let down = format_set(&raw_ids(down));
+    let condition = if is_any_down {
+        format!("with {down} down, if each other server")
+    } else {
+        "if each server".to_owned()
+    };
     let sets = |sets: &[Vec<u64>]| {
-        join(
-            &sets.iter().map(|it| format_set(it)).collect::<Vec<_>>(),
-            " ",
-        )
+        let listed = sets.iter().take(MAX_LISTED_SETS).map(|it| format_set(it));
+        let listed = listed.collect::<Vec<_>>().join(" ");
+        match sets.len().saturating_sub(MAX_LISTED_SETS) {
+            0 => listed,
+            more => format!("{listed} and {more} more (--json lists all)"),
+        }
     };
     let downtime =
         |availability: f64| labels::format_duration((1.0 - availability) * SECONDS_PER_YEAR);
@@ -344,7 +366,7 @@ fn text(report: &QuorumReport, down: &[ServerId]) -> String {
         ));
     }
     lines.push(format!(
-        "Availability: {} if each server is down {}% of the time",
+        "Availability: {} {condition} is down {}% of the time",
         format_availability(report.availability),
         // Rounded, because 0.07 * 100.0 is 7.000000000000001.
         (report.down * 1e12).round() / 1e10
