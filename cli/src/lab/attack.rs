@@ -14,7 +14,7 @@ use raftworks_labs::security::view::{
     AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, THREATS, Threat, describe_claim,
     describe_not_applicable, run_attack, run_with_crypto, score_alerts, view, with_protection,
 };
-use raftworks_sim::scenario::Directive;
+use raftworks_sim::scenario::{Directive, DisplayMicros};
 use raftworks_sim::{Action, PROTECTIONS, Property, Protection, Run, Scenario, Setting};
 use raftworks_view::describe;
 use serde_json::{Value, json};
@@ -294,17 +294,7 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
         let view = row
             .threat
             .and_then(|threat| view(threat, *level, &row.results));
-        let reason = view
-            .map(|it| it.reason)
-            .or_else(|| skip_reason(row, *level));
-        let reason = match (reason, result.violated) {
-            (Some(reason), _) => reason,
-            (None, Some(property)) => format!("{} is violated.", property.name()),
-            (None, None) => match result.rejected.iter().sum::<u64>() {
-                0 => String::new(),
-                rejected => format!("{} rejected.", counted(rejected as usize, "message")),
-            },
-        };
+        let reason = view.map_or_else(|| describe_evidence(result), |it| it.reason);
         let (level, outcome) = (
             security::labels::protection_name(*level),
             security::labels::outcome_name(result.outcome),
@@ -312,6 +302,28 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
         lines.push(cells([level, outcome, reason.as_str()]));
     }
     format!("{out}\n{}", table(&lines))
+}
+
+/// Describes the observation behind the outcome of a custom attack.
+fn describe_evidence(result: &AttackResult) -> String {
+    let limit = DisplayMicros(security::LEADERLESS_LIMIT_US);
+    let rejected = result.rejected.iter().sum::<u64>() as usize;
+    match (result.outcome, result.violated) {
+        (AttackOutcome::NotApplicable(reason), _) => describe_not_applicable(reason),
+        (_, Some(property)) => format!("{} is violated.", property.name()),
+        (AttackOutcome::NoLeader, _) => format!("No leader could commit for {limit}."),
+        (AttackOutcome::Read, _) => {
+            format!(
+                "The attacker read {}.",
+                counted(result.commands_read as usize, "command")
+            )
+        }
+        _ if rejected > 0 => format!("{} rejected.", counted(rejected, "message")),
+        (AttackOutcome::Stopped, _) => {
+            "The commands were encrypted, or a membership change was refused.".to_owned()
+        }
+        _ => format!("No property was violated, and no outage lasted {limit}."),
+    }
 }
 
 fn as_json(row: &AttackRow, protection: Protection, is_own_cluster: bool) -> Value {

@@ -72,6 +72,11 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
     {
         warning("the scenario's expectations are not checked");
     }
+    if custom.as_ref().is_some_and(has_spare_servers) {
+        warning(
+            "servers that are not Raft members are CRDT replicas too, and can relay updates across a partition",
+        );
+    }
     let seed = arguments.seed.or(cluster.as_ref().map(|it| it.seed));
     let cluster = cluster.map(|it| World::new(Arc::new(it), 1));
     let mut exit_code = SUCCESS;
@@ -122,6 +127,12 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
         }
     }
     Ok(exit_code)
+}
+
+fn has_spare_servers(scenario: &Scenario) -> bool {
+    let members = scenario.cluster.members.as_ref();
+    members
+        .is_some_and(|it| ((it.voters.len() + it.learners.len()) as u64) < scenario.cluster.servers)
 }
 
 /// Names the parts of a `--cluster` file that the built-in workload replaces or leaves out.

@@ -19,7 +19,7 @@ use crate::experiment::outage::run_to_end;
 
 /// Time without a leader after which a scripted attack counts as a denial of service. A normal
 /// election takes about a third of this.
-pub(super) const LEADERLESS_LIMIT_US: u64 = 2_000_000;
+pub const LEADERLESS_LIMIT_US: u64 = 2_000_000;
 
 /// Time after the start of an attack at which a cluster that is still available is considered to
 /// have withstood it.

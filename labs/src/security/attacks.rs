@@ -35,7 +35,7 @@ macro_rules! threats {
                 match self { $(Threat::$Threat => $name,)* }
             }
 
-            /// Returns the kind of attacker that carries out the attack.
+            /// Returns the kind of attacker that performs the attack.
             pub const fn attacker(self) -> Attacker {
                 match self { $(Threat::$Threat => Attacker::$attacker,)* }
             }

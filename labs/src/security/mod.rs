@@ -28,8 +28,9 @@ use std::sync::Arc;
 
 pub use adapt_attack::AdaptedAttack;
 pub use alerts::{ALERTS, Alert, AlertScore, score_alerts};
-use attack_outcome::LEADERLESS_LIMIT_US;
-pub use attack_outcome::{AttackOutcome, AttackResult, NotApplicable, run_attack};
+pub use attack_outcome::{
+    AttackOutcome, AttackResult, LEADERLESS_LIMIT_US, NotApplicable, run_attack,
+};
 pub use attacks::{Attacker, THREATS, Threat, with_protection};
 pub use crypto_verifier::CryptoVerifier;
 pub use cryptography::Keyring;

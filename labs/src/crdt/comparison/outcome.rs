@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::check::history::LinearizabilityResult;
-use raftworks_sim::{Digest, ServerId, Time, World};
+use raftworks_sim::{Digest, Host, Selector, ServerId, Time, World};
 
 use super::example_apps::{AppData, DisplayValue, ExampleApp};
 use super::linearizability::{AppCall, is_linearizable};
@@ -256,10 +256,22 @@ fn undone_removals(requests: &[RequestRecord], actual: &AppData, serial: &AppDat
     last.into_values().collect()
 }
 
-/// Returns the connected components of the network. Two servers are adjacent if neither direction
-/// of their link is cut.
-pub(super) fn connected_components(world: &World) -> Vec<Vec<ServerId>> {
-    let mut unvisited: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
+/// Returns the sides of the current partition, or a single side if there is none. A server outside
+/// the configuration does not connect Raft's members, even if it reaches all of them.
+pub(super) fn partition_sides(world: &World) -> Vec<Vec<ServerId>> {
+    let all = connected_components(world, world.hosts().iter().map(Host::id).collect());
+    let members = [Selector::Voters, Selector::Learners].map(|it| world.resolve(&it));
+    let members = connected_components(world, members.concat());
+    if members.len() > all.len() {
+        members
+    } else {
+        all
+    }
+}
+
+/// Returns the connected components of the network between some servers. Two servers are adjacent
+/// if neither direction of their link is cut.
+fn connected_components(world: &World, mut unvisited: Vec<ServerId>) -> Vec<Vec<ServerId>> {
     let mut components = Vec::new();
     let connected = |a: ServerId, b: ServerId| {
         let is_open = |from, to| world.link(from, to).is_some_and(|link| !link.cut);

@@ -14,7 +14,7 @@ use raftworks_sim::{
 use serde::Serialize;
 
 use super::example_apps::{AppData, AppRequest, ExampleApp};
-use super::outcome::{CrdtComparison, FinalState, PartitionPeriod, connected_components};
+use super::outcome::{CrdtComparison, FinalState, PartitionPeriod, partition_sides};
 use super::replicas::{CrdtSystem, running_servers};
 use super::{Execution, RequestRecord, SystemHistory};
 use crate::crdt::types::sync::{DeltaSync, FullStateSync, MerkleSync, OperationSync, SyncProtocol};
@@ -209,7 +209,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
 
     /// Records the start or the healing of the first partition.
     fn track_partition(&mut self, now: Time) {
-        let sides = connected_components(self.run.world());
+        let sides = partition_sides(self.run.world());
         match &mut self.partition {
             None if sides.len() > 1 => {
                 self.partition = Some(PartitionPeriod {

@@ -144,7 +144,7 @@ pub(super) fn delay_heartbeats(it: &mut Recorder) -> Progress {
 }
 
 pub(super) fn flood(it: &mut Recorder) -> Progress {
-    // A link holds only so many messages, so use all of them.
+    // Each link has a limited capacity, so use all links.
     let hosts = it.world.hosts().iter();
     flood_from(it, &hosts.map(Host::id).collect::<Vec<_>>())
 }

@@ -1,4 +1,4 @@
-//! Carries out one of the security lab's attacks on the user's own simulated cluster.
+//! Runs one of the security lab's attacks on the user's own simulated cluster.
 //!
 //! The built-in scenarios assume the default latencies, timeouts and quorums. On any other cluster,
 //! a forged vote would come too late or go to a server that cannot campaign. So the attacker here
@@ -26,7 +26,7 @@ const ATTEMPTS: u64 = 8;
 /// An attack on the user's cluster.
 #[derive(Clone, Debug)]
 pub struct AdaptedAttack {
-    /// A scenario that replays the user's run and then carries out the attack.
+    /// A scenario that replays the user's run and then performs the attack.
     pub scenario: Arc<Scenario>,
     /// The result of running `scenario`.
     pub result: AttackResult,
