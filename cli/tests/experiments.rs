@@ -175,3 +175,120 @@ fn the_book_compares_the_prediction_with_measured_etcd_failovers() {
         assert!(book.contains(&row), "the book has no row {row}");
     }
 }
+
+/// Writes a scenario whose lines are separated by semicolons.
+fn inline(text: &str) -> String {
+    file("inline.raft", text.replace("; ", "\n").as_bytes())
+}
+
+#[test]
+fn plan_timeouts_accounts_for_per_server_timers() {
+    let path = inline(
+        "servers 3; latency 1ms; server 1 heartbeat 60ms; server 2 election-timeout 2s..3s; \
+         server 3 election-timeout 2s..3s; at 0s disk all takes 1ms; at 1s crash 1",
+    );
+    let output = raftworks(&["plan", "timeouts", &path]);
+    for part in [
+        "a heartbeat every 50ms..60ms",
+        "precedence: server 2 election-timeout 2s..3s; server 3 election-timeout 2s..3s.",
+        "includes these per-server settings: server 1 heartbeat 60ms.",
+    ] {
+        assert!(stdout(&output).contains(part), "{}", stdout(&output));
+    }
+    assert!(stderr(&output).contains("faults are not simulated"));
+}
+
+#[test]
+fn tune_rejects_settings_that_stop_the_cluster() {
+    let path = inline("servers 3; until 3s; when leader after 1s crash leader");
+    let setting = "election-timeout 5s..10s,1s..2s";
+    let result = json(&[
+        "tune",
+        &path,
+        "--seeds",
+        "0..20",
+        "--metric",
+        "elections",
+        "--try",
+        setting,
+        "--json",
+    ]);
+    assert_eq!(result["best"], json!([]));
+    for attempt in result["tried"].as_array().unwrap() {
+        assert_eq!(attempt["loses_progress"], true);
+        assert!(attempt["ratio"].as_f64().unwrap() < 1.0);
+    }
+}
+
+#[test]
+fn plan_leader_fails_if_no_leader_is_elected() {
+    for text in ["servers 3; latency 200ms", "servers 3; disk 2s"] {
+        let verdict = failure(&["plan", "leader", &inline(text)]);
+        assert!(verdict.contains("leader"), "{verdict}");
+    }
+    let lossy = raftworks(&["plan", "leader", &inline("servers 3; loss 20%")]);
+    assert!(lossy.status.success() && stderr(&lossy).contains("lost messages"));
+}
+
+#[test]
+fn availability_counts_the_servers_that_are_down_and_is_never_rounded_to_certainty() {
+    for (arguments, expected) in [
+        ("1..3 --down 3", "98.0100% with {3} down"),
+        ("1..3 --down 2,3", "Availability: 0.0000%"),
+        ("1..3 --to 1,2,4 --down 3", "98.0100%"),
+        ("1..9 --failure-probability 0.0001", ">99.9999999999%"),
+        ("1..9", "and 106 more"),
+    ] {
+        let command = format!("plan quorum --voters {arguments}");
+        let output = stdout(&raftworks(&command.split(' ').collect::<Vec<_>>()));
+        assert!(output.contains(expected), "{output}");
+    }
+}
+
+#[test]
+fn a_spare_server_does_not_hide_a_partition() {
+    let path = inline(
+        "servers 4; until 4s; members 1 2 3; client near 1 every 400ms; \
+         client near 2 every 400ms; at 1s partition 1 | 2 3; at 2s heal",
+    );
+    let output = raftworks(&["crdt", "seats", "--scenario", &path]);
+    for row in ["partition {1} ", "partition {2, 3} ", "Catch-up"] {
+        assert!(stdout(&output).contains(row), "{}", stdout(&output));
+    }
+    assert!(stderr(&output).contains("relay updates"));
+}
+
+#[test]
+fn every_outcome_of_a_custom_attack_has_a_reason() {
+    for (steps, reason) in [
+        ("at 1s crash 2 3", "No leader could commit for 2s."),
+        ("at 1s tap all -> all; at 2s write x=1", "The attacker read"),
+        ("at 1s tap all -> all; at 2s write x=1", "were encrypted"),
+        ("at 1s cut 3 -> all", "no outage lasted 2s"),
+    ] {
+        let path = inline(&format!("servers 3; until 4s; at 10ms timeout 1; {steps}"));
+        let output = stdout(&raftworks(&["attack", "--scenario", &path]));
+        assert!(output.contains(reason), "{output}");
+    }
+}
+
+#[test]
+fn comparisons_warn_about_per_server_settings_that_take_precedence() {
+    let path = inline("servers 3; until 1s; server 2 heartbeat 20ms; server 3 pre-vote on");
+    for (command, option) in [("bench", "--sweep"), ("tune", "--try")] {
+        let output = raftworks(&[
+            command,
+            &path,
+            "--seeds",
+            "0..1",
+            option,
+            "heartbeat 9ms,30ms",
+        ]);
+        let warnings = stderr(&output);
+        assert!(
+            warnings.contains("\"server 2 heartbeat 20ms\" takes precedence"),
+            "{warnings}"
+        );
+        assert!(!warnings.contains("pre-vote"), "{warnings}");
+    }
+}

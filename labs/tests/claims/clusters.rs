@@ -32,7 +32,24 @@ pub(crate) fn random_cluster_text(seed: u64) -> String {
     for _ in 0..rng.pick(&[0, 0, 1, 1, 2]) {
         lines.push(client(rng, servers, timeout_us));
     }
+    lines.extend(delays(rng, servers, timeout_us));
     lines.join("\n") + "\n"
+}
+
+/// Chooses per-server heartbeats, poll delays and bandwidths for some clusters.
+fn delays(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
+    let (server, heartbeat_us) = (rng.between(1, servers), timeout_us / rng.pick(&[2, 8]));
+    let poll_us = timeout_us / rng.pick(&[20, 100]);
+    // A heartbeat takes 1% of the election timeout to transmit.
+    let bandwidth = 4_000_000_000 / timeout_us;
+    rng.some_of([
+        (20, format!("server {server} heartbeat {heartbeat_us}us")),
+        (10, format!("option poll-delay {poll_us}us")),
+        (
+            if servers > 1 { 10 } else { 0 },
+            format!("link 1 -> all bandwidth {bandwidth}"),
+        ),
+    ])
 }
 
 /// A `SplitMix64` generator.

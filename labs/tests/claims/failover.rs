@@ -37,7 +37,11 @@ impl Oracle<'_> {
     fn failovers_ms(&self) -> Vec<f64> {
         let failover_ms = |seed| {
             let mut world = self.settled(seed)?;
-            let heartbeat_us = world.settings().heartbeat_us;
+            let heartbeat_us = world
+                .host(world.leader()?)?
+                .node()
+                .config()
+                .heartbeat_interval_us;
             let delay_us = longest_timeout_us(&world) + Rng(seed).between(0, heartbeat_us);
             let crash = world.now().after_us(delay_us);
             while world.next_event_by(crash).is_some() {}
@@ -174,6 +178,11 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
         if !is_accepted || min_us % tick_us != 0 || max_us != 2 * min_us {
             return Err(format!("etcd cannot use {min_us}us..{max_us}us"));
         }
+    }
+    let changes_heartbeats =
+        |it: &TimeoutAssessment| it.cluster.heartbeat_range_us() != cluster.heartbeat_range_us();
+    if !for_etcd && report.recommended().is_some_and(changes_heartbeats) {
+        return Err("the advice assumes other heartbeat intervals".to_owned());
     }
     let is_quiet = |(median_ms, spurious): (f64, f64)| median_ms.is_finite() && spurious < 1.0;
     let holds = match (report.advice, before, after) {

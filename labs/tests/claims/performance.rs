@@ -124,7 +124,13 @@ fn tuned_settings_are_valid_and_better_on_fresh_seeds() {
         let metric = metrics[usize::try_from(seed % 3).unwrap()];
         let text = &format!("{text}client pause {}us timeout {}us\n", us / 2, 3 * us);
         let lines = [
-            format!("election-timeout {us}us..{}us,{us}us..{}us", 2 * us, 3 * us),
+            format!(
+                "election-timeout {us}us..{}us,{us}us..{}us,{}us..{}us",
+                2 * us,
+                3 * us,
+                20 * us,
+                40 * us
+            ),
             format!("disk {}us,{}us", us / 100, us / 20),
             "option pre-vote on,off".to_owned(),
         ];
@@ -140,6 +146,7 @@ fn tuned_settings_are_valid_and_better_on_fresh_seeds() {
             match metric {
                 Metric::Latency => median_us.map_or(f64::INFINITY, |us| *us as f64),
                 Metric::Throughput => -(seen.latencies_us.len() as f64),
+                _ if !seen.committed => f64::INFINITY,
                 _ => seen.elections as f64,
             }
         };

@@ -13,7 +13,7 @@ use raftworks_sim::{
 
 use crate::clusters::{Rng, cluster_count, random_cluster, random_cluster_text};
 
-/// What an observer of the network sees during an attack.
+/// The network activity observed during an attack.
 #[derive(Default, Debug)]
 struct Evidence {
     accepted: u64,
