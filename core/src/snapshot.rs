@@ -152,16 +152,22 @@ impl<C: Command, O: Observer> Server<C, O> {
 impl<C: Command, O: Observer> Server<C, O> {
     /// Wraps a message in an output. InstallSnapshot becomes `Output::SendSnapshot`, so that the
     /// application attaches the data.
-    pub(crate) fn output_for(&self, message: Message<C>) -> Output<C> {
-        match &message.body {
+    pub(crate) fn output_for(&self, mut message: Message<C>) -> Output<C> {
+        match &mut message.body {
             Body::InstallSnapshot {
-                snapshot, offset, ..
+                snapshot,
+                offset,
+                done,
+                ..
             } => {
                 let rest = snapshot.size_bytes.saturating_sub(*offset);
+                let size_bytes = rest.min(self.config.snapshot_chunk_bytes);
+                // The chunk size may have changed while the message was held.
+                *done = size_bytes == rest;
                 Output::SendSnapshot {
                     snapshot: Arc::clone(snapshot),
                     offset: *offset,
-                    size_bytes: rest.min(self.config.snapshot_chunk_bytes),
+                    size_bytes,
                     message,
                 }
             }
