@@ -7,9 +7,9 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    Body, Change, CommitStatus, Config, Entry, Index, Message, Mode, Output, Payload, Position,
-    ProposalStatus, ReadId, ReadStatus, Round, Server, ServerId, Snapshot, Term, Time, Write,
-    WriteId,
+    Body, Change, CommitStatus, Config, Configuration, Entry, Index, Message, Mode, Output,
+    Payload, Position, ProposalStatus, ReadId, ReadStatus, Round, Saved, Server, ServerId,
+    Snapshot, Term, Time, Write, WriteId,
 };
 
 use crate::node::command::Command;
@@ -34,7 +34,7 @@ const QUERIES: [Check; 10] = [
     ("Server::snapshots_in_use", snapshots_in_use_are_complete),
 ];
 
-const CALLS: [Check; 9] = [
+const CALLS: [Check; 10] = [
     ("Server::advance", early_advance_is_harmless),
     ("Server::unload", unload_visits_applied_commands),
     ("Server::written", refuses_unissued_writes),
@@ -42,6 +42,7 @@ const CALLS: [Check; 9] = [
     ("Server::reconfigure", refuses_invalid_settings),
     ("Server::receive", refuses_malformed_messages),
     ("Server::change_configuration", refuses_invalid_changes),
+    ("Change::SetAddress", set_address_changes_nothing_else),
     ("Server::transfer_leadership", refuses_invalid_transfers),
     ("Server::readmit", readmits_only_regressed_followers),
 ];
@@ -107,13 +108,15 @@ fn finish_like_saved(disk: &mut Disk) -> bool {
     saved == disk.saved()
 }
 
-/// Returns whether a server that starts from `disk` has its state, and deletes any stale log.
+/// Returns whether a server that starts from `disk` has its state, deletes any stale log, and
+/// can go on replicating.
 fn recovers_from(disk: &Disk, settings: &ClusterSettings, id: ServerId) -> bool {
     let mut saved = disk.saved();
-    let (config, initial) = (
-        settings.server_config(id),
-        initial_configuration(settings, id),
-    );
+    let config = Config {
+        max_snapshot_bytes: u64::MAX,
+        ..settings.server_config(id)
+    };
+    let initial = initial_configuration(settings, id);
     let Ok(mut server) = Server::<Command>::new(config, initial, saved.clone(), 0, Time(0)) else {
         return false;
     };
@@ -130,11 +133,87 @@ fn recovers_from(disk: &Disk, settings: &ClusterSettings, id: ServerId) -> bool 
         && server
             .incoming_snapshot()
             .is_none_or(|it| Some(it) == stored);
+    let mut batches = [(0, 0), (0, 2), (1, 1)].into_iter();
+    let resumes =
+        batches.all(|chunks| acknowledges_after_writing(server.clone(), saved.clone(), chunks));
     if let Some(Output::Write(write)) = server.poll() {
         saved.apply(&write, server.entries_of(&write).cloned());
     }
     let end = saved.entries.last().map(Entry::position);
-    recovered && end.map_or(last.index == covered, |end| end == last)
+    recovered && resumes && end.map_or(last.index == covered, |end| end == last)
+}
+
+/// Sends an entry to a server that has started from `saved` and has not been polled, with the given
+/// numbers of snapshot chunks before and after it. Completes the writes one at a time, and returns
+/// whether the server acknowledges the entry, and only once it is stored.
+fn acknowledges_after_writing(
+    mut server: Server<Command>,
+    mut saved: Saved<Command>,
+    (before, after): (u64, u64),
+) -> bool {
+    let (previous, term) = (server.log().last(), Term(server.term().0 + 1));
+    let entry = Entry {
+        index: previous.index.next(),
+        term,
+        payload: Payload::Noop,
+    };
+    let position = entry.position();
+    let (from, to, round) = (ServerId(u64::MAX), server.id(), Round(1));
+    let snapshot = Arc::new(Snapshot {
+        last: position,
+        configuration: Arc::new(Configuration::new(vec![from]).expect("one voter is valid")),
+        taken_by: from,
+        size_bytes: before + after + 1,
+        omitted: false,
+    });
+    let chunk = |offset| Body::InstallSnapshot {
+        snapshot: Arc::clone(&snapshot),
+        offset,
+        data: vec![0],
+        done: false,
+        round,
+    };
+    let append = Body::AppendEntries {
+        previous,
+        entries: vec![entry],
+        commit: Index::ZERO,
+        round,
+    };
+    let later = (before..before + after).map(chunk);
+    let mut batch = (0..before).map(chunk).chain([append]).chain(later);
+    let mut is_running = batch.all(|body| {
+        server
+            .receive(
+                Time(0),
+                Message {
+                    from,
+                    to,
+                    term,
+                    body,
+                },
+            )
+            .is_ok()
+    });
+    let mut writes = Vec::new();
+    while is_running {
+        match server.poll() {
+            Some(Output::Write(write)) => writes.push(write),
+            Some(Output::Send(Message {
+                body: Body::AppendEntriesAccepted { .. },
+                ..
+            })) => {
+                return saved.hard_state.term == term && saved.last() == position;
+            }
+            Some(_) => {}
+            None if writes.is_empty() => break,
+            None => {
+                let write = writes.remove(0);
+                saved.apply(&write, server.entries_of(&write).cloned());
+                is_running = server.written(Time(0), write.id).is_ok();
+            }
+        }
+    }
+    false
 }
 
 /// Returns whether every output has been handled.
@@ -465,6 +544,19 @@ fn refuses_invalid_changes(host: &Host) -> bool {
     server
         .change_configuration(host.node.latest, change)
         .is_err()
+}
+
+fn set_address_changes_nothing_else(host: &Host) -> bool {
+    let (mut server, address) = (host.node.server.clone(), Arc::<str>::from("host:1"));
+    let change = Change::SetAddress(host.id, Arc::clone(&address));
+    let accepted = server
+        .change_configuration(host.node.latest, change)
+        .is_ok();
+    let (old, new) = (host.node.configuration(), server.configuration());
+    let expected = old
+        .members()
+        .map(|it| it.clone().with_address(host.id, Arc::clone(&address)));
+    !accepted || (new.members() == expected.as_ref() && new.address(host.id) == Some(&address))
 }
 
 fn refuses_invalid_transfers(host: &Host) -> bool {

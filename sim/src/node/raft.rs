@@ -401,6 +401,17 @@ impl SimNode {
     pub(crate) fn snapshots_in_use(&self) -> impl Iterator<Item = &Arc<Snapshot>> {
         self.server.snapshots_in_use()
     }
+
+    /// Returns the snapshot being received, and the number of bytes received.
+    pub(crate) fn partial_snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
+        self.server.incoming_snapshot()
+    }
+
+    /// Returns the snapshot being sent to `follower`, and the number of bytes acknowledged.
+    pub(crate) fn outgoing_snapshot(&self, follower: ServerId) -> Option<(&Arc<Snapshot>, u64)> {
+        let mut followers = self.server.followers().iter();
+        followers.find(|it| it.id() == follower)?.snapshot()
+    }
 }
 
 #[inline]

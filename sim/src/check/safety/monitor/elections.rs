@@ -159,6 +159,18 @@ impl Monitor {
             && (is_new_term || !before.leads())
             && rank(request.last) >= rank(before.last)
             && !outranks;
+        // A candidate whose older log diverges may count this learner as a voter, and then the
+        // learner may be the only server that can win.
+        let (node, id) = (step.node, self.config.id);
+        if !protects
+            && available
+            && rank(request.last) < rank(before.last)
+            && !node.log().contains(request.last)
+            && node.configuration().contains(id)
+        {
+            let is_able = self.config.campaigns && node.has_commands();
+            self.check(Promise::Eligibility, step.after.may_campaign || !is_able);
+        }
         self.elections.vote_requested = true;
         self.expect_response(message.from, ResponseKind::Vote(request.proposed), grants);
         (

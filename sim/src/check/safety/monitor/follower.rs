@@ -24,7 +24,8 @@ pub(super) enum ResponseKind {
     Vote(Option<Term>),
     Accepted(Index, Round),
     Rejected(Index, Round),
-    Chunk(Position, Round),
+    /// The number of bytes received, and whether the snapshot is installed.
+    Chunk(Position, Round, u64, bool),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -34,6 +35,8 @@ struct Response {
     kind: ResponseKind,
     /// Whether a vote is granted, or an acknowledgement must report missing commands.
     flag: bool,
+    /// Number of snapshot changes when the request was handled.
+    snapshot_changes: usize,
 }
 
 /// The responses that a server owes, oldest first.
@@ -74,21 +77,22 @@ impl Monitor {
                     let kind = ResponseKind::Rejected(append.previous, echo(append.round));
                     self.expect_response(message.from, kind, false);
                 }
-                Rpc::Chunk {
-                    last: covered,
-                    in_log,
-                    round,
-                } => {
-                    if is_current && covered.index > commit && after.base == covered.index {
-                        commit = covered.index;
-                        last = if in_log { last } else { covered };
-                        self.storage.snapshot_installed(step.node, in_log);
+                Rpc::Chunk(chunk) if is_current => {
+                    let covered = chunk.snapshot.last;
+                    if let Some((received, installed)) = self.check_chunk(step.node, &chunk, commit)
+                    {
+                        if installed && covered.index > commit {
+                            commit = covered.index;
+                            last = if chunk.in_log { last } else { covered };
+                            self.storage.snapshot_installed(step.node, chunk.in_log);
+                        }
+                        let kind = ResponseKind::Chunk(covered, chunk.round, received, installed);
+                        self.expect_response(message.from, kind, false);
                     }
-                    self.expect_response(
-                        message.from,
-                        ResponseKind::Chunk(covered, echo(round)),
-                        false,
-                    );
+                }
+                Rpc::Chunk(chunk) => {
+                    let kind = ResponseKind::Chunk(chunk.snapshot.last, Round(0), 0, false);
+                    self.expect_response(message.from, kind, false);
                 }
                 _ => {}
             }
@@ -122,6 +126,7 @@ impl Monitor {
                 term,
                 kind,
                 flag,
+                snapshot_changes: self.snapshots.count(),
             });
         }
     }
@@ -141,9 +146,12 @@ impl Monitor {
             Body::AppendEntriesRejected { probed, round, .. } => {
                 (ResponseKind::Rejected(probed, round), false)
             }
-            Body::InstallSnapshotReply { last, round, .. } => {
-                (ResponseKind::Chunk(last, round), false)
-            }
+            Body::InstallSnapshotReply {
+                last,
+                received,
+                installed,
+                round,
+            } => (ResponseKind::Chunk(last, round, received, installed), false),
             _ => return,
         };
         let owed = &mut self.responses.owed;
@@ -152,6 +160,11 @@ impl Monitor {
         match position.and_then(|position| owed.remove(position)) {
             Some(owed) if matches!(kind, ResponseKind::Vote(_)) => {
                 self.check(Promise::Vote, flag == owed.flag);
+            }
+            // `check_acknowledgement` covers the acknowledgement of a complete snapshot.
+            Some(owed) if matches!(kind, ResponseKind::Chunk(_, _, 1.., false)) => {
+                let is_durable = self.snapshots.durable >= owed.snapshot_changes;
+                self.check(Promise::SnapshotDurable, is_durable);
             }
             Some(owed) => self.check(Promise::Response, flag || !owed.flag),
             None => self.check(Promise::Response, false),
@@ -166,11 +179,8 @@ impl Monitor {
             owed.pop_front();
         }
         if !owed.is_empty() && self.storage.oldest_write().is_none() {
-            // A chunk goes unanswered if too many snapshot writes are queued.
-            let excused = owed
-                .drain(..)
-                .all(|it| matches!(it.kind, ResponseKind::Chunk(..)));
-            self.check(Promise::Response, excused);
+            owed.clear();
+            self.check(Promise::Response, false);
         }
     }
 }

@@ -6,6 +6,7 @@ use raftworks_core::{
     ServerId, Term, WriteId,
 };
 
+use super::snapshots::SnapshotId;
 use crate::check::safety::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
 use crate::node::raft::{NodeInput, SimNode};
@@ -74,12 +75,7 @@ pub(super) enum Rpc {
     },
     Vote,
     Append(Append),
-    /// A chunk of the snapshot that ends at `last`. `in_log` is set if the log has that entry.
-    Chunk {
-        last: Position,
-        in_log: bool,
-        round: Round,
-    },
+    Chunk(Chunk),
     /// A follower's response to a request of this round.
     Response(Round, Outcome),
     TimeoutNow,
@@ -93,8 +89,19 @@ pub(super) enum Outcome {
     Stored(Index, Option<bool>),
     /// The follower lacks the entry at this index.
     Lacks(Index),
-    /// The follower has only part of a snapshot.
-    Partial,
+    /// The follower has only `received` bytes of a snapshot. If the leader is sending that snapshot,
+    /// `known` is the number of bytes that were acknowledged before.
+    Partial { received: u64, known: Option<u64> },
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Chunk {
+    pub(super) snapshot: SnapshotId,
+    pub(super) offset: u64,
+    pub(super) end: u64,
+    /// Whether the log has the snapshot's last entry.
+    pub(super) in_log: bool,
+    pub(super) round: Round,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -203,13 +210,17 @@ impl Rpc {
             }
             Body::InstallSnapshot {
                 ref snapshot,
+                offset,
+                ref data,
                 round,
                 ..
-            } => Rpc::Chunk {
-                last: snapshot.last,
+            } => Rpc::Chunk(Chunk {
+                snapshot: SnapshotId::of(snapshot),
+                offset,
+                end: offset.saturating_add(data.len() as u64),
                 in_log: has(snapshot.last),
                 round,
-            },
+            }),
             Body::AppendEntriesAccepted {
                 match_index,
                 round,
@@ -224,7 +235,19 @@ impl Rpc {
                 round,
                 ..
             } => Rpc::Response(round, Outcome::Stored(last.index, None)),
-            Body::InstallSnapshotReply { round, .. } => Rpc::Response(round, Outcome::Partial),
+            Body::InstallSnapshotReply {
+                last,
+                received,
+                round,
+                ..
+            } => {
+                let sent = node.outgoing_snapshot(message.from);
+                let sent = sent.filter(|it| it.0.last == last);
+                // A late reply may be from before the follower became a witness, which gets no data.
+                let received = sent.map_or(received, |it| received.min(it.0.size_bytes));
+                let known = sent.map(|it| it.1);
+                Rpc::Response(round, Outcome::Partial { received, known })
+            }
             Body::TimeoutNow => Rpc::TimeoutNow,
             Body::ReadIndex { read } => Rpc::ReadIndex(read),
             Body::ReadIndexReply { read, index } => Rpc::ReadIndexReply(read, index),

@@ -9,6 +9,7 @@ use raftworks_core::{
 
 use super::elections::{can_lead, wakes_by};
 use super::input::{Input, MemberSets, Outcome, Received, Rpc, is_omitted};
+use super::snapshots::Transfer;
 use super::storage::STUCK_TIMEOUTS;
 use super::{Monitor, Promise, Step};
 use crate::check::safety::quorum::{ServerSet, server_bit};
@@ -17,12 +18,12 @@ use crate::node::raft::{NodeReply, SimNode};
 use crate::world::action::AdminRefusal;
 
 /// Number of rounds whose send times are kept. An older round counts as the oldest one kept.
-const MAX_ROUNDS: usize = 64;
+const MAX_ROUNDS: usize = 128;
 
 /// A leader's exchange with one follower in the current term.
 #[derive(Clone, Debug)]
 pub(super) struct Follower {
-    id: ServerId,
+    pub(super) id: ServerId,
     acknowledged: Index,
     /// The latest round that the follower has answered, and the time at which it was first sent.
     pub(super) round: Round,
@@ -38,6 +39,7 @@ pub(super) struct Follower {
     regressed: bool,
     /// Whether the follower stored its latest entry promptly and before the leader did.
     is_faster: bool,
+    pub(super) transfer: Transfer,
 }
 
 /// A reason for a leader to step down when its heartbeat timer fires.
@@ -54,7 +56,7 @@ pub(super) enum Unfit {
 pub(super) struct Leadership {
     pub(super) first_index: Index,
     pub(super) just_elected: bool,
-    followers: Vec<Follower>,
+    pub(super) followers: Vec<Follower>,
     /// The time at which each recent round was first sent.
     rounds: VecDeque<(Round, Time)>,
     uncommitted_bytes: u64,
@@ -68,7 +70,7 @@ pub(super) struct Leadership {
     /// The servers that have been sent `TimeoutNow`.
     targets_asked: ServerSet,
     /// Whether waiting messages may have been built under other settings or members.
-    outbox_is_stale: bool,
+    pub(super) outbox_is_stale: bool,
 }
 
 impl Leadership {
@@ -77,7 +79,7 @@ impl Leadership {
         self.rounds.back().map_or(Round(0), |&(round, _)| round)
     }
 
-    fn follower(&mut self, id: ServerId) -> Option<&mut Follower> {
+    pub(super) fn follower(&mut self, id: ServerId) -> Option<&mut Follower> {
         self.followers.iter_mut().find(|follower| follower.id == id)
     }
 }
@@ -141,6 +143,14 @@ impl Monitor {
         step.quorums_before.is_commit_quorum(heard)
     }
 
+    /// Returns whether the follower `id` has responded within the maximum election timeout.
+    pub(super) fn is_responsive(&self, id: ServerId) -> bool {
+        let timeout_us = self.config.election_timeout_max_us;
+        self.servers(false, |it| {
+            it.id == id && self.now < it.heard_at.after_us(timeout_us)
+        }) != 0
+    }
+
     pub(super) fn record_acknowledgement(&mut self, step: &Step<'_>) {
         let Some(&Received {
             from,
@@ -188,6 +198,10 @@ impl Monitor {
                 let mode = step.node.follower(from).map(|it| it.mode);
                 self.check(Promise::Regression, mode == Some(Mode::Regressed));
             }
+            Outcome::Partial {
+                received,
+                known: Some(known),
+            } => self.check_chunk_ack(step.node, from, round, known, received),
             _ => {}
         }
     }
@@ -287,7 +301,11 @@ impl Monitor {
     fn check_own_entries(&mut self, step: &Step<'_>) {
         let (before, after) = (&step.before, &step.after);
         let changes = matches!(step.input, Input::ChangeMembership(_)) && step.accepted();
+        // Stepping down also ends a transfer, but too late to append anything.
+        let expires =
+            matches!(step.input, Input::Timer) && self.leadership.transfer_deadline <= self.now;
         let leaves = before.leaves_joint
+            && (before.transfer.is_none() || expires)
             && before.configuration.max(self.leadership.first_index) <= after.commit
             && after.transfer.is_none();
         let appends =
@@ -415,11 +433,13 @@ impl Monitor {
                         in_flight: VecDeque::new(),
                         regressed: false,
                         is_faster: false,
+                        transfer: Transfer::default(),
                     },
                 );
             }
             let follower = &mut followers[count];
             follower.regressed = progress.mode == Mode::Regressed;
+            follower.transfer.is_running = progress.mode == Mode::Snapshot;
             if follower.regressed {
                 follower.acknowledged = Index::ZERO;
             }
@@ -508,10 +528,28 @@ impl Monitor {
             }
             leadership.rounds.push_back((round, self.now));
         }
-        if let Body::AppendEntries {
-            entries, commit, ..
+        if let Body::InstallSnapshot {
+            snapshot, offset, ..
         } = &message.body
         {
+            self.check_chunk_sent(node, message.to, snapshot, *offset, round);
+        }
+        if let Body::AppendEntries {
+            previous,
+            entries,
+            commit,
+            ..
+        } = &message.body
+        {
+            // A follower that needs compacted entries gets heartbeats that match any log.
+            if previous.index < self.state.base
+                && !self.leadership.outbox_is_stale
+                && node
+                    .follower(message.to)
+                    .is_some_and(|it| it.mode == Mode::Probe)
+            {
+                self.check_snapshot_wait(node, message.to);
+            }
             self.check(Promise::LeaderCommit, *commit <= self.state.commit);
             if let Some(last) = entries.last().filter(|_| !self.leadership.outbox_is_stale) {
                 self.check_flow_control(node, message.to, entries, last.index);

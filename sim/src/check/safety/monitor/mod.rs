@@ -14,6 +14,7 @@ mod input;
 mod leader;
 mod promise;
 mod reads;
+mod snapshots;
 mod storage;
 
 use raftworks_core::{
@@ -26,6 +27,7 @@ use self::input::{Input, Received, Rpc};
 use self::leader::Leadership;
 pub use self::promise::Promise;
 use self::reads::Reads;
+use self::snapshots::Snapshots;
 use self::storage::Storage;
 use super::Property;
 use super::quorum::QuorumConfig;
@@ -114,7 +116,7 @@ impl Step<'_> {
     /// Returns the sender, if the input is a request from the current leader.
     fn leader_contact(&self) -> Option<ServerId> {
         let message = self.current_message()?;
-        matches!(message.rpc, Rpc::Append(_) | Rpc::Chunk { .. }).then_some(message.from)
+        matches!(message.rpc, Rpc::Append(_) | Rpc::Chunk(_)).then_some(message.from)
     }
 
     /// Returns whether the server was the leader and is still in that term.
@@ -145,6 +147,7 @@ pub(crate) struct Monitor {
     responses: Responses,
     leadership: Leadership,
     reads: Reads,
+    snapshots: Snapshots,
     storage: Storage,
     broken: Vec<Promise>,
     /// Number of checks in this event for each of [`MONITORED`].
@@ -163,6 +166,7 @@ impl Monitor {
             responses: Responses::default(),
             leadership: Leadership::default(),
             reads: Reads::default(),
+            snapshots: Snapshots::new(node),
             storage: Storage::new(disk),
             broken: Vec::new(),
             checks: [0; MONITORED.len()],
@@ -202,6 +206,13 @@ impl Monitor {
         if let Input::Message(message) = &input {
             let rejected = *reply == NodeReply::Ignored;
             self.check(Promise::Membership, rejected || !message.locked_out);
+            if let Rpc::Chunk(chunk) = message.rpc
+                && !message.locked_out
+                && !self.state.leads()
+            {
+                let too_large = chunk.snapshot.size_bytes > self.config.max_snapshot_bytes;
+                self.check(Promise::Admission, rejected == too_large);
+            }
             if rejected {
                 input = Input::Other;
             }
@@ -231,6 +242,7 @@ impl Monitor {
         self.record_acknowledgement(&step);
         self.check_reads(&step);
         self.check_leadership(&step);
+        self.check(Promise::Durable, node.stable_index() == self.storage.stable);
     }
 
     /// Checks an output or, given `None`, that the node has left nothing undone.
@@ -250,6 +262,7 @@ impl Monitor {
                 self.check_all_answered();
                 self.check_all_sent();
                 self.check_read_timeouts(node);
+                self.snapshots.on_idle();
             }
         }
     }

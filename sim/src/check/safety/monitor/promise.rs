@@ -49,6 +49,7 @@ promises! {
         MatchIndex: "has a match index that differs from the acknowledgements it received",
         Response: "sent a response that matches no request, or left a request unanswered",
         Regression: "is wrong about whether a follower has lost data",
+        SnapshotProgress: "is wrong about how much of a snapshot a follower has",
         Witness: "sent a witness too much, or withheld commands from another server",
         Membership: "broke a rule of membership changes",
     }
@@ -65,6 +66,7 @@ promises! {
         Durable: "is wrong about how much of its log is durable",
         Recovery: "started with a state that differs from its disk",
         Chunk: "stored a received snapshot incorrectly",
+        SnapshotDurable: "sent or acknowledged part of a snapshot before it was durable",
         Compaction: "compacted the wrong part of its log",
         Apply: "applied entries too early, or did not apply entries that were ready",
     }
@@ -74,6 +76,7 @@ promises! {
         StepDown: "stepped down without cause, or did not step down when it had to",
         Timeout: "timed out a read or leadership transfer too early or too late",
         Admission: "accepted a request that it had to refuse, or the reverse",
+        SnapshotSlot: "made a follower wait for a snapshot although a transfer slot was free",
         FlowControl: "sent more than its limits allow",
     }
 }

@@ -2,11 +2,8 @@
 //! applies entries as soon as they are committed and durable, but no sooner.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
-use raftworks_core::{
-    HardState, Index, Install, Position, Snapshot, SnapshotWrite, Time, Write, WriteId,
-};
+use raftworks_core::{HardState, Index, Install, Position, SnapshotWrite, Time, Write, WriteId};
 
 use super::input::{Input, is_omitted};
 use super::{Monitor, Promise, Step};
@@ -26,6 +23,8 @@ struct IssuedWrite {
     /// The term and vote once this write is durable, and the last index that it stores.
     hard_state: HardState,
     last: Index,
+    /// If the write stores a snapshot change, the last index that it installs, or else zero.
+    installs: Option<Index>,
     reported: bool,
 }
 
@@ -39,8 +38,8 @@ pub(super) struct Storage {
     durable_state: HardState,
     /// First log index that has changed since it was last written.
     unwritten: Option<Index>,
-    /// The snapshot of the latest chunk written, and the offset at which that chunk ends.
-    partial: Option<(Arc<Snapshot>, u64)>,
+    /// Last index up to which the reported writes have stored the current log.
+    pub(super) stable: Index,
     /// The latest snapshot received, and what its write must do with the stored log.
     install: Option<(Position, Install)>,
     /// The issued writes, starting with the oldest that has not been reported as durable.
@@ -57,7 +56,7 @@ impl Storage {
             snapshot: disk.snapshot().map(|it| it.last).unwrap_or_default(),
             durable_state: disk.hard_state(),
             unwritten: None,
-            partial: None,
+            stable: disk.last().index,
             install: None,
             pending: VecDeque::new(),
             apply_limit: Index(u64::MAX),
@@ -67,6 +66,7 @@ impl Storage {
 
     pub(super) fn log_changed(&mut self, first: Index) {
         self.unwritten = Some(self.unwritten.map_or(first, |other| other.min(first)));
+        self.stable = self.stable.min(first.previous());
         for write in &mut self.pending {
             write.last = write.last.min(first.previous());
         }
@@ -89,6 +89,7 @@ impl Storage {
             .filter(|_| kept_log)
             .map(|first| first.max(next));
         if !kept_log {
+            self.stable = Index::ZERO;
             self.pending
                 .iter_mut()
                 .for_each(|write| write.last = Index::ZERO);
@@ -155,6 +156,11 @@ impl Monitor {
                 }
                 while let Some(write) = pending.front().filter(|write| write.reported) {
                     self.storage.durable_state = write.hard_state;
+                    let stored = write.last.max(write.installs.unwrap_or_default());
+                    self.storage.stable = self.storage.stable.max(stored);
+                    if write.installs.is_some() {
+                        self.snapshots.on_durable();
+                    }
                     pending.pop_front();
                 }
             }
@@ -165,6 +171,7 @@ impl Monitor {
                     && step.after.base == base.max(step.before.base)
                     && (snapshot.omitted || !self.storage.lacks_commands);
                 self.check(Promise::Compaction, compacted);
+                self.snapshots.on_taken(index);
             }
             _ => {}
         }
@@ -178,6 +185,14 @@ impl Monitor {
             at: self.now,
             hard_state: storage.hard_state,
             last: write.log.map_or(Index::ZERO, |log| log.last),
+            installs: write.snapshot.as_deref().map(|change| match change {
+                SnapshotWrite::Part {
+                    snapshot,
+                    installs: Some(_),
+                    ..
+                } => snapshot.last.index,
+                _ => Index::ZERO,
+            }),
             reported: false,
         });
         if let Some(
@@ -203,6 +218,9 @@ impl Monitor {
         });
         self.check(Promise::Compaction, covered);
         self.check(Promise::Write, ordered);
+        if let Some(change) = write.snapshot.as_deref() {
+            self.check_snapshot_write(change);
+        }
         if let Some(SnapshotWrite::Part {
             snapshot,
             offset,
@@ -211,15 +229,12 @@ impl Monitor {
         }) = write.snapshot.as_deref()
         {
             let end = offset.saturating_add(data.len() as u64);
-            let previous = self.storage.partial.replace((Arc::clone(snapshot), end));
-            let continues =
-                *offset == 0 || previous.is_none_or(|it| (&it.0, it.1) == (snapshot, *offset));
             let expected = self.storage.install.filter(|it| it.0 == snapshot.last);
             let installs_right = installs.is_some() == (end == snapshot.size_bytes)
                 && installs
                     .zip(expected)
                     .is_none_or(|(actual, expected)| actual == expected.1);
-            self.check(Promise::Chunk, continues && installs_right);
+            self.check(Promise::Chunk, installs_right);
         }
     }
 
@@ -236,7 +251,8 @@ impl Monitor {
         let (storage, covered) = (&self.storage, snapshot_end(node));
         let written = storage.unwritten.is_none()
             && storage.hard_state == self.hard_state()
-            && storage.snapshot == covered;
+            && storage.snapshot == covered
+            && self.snapshots.all_issued();
         let (pending, limit) = (storage.pending.len(), storage.apply_limit);
         self.check(Promise::Write, written || pending >= MAX_PENDING_WRITES);
         if pending == 0 {

@@ -5,10 +5,12 @@
 
 use std::sync::Arc;
 
-use raftworks_core::{Body, Index, Message, Position, ReadId, ServerId, Term, Time};
+use raftworks_core::{Body, Index, Message, Position, ReadId, Round, ServerId, Term, Time};
 
+use super::snapshots::Snapshots;
 use super::{Monitor, Promise};
 use crate::node::command::Command;
+use crate::node::host::Host;
 use crate::{Scenario, ViolationDetail, World};
 
 /// Runs a scenario, calling `tamper` before each event.
@@ -142,6 +144,70 @@ fn behavior_that_contradicts_the_records_is_a_breach() {
     }
 }
 
+/// Two followers need a snapshot of many chunks, and there is one slot.
+const TRANSFERS: &str = "servers 5
+option snapshots 2
+option chunk 4
+option limit snapshots 1
+until 2s
+client pause 10ms..20ms timeout 300ms
+at 1ms campaign 1
+at 100ms crash 4 5
+at 500ms restart 4 5
+";
+
+#[test]
+fn snapshot_transfer_that_contradicts_the_records_is_a_breach() {
+    type Tamper = fn(&mut Host);
+    let cases: [(Promise, Tamper); 8] = [
+        (Promise::Chunk, |it| {
+            it.monitor.snapshots = Snapshots::default()
+        }),
+        (Promise::Durable, |it| {
+            it.monitor.storage.stable = Index::ZERO
+        }),
+        (Promise::SnapshotDurable, |it| {
+            it.monitor.snapshots.durable = 0
+        }),
+        (Promise::SnapshotDurable, |it| {
+            if let Some((sent, _)) = it.node.outgoing_snapshot(ServerId(4)) {
+                it.monitor.snapshots.on_taken(sent.last.index);
+                it.monitor
+                    .check_chunk_sent(&it.node, ServerId(4), sent, 0, Round(1));
+            }
+        }),
+        (Promise::SnapshotProgress, |it| {
+            it.monitor
+                .check_chunk_ack(&it.node, ServerId(4), Round(1), 0, 1);
+        }),
+        (Promise::SnapshotSlot, |it| {
+            it.monitor.config.max_snapshots_in_flight = 3
+        }),
+        (Promise::FlowControl, |it| {
+            it.monitor.config.snapshot_chunk_bytes = 1
+        }),
+        (Promise::Admission, |it| {
+            it.monitor.config.max_snapshot_bytes = 0
+        }),
+    ];
+    assert_eq!(broken(&run(TRANSFERS, |_| {})), []);
+    for (promise, tamper) in cases {
+        let world = run(TRANSFERS, |world| world.hosts.iter_mut().for_each(tamper));
+        assert!(broken(&world).contains(&promise), "{promise:?}");
+    }
+}
+
+/// The leader holds the only chunk until its snapshot is durable. By then it is one of many.
+#[test]
+fn held_chunk_is_valid_after_the_chunk_size_changes() {
+    let text = "servers 3\nuntil 2s\nat 1ms campaign 1\nat 100ms crash 3\nat 110ms write x=1\n\
+        at 300ms disk 1 stuck\nat 310ms snapshot 1\nat 320ms restart 3\n\
+        at 600ms switch chunk 2\nat 610ms disk 1 well\n";
+    let world = run(text, |_| {});
+    assert_eq!(broken(&world), []);
+    assert!(world.hosts[2].node.snapshot().is_some());
+}
+
 #[test]
 fn unrequested_timeout_now_is_a_breach() {
     let mut world = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
@@ -183,6 +249,18 @@ fn overlapping_lease_is_reported_only_if_clocks_are_assumed_accurate() {
         };
         assert_eq!(broken(&world), expected);
     }
+}
+
+#[test]
+fn leader_may_step_down_during_a_transfer_without_leaving_the_joint_configuration() {
+    let text = "servers 3\nlatency 10ms\ndisk 1ms\noption check-quorum on\nuntil 2s\n\
+        at 1ms campaign 1\nat 200ms crash 3\nat 300ms reconfigure 1 2\nat 300ms transfer 3\n\
+        at 330ms crash 2\nat 500ms transfer 2\n";
+    let world = run(text, |_| {});
+    assert_eq!(broken(&world), []);
+    let node = &world.hosts[0].node;
+    assert!(!node.is_leader() && node.configuration().is_joint());
+    assert!(node.configuration_index() <= node.commit_index());
 }
 
 #[test]
