@@ -48,7 +48,26 @@ pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSet
     let leases = cluster.options.lease_drift_ppm.is_some();
     let clients = 0..rng.choose([1, 1, 2, 2, 3]);
     cluster.clients = clients.map(|_| client(rng, leases)).collect();
+    if rng.percent(3) {
+        favor_backlogs(&mut cluster);
+    }
     cluster
+}
+
+/// Makes writes frequent enough to fill a server's queue of pending writes while its disk is stuck.
+fn favor_backlogs(cluster: &mut ClusterSettings) {
+    cluster.link.latency = DelayDistribution::between(200, 500);
+    cluster.disk = DelayDistribution::between(0, 200);
+    cluster.options.window = 1_024;
+    cluster.options.poll_delay_us = 0;
+    if let Some(client) = cluster
+        .clients
+        .iter_mut()
+        .find(|it| it.open_loop_limit.is_none())
+    {
+        client.think_time = DelayDistribution::between(100, 1_000);
+        client.reads_ppm = 0;
+    }
 }
 
 fn delay(rng: &mut SwarmRng, min_us: u64, max_us: u64) -> DelayDistribution {
@@ -76,8 +95,11 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
         options.poll_delay_us = rng.choose([1_000, 5_000, 20_000, 60_000]);
     }
     for _ in 0..rng.choose([0, 3, 8, 20]) {
-        let setting = setting(rng, cluster.servers);
+        let setting = setting(rng, cluster, cluster.options.lease_drift_ppm.is_some());
         cluster.set(setting);
+    }
+    if rng.percent(20) {
+        favor_snapshot_transfers(rng, cluster);
     }
     // A full log accepts commands again only after the next automatic snapshot, which API fuzzing
     // can postpone.
@@ -95,9 +117,77 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     }
 }
 
-/// Returns a random setting that is safe to change at any time. Leases and the minimum election
-/// timeout are not, because all servers must agree on them.
-pub(super) fn setting(rng: &mut SwarmRng, servers: u64) -> Setting {
+/// Makes even a short lag require a snapshot, which takes many chunks. Independent choices rarely
+/// combine to that.
+fn favor_snapshot_transfers(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
+    let options = &mut cluster.options;
+    options.snapshot_every = Some(rng.log_uniform(1, 4));
+    options.trailing = 0;
+    options.chunk_bytes = rng.log_uniform(2, 64);
+    options.poll_delay_us = rng.choose([0, 5_000, 20_000, 60_000]);
+    let (chunks, slots) = (rng.choose([1, 2, 4, 16, 128]), rng.choose([1, 1, 2]));
+    // One window of such chunks can fill a follower's queue of snapshot writes.
+    if chunks > 64 && rng.percent(50) {
+        options.chunk_bytes = 1;
+    }
+    cluster.set(Setting::Limit(ResourceLimit::SnapshotParts, chunks));
+    cluster.set(Setting::Limit(ResourceLimit::Snapshots, slots));
+}
+
+/// Returns a setting that is safe but may prevent progress, and the one that restores its value in
+/// `cluster`. Limits on the snapshot size are close to `snapshot_bytes`.
+pub(super) fn temporary_setting(
+    rng: &mut SwarmRng,
+    cluster: &ClusterSettings,
+    snapshot_bytes: u64,
+) -> [Setting; 2] {
+    // Never assume less drift than the clocks may have.
+    if let Some(drift_ppm) = cluster.options.lease_drift_ppm
+        && rng.percent(50)
+    {
+        let other = rng.percent(50).then_some(drift_ppm.max(600_000));
+        return [other, Some(drift_ppm)].map(Setting::Lease);
+    }
+    let server = ServerId(rng.between(1, cluster.servers));
+    let config = cluster.server_config(server);
+    let (command_bytes, slack) = (rng.log_uniform(4, 64), rng.between(0, 1));
+    let limit =
+        |it: ResourceLimit, max| [max, it.value_in(&config)].map(|max| Setting::Limit(it, max));
+    let campaign = |on| Setting::Override(server, ServerOverride::Campaign(on));
+    rng.choose([
+        limit(ResourceLimit::CommandBytes, command_bytes),
+        limit(ResourceLimit::SnapshotBytes, snapshot_bytes.max(2) - slack),
+        [false, config.campaigns].map(campaign),
+        // Replies fall behind by more rounds than a leader remembers.
+        [3_000, cluster.heartbeat_us].map(Setting::Heartbeat),
+    ])
+}
+
+/// Returns a random setting that is safe to apply to `cluster` at any time. `leases` is whether the
+/// run uses leases at all.
+pub(super) fn setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: bool) -> Setting {
+    loop {
+        let setting = any_setting(rng, cluster.servers);
+        let is_safe = match setting {
+            // Leases need the same minimum election timeout on all servers.
+            Setting::Override(_, ServerOverride::ElectionTimeout(_)) => !leases,
+            Setting::ElectionTimeout(_) => {
+                let mut overrides = cluster.options.overrides.iter();
+                !overrides.any(|it| matches!(it.1, ServerOverride::ElectionTimeout(_)))
+            }
+            // A limit on the log must leave room for the entries between two snapshots.
+            Setting::Snapshots(_) | Setting::Trailing(_) => {
+                cluster.limit_override(ResourceLimit::LogEntries).is_none()
+            }
+            _ => true,
+        };
+        if is_safe {
+            return setting;
+        }
+    }
+}
+
+fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     let server = ServerId(rng.between(1, servers));
     let on = rng.percent(50);
     let (few, bytes) = (rng.log_uniform(1, 8), rng.log_uniform(8, 400));
@@ -123,7 +213,14 @@ pub(super) fn setting(rng: &mut SwarmRng, servers: u64) -> Setting {
         ServerOverride::Apply(few * 1_000),
     ]);
     let (chunk_bytes, load_us) = (rng.log_uniform(1, 64), rng.log_uniform(1_000, 500_000));
+    let min_timeout_us = rng.choose([150_000, 150_000, 200_000, 300_000]);
     rng.choose([
+        Setting::ElectionTimeout(DelayDistribution::between(
+            min_timeout_us,
+            2 * min_timeout_us,
+        )),
+        Setting::Snapshots(Some(few)),
+        Setting::Trailing(few - 1),
         Setting::PreVote(on),
         Setting::CheckQuorum(on),
         Setting::CheckDisk(on),

@@ -12,7 +12,7 @@ use crate::node::host::Host;
 use crate::node::raft::{NodeInput, NodeReply};
 use crate::world::World;
 use crate::world::action::{Action, Selector};
-use crate::world::settings::DelayDistribution;
+use crate::world::settings::{ClusterSettings, DelayDistribution};
 
 /// The key of the user's requests. Every workload uses it too.
 const KEY: &str = "x";
@@ -63,7 +63,7 @@ pub(super) const FAULT_KINDS: [(FaultKind, u64); 19] = [
     (FaultKind::Clock, 2),
     (FaultKind::Transfer, 3),
     (FaultKind::Snapshot, 2),
-    (FaultKind::Switch, 1),
+    (FaultKind::Switch, 2),
     (FaultKind::MembershipChange, 5),
     (FaultKind::Request, 4),
 ];
@@ -95,6 +95,8 @@ impl Injection {
 pub(super) struct FaultGenerator<'a> {
     pub(super) rng: &'a mut SwarmRng,
     pub(super) world: &'a World,
+    /// The settings from before the first fault.
+    pub(super) original: &'a ClusterSettings,
     /// The servers that are not permanently lost.
     pub(super) servers: &'a [ServerId],
     /// The preferred target on entry, and the chosen one on return.
@@ -144,14 +146,28 @@ impl<'a> FaultGenerator<'a> {
                 })?;
                 Some(once(Action::Snapshot(target)))
             }
+            FaultKind::Switch if self.rng.percent(30) => {
+                let snapshot = self.host(|_| true)?.node.snapshot();
+                let bytes = snapshot.map_or(0, |it| it.size_bytes);
+                let settings = cluster_settings::temporary_setting(self.rng, self.original, bytes);
+                let [switch, restore] = settings.map(Action::Switch);
+                Some(Injection::new(switch, [restore]))
+            }
             FaultKind::Switch => {
-                let setting = cluster_settings::setting(self.rng, self.world.settings().servers);
+                let leases = self.lease_drift_ppm().is_some();
+                let setting = cluster_settings::setting(self.rng, self.world.settings(), leases);
                 Some(once(Action::Switch(setting)))
             }
             FaultKind::MembershipChange => self.membership_change().map(once),
             FaultKind::Request => self.request(),
             FaultKind::Probe => self.probe(),
         }
+    }
+
+    /// Returns the drift bound that clocks must respect, even while leases are switched off.
+    fn lease_drift_ppm(&self) -> Option<u32> {
+        let settings = [self.original, self.world.settings()].into_iter();
+        settings.filter_map(|it| it.options.lease_drift_ppm).min()
     }
 
     fn eligible(&self, is_eligible: impl Fn(&Host) -> bool) -> Vec<ServerId> {
@@ -198,10 +214,19 @@ impl<'a> FaultGenerator<'a> {
         }
         let target = self.group(Host::is_up)?;
         let restart = Action::Restart(target.clone());
-        let pending = self.world.host(self.focus.server?)?.disk.pending().count();
-        let surviving = SurvivingWrites {
-            writes: self.rng.between(0, pending.min(8) as u64) as u32,
-            torn: pending > 0 && self.rng.percent(30),
+        let disk = &self.world.host(self.focus.server?)?.disk;
+        let pending = disk.pending().count();
+        // Installing a snapshot takes the most steps, so it has the most ways to be torn.
+        let install = disk.pending().position(|write| write.installed().is_some());
+        let surviving = match install {
+            Some(writes) if self.rng.percent(50) => SurvivingWrites {
+                writes: writes as u32,
+                torn: true,
+            },
+            _ => SurvivingWrites {
+                writes: self.rng.between(0, pending.min(8) as u64) as u32,
+                torn: pending > 0 && self.rng.percent(30),
+            },
         };
         let crash = if surviving.writes > 0 || surviving.torn {
             Action::Fault(Fault::Crash { target, surviving })
@@ -375,7 +400,7 @@ impl<'a> FaultGenerator<'a> {
             let target = target.clone();
             Action::Fault(Fault::Clock { target, fault })
         };
-        if let Some(drift_ppm) = self.world.settings().options.lease_drift_ppm {
+        if let Some(drift_ppm) = self.lease_drift_ppm() {
             // Solves (1000 + skew) / (1000 - skew) = 1 + drift.
             let skew = drift_ppm / (2_000 + drift_ppm.div_ceil(1_000));
             let rate = ClockFault::Rate(self.rng.choose([1_000 - skew, 1_000 + skew]));

@@ -21,7 +21,7 @@ use crate::net::message::{MessageId, MessageKind};
 use crate::world::World;
 use crate::world::action::{Action, Selector};
 use crate::world::event::{Effect, EventKind, ReplyKind};
-use crate::world::settings::MemberSettings;
+use crate::world::settings::{ClusterSettings, MemberSettings};
 
 /// Maximum number of faults in one run, which keeps its scenario within the parser's step limit.
 const MAX_FAULTS: u64 = 400;
@@ -35,6 +35,8 @@ pub(in crate::fuzz) struct FaultInjector {
     rng: SwarmRng,
     /// The enabled types of fault, each repeated according to its weight.
     kinds: Vec<FaultKind>,
+    /// The settings from before the first fault.
+    original: ClusterSettings,
     pace: Pace,
     reactions: Vec<Reaction>,
     /// Whether the user's client looks for stale reads after every change of leader.
@@ -134,6 +136,7 @@ impl FaultInjector {
             held: Vec::new(),
             rng,
             kinds,
+            original: world.settings().clone(),
             pace,
             reactions: Vec::new(),
             agenda: vec![(first, Task::Tick)],
@@ -160,6 +163,15 @@ impl FaultInjector {
     /// Returns whether the injector has reached its limit of faults, and only repairs remain.
     pub(super) fn is_exhausted(&self) -> bool {
         self.faults >= MAX_FAULTS
+    }
+
+    /// Returns the outstanding repairs of settings, which healing a cluster does not cover.
+    pub(super) fn settings_to_restore(&self) -> impl Iterator<Item = &Action> {
+        let repairs = self.agenda.iter().flat_map(|(_, task)| match task {
+            Task::Repair(actions, _) => actions.as_slice(),
+            _ => &[],
+        });
+        repairs.filter(|action| matches!(action, Action::Switch(_)))
     }
 
     /// For some seeds, plans a permanent loss of quorum before `until`.
@@ -357,6 +369,7 @@ impl FaultInjector {
         let mut generator = FaultGenerator {
             rng: &mut self.rng,
             world,
+            original: &self.original,
             servers: &self.servers,
             focus,
         };

@@ -160,6 +160,9 @@ pub fn generate(
         injector.plan_loss_of_quorum(settle_at);
     }
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, target);
+    for action in injector.settings_to_restore() {
+        world.script.append(settle_at, action.clone());
+    }
     for (time_us, action) in recovery::steps(&mut recovery_rng, &world, settle_at.0) {
         world.script.append(Time(time_us), action);
     }

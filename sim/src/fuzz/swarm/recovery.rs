@@ -11,9 +11,7 @@ use super::rng::SwarmRng;
 use crate::fault::{DiskFault, Fault};
 use crate::world::World;
 use crate::world::action::{Action, Selector};
-use crate::world::settings::{
-    ClusterSettings, DelayDistribution, ResourceLimit, ServerOverride, Setting,
-};
+use crate::world::settings::{DelayDistribution, ResourceLimit, ServerOverride, Setting};
 
 /// Longest time from healing to the lasting faults, in microseconds. A new leader usually exists by
 /// then.
@@ -56,7 +54,7 @@ fn heal(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> 
             vec![Setting::PreVote(true), Setting::CheckQuorum(true)],
             generator.partial_connectivity(),
         ),
-        6..=7 => generator.faulty_disk(world.settings()),
+        6..=7 => generator.faulty_disk(world),
         _ => (Vec::new(), generator.lost_server()),
     };
     let faults_us = start_us + generator.between(0, 2) * MAX_DELAY_US.min(start_us) / 2;
@@ -112,7 +110,7 @@ impl Generator<'_> {
     }
 
     /// Returns the settings to switch to, and the faults.
-    fn faulty_disk(&mut self, cluster: &ClusterSettings) -> (Vec<Setting>, Vec<Action>) {
+    fn faulty_disk(&mut self, world: &World) -> (Vec<Setting>, Vec<Action>) {
         let fault = match self.between(0, 2) {
             0 => DiskFault::Stuck,
             1 => DiskFault::Full,
@@ -120,9 +118,21 @@ impl Generator<'_> {
         };
         let target = self.target();
         let mut settings = vec![Setting::CheckDisk(true)];
+        // A leader sends a snapshot only once it is durable. With a slow disk and frequent snapshots,
+        // a follower may never catch up, and the leader rightly stays for lack of a faster quorum.
+        if world.settings().options.snapshot_every.is_some() {
+            let room = Setting::Limit(ResourceLimit::LogEntries, 1_000_000);
+            settings.extend([room, Setting::Trailing(10_000)]);
+        }
         // Let the faulty server always time out first. Leases need equal timeouts.
         if let Selector::Server(victim) = target
-            && cluster.options.lease_drift_ppm.is_none()
+            && world
+                .script
+                .scenario()
+                .cluster
+                .options
+                .lease_drift_ppm
+                .is_none()
         {
             let long =
                 ServerOverride::ElectionTimeout(DelayDistribution::between(1_600_000, 2_000_000));
