@@ -27,7 +27,7 @@ fn lost_replies_are_an_outage() {
     let phrases = [
         "Messages from servers 2 and 3 to server 1 are being lost",
         "Nothing has been committed for about 5 s.",
-        "writes unavailable for 5000 ms; they had not resumed",
+        "writes unavailable for 5000 ms; still unavailable at the end",
         "Stop the message loss",
     ];
     assert_says(&output, &phrases);
@@ -101,7 +101,7 @@ fn each_kind_of_stall_names_its_cause() {
         ),
         (
             "server 2 campaign off; server 3 campaign off; at 1s crash 1",
-            "Server 1 is down. No leader can be elected.",
+            "Servers 2 and 3 are not allowed to campaign.",
         ),
         (
             "at 0s switch server 1 campaign off; server 2 campaign off; server 3 campaign off",
@@ -109,10 +109,28 @@ fn each_kind_of_stall_names_its_cause() {
         ),
         (
             "at 1s crash 2; at 1s transfer 2",
-            "Writes wait while server 1 hands over to server 2.",
+            "Writes wait while server 1 transfers leadership to server 2.",
         ),
     ] {
         let cluster = "servers 3; until 4s; client pause 50ms; at 10ms timeout 1";
         assert_says(&explain(&format!("{cluster}; {steps}")), &[cause]);
     }
+}
+
+#[test]
+fn values_that_are_out_of_date_do_not_agree() {
+    let output = explain(
+        "servers 3; until 3s; option pre-vote on; at 10ms timeout 1; at 1s write x=1; \
+         at 1025ms isolate 3",
+    );
+    let line = "at 3000 ms: server 3 has not applied all committed entries yet";
+    assert_says(&output, &[line]);
+}
+
+#[test]
+fn wiped_server_stays_down_while_other_faults_are_repaired() {
+    let output =
+        explain("servers 3; until 4s; at 10ms timeout 1; at 500ms wipe 3; at 1s cut 2 -> 1");
+    assert_says(&output, &["Reconnect all"]);
+    assert!(!output.contains("Restart"), "{output}");
 }

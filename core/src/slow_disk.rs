@@ -37,7 +37,7 @@ const MAX_DELAY_FACTOR: u64 = 64;
 
 impl<C: Command, O: Observer> Server<C, O> {
     /// Records that the vote in the current term is durable, if it is. Restarts the election timer
-    /// if the write used up half of the timeout, because the election is only now getting under way.
+    /// if the write used up half of the timeout, because the election is only now starting.
     pub(crate) fn check_vote_written(&mut self) {
         let Some(cast_at) = self.unwritten_vote else {
             return;

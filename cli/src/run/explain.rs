@@ -4,6 +4,7 @@
 //! The text comes from [`cluster_status`], so it matches what the playground shows.
 
 use std::fmt::Write as _;
+use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_sim::analysis::diagnosis::Diagnoser;
@@ -98,7 +99,11 @@ impl RunExplainer {
             }
             let is_prolonged = position == last || until.0 - time.0 > threshold_us;
             let needs_explanation = is_prolonged && !status.is_serving;
-            entries.push(TimelineEntry::status(time, status, needs_explanation));
+            entries.push(TimelineEntry::status(
+                time..until,
+                status,
+                needs_explanation,
+            ));
         }
         entries.extend(captions.map(|(_, time, text)| TimelineEntry::caption(time, text)));
         entries.extend(causes(run).into_iter().filter(|it| it.time_us <= end.0));
@@ -141,17 +146,23 @@ impl TimelineEntry {
         }
     }
 
-    fn status(time: Time, status: ClusterStatus, needs_explanation: bool) -> TimelineEntry {
+    fn status(
+        period: Range<Time>,
+        status: ClusterStatus,
+        needs_explanation: bool,
+    ) -> TimelineEntry {
         let help = status.suggestions.into_iter().filter(|_| needs_explanation);
         let help = help.map(|suggestion| Suggestion {
             text: suggestion.label,
             action: i18n::join(&suggestion.actions, ", "),
         });
         TimelineEntry {
-            time_us: time.0,
+            time_us: period.start.0,
             kind: TimelineEntryKind::Situation,
             text: status.headline,
-            why: Some(status.details).filter(|it| needs_explanation && !it.is_empty()),
+            // The details describe the end of the period.
+            why: (needs_explanation && !status.details.is_empty())
+                .then(|| format!("By {}: {}", i18n::time(period.end.0), status.details)),
             help: help.collect(),
         }
     }

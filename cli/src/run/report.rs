@@ -122,16 +122,13 @@ fn add_reports(out: &mut String, result: &RunResult) {
             us => format!("writes unavailable for {} ms", ms(us)),
         };
         let recovery = match report.caught_up_us {
-            _ if report.is_unavailable => "they had not resumed".to_owned(),
+            _ if report.is_unavailable => "still unavailable at the end".to_owned(),
             Some(us) => format!("running members caught up after {} ms", ms(us)),
             None => "not all running members had caught up".to_owned(),
         };
         let _ = writeln!(out, "  {downtime}; {recovery}");
-        let _ = writeln!(
-            out,
-            "  logs and values: {}",
-            replicas_text(&report.replicas)
-        );
+        let (until, replicas) = (ms(report.until.0), replicas_text(&report.replicas));
+        let _ = writeln!(out, "  logs and values at {until} ms: {replicas}");
         let violations = match report.violations {
             0 => "no violations".to_owned(),
             count => counted(count, "violation"),

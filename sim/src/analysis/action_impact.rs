@@ -11,6 +11,8 @@ use crate::{Action, EventKind, Run, Time, World};
 pub struct ImpactReport {
     /// Time of the action.
     pub at: Time,
+    /// End of the period that the report covers.
+    pub until: Time,
     /// Total [downtime](crate::check::downtime) since the action, in microseconds.
     pub downtime_us: u64,
     /// Whether writes are still unavailable.
@@ -39,6 +41,7 @@ impl ImpactReport {
         let violations = world.violations().iter();
         let mut report = ImpactReport {
             at: action.time,
+            until,
             downtime_us: downtime.map_or(0, |it| it.between(action.time, until)),
             is_unavailable: downtime.is_some_and(|it| it.unavailable_since().is_some()),
             caught_up_us: caught_up_at.map(|at| at.0.saturating_sub(action.time.0)),

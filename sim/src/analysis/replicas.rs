@@ -20,8 +20,11 @@ pub struct ReplicaComparison {
     pub diverged: Vec<ServerId>,
     /// Members that lack committed entries.
     pub behind: Vec<ServerId>,
-    /// Members that are down, and were not compared.
-    pub down: Vec<ServerId>,
+    /// Members that have all committed entries, but have not applied them all. Their values can
+    /// therefore be out of date.
+    pub unapplied: Vec<ServerId>,
+    /// Members that are down or paused, and were not compared.
+    pub stopped: Vec<ServerId>,
 }
 
 impl ReplicaComparison {
@@ -37,11 +40,12 @@ impl ReplicaComparison {
             first_conflict: Index::ZERO,
             diverged: Vec::new(),
             behind: Vec::new(),
-            down: Vec::new(),
+            unapplied: Vec::new(),
+            stopped: Vec::new(),
         };
         for host in members() {
-            if !host.is_up() {
-                result.down.push(host.id());
+            if !host.is_running() {
+                result.stopped.push(host.id());
             } else if let Some(index) = first_conflict(reference, host) {
                 if result.conflicting.is_empty() || index < result.first_conflict {
                     result.first_conflict = index;
@@ -51,15 +55,23 @@ impl ReplicaComparison {
                 result.diverged.push(host.id());
             } else if lacks_entries(host, reference, committed) {
                 result.behind.push(host.id());
+            } else if host.node().last_applied() < committed {
+                result.unapplied.push(host.id());
             }
         }
         result
     }
 
-    /// Returns whether every member that is up has all committed entries, and none conflicts with
-    /// another.
+    /// Returns whether all running members have applied the same committed entries, and none has a
+    /// conflicting entry.
     pub fn all_agree(&self) -> bool {
-        self.conflicting.is_empty() && self.diverged.is_empty() && self.behind.is_empty()
+        let lists = [
+            &self.conflicting,
+            &self.diverged,
+            &self.behind,
+            &self.unapplied,
+        ];
+        lists.iter().all(|list| list.is_empty())
     }
 }
 
@@ -76,7 +88,7 @@ fn first_conflict(one: &Host, other: &Host) -> Option<Index> {
 
 fn have_diverged(one: &Host, other: &Host) -> bool {
     // Witnesses store no commands, so they have no state to compare.
-    let has_state = |host: &Host| host.is_up() && host.node().has_commands();
+    let has_state = |host: &Host| host.is_running() && host.node().has_commands();
     has_state(one)
         && has_state(other)
         && one.node().last_applied() == other.node().last_applied()

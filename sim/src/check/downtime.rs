@@ -50,6 +50,8 @@ pub struct Downtime {
     outages: ChunkedVec<Outage>,
     /// The leader that completes writes, and the time of its last progress.
     serving: Option<(ServerId, Time)>,
+    /// The time at which the serving leader last went from having no entry to commit to having one.
+    busy_since: Time,
     /// During an outage, the last entry that was submitted before it started.
     last_submitted: (Term, Index),
     /// The last progress of each server as leader, by host index.
@@ -69,6 +71,7 @@ struct LeaderProgress {
     term: Term,
     applied: Index,
     round: Round,
+    is_idle: bool,
 }
 
 impl Downtime {
@@ -80,6 +83,7 @@ impl Downtime {
         Downtime {
             outages,
             serving: None,
+            busy_since: start,
             last_submitted: (Term(0), Index::ZERO),
             progress: vec![LeaderProgress::default(); world.hosts().len()],
             epoch: 0,
@@ -175,7 +179,7 @@ impl Downtime {
         if let Some((id, last_progress)) = self.serving {
             let leader = &world.hosts[World::host_index(id)];
             let timeout_us = leader.node().config().election_timeout_max_us;
-            if now > last_progress.after_us(timeout_us) {
+            if now > last_progress.max(self.busy_since).after_us(timeout_us) {
                 self.start_outage(last_progress, applied(leader));
             } else if !leader.accepts_writes() || (has_changed && !is_able(world, leader)) {
                 let last = leader.node().log().last();
@@ -196,17 +200,20 @@ impl Downtime {
     /// Records the progress that `leader` has made since the previous event.
     fn observe_leader(&mut self, world: &World, leader: &Host) {
         let (now, node) = (world.now(), leader.node());
+        let last = node.log().last();
         let new = LeaderProgress {
+            is_idle: last.term < node.term() || last.index <= node.last_applied(),
             term: node.term(),
             applied: node.last_applied(),
             round: node.confirmed_round(),
         };
         let old = std::mem::replace(&mut self.progress[World::host_index(leader.id)], new);
-        let last = node.log().last();
-        let is_idle = last.term < new.term || last.index <= new.applied;
+        if old.is_idle && !new.is_idle && self.serving.is_some_and(|(id, _)| id == leader.id) {
+            self.busy_since = now;
+        }
         let has_applied = (new.term, new.applied) > (old.term, old.applied);
         let has_progressed = (has_applied && applied(leader).0 == new.term)
-            || (is_idle && new.term == old.term && new.round > old.round);
+            || (new.is_idle && new.term == old.term && new.round > old.round);
         match &mut self.serving {
             Some((id, since)) if has_progressed && *id == leader.id => *since = now,
             None if has_progressed && is_able(world, leader) => self.end_outage(leader.id, now),
@@ -312,6 +319,10 @@ mod tests {
         for fault in ["set 2 3 -> 1 loss 100%", "disk 1 stuck", "disk 1 full"] {
             assert_eq!(outages(&format!("at 1s {fault}")), [(1_000, None)]);
         }
+        assert_eq!(
+            outages("at 1s switch limit command-bytes 1"),
+            [(1_000, None)]
+        );
         let full_log = outages("option limit log-entries 5; client pause 20ms");
         assert!(matches!(full_log[..], [(_, None)]), "{full_log:?}");
     }

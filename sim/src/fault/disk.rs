@@ -126,7 +126,8 @@ impl World {
     pub(crate) fn wipe(&mut self, host_index: usize) -> bool {
         self.crash(host_index);
         self.hosts[host_index].disk.wipe();
-        self.hosts[host_index].has_lost_data = true;
+        let host = &mut self.hosts[host_index];
+        host.lost_data_in.get_or_insert(host.incarnation);
         self.checker
             .on_disk_replaced(self.hosts[host_index].id, HardState::default(), None, &[]);
         self.start_from_disk(host_index);
@@ -156,7 +157,7 @@ impl World {
     /// Resynchronizes the property checker after a disk's contents changed other than by a write.
     pub(super) fn report_disk_replaced(&mut self, host_index: usize) {
         let host = &mut self.hosts[host_index];
-        host.has_lost_data = true;
+        host.lost_data_in.get_or_insert(host.incarnation);
         let id = host.id;
         let snapshot = host.disk.snapshot().cloned();
         let entries: Vec<Entry<Command>> = if host.disk.has_stale_log() {

@@ -16,6 +16,12 @@ use crate::client::ClientId;
 use crate::node::kv_store::hash_of_value;
 use crate::replay::digest::Digest;
 
+/// The size of a command without its key and values.
+const HEADER_BYTES: u64 = 16;
+
+/// The size of a write with a one-byte key and a one-byte value.
+pub(crate) const MIN_WRITE_BYTES: u64 = HEADER_BYTES + 2;
+
 /// Maximum length of a key or value, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64;
 
@@ -184,7 +190,7 @@ impl raftworks_core::Command for Command {
             }
             CommandKind::Get => 0,
         };
-        (data.key.len() + values + 16) as u64
+        (data.key.len() + values) as u64 + HEADER_BYTES
     }
 }
 

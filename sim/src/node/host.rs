@@ -12,7 +12,7 @@ use crate::check::safety::{Monitor, ObservedProgress, ObservedState};
 use crate::client::ClientId;
 use crate::node::caller::Caller;
 use crate::node::clock::Clock;
-use crate::node::command::{Command, CommandResult};
+use crate::node::command::{Command, CommandResult, MIN_WRITE_BYTES};
 use crate::node::disk::{Disk, DiskState};
 use crate::node::kv_store::Store;
 use crate::node::raft::{NodeInput, NodeReply, SimNode};
@@ -67,8 +67,8 @@ pub struct Host {
     pub(crate) backup: Option<Box<Disk>>,
     /// The server's commit index when it last crashed.
     pub(crate) commit_at_crash: Index,
-    /// Whether the disk has ever lost data that it had reported as durable.
-    pub(crate) has_lost_data: bool,
+    /// The first incarnation whose disk lost data that it had reported as durable.
+    pub(crate) lost_data_in: Option<u32>,
 }
 
 impl Host {
@@ -94,7 +94,7 @@ impl Host {
             caller: Caller::default(),
             backup: None,
             commit_at_crash: Index(0),
-            has_lost_data: false,
+            lost_data_in: None,
         }
     }
 
@@ -179,6 +179,7 @@ impl Host {
             && !self.paused
             && !matches!(self.disk.state(), DiskState::Full | DiskState::Stuck)
             && node.transfer_target().is_none()
+            && node.config().max_command_bytes >= MIN_WRITE_BYTES
             && node.log().len() < node.config().max_log_entries
     }
 

@@ -194,6 +194,7 @@ status-at-former-leader = Server { $server } hat die Anfrage angenommen, ist abe
 status-read-held = Server { $server } hält den Read zurück, bis er sicher antworten kann.
 status-in-flight = Die Anfrage oder ihre Antwort ist unterwegs.
 status-at-stopped-server = Die Anfrage ging an Server { $server }, der nicht läuft.
+status-leases-disabled = Es ist ein Lease-Read, und Leases sind deaktiviert.
 status-no-result = Der letzte Versuch wurde abgelehnt oder ging verloren.
 status-retries-at = Ohne Antwort versucht es dein Client bei { $time } erneut.
 
@@ -263,10 +264,15 @@ report-behind =
         [one] { $servers } hat nicht alle committeten Einträge
        *[other] { $servers } haben nicht alle committeten Einträge
     }
+report-unapplied =
+    { $count ->
+        [one] { $servers } hat noch nicht alle committeten Einträge angewendet
+       *[other] { $servers } haben noch nicht alle committeten Einträge angewendet
+    }
 report-not-compared =
     { $count ->
-        [one] { $servers } ist ausgefallen und wurde nicht verglichen
-       *[other] { $servers } sind ausgefallen und wurden nicht verglichen
+        [one] { $servers } läuft nicht und wurde nicht verglichen
+       *[other] { $servers } laufen nicht und wurden nicht verglichen
     }
 
 ## Questions and their answers

@@ -116,7 +116,7 @@ status-single-voter = Server { $leader } is the leader and the only voter.
 status-writes-continue = Server { $leader } is the leader, and writes continue.
 status-leads = Server { $leader } is the leader.
 status-quorum-remains = A quorum remains.
-status-transferring = Writes wait while server { $leader } hands over to server { $target }.
+status-transferring = Writes wait while server { $leader } transfers leadership to server { $target }.
 status-no-leader = There is no leader.
 status-unnoticed = The followers still regard server { $leader } as the leader, until an election timeout expires.
 status-stale-leader =
@@ -194,6 +194,7 @@ status-at-former-leader = Server { $server } accepted the request, but is not th
 status-read-held = Server { $server } is holding the read until it can answer safely.
 status-in-flight = The request or its response is in flight.
 status-at-stopped-server = The request went to server { $server }, which is not running.
+status-leases-disabled = It is a lease read, and leases are disabled.
 status-no-result = The last attempt was refused or lost.
 status-retries-at = Without a response, your client retries at { $time }.
 
@@ -263,10 +264,15 @@ report-behind =
         [one] { $servers } lacks committed entries
        *[other] { $servers } lack committed entries
     }
+report-unapplied =
+    { $count ->
+        [one] { $servers } has not applied all committed entries yet
+       *[other] { $servers } have not applied all committed entries yet
+    }
 report-not-compared =
     { $count ->
-        [one] { $servers } is down and was not compared
-       *[other] { $servers } are down and were not compared
+        [one] { $servers } is not running and was not compared
+       *[other] { $servers } are not running and were not compared
     }
 
 ## Questions and their answers

@@ -192,7 +192,7 @@ fn log_detail(detail: &ViolationDetail) -> String {
             server,
             first,
             last,
-        } => t!("violation-given-up", first = first.previous(), last, server),
+        } => t!("violation-given-up", first, last, server),
         ViolationDetail::CommittedRemoved {
             server,
             index,

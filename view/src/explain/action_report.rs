@@ -8,7 +8,7 @@ use raftworks_sim::analysis::replicas::ReplicaComparison;
 use raftworks_sim::check::history::Moment;
 use raftworks_sim::{Action, Event, EventKind, Run, RunAction};
 
-use crate::describe::{event_sentence, servers_or_count};
+use crate::describe::{event_sentence, servers};
 use crate::i18n::duration;
 use crate::panels::inspector::{InfoCard, InspectorField};
 use crate::t;
@@ -86,7 +86,7 @@ fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
 /// Describes the differences between the members in lowercase clauses, naming every exception.
 pub fn replicas_text(replicas: &ReplicaComparison) -> String {
     let mut clauses = Vec::new();
-    let list = |ids: &[_]| (!ids.is_empty()).then(|| (ids.len(), servers_or_count(ids)));
+    let list = |ids: &[_]| (!ids.is_empty()).then(|| (ids.len(), servers(ids)));
     if let Some((count, servers)) = list(&replicas.conflicting) {
         let (reference, index) = (replicas.reference, replicas.first_conflict);
         clauses.push(t!("report-conflicting", count, servers, reference, index));
@@ -97,10 +97,13 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
     if let Some((count, servers)) = list(&replicas.behind) {
         clauses.push(t!("report-behind", count, servers));
     }
+    if let Some((count, servers)) = list(&replicas.unapplied) {
+        clauses.push(t!("report-unapplied", count, servers));
+    }
     if replicas.all_agree() {
         clauses.push(t!("report-agree").to_owned());
     }
-    if let Some((count, servers)) = list(&replicas.down) {
+    if let Some((count, servers)) = list(&replicas.stopped) {
         clauses.push(t!("report-not-compared", count, servers));
     }
     clauses.join("; ")
@@ -132,7 +135,7 @@ mod tests {
         assert!(stopped.value.ends_with(" ms"), "{stopped:?}");
         assert!(caught_up.value.starts_with("after "), "{caught_up:?}");
         assert!(longest.value.ends_with(" ms"), "{longest:?}");
-        assert!(agree.value.ends_with("is down and was not compared"));
+        assert!(agree.value.ends_with("is not running and was not compared"));
         run.seek_time(Time(1_050_000));
         assert_eq!(action_report(&run), None, "it is not known yet");
         run.seek_time(Time(3_000_000));

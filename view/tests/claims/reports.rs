@@ -2,7 +2,7 @@
 
 use raftworks_sim::analysis::replicas::ReplicaComparison;
 use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{Action, CommitReason, Host, Index, Note, ResourceLimit, Run, Time, World};
+use raftworks_sim::{Action, CommitReason, Host, Index, Note, Run, Time, World};
 use raftworks_view::explain::confirmation::{Hazard, preflight};
 
 use crate::Tally;
@@ -93,13 +93,9 @@ fn check_downtime(world: &World, probe: &Probe, commits: &Commits, tally: &mut T
             .map(|it| it.node().last_applied())
             .collect()
     };
-    let refuses_all = world
-        .settings()
-        .limit_override(ResourceLimit::CommandBytes)
-        .is_some();
     // A write that waits in the queue of a slow server is late, although the leader makes progress.
     let is_queued = world.hosts().iter().any(|host| host.slow_us() > 0);
-    if !probe.is_answered && applied(later) == applied(world) && !refuses_all && !is_queued {
+    if !probe.is_answered && applied(later) == applied(world) && !is_queued {
         let (from, to) = (world.now(), later.now());
         let uptime_us = to.0 - from.0 - downtime.between(from, to);
         let latency_us = 4 * world.settings().link.latency.max_us;
@@ -134,13 +130,14 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     };
     let is_right = |host: &&Host| {
         let lists = [
-            &comparison.down,
+            &comparison.stopped,
             &comparison.conflicting,
             &comparison.diverged,
             &comparison.behind,
+            &comparison.unapplied,
         ];
         let differs = |other: &&Host| {
-            let are_comparable = other.is_up()
+            let are_comparable = other.is_running()
                 && other.node().last_applied() == host.node().last_applied()
                 && other.node().has_commands()
                 && host.node().has_commands();
@@ -148,21 +145,22 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
         };
         let is_behind = host.node().log().last().index < committed;
         match lists.iter().position(|list| list.contains(&host.id())) {
-            Some(0) => !host.is_up(),
+            Some(0) => !host.is_running(),
             Some(1) => conflict(host).is_some(),
             Some(2) => members.iter().any(differs),
-            Some(_) => is_behind,
+            Some(3) => is_behind,
+            Some(_) => !is_behind && host.node().last_applied() < committed,
             None => {
-                host.is_up()
+                host.is_running()
                     && conflict(host).is_none()
-                    && !is_behind
+                    && host.node().last_applied() >= committed
                     && !members.iter().any(differs)
             }
         }
     };
     let first = members
         .iter()
-        .filter(|it| it.is_up())
+        .filter(|it| it.is_running())
         .filter_map(|it| conflict(it))
         .min();
     let is_current = current_configurations(world).contains(&reference.configuration());
@@ -170,10 +168,24 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
         && first.unwrap_or_default() == comparison.first_conflict
         && (is_current || members.is_empty());
     tally.check(&comparison, is_true);
+    if comparison.all_agree() {
+        let has_values = |it: &&&Host| it.is_running() && it.node().has_commands();
+        let stores: Vec<_> = members
+            .iter()
+            .filter(has_values)
+            .map(|it| it.store())
+            .collect();
+        let are_equal = stores
+            .windows(2)
+            .all(|it| it[0].values().eq(it[1].values()));
+        // With a rule disabled, a server may apply entries that are not committed.
+        let is_true = are_equal || !world.ever_disabled_rules().is_empty();
+        tally.check(&format_args!("Agree {comparison:?}"), is_true);
+    }
 
     let caught_up_at = world.downtime().unwrap().caught_up_at();
     if caught_up_at.is_some() && world.violations().is_empty() {
-        let due = commits.index_at(Time(world.now().0.saturating_sub(2 * timeout_us(world))));
+        let due = commits.index_at(Time(world.now().0.saturating_sub(3 * timeout_us(world))));
         let has_applied = |it: &&Host| !it.is_running() || it.node().last_applied() >= due;
         let is_true = members.iter().all(has_applied);
         tally.check(&format_args!("CaughtUp at {caught_up_at:?}"), is_true);

@@ -32,7 +32,7 @@ const SETTINGS: &[&str] = &[
     ";;;;;election-timeout 1s..2s; election-timeout 200ms; election-timeout 60ms..90ms",
     ";;;;;;disk 10ms..40ms; disk 400ms",
     ";;;;;loss 2%; loss 30%; loss 80%",
-    ";client pause 50ms; client every 20ms reads 30% cas 10%",
+    ";client pause 50ms; client every 20ms reads 30% cas 10%; client reads 50% lease",
     ";option pre-vote on",
     ";option check-quorum on",
     ";;;option check-disk on; option stickiness on; option lease drift 1%",
@@ -56,7 +56,7 @@ const ACTIONS: &str = "crash S; crash S; crash A; crash leader; pause S; restart
     disk S stuck; disk S full; disk S takes 320ms; disk S takes 2s; disk S failing; \
     disk leader stuck; disk leader full; disk A rotten + crash A; disk S lying; \
     wipe A + restart A; slow S 80ms; clock S rate 0%; clock S rate 500%; clock S back 10s; \
-    switch server A campaign off + switch server B campaign off; switch limit log-entries 3; \
+    switch server A campaign off + switch server B campaign off; switch limit log-entries 3; switch limit command-bytes 1; wipe A; \
     switch limit messages-per-second 2; switch election-timeout 55ms..60ms; switch apply 1s; \
     transfer A; crash A + transfer A; remove A; remove leader; add learner A; add voter A; \
     reconfigure A stay; snapshot all; write x=1; write x=2 to A; read x to A; cas y nothing 1; \

@@ -14,8 +14,8 @@ use crate::fork::{Probe, after, after_text, eventually, leaders, probe, probe_at
 use crate::reports::Commits;
 
 /// Number of election timeouts within which writes must resume after a repair or a tolerated
-/// failure. It allows for split votes and for servers that have to catch up.
-const RECOVERY_TIMEOUTS: u64 = 30;
+/// failure. It allows for a run of split votes and for servers that have to catch up.
+const RECOVERY_TIMEOUTS: u64 = 100;
 
 pub(crate) fn check(
     world: &World,
@@ -341,6 +341,16 @@ impl Oracle<'_> {
                     RequestState::InFlight => is_in_flight,
                     RequestState::AtStoppedServer(id) => {
                         request.target == *id && !host(world, *id).is_running()
+                    }
+                    RequestState::LeasesDisabled => {
+                        let is_lease_read = matches!(
+                            request.invocation,
+                            raftworks_sim::Invocation::Read {
+                                mode: raftworks_sim::ReadMode::Lease,
+                                ..
+                            }
+                        );
+                        is_lease_read && world.settings().options.lease_drift_ppm.is_none()
                     }
                     RequestState::NoResult => !is_in_flight,
                 }

@@ -36,6 +36,7 @@ pub use forecast::Forecast;
 pub use problem::{LinkFault, Problem, ServerFault, problems};
 use raftworks_core::{Index, ServerId, Term, Time};
 pub use remedy::Remedy;
+use remedy::Stall;
 pub use stability::{disruptors, is_stable, is_uniform};
 
 use crate::check::availability::{Availability, QuorumAnalysis};
@@ -49,7 +50,7 @@ use crate::world::action::Action;
 /// timeout, or two after a split vote.
 const STALL_TIMEOUTS: u64 = 3;
 
-/// What would happen to a new write if no further action were taken.
+/// The prospects of a new write if no further action is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outlook {
     /// This leader will complete the write.
@@ -67,7 +68,7 @@ pub enum Outlook {
 /// The state of a cluster's service at one moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Diagnosis {
-    /// What would happen to a new write.
+    /// The prospects of a new write.
     pub outlook: Outlook,
     /// The experiment on which the outlook is based.
     pub forecast: Forecast,
@@ -92,6 +93,10 @@ impl Diagnosis {
         let completes = forecast.completed_us.is_some();
         let prompt_us = STALL_TIMEOUTS * world.settings().election_timeout.max_us;
         let is_prompt = forecast.completed_us.is_some_and(|us| us <= prompt_us);
+        let uncertain = match situation.leader {
+            Some(leader) if situation.outage_timeouts == 0 => Outlook::Unsteady(leader),
+            _ => Outlook::Recovering,
+        };
         let mut outlook = match situation.availability {
             Availability::Available(leader)
                 if situation.is_stable && is_prompt && !forecast.elects =>
@@ -101,27 +106,29 @@ impl Diagnosis {
             Availability::Unavailable if has_all_rules && !forecast.commits && !forecast.elects => {
                 Outlook::Blocked
             }
-            _ if !completes || situation.is_long_outage => Outlook::Stalled,
-            _ => situation
-                .leader
-                .map_or(Outlook::Recovering, Outlook::Unsteady),
+            _ if !completes || situation.outage_timeouts == STALL_TIMEOUTS => Outlook::Stalled,
+            _ => uncertain,
         };
         let problems = situation.problems.clone();
-        let mut repair = None;
+        let mut stall = Stall::None;
         if matches!(outlook, Outlook::Stalled | Outlook::Blocked) {
-            repair = find_causes(world, &problems, forecast);
-            if completes && repair.as_ref().is_none_or(|(causes, _)| causes.is_empty()) {
+            match find_causes(world, &problems, forecast) {
+                Some((causes, repaired)) if !causes.is_empty() => {
+                    stall = Stall::CausedBy(causes, repaired);
+                }
                 // The cause of the long outage is gone.
-                outlook = situation
-                    .leader
-                    .map_or(Outlook::Recovering, Outlook::Unsteady);
+                _ if completes => outlook = uncertain,
+                _ => stall = Stall::Unexplained,
             }
         }
         Diagnosis {
             outlook,
             forecast,
-            remedies: remedy::remedies(world, &problems, repair.as_ref()),
-            causes: repair.map(|(causes, _)| causes).unwrap_or_default(),
+            remedies: remedy::remedies(world, &problems, &stall),
+            causes: match stall {
+                Stall::CausedBy(causes, _) => causes,
+                Stall::None | Stall::Unexplained => Vec::new(),
+            },
             problems,
         }
     }
@@ -193,7 +200,8 @@ struct Situation {
     /// The term and configuration of each server that considers itself leader.
     leaders: Vec<(ServerId, Term, Index)>,
     is_stable: bool,
-    is_long_outage: bool,
+    /// The length of the current outage in whole election timeouts, up to [`STALL_TIMEOUTS`].
+    outage_timeouts: u64,
     violations: usize,
 }
 
@@ -207,7 +215,8 @@ impl Situation {
         };
         let leaders = world.hosts().iter().filter(|host| host.is_leader());
         let since = world.downtime().and_then(Downtime::unavailable_since);
-        let stall_us = STALL_TIMEOUTS * world.settings().election_timeout.max_us;
+        let outage_us = since.map_or(0, |since| world.now().0 - since.0);
+        let timeout_us = world.settings().election_timeout.max_us.max(1);
         Situation {
             seed: world.seed(),
             interventions: world.downtime().map(Downtime::interventions),
@@ -218,7 +227,7 @@ impl Situation {
                 .map(|it| (it.id(), it.node().term(), it.node().configuration_index()))
                 .collect(),
             is_stable: leader.is_some_and(|leader| is_stable(world, leader)),
-            is_long_outage: since.is_some_and(|since| world.now() > since.after_us(stall_us)),
+            outage_timeouts: (outage_us / timeout_us).min(STALL_TIMEOUTS),
             violations: world.violations().len(),
         }
     }

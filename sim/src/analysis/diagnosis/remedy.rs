@@ -22,13 +22,16 @@ pub struct Remedy {
     pub restores_writes: bool,
 }
 
-/// Returns the suggestions, best first. `stall` holds the causes of a stall, if there is one, and
-/// the forecast after their repair.
-pub(super) fn remedies(
-    world: &World,
-    problems: &[Problem],
-    stall: Option<&(Vec<Problem>, Forecast)>,
-) -> Vec<Remedy> {
+/// Whether writes are stalled, and why.
+pub(super) enum Stall {
+    None,
+    Unexplained,
+    /// The causes, and the forecast after their repair.
+    CausedBy(Vec<Problem>, Forecast),
+}
+
+/// Returns the suggestions, best first. During a stall, these are only repairs that end it.
+pub(super) fn remedies(world: &World, problems: &[Problem], stall: &Stall) -> Vec<Remedy> {
     let remedy = |problems: &[Problem], restores_writes| Remedy {
         actions: repairs(world, problems),
         problems: problems.to_vec(),
@@ -43,22 +46,38 @@ pub(super) fn remedies(
         };
         return problems.iter().filter_map(contain).collect();
     }
-    let mut all = Vec::new();
-    let causes = stall.map_or(&[][..], |(causes, _)| causes);
-    if let Some((_, forecast)) = stall.filter(|_| !causes.is_empty()) {
-        all.push(remedy(causes, forecast.ends_stable));
-    }
-    let has_failed_disk = |it: &Problem| matches!(it, Problem::Servers(ServerFault::DiskFailed, _));
-    for problem in problems
-        .iter()
-        .filter(|it| it.is_fault() && !causes.contains(it))
-    {
-        // A server cannot restart from a failed disk.
-        let is_down = matches!(problem, Problem::Servers(ServerFault::Down, _));
-        if !is_down || !problems.iter().any(has_failed_disk) {
-            all.push(remedy(std::slice::from_ref(problem), false));
+    // A server must not restart without its data, and cannot restart from a failed disk.
+    let can_carry_out = |repaired: &[Problem]| {
+        let is_failed = |it: &Problem| matches!(it, Problem::Servers(ServerFault::DiskFailed, _));
+        let has_disks = repaired.iter().any(is_failed) || !problems.iter().any(is_failed);
+        let has_data = |&id: &ServerId| world.host(id).is_some_and(|it| it.lost_data_in.is_none());
+        repaired.iter().all(|problem| match problem {
+            Problem::Servers(ServerFault::Down, ids) => has_disks && ids.iter().all(has_data),
+            _ => true,
+        })
+    };
+    let faults = problems.iter().filter(|it| it.is_fault());
+    let single = faults
+        .map(std::slice::from_ref)
+        .filter(|it| can_carry_out(it));
+    let mut all: Vec<Remedy> = match stall {
+        Stall::None => single.map(|it| remedy(it, false)).collect(),
+        Stall::Unexplained => Vec::new(),
+        Stall::CausedBy(causes, forecast) if can_carry_out(causes) => {
+            vec![remedy(causes, forecast.ends_stable)]
         }
-    }
+        Stall::CausedBy(..) => {
+            let helps = |it: &Remedy| Forecast::new(world, &it.actions).ends_stable;
+            single.map(|it| remedy(it, false)).filter(helps).collect()
+        }
+    };
+    // Cut and flapping links have the same repair.
+    let mut seen = Vec::new();
+    all.retain(|remedy| {
+        let is_new = !seen.contains(&remedy.actions);
+        seen.push(remedy.actions.clone());
+        is_new
+    });
     all.truncate(MAX_REMEDIES);
     if !world.forced_terms.is_empty() {
         // If the forced log lacks committed entries, they are lost only once it commits.
@@ -101,10 +120,12 @@ fn is_safe_to_repair(world: &World) -> bool {
         config.lease_reads
             && (!host.clock().is_accurate() || config.election_timeout_min_us != timeout_us)
     };
+    let has_run_without_data =
+        |host: &Host| host.lost_data_in.is_some_and(|it| it < host.incarnation());
     world.violations().is_empty()
         && world.settings().options.rules.never_disabled()
         && !world.is_attacked()
-        && !hosts().any(|host| host.has_lost_data || host.disk().is_lying())
+        && !hosts().any(|host| has_run_without_data(host) || host.disk().is_lying())
         && !hosts().any(could_outlive_lease)
         && !could_split(world)
 }

@@ -607,9 +607,8 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
             last,
         } => write!(
             f,
-            "committed entries after {} up to {last} are lost: the configuration was forced on \
-             server {server}, which does not have them",
-            first.previous()
+            "the committed log from entry {first} to entry {last} is lost: the configuration was \
+             forced on server {server}, which does not have it"
         ),
         ViolationDetail::CommittedRemoved {
             server,

@@ -41,7 +41,7 @@ pub enum Claim {
     WritesContinue(ServerId),
     /// This server is the leader.
     Leads(ServerId),
-    /// This leader is connected to a commit quorum of running voters.
+    /// This leader is connected to enough running voters to commit, and to elect a leader.
     QuorumRemains(ServerId),
     /// This leader is transferring leadership to the second server, and refuses writes meanwhile.
     Transferring(ServerId, ServerId),
@@ -67,7 +67,7 @@ pub enum Claim {
     /// This leader steps down soon because of `CheckQuorum`.
     WillStepDown(ServerId),
 
-    /// An election is under way, or starts soon.
+    /// An election is in progress, or starts soon.
     ElectionFollows,
     /// These servers are candidates in the same term.
     Rivals(Vec<ServerId>),
@@ -138,6 +138,8 @@ pub enum RequestState {
     InFlight,
     /// The request went to this server, which is down or paused.
     AtStoppedServer(ServerId),
+    /// The request is a lease read, and the leader has leases disabled.
+    LeasesDisabled,
     /// The last attempt was refused or lost.
     NoResult,
 }
@@ -266,6 +268,7 @@ impl RequestState {
             RequestState::ReadHeld(server) => t!("status-read-held", server),
             RequestState::InFlight => t!("status-in-flight").to_owned(),
             RequestState::AtStoppedServer(server) => t!("status-at-stopped-server", server),
+            RequestState::LeasesDisabled => t!("status-leases-disabled").to_owned(),
             RequestState::NoResult => t!("status-no-result").to_owned(),
         }
     }

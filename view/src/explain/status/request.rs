@@ -3,7 +3,7 @@
 use raftworks_sim::analysis::causes::{RequestLocation, locate_request};
 use raftworks_sim::analysis::diagnosis::{Diagnosis, Problem};
 use raftworks_sim::{
-    Action, Client, ClientId, Command, CommandKind, Host, Invocation, ServerId, World,
+    Action, Client, ClientId, Command, CommandKind, Host, Invocation, ReadMode, ServerId, World,
 };
 
 use super::summary::Summary;
@@ -34,8 +34,7 @@ pub(super) fn stalled_request(
             state,
             RequestState::AtFormerLeader(_) | RequestState::AtStoppedServer(_)
         );
-        let is_overdue = waited_us > timeout_us && state != RequestState::InFlight;
-        (is_misdirected || is_overdue).then_some((client, request, state))
+        (is_misdirected || waited_us > timeout_us).then_some((client, request, state))
     })?;
     let is_user = client.id() == ClientId::USER;
     let mut details = vec![Claim::Request(client.id(), state)];
@@ -63,7 +62,18 @@ pub(super) fn waiting_claim(client: &Client) -> Option<Claim> {
 }
 
 fn request_state(world: &World, client: &Client, leader: ServerId) -> Option<RequestState> {
-    let target = client.current()?.target;
+    let request = client.current()?;
+    let target = request.target;
+    let needs_lease = matches!(
+        request.invocation,
+        Invocation::Read {
+            mode: ReadMode::Lease,
+            ..
+        }
+    );
+    if needs_lease && !world.host(leader)?.node().config().lease_reads {
+        return Some(RequestState::LeasesDisabled);
+    }
     Some(match locate_request(world, client)? {
         RequestLocation::InLog { server, .. } if server != leader => {
             RequestState::AtFormerLeader(server)

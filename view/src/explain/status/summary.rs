@@ -86,10 +86,12 @@ impl<'a> Cluster<'a> {
         let is_certain = matches!(self.diagnosis.outlook, Outlook::Serving(_));
         let faults = self.faults();
         let mut summary = if !faults.is_empty() {
-            let takes_voters = self.available_voters(self.authority).len() < self.voters().len();
+            let available = self.available_voters(self.authority);
+            let can_elect = self.configuration().is_quorum(|id| available.contains(&id));
+            let is_quorum_news = available.len() < self.voters().len() && can_elect;
             if !is_certain {
                 Summary::new(faults, Some(Claim::Leads(leader)))
-            } else if takes_voters {
+            } else if is_quorum_news {
                 let mut summary = Summary::new(faults, Some(Claim::QuorumRemains(leader)));
                 summary.details.push(Claim::WritesContinue(leader));
                 summary
@@ -187,8 +189,19 @@ impl<'a> Cluster<'a> {
         if causes.is_empty() {
             details.push(Claim::CauseUnknown);
         }
+        // Repairing the causes would suffice, but these may contribute to the stall.
+        let contributes = |problem: &&Problem| match problem {
+            _ if causes.is_empty() || causes.contains(problem) => false,
+            Problem::Servers(ServerFault::MayNotCampaign, _) => leader.is_none(),
+            _ => problem.is_fault(),
+        };
+        let others = self.diagnosis.problems.iter().filter(contributes);
+        details.extend(self.claims_of(others.take(MAX_FAULTS - 1)));
         match leader {
-            Some(leader) => details.extend(self.missing_quorum(leader)),
+            Some(leader) if leader.node().configuration() == self.configuration() => {
+                details.extend(self.missing_quorum(leader));
+            }
+            Some(_) => details.extend(self.stale_leaders()),
             None if *outlook == Outlook::Blocked => {
                 details.extend(self.logs_behind().or_else(|| self.votes_needed()));
             }
@@ -231,7 +244,7 @@ impl<'a> Cluster<'a> {
     fn missing_quorum(&self, leader: &Host) -> Vec<Claim> {
         let configuration = leader.node().configuration();
         let available = self.available_voters(leader);
-        let Some(members) = configuration.members() else {
+        let Some(members) = configuration.members().filter(|_| self.voters().len() > 1) else {
             return Vec::new();
         };
         if configuration

@@ -2,8 +2,8 @@
 //! documents (properties I25 to I29).
 //!
 //! Most bugs cause damage only after a rare coincidence, such as a crash at the right moment. The
-//! monitor reports the first wrong step instead. It judges a server only by the inputs that the
-//! server received and by the server's own clock, so its checks hold under network, disk and clock
+//! monitor reports the first wrong step instead. It considers only the inputs that the
+//! server received and the server's own clock, so its checks hold under network, disk and clock
 //! faults, and however many inputs precede a poll.
 //!
 //! To add a check, add a [`Promise`] and call [`Monitor::check`].

@@ -28,7 +28,7 @@ struct IssuedWrite {
     reported: bool,
 }
 
-/// What a server has written, and what it still has to write.
+/// The state that a server has written, and the changes that it still has to write.
 #[derive(Clone, Debug)]
 pub(super) struct Storage {
     /// The term and vote, and the end of the snapshot, once all issued writes have completed.
