@@ -25,7 +25,7 @@ fn lost_replies_are_an_outage() {
         "servers 3; until 6s; client pause 50ms; at 10ms timeout 1; at 1s set 2 3 -> 1 loss 100%",
     );
     let phrases = [
-        "Messages from servers 2 and 3 to server 1 are being lost",
+        "Every message from servers 2 and 3 to server 1 is lost.",
         "Nothing has been committed for about 5 s.",
         "writes unavailable for 5000 ms; still unavailable at the end",
         "Stop the message loss",

@@ -182,8 +182,10 @@ impl Downtime {
             if now > last_progress.max(self.busy_since).after_us(timeout_us) {
                 self.start_outage(last_progress, applied(leader));
             } else if !leader.accepts_writes() || (has_changed && !is_able(world, leader)) {
-                let last = leader.node().log().last();
-                self.start_outage(now, (last.term, last.index));
+                // A crash can remove entries from the leader's log that its followers still have.
+                let last = leader.is_leader().then(|| leader.node().log().last().index);
+                let term = self.progress[World::host_index(id)].term;
+                self.start_outage(now, (term, last.unwrap_or(Index(u64::MAX))));
             }
         }
         if intervened {

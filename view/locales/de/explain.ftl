@@ -95,7 +95,7 @@ status-route-all = zwischen allen Mitgliedern
 status-route-pairs = zwischen { $pairs } Serverpaaren
 status-links-cut = Verbindungen { $route } sind unterbrochen.
 status-links-clogged = Nachrichten { $route } werden zurückgehalten.
-status-links-dropping = Nachrichten { $route } gehen zu 100 % verloren.
+status-links-dropping = Jede Nachricht { $route } geht verloren.
 status-links-flapping = Die Verbindung { $route } fällt immer wieder aus.
 status-links-lossy = Manche Nachrichten { $route } gehen verloren.
 status-links-slow = Nachrichten { $route } können langsam sein.
@@ -246,7 +246,7 @@ preflight-anyway = Trotzdem: { $label }
 
 report-downtime = Ausfallzeit für Writes
 report-none = keine
-report-caught-up = Laufende Mitglieder aufgeholt
+report-caught-up = Aufgeholt
 report-not-yet = noch nicht
 report-immediately = sofort
 report-after = nach { $duration }

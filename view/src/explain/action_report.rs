@@ -160,7 +160,7 @@ mod tests {
             )
         };
         let (caught_up, replicas) = values_after("partition 1 2 | rest");
-        assert_eq!(caught_up, "not yet");
+        assert_eq!(caught_up, "incomplete");
         assert_eq!(replicas, "servers 1 and 2 lack committed entries");
         let (_, replicas) = values_after("write x=1 to 1");
         assert!(replicas.starts_with("servers 1 and 2 differ from server "));
