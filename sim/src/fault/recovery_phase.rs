@@ -310,16 +310,31 @@ fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>
 
 /// Returns whether `servers` can elect a leader and commit entries in every given configuration.
 fn is_viable_quorum(servers: &[ServerId], active: &[Members]) -> bool {
+    let has_witnesses = active.iter().any(|it| !it.witnesses().is_empty());
     active.iter().all(|members| {
         let is_included = |id: &&ServerId| servers.contains(id);
         let count = members.voters().iter().filter(is_included).count();
         let quorums = members.quorums();
         // A witness votes but cannot lead. If any full voter is missing, there may be no electable
-        // server.
+        // server. A witness of one configuration can be ahead of all but a voter of another.
         let is_full_voter = |id: &&ServerId| !members.witnesses().contains(id);
         let full_voters = members.voters().iter().filter(is_full_voter);
-        let has_all_full_voters =
-            members.witnesses().is_empty() || full_voters.clone().all(|id| is_included(&id));
+        let has_all_full_voters = !has_witnesses || full_voters.clone().all(|id| is_included(&id));
         count >= quorums.election.max(quorums.commit) && has_all_full_voters
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn incoming_witness_needs_every_outgoing_voter() {
+        let ids = |ids: &[u64]| ids.iter().copied().map(ServerId).collect::<Vec<_>>();
+        let outgoing = Members::new(ids(&[1, 3, 4])).expect("valid voters");
+        let incoming = Members::new(ids(&[2, 3])).and_then(|it| it.with_witnesses(ids(&[2])));
+        let active = [outgoing, incoming.expect("a valid witness")];
+        assert!(!is_viable_quorum(&ids(&[1, 2, 3]), &active));
+        assert!(is_viable_quorum(&ids(&[1, 2, 3, 4]), &active));
+    }
 }
