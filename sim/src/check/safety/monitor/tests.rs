@@ -161,13 +161,13 @@ fn snapshot_transfer_that_contradicts_the_records_is_a_breach() {
     type Tamper = fn(&mut Host);
     let cases: [(Promise, Tamper); 8] = [
         (Promise::Chunk, |it| {
-            it.monitor.snapshots = Snapshots::default()
+            it.monitor.snapshots = Snapshots::default();
         }),
         (Promise::Durable, |it| {
-            it.monitor.storage.stable = Index::ZERO
+            it.monitor.storage.stable = Index::ZERO;
         }),
         (Promise::SnapshotDurable, |it| {
-            it.monitor.snapshots.durable = 0
+            it.monitor.snapshots.durable = 0;
         }),
         (Promise::SnapshotDurable, |it| {
             if let Some((sent, _)) = it.node.outgoing_snapshot(ServerId(4)) {
@@ -181,13 +181,13 @@ fn snapshot_transfer_that_contradicts_the_records_is_a_breach() {
                 .check_chunk_ack(&it.node, ServerId(4), Round(1), 0, 1);
         }),
         (Promise::SnapshotSlot, |it| {
-            it.monitor.config.max_snapshots_in_flight = 3
+            it.monitor.config.max_snapshots_in_flight = 3;
         }),
         (Promise::FlowControl, |it| {
-            it.monitor.config.snapshot_chunk_bytes = 1
+            it.monitor.config.snapshot_chunk_bytes = 1;
         }),
         (Promise::Admission, |it| {
-            it.monitor.config.max_snapshot_bytes = 0
+            it.monitor.config.max_snapshot_bytes = 0;
         }),
     ];
     assert_eq!(broken(&run(TRANSFERS, |_| {})), []);
