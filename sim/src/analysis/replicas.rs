@@ -33,7 +33,9 @@ impl ReplicaComparison {
         let reference = QuorumAnalysis::new(world).authority();
         let members = reference.node().configuration().all();
         let members = || members.iter().filter_map(|&id| world.host(id));
-        let committed = members().map(Host::committed).max().unwrap_or_default();
+        // A server forgets its commit index in a crash, but compacts only committed entries.
+        let known = |host: &Host| host.committed().max(host.node().log().base().index);
+        let committed = members().map(known).max().unwrap_or_default();
         let mut result = ReplicaComparison {
             reference: reference.id(),
             conflicting: Vec::new(),
@@ -53,7 +55,7 @@ impl ReplicaComparison {
                 result.conflicting.push(host.id());
             } else if members().any(|other| have_diverged(host, other)) {
                 result.diverged.push(host.id());
-            } else if lacks_entries(host, reference, committed) {
+            } else if host.node().log().last().index < committed {
                 result.behind.push(host.id());
             } else if host.node().last_applied() < committed {
                 result.unapplied.push(host.id());
@@ -93,9 +95,4 @@ fn have_diverged(one: &Host, other: &Host) -> bool {
         && has_state(other)
         && one.node().last_applied() == other.node().last_applied()
         && one.store().digest() != other.store().digest()
-}
-
-fn lacks_entries(host: &Host, reference: &Host, committed: Index) -> bool {
-    // A log that ends in the reference's snapshot cannot be compared, but it is too short.
-    host.node().log().last().index < committed.max(reference.node().log().base().index)
 }

@@ -114,7 +114,7 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     let members: Vec<&Host> = members.iter().map(|&id| world.host(id).unwrap()).collect();
     let committed = members
         .iter()
-        .map(|it| it.committed())
+        .map(|it| it.committed().max(it.node().log().base().index))
         .max()
         .unwrap_or_default();
     let conflict = |host: &Host| {
@@ -186,6 +186,8 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     let caught_up_at = world.downtime().unwrap().caught_up_at();
     if caught_up_at.is_some() && world.violations().is_empty() {
         let due = commits.index_at(Time(world.now().0.saturating_sub(3 * timeout_us(world))));
+        // Wiping every disk restarts the log.
+        let due = due.min(committed);
         let has_applied = |it: &&Host| !it.is_running() || it.node().last_applied() >= due;
         let is_true = members.iter().all(has_applied);
         tally.check(&format_args!("CaughtUp at {caught_up_at:?}"), is_true);

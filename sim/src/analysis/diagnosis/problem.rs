@@ -397,7 +397,16 @@ fn repair_links(world: &World, fault: LinkFault, links: &[(ServerId, ServerId)])
     let to = selector(links.iter().map(|link| link.1));
     let mut change = LinkChange::default();
     match fault {
-        LinkFault::Cut | LinkFault::Flapping => return Action::Heal,
+        LinkFault::Cut | LinkFault::Flapping => {
+            // Healing would also reconnect former members, whose links are not among the problems.
+            let has_only_members =
+                QuorumAnalysis::new(world).members().len() == world.hosts().len();
+            return if has_only_members {
+                Action::Heal
+            } else {
+                Action::Restore { from, to }
+            };
+        }
         LinkFault::Clogged => return Action::Fault(Fault::Unclog { from, to }),
         LinkFault::Dropping | LinkFault::Lossy => {
             (change.loss_ppm, change.corrupt_ppm) = (Some(0), Some(0));

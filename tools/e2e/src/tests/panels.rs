@@ -361,7 +361,7 @@ fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(
         browser,
         "[data-says=latency]",
-        "near the shortest election timeout",
+        "over half the shortest election timeout",
     )?;
     set_field(browser, "[data-setting=jitter]", "soon")?;
     browser

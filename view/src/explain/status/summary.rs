@@ -313,7 +313,9 @@ impl<'a> Cluster<'a> {
                     | Problem::Links(LinkFault::Cut, _)
             )
         };
-        let is_countable = self.diagnosis.problems.iter().all(is_simple)
+        let committing = self.leaders().filter(|it| self.analysis.can_commit(it));
+        let is_countable = committing.count() == 1
+            && self.diagnosis.problems.iter().all(is_simple)
             && self.running().all(is_out_of_contact)
             && is_uniform(self.world, self.authority, &available);
         let needed = quorums.commit.max(quorums.election);
