@@ -1048,3 +1048,366 @@ fn priority_outlasts_failed_campaign() {
     }
     assert_eq!(cluster.leader_among(&[2, 3, 4]), 2);
 }
+
+fn with_witness(ids: &[u64], witness: u64) -> Members {
+    let members = members(ids).with_witnesses(vec![ServerId(witness)]);
+    members.expect("valid members")
+}
+
+fn is_acknowledgement_from(message: &Message<Bytes>, id: u64) -> bool {
+    is_acknowledgement(message) && message.from.0 == id
+}
+
+impl Cluster {
+    /// Checks that the servers in `ids` elect a leader and commit their first command.
+    fn assert_available(&mut self, ids: &[u64]) {
+        self.run(ids);
+        let leader = self.leader_among(ids);
+        self.write(leader, b"a", ids);
+        self.assert_state(leader, "a");
+    }
+
+    /// Has leader 1 send its snapshot to a lagging follower, and delays the chunks.
+    fn delay_snapshot(&mut self, ids: &[u64]) {
+        self.heartbeat(1);
+        self.exchange(|message| is_among(message, ids) && chunk_offset(message).is_none());
+    }
+
+    /// Starts one more server, which waits to be added. It is not in `ALL`.
+    fn start_server(&mut self) {
+        let id = self.nodes.len() as u64 + 1;
+        let (config, initial) = (Config::new(ServerId(id)), Configuration::joining());
+        let server = Server::new(config, initial.clone(), Saved::default(), id, self.now);
+        self.nodes.push(Node {
+            server: server.expect("valid settings"),
+            initial,
+            disk: Saved::default(),
+            snapshot_files: BTreeMap::new(),
+            pending_writes: Vec::new(),
+            last_write: WriteId(0),
+            disk_is_stalled: false,
+            skips_compaction: false,
+            state: Vec::new(),
+            reads: BTreeMap::new(),
+        });
+    }
+}
+
+#[test]
+fn slow_vote_times_out() {
+    let mut cluster = Cluster::with_members(&with_witness(&[1, 2, 3], 3), |_| {});
+    // Server 1 is down, and each write of server 2 takes 400 ms.
+    cluster.node(2).disk_is_stalled = true;
+    let mut busy_ms = 0;
+    for _ in 0..1000 {
+        cluster.wait(10);
+        if !cluster.node(2).pending_writes.is_empty() {
+            busy_ms += 10;
+            if busy_ms % 400 == 0 {
+                cluster.complete_write(2);
+            }
+        }
+        let now = cluster.now;
+        cluster.server(2).advance(now);
+        cluster.exchange_among(&[2, 3]);
+    }
+    assert_eq!(cluster.leader_among(&[2, 3]), 2);
+}
+
+#[test]
+fn pre_vote_wakes_no_learner() {
+    let members = members(&[1, 2, 4]).with_learners(vec![ServerId(3)]);
+    let mut cluster = Cluster::with_members(&members.expect("valid members"), |config| {
+        config.pre_vote = true;
+    });
+    // Only server 1 has the promotion, and only the learner gets the next leader's entry.
+    cluster.change(1, Change::AddVoter(ServerId(3)));
+    cluster.exchange_among(&[]);
+    cluster.campaign(2);
+    cluster.exchange(|message| {
+        is_among(message, &[2, 3]) || (is_among(message, &[2, 4]) && is_vote(message))
+    });
+    cluster.assert_available(&[1, 3, 4]);
+}
+
+#[test]
+fn probe_stuck_at_log_base() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.write(1, b"x", &[]);
+    cluster.elect(2, &[2, 3]);
+    cluster.run(&[2, 3]);
+    // The snapshot ends at the index of server 1's conflicting entry.
+    cluster.take_snapshot(3);
+    cluster.elect(3, &[2, 3]);
+    cluster.propose(3, b"a");
+    // The exchange is bounded, because the probes may never end.
+    for _ in 0..100 {
+        cluster.heartbeat(3);
+        cluster.send_without_polling(3, 1);
+        cluster.send_without_polling(1, 3);
+    }
+    cluster.assert_state(3, "a");
+}
+
+#[test]
+fn compacted_previous_rejected() {
+    let mut cluster = Cluster::new(|_| {});
+    // Server 3 compacts an entry whose acknowledgement was lost, and then misses the next entry.
+    cluster.propose(1, b"a");
+    cluster.exchange(|message| !is_acknowledgement_from(message, 3));
+    cluster.heartbeat(1);
+    cluster.exchange(|message| !is_acknowledgement_from(message, 3));
+    cluster.take_snapshot(3);
+    cluster.write(1, b"b", &[]);
+    cluster.run(&[1, 3]);
+    cluster.assert_state(1, "ab");
+}
+
+#[test]
+fn departing_leader_feeds_witness() {
+    let mut cluster = Cluster::with_members(&with_witness(&[1, 2, 3], 3), |_| {});
+    cluster.change(1, Change::Remove(ServerId(1)));
+    cluster.exchange(|message| !is_acknowledgement_from(message, 3));
+    // Server 2 misses a command that is proposed just before the removal is committed.
+    cluster.propose(1, b"x");
+    cluster.exchange(|message| message.to.0 == 3);
+    cluster.release(is_acknowledgement);
+    cluster.exchange_among(&[1, 3]);
+    cluster.assert_available(ALL);
+}
+
+#[test]
+fn large_quorum_needs_one_more() {
+    let mut cluster = Cluster::new(without_catch_up);
+    let voters: Vec<u64> = (1..=17).collect();
+    let majority = &voters[..9];
+    while cluster.nodes.len() < majority.len() {
+        cluster.start_server();
+    }
+    let (members, leave) = (members(&voters), Leave::Automatic);
+    cluster.change(1, Change::Replace { members, leave });
+    cluster.propose(1, b"a");
+    for _ in 0..100 {
+        cluster.heartbeat(1);
+        for &id in majority {
+            let messages = cluster.poll(id);
+            cluster.deliver(messages, |message| is_among(message, majority));
+        }
+    }
+    cluster.assert_state(1, "a");
+}
+
+#[test]
+fn kept_entries_never_written() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.propose(1, b"a");
+    cluster.write(1, b"b", &[1, 2]);
+    cluster.report_snapshot(1, 2, b"a", 1);
+    cluster.delay_snapshot(ALL);
+    // Two delayed entries and a snapshot that covers the first arrive in one batch.
+    cluster.release(|message| message.to.0 == 3);
+    cluster.exchange_among(ALL);
+    cluster.write(1, b"c", ALL);
+    cluster.restart(3);
+    cluster.run(ALL);
+    cluster.assert_state(3, "abc");
+}
+
+#[test]
+fn log_write_overtakes_chunks() {
+    let mut cluster = Cluster::new(|config| config.snapshot_chunk_bytes = 2);
+    cluster.write(1, b"abc", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.write(1, b"d", &[]);
+    cluster.delay_snapshot(&[1, 3]);
+    // Both chunks and the delayed entry that follows the snapshot arrive in one batch.
+    cluster.release(|message| chunk_offset(message).is_some());
+    cluster.release(|message| message.to.0 == 3);
+    cluster.exchange_among(&[1, 3]);
+    cluster.assert_state(1, "abcd");
+    cluster.restart(3);
+    cluster.elect(3, &[2, 3]);
+}
+
+#[test]
+fn early_report_marks_previous_write() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.node(2).disk_is_stalled = true;
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.write(1, b"b", &[1, 2]);
+    // The writes take effect in order, but are reported in reverse.
+    let now = cluster.now;
+    let node = cluster.node(2);
+    let mut ids = Vec::new();
+    for (write, entries) in std::mem::take(&mut node.pending_writes) {
+        ids.push(write.id);
+        node.persist(write, entries);
+    }
+    for id in ids.into_iter().rev() {
+        node.server.written(now, id).expect("an issued write");
+    }
+    node.disk_is_stalled = false;
+    cluster.run(&[1, 2]);
+    cluster.assert_state(1, "ab");
+}
+
+#[test]
+fn stale_chunk_round_echoed() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.take_snapshot(1);
+    for _ in 0..5 {
+        cluster.delay_snapshot(ALL);
+    }
+    // The chunks arrive in server 1's next term, and the replies after it has been deposed.
+    cluster.restart(1);
+    cluster.elect(1, ALL);
+    cluster.release(|message| chunk_offset(message).is_some());
+    cluster.exchange_among(&[]);
+    cluster.elect(2, &[2, 3]);
+    cluster.write(2, b"b", &[2, 3]);
+    cluster.read(1, ReadKind::Index);
+    cluster.release(|message| matches!(message.body, Body::InstallSnapshotReply { .. }));
+    cluster.exchange_among(&[]);
+}
+
+#[test]
+fn kept_log_loses_configurations() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.write(1, b"a", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.delay_snapshot(ALL);
+    cluster.release(|message| chunk_offset(message).is_none());
+    cluster.exchange_among(&[1, 3]);
+    for id in [2, 3] {
+        cluster.change(1, Change::Remove(ServerId(id)));
+        cluster.exchange_among(&[1, 3]);
+    }
+    cluster.write(1, b"b", &[]);
+    // Server 3 forgets its commit index, so it installs the delayed snapshot.
+    cluster.restart(3);
+    cluster.release(|message| chunk_offset(message).is_some());
+    cluster.run(&[2, 3]);
+}
+
+#[test]
+fn outgoing_snapshot_not_in_use() {
+    let mut cluster = Cluster::new(with_small_chunks);
+    cluster.write(1, b"abcdef", &[1, 2]);
+    cluster.take_snapshot(1);
+    cluster.start_snapshot_transfer();
+    cluster.write(1, b"g", &[1, 2]);
+    cluster.take_snapshot(1);
+    // The new snapshot is durable, so the leader deletes those that are not in use.
+    let node = cluster.node(1);
+    let in_use = node.server.snapshots_in_use();
+    let names: Vec<_> = in_use.map(|snapshot| file_name(snapshot)).collect();
+    node.snapshot_files.retain(|name, _| names.contains(name));
+    cluster.run(ALL);
+    cluster.assert_state(3, "abcdefg");
+}
+
+#[test]
+fn uncommitted_removal_reported() {
+    let mut cluster = Cluster::with_members(&members(&[1, 2, 3, 4, 5]), |_| {});
+    cluster.change(1, Change::Remove(ServerId(5)));
+    cluster.exchange_among(&[1, 5]);
+    let is_shut_down = cluster.server(5).was_removed();
+    // The next leader overwrites the removal. Then two of the five voters fail.
+    cluster.elect(2, &[2, 3, 4]);
+    cluster.assert_available(if is_shut_down { &[2, 3] } else { &[2, 3, 5] });
+}
+
+#[test]
+fn catch_up_clock_not_restarted() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.change(1, Change::AddLearner(ServerId(4)));
+    cluster.run(&[1, 2, 3]);
+    // After a slow first round, the learner is never more than one command behind.
+    for _ in 0..100 {
+        cluster.heartbeat(1);
+        cluster.exchange(|message| !is_acknowledgement_from(message, 4));
+        cluster.propose(1, b"a");
+        cluster.release(|message| is_acknowledgement_from(message, 4));
+    }
+    cluster.change(1, Change::AddVoter(ServerId(4)));
+}
+
+#[test]
+fn forwarded_read_uses_commit_index() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.write(1, b"a", &[1, 2]);
+    // Server 2 is elected, but cannot commit because its disk stalls.
+    cluster.campaign(2);
+    cluster.send_without_polling(2, 3);
+    cluster.send_without_polling(3, 2);
+    cluster.node(2).disk_is_stalled = true;
+    cluster.exchange_among(&[2, 3]);
+    cluster.read(3, ReadKind::Index);
+    cluster.release(|message| matches!(message.body, Body::ReadIndex { .. }));
+    cluster.exchange_among(&[2, 3]);
+}
+
+#[test]
+fn new_witness_serves_pending_read() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.change(1, Change::Remove(ServerId(3)));
+    cluster.exchange_among(ALL);
+    cluster.change(1, Change::AddWitness(ServerId(3)));
+    cluster.write(1, b"a", &[1, 2]);
+    // Server 3 does not know yet that it is a witness.
+    cluster.read(3, ReadKind::Index);
+    cluster.release(|message| matches!(message.body, Body::ReadIndex { .. }));
+    cluster.run(ALL);
+}
+
+#[test]
+fn aborted_transfer_stays_joint() {
+    let mut cluster = Cluster::new(without_catch_up);
+    let (members, leave) = (members(&[1, 2, 4]), Leave::Automatic);
+    cluster.change(1, Change::Replace { members, leave });
+    let now = cluster.now;
+    let started = cluster.server(1).transfer_leadership(now, ServerId(3));
+    started.expect("an eligible target");
+    cluster.run(&[1, 2, 4]);
+    let is_joint = cluster.server(1).configuration().is_joint();
+    assert!(!is_joint, "the membership change never finishes");
+}
+
+#[test]
+fn restart_forgets_omitted_snapshot() {
+    let mut cluster = Cluster::with_former_witness();
+    cluster.take_snapshot(3);
+    cluster.restart(3);
+    // The server may refuse to campaign, but must not lead without the state.
+    let now = cluster.now;
+    cluster.server(3).campaign(now);
+    cluster.run(ALL);
+    let leader = cluster.leader_among(ALL);
+    cluster.write(leader, b"b", ALL);
+    cluster.assert_state(leader, "ab");
+}
+
+#[test]
+fn campaigns_not_switched_back_on() {
+    let mut cluster = Cluster::new(|config| config.campaigns = config.id.0 == 1);
+    // Server 1 fails, and the operator lets the others campaign.
+    for id in [2, 3] {
+        cluster.reconfigure(id, |config| config.campaigns = true);
+    }
+    cluster.assert_available(&[2, 3]);
+}
+
+#[test]
+fn unload_evicts_unapplied() {
+    let mut cluster = Cluster::new(|_| {});
+    cluster.server(1).apply_up_to(Index(2));
+    cluster.write(1, b"a", ALL);
+    cluster.write(1, b"b", ALL);
+    cluster
+        .server(1)
+        .unload(Index(1), |_, command| command.fill(b'?'));
+    cluster.server(1).apply_up_to(Index(u64::MAX));
+    cluster.exchange_among(ALL);
+    cluster.assert_state(1, "ab");
+}
