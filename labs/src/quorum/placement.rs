@@ -55,10 +55,10 @@ fn could_take_over(world: &World, configuration: &Configuration, host: &Host) ->
             let other = other.node();
             other.may_campaign() && other.config().priority > node.config().priority
         });
+        let refuses = is_behind || (outranks && leader.is_some());
         analysis.obstacle(id, voter, Contribution::Vote).is_none()
-            && !is_behind
+            && !refuses
             && !is_vote_always_late(world, host, voter)
-            && !(outranks && leader.is_some())
     };
     let is_replica = |leader: &Host| ack_latency_us(world, leader.id(), id).is_some();
     may_lead && leader.is_none_or(is_replica) && configuration.is_quorum(grants)
