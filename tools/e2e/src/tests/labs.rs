@@ -257,9 +257,10 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "timeouts")?;
     open_lab(browser, "Which timeouts?")?;
-    let shortest = |min_ms: u32| {
+    // Waits until the longest timeout exceeds `max_ms`, and returns the shortest.
+    let shortest = |max_ms: u32| {
         let script = format!(
-            "const it = /timeouts of (\\d+) ms/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); return it && it[1] > {min_ms} && it[1]"
+            "const it = /timeouts of (\\d+) ms to (\\d+) ms/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); return it && it[2] > {max_ms} && it[1]"
         );
         browser.wait("a timeout recommendation", &script)
     };
@@ -272,7 +273,7 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return document.querySelector('.asks [role=alert]')?.innerText.includes('a time from')";
     browser.wait("the validation error", error_shown)?;
     enter("80 ms")?;
-    let shortest = shortest(300)?;
+    let shortest = shortest(500)?;
     check_controls_did_not_move(browser)?;
     browser.click("[data-does=use-these]")?;
     let shortest = shortest.as_str().unwrap_or_default();
