@@ -198,7 +198,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let (me, now) = (self.config.id, self.now);
         let others = self.configurations.others(self.commit, me).into_iter();
         let followers = others.map(|id| {
-            #[allow(unused_mut, reason = "only with `ablation` is it changed")]
+            #[allow(unused_mut, reason = "mutated only with the `ablation` feature")]
             let mut follower = Progress::new(id, last.index, now);
             #[cfg(feature = "ablation")]
             if !self.config.rule_enabled(Rule::ForgetMatch)

@@ -109,7 +109,7 @@ fn finish_like_saved(disk: &mut Disk) -> bool {
 }
 
 /// Returns whether a server that starts from `disk` has its state, deletes any stale log, and
-/// can go on replicating.
+/// can continue replicating.
 fn recovers_from(disk: &Disk, settings: &ClusterSettings, id: ServerId) -> bool {
     let mut saved = disk.saved();
     let config = Config {

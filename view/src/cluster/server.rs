@@ -27,7 +27,7 @@ pub enum VoteStatus {
     InFlight,
     /// The candidate has received a refusal.
     Refused,
-    /// No reply has arrived, and no vote is on its way. It may have been lost.
+    /// No reply has arrived, and no vote is in flight. It may have been lost.
     Pending,
 }
 

@@ -269,7 +269,7 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
     (headline, explanation.to_owned())
 }
 
-/// Returns whether the run bears out what the application's lesson says about Raft and about the
+/// Returns whether the run confirms what the application's lesson says about Raft and about the
 /// final state.
 fn supports_lesson(comparison: &CrdtComparison) -> bool {
     let [raft, crdt] = &comparison.reports;

@@ -43,7 +43,7 @@ pub struct Suggestion {
     pub label: String,
     /// The actions, to be performed together and in this order.
     pub actions: Vec<Action>,
-    /// What the actions achieve.
+    /// The intended effect of the actions.
     pub promise: Promise,
 }
 
