@@ -230,7 +230,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !self.config.raft_guarantees_hold() {
             self.ablate_truncation(previous, &mut entries);
         }
-        self.lacks_commands |= entries.iter().any(Entry::is_omitted);
         let is_new = |entry: &Entry<C>| !self.log.contains(entry.position());
         let Some(first_new) = entries.iter().position(is_new) else {
             return;
@@ -251,6 +250,12 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.truncate_log(first, last);
         }
         self.durability.log_changed(first);
+        // Only new entries count. A delayed request may repeat placeholders for commands that a
+        // snapshot has supplied since.
+        if !self.lacks_commands && entries.iter().any(Entry::is_omitted) {
+            self.lacks_commands = true;
+            self.configuration_changed();
+        }
         let configurations = entries.iter().filter_map(|entry| {
             let configuration = entry.configuration()?;
             Some((entry.index, Arc::clone(configuration)))

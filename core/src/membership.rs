@@ -427,15 +427,21 @@ impl<C: Command, O: Observer> Server<C, O> {
         configuration.is_voter(me) && !configuration.is_witness(me)
     }
 
-    /// Runs any actions that were waiting for the latest configuration to be committed. Called when
-    /// the commit index advances or a leadership transfer ends.
+    /// Runs any actions that were waiting for a configuration to be committed. Called when the
+    /// commit index advances or a leadership transfer ends.
     #[inline(always)]
     pub(crate) fn check_configuration_committed(&mut self) {
         let (index, latest) = self.configurations.latest();
         let done = *index <= self.committed_configuration_index
             && !latest.is_joint()
             && !self.should_step_down(latest);
-        if *index <= self.commit && !done {
+        if *index > self.commit {
+            // A follower can learn of several changes at once. If an earlier one is now committed,
+            // the configuration in which this server could lead may no longer be active.
+            if !self.is_leader() {
+                self.configuration_changed();
+            }
+        } else if !done {
             let (index, latest) = (*index, Arc::clone(latest));
             self.on_configuration_committed(index, &latest);
         }

@@ -131,7 +131,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             saved.entries,
             config.raft_guarantees_hold(),
         );
-        let log = log.map_err(NewServerError::Restore)?;
+        let mut log = log.map_err(NewServerError::Restore)?;
         let last = log.last();
         let mut hard_state = saved.hard_state;
         if !config.raft_guarantees_hold() {
@@ -149,6 +149,9 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             return Err(NewServerError::Restore(error));
         }
         let covered = snapshot.as_ref().map_or(Index::ZERO, |s| s.last.index);
+        // A crash can keep a snapshot but lose the compaction that was written with it. The covered
+        // entries would then count toward `max_log_entries` until the next snapshot.
+        log.compact(Index(covered.0.saturating_sub(config.trailing_entries)));
         let base = match &snapshot {
             Some(snapshot) if config.rule_enabled(Rule::ConfigurationInSnapshot) => {
                 (covered, Arc::clone(&snapshot.configuration))

@@ -315,6 +315,20 @@ fn snapshot_is_not_sent_until_it_is_recorded_on_disk() {
     assert!(host.flush_and_take_sent().iter().any(is_chunk));
 }
 
+/// A crash kept a snapshot but lost the compaction. Otherwise a full log would stay full.
+#[test]
+fn restart_compacts_the_entries_that_the_snapshot_covers() {
+    let mut disk = saved(2, &[2; 6]);
+    disk.snapshot = Some(snapshot(2, 5, SIZE));
+    for (trailing_entries, base) in [(0, 5), (2, 3), (9, 0)] {
+        let mut config = Config::new(ServerId(2));
+        config.trailing_entries = trailing_entries;
+        let host = Host::new(config, 3, disk.clone(), 2);
+        let log = host.server.log();
+        assert_eq!((log.base().index, log.last()), (Index(base), at(2, 6)));
+    }
+}
+
 /// A crash interrupted the installation of a snapshot, before the conflicting log was deleted.
 #[test]
 fn forced_reconfiguration_ignores_a_log_that_the_snapshot_supersedes() {
