@@ -20,6 +20,9 @@ use crate::world::settings::{
 /// Cluster sizes to sample from.
 const SIZES: [u64; 20] = [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 5, 5, 6, 7];
 
+/// Number of unacknowledged messages per follower in runs that build up backlogs.
+const BACKLOG_WINDOW: u32 = 1_000;
+
 pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSettings {
     let (min_servers, max_servers) = profile.servers;
     let servers = rng.choose(SIZES).clamp(min_servers, max_servers);
@@ -58,7 +61,12 @@ pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSet
 fn favor_backlogs(cluster: &mut ClusterSettings) {
     cluster.link.latency = DelayDistribution::between(200, 500);
     cluster.disk = DelayDistribution::between(0, 200);
-    cluster.options.window = 1_024;
+    cluster.options.window = BACKLOG_WINDOW;
+    // Each lost or reordered message makes the leader resend its window. If that many messages were
+    // needed to catch a follower up, the retransmissions would flood the link.
+    cluster.options.batch = ClusterSettings::default().options.batch;
+    let limits = &mut cluster.options.limits;
+    limits.retain(|(limit, _)| *limit != ResourceLimit::MessageBytes);
     cluster.options.poll_delay_us = 0;
     if let Some(client) = cluster
         .clients
@@ -178,6 +186,10 @@ pub(super) fn setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: boo
             // A limit on the log must leave room for the entries between two snapshots.
             Setting::Snapshots(_) | Setting::Trailing(_) => {
                 cluster.limit_override(ResourceLimit::LogEntries).is_none()
+            }
+            // See `favor_backlogs`.
+            Setting::Batch(_) | Setting::Limit(ResourceLimit::MessageBytes, _) => {
+                cluster.options.window < BACKLOG_WINDOW
             }
             _ => true,
         };

@@ -166,11 +166,15 @@ pub fn generate(
     for (time_us, action) in recovery::steps(&mut recovery_rng, &world, settle_at.0) {
         world.script.append(Time(time_us), action);
     }
-    let scenario = Scenario {
+    let mut scenario = Scenario {
         until: Time(2 * settle_at.0),
         ..world.script.scenario().clone()
     };
     let result = finish(world, scenario.until, target);
+    // Recovery can outlast the planned end, and the scenario must include a failure during it.
+    if !result.passed() {
+        scenario.until = scenario.until.max(result.time);
+    }
     (scenario, result)
 }
 
