@@ -114,6 +114,12 @@ fn failure_to_recover_after_settle_is_detected() {
     assert!(recovers("servers 3\nuntil 30s\nat 1s settle\n"));
 }
 
+#[test]
+fn log_limit_without_snapshots_voids_the_liveness_guarantee() {
+    let full = "servers 1\noption limit log-entries 19\nclient pause 10ms\nat 10s settle\n";
+    assert!(recovers(full));
+}
+
 /// A candidate that cannot win keeps preempting the one that can, which delays the election.
 #[test]
 fn delayed_election_is_not_a_liveness_failure() {

@@ -29,7 +29,7 @@ fn describe_failure(outcome: &SwarmResult) -> String {
     let proofs = outcome.proofs.iter().map(ToString::to_string);
     let liveness = match &outcome.liveness {
         Some(verdict) => verdict.to_string(),
-        None => "the healing was never reached".to_owned(),
+        None => "the recovery phase was not reached".to_owned(),
     };
     let all = violations.chain(finding).chain(proofs).chain([liveness]);
     all.collect::<Vec<_>>().join("; ")
@@ -92,6 +92,24 @@ fn no_seed_fails() {
         not_guaranteed <= max_not_guaranteed,
         "{not_guaranteed} seeds without a promise"
     );
+}
+
+/// Each scenario was shrunk from a seed that exposed a bug in the core or a false alarm of a checker.
+#[test]
+fn former_failures_pass() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fuzzed");
+    let files: Vec<_> = std::fs::read_dir(folder).expect("the folder").collect();
+    assert!(!files.is_empty());
+    for file in files {
+        let path = file.expect("a file").path();
+        let text = std::fs::read_to_string(&path).expect("a scenario");
+        let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}"));
+        let (seed, heals) = (scenario.seed, text.contains(" settle"));
+        let mut outcome = swarm::run_scenario(Arc::new(scenario), seed);
+        outcome.recovery_skipped = !heals;
+        let failure = describe_failure(&outcome);
+        assert!(outcome.passed(), "{}: {failure}", path.display());
+    }
 }
 
 const SIGNATURES: Setting = Setting::Protection(Protection::Signatures);
@@ -184,6 +202,19 @@ fn run_is_reproducible_from_its_seed_or_scenario_text() {
         let read = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
         let again = swarm::run_scenario(Arc::new(read), seed);
         assert_eq!(again, outcome, "{text}");
+    }
+}
+
+/// A scenario that does not parse cannot be saved or shrunk. Rare settings need many seeds.
+#[test]
+fn generated_settings_are_valid_syntax() {
+    let profile = SwarmProfile {
+        chaos_us: 1,
+        ..SwarmProfile::default()
+    };
+    for seed in 0..300 {
+        let text = swarm::scenario(seed, &profile).to_string();
+        Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
     }
 }
 

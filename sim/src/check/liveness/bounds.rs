@@ -14,7 +14,7 @@
 use raftworks_core::{Backoff, Config, ServerId};
 
 use crate::fault::HealedQuorum;
-use crate::world::settings::{ApplyLatency, ClusterSettings, DelayDistribution};
+use crate::world::settings::{ApplyLatency, ClusterSettings, DelayDistribution, ResourceLimit};
 
 /// Accepted probability that a correct cluster misses the limit, in parts per 10^18.
 const FALSE_ALARM_PROBABILITY: u128 = 1_000_000_000;
@@ -50,6 +50,9 @@ impl LivenessBounds {
         lag: &ReplicationLag,
     ) -> Option<LivenessBounds> {
         if lag.asymmetric_candidates && !settings.options.overrides.is_empty() {
+            return None;
+        }
+        if !log_has_room(settings) {
             return None;
         }
         let settings = &worst_case(settings, &healed.servers)?;
@@ -112,6 +115,16 @@ impl LivenessBounds {
         let tenure_us = 2 * (self.response_us + write_us) + 9 * config.election_timeout_max_us;
         self.leader_us += 5 * tenure_us + 2 * MAX_BACKOFF_FACTOR * config.election_timeout_max_us;
     }
+}
+
+/// Returns whether a snapshot always compacts the log before it reaches its limit.
+fn log_has_room(settings: &ClusterSettings) -> bool {
+    let Some(limit) = settings.limit_override(ResourceLimit::LogEntries) else {
+        return true;
+    };
+    let options = &settings.options;
+    let longest = |every: u64| every.saturating_add(options.trailing);
+    options.snapshot_every.is_some_and(|it| longest(it) < limit)
 }
 
 /// Merges the per-server settings of the healed quorum into a worst case, with the longest election

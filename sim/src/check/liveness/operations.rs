@@ -29,6 +29,9 @@ const BUDGETS: [ResourceLimit; 3] = [
 /// Limits that can legitimately refuse a write in an idle cluster.
 const CAPACITIES: [ResourceLimit; 2] = [ResourceLimit::CommandBytes, ResourceLimit::LogEntries];
 
+/// Maximum time to wait for reads that started under an earlier read timeout.
+const MAX_READ_WAIT_US: u64 = 60_000_000;
+
 const KEY: &str = "probe";
 
 type Outcome = Result<(), LivenessFailure>;
@@ -77,6 +80,11 @@ impl Operator<'_> {
         while self.world.next_event_by(end).is_some() {
             self.check_leader()?;
         }
+        // A read keeps the deadline that it started with, even if the timeout was lowered since.
+        let end = end.after_us(MAX_READ_WAIT_US);
+        while self.has_pending_reads() && self.world.next_event_by(end).is_some() {
+            self.check_leader()?;
+        }
         self.catch_up()?;
         let budgets = BUDGETS.map(|limit| Setting::Limit(limit, 1));
         let capacities = CAPACITIES.map(|limit| Setting::Limit(limit, u64::MAX));
@@ -89,6 +97,11 @@ impl Operator<'_> {
             self.act(Action::Switch(setting));
         }
         Ok(())
+    }
+
+    fn has_pending_reads(&self) -> bool {
+        let mut followers = self.followers().into_iter();
+        followers.any(|id| self.host(id).node().pending_reads() > 0)
     }
 
     /// Waits until every follower has applied the leader's whole log, and the leader knows it.
@@ -150,7 +163,14 @@ impl Operator<'_> {
         let (followers, configuration) = (self.followers(), self.leader().node().configuration());
         let is_outvoted = |&id: &ServerId| {
             let supports = |other| Index((other != id && followers.contains(&other)).into());
+            // A server that has timed out no longer ignores the higher term of a removed server.
+            let has_higher_term = |host: &Host| {
+                host.is_running()
+                    && host.node().term() > self.term
+                    && can_send(&self.world, host.id(), id)
+            };
             id != self.leader
+                && !self.world.hosts().iter().any(has_higher_term)
                 && self.host(id).node().config().pre_vote
                 && configuration.quorum_index(supports) > Index::ZERO
         };

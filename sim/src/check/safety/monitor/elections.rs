@@ -188,7 +188,7 @@ impl Monitor {
         match step.before.leader {
             None => leases && is_recent(self.elections.leader_contact),
             Some(_) if leases && is_recent(self.elections.started_at) => true,
-            Some(_) if step.before.leads() => self.heard_from_quorum(step, timeout_us),
+            Some(_) if step.before.leads() => self.heard_from_quorum(timeout_us),
             Some(leader) => leader != candidate && is_recent(self.elections.leader_contact),
         }
     }

@@ -138,9 +138,9 @@ impl Monitor {
         self.quorums.is_commit_quorum(servers) || step.quorums_before.is_commit_quorum(servers)
     }
 
-    pub(super) fn heard_from_quorum(&self, step: &Step<'_>, within_us: u64) -> bool {
+    pub(super) fn heard_from_quorum(&self, within_us: u64) -> bool {
         let heard = self.servers(true, |it| self.now < it.heard_at.after_us(within_us));
-        step.quorums_before.is_commit_quorum(heard)
+        self.quorums.is_commit_quorum(heard)
     }
 
     /// Returns whether the follower `id` has responded within the maximum election timeout.
@@ -253,12 +253,16 @@ impl Monitor {
         self.check(Promise::Admission, accepted == allowed);
     }
 
+    /// Returns the reason why the leader must step down in this step, if any.
+    ///
+    /// This uses the quorums after the step. A transfer that expires in the same step does so first,
+    /// and the leader may then leave a joint configuration.
     pub(super) fn unfit_to_lead(&self, step: &Step<'_>) -> Option<Unfit> {
         let (config, timeout_us) = (&self.config, self.config.election_timeout_max_us);
         if !step.before.leads() || !step.timer_fires(self.now) {
             return None;
         }
-        if config.check_quorum && !self.heard_from_quorum(step, timeout_us) {
+        if config.check_quorum && !self.heard_from_quorum(timeout_us) {
             return Some(Unfit::NoQuorum);
         }
         let since = self.storage.oldest_write().filter(|_| config.check_disk)?;
@@ -274,11 +278,10 @@ impl Monitor {
             });
         let helpers =
             responsive & self.servers(false, |it| faster(it) || configuration.is_witness(it.id));
-        let quorums = &step.quorums_before;
         if timeouts >= 1
             && successors != 0
-            && quorums.is_election_quorum(helpers)
-            && quorums.is_commit_quorum(helpers)
+            && self.quorums.is_election_quorum(helpers)
+            && self.quorums.is_commit_quorum(helpers)
         {
             return Some(Unfit::SlowDisk);
         }
