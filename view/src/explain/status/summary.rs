@@ -3,7 +3,7 @@
 use raftworks_sim::analysis::diagnosis::{
     Diagnosis, LinkFault, Outlook, Problem, ServerFault, disruptors, is_uniform,
 };
-use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::check::availability::{Availability, Contribution, QuorumAnalysis};
 use raftworks_sim::check::downtime::Downtime;
 use raftworks_sim::{
     Action, ClientId, Configuration, DiskState, Host, Leave, MemberChange, Members, Role, ServerId,
@@ -147,7 +147,9 @@ impl<'a> Cluster<'a> {
         }
         // A leader with a faulty disk is replaced only once a write gets stuck on it.
         let has_faulty_disk = |host: &Host| host.disk().state() != DiskState::Healthy;
-        if !self.diagnosis.forecast.elects || self.leaders().any(has_faulty_disk) {
+        // A leader that reaches a quorum may stay in office, even if it did not in the forecast.
+        let may_stay = matches!(self.analysis.availability(), Availability::Available(_));
+        if !self.diagnosis.forecast.elects || may_stay || self.leaders().any(has_faulty_disk) {
             return Summary::new(facts, Some(self.interruption(Claim::WritesInterrupted)));
         }
         if self.leaders().next().is_none() && facts.is_empty() {
