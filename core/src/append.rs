@@ -279,6 +279,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.configurations.truncate_from(first) {
             let index = self.configurations.latest().0;
             self.note(Note::ConfigurationFellBack { index });
+            // An addition that is undone must not be mistaken for a committed removal.
+            self.was_member = false;
             self.configuration_changed();
         }
     }
