@@ -115,6 +115,15 @@ impl LivenessBounds {
         let tenure_us = 2 * (self.response_us + write_us) + 9 * config.election_timeout_max_us;
         self.leader_us += 5 * tenure_us + 2 * MAX_BACKOFF_FACTOR * config.election_timeout_max_us;
     }
+
+    /// Extends the deadlines by the time for which a healthy follower may wait for a snapshot slot,
+    /// while a server whose writes take `write_us` holds it.
+    pub(super) fn allow_for_slow_transfer(&mut self, lag: &ReplicationLag, write_us: u64) {
+        // Each chunk is one write. The state machine may have doubled by the time it is sent.
+        let transfer_us = 2 * (lag.snapshot_chunks + 1) * write_us;
+        self.response_us += transfer_us;
+        self.convergence_us += transfer_us;
+    }
 }
 
 /// Returns whether a snapshot always compacts the log before it reaches its limit.

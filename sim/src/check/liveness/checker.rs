@@ -401,7 +401,11 @@ fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
         .filter_map(|&id| world.host(id))
     {
         let write_us = host.disk().latency().map_or(0, |latency| latency.max_us);
-        bounds.allow_for_faulty_disk(host.node().config(), write_us);
+        let config = host.node().config();
+        bounds.allow_for_faulty_disk(config, write_us);
+        if guarantee.faulty_disks.len() >= config.max_snapshots_in_flight as usize {
+            bounds.allow_for_slow_transfer(&lag, write_us);
+        }
     }
     Some(bounds)
 }
