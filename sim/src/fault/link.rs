@@ -237,7 +237,7 @@ impl World {
         self.queue.reschedule(victim);
     }
 
-    fn hold_on_clogged_link(&mut self, slot: u32) {
+    pub(crate) fn hold_on_clogged_link(&mut self, slot: u32) {
         let now = self.now;
         let buffered = self.is_buffered(slot);
         if let Some(message) = self.queue.get_mut(slot)

@@ -316,7 +316,8 @@ impl World {
                 }
             }
         }
-        if protection != Protection::Off {
+        // A message on a clogged link must stay unscheduled.
+        if protection != Protection::Off && in_flight.held_at.is_none() {
             self.queue.reschedule(slot);
         }
     }

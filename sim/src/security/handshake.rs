@@ -98,8 +98,13 @@ impl World {
         };
         handshake.is_done = true;
         for id in std::mem::take(&mut handshake.waiting) {
-            if let Some(slot) = self.queue.find(id) {
-                self.release_message(slot);
+            let Some(slot) = self.queue.find(id) else {
+                continue;
+            };
+            self.release_message(slot);
+            let link_index = self.link_index(id.from, id.to);
+            if self.links[link_index].clogged {
+                self.hold_on_clogged_link(slot);
             }
         }
     }
@@ -172,6 +177,16 @@ mod tests {
                 .all(|it| it.contains(&MessageKind::KeyReply)),
             "{after_rotation:?}"
         );
+    }
+
+    #[test]
+    fn clogged_links_hold_protected_messages() {
+        for protection in ["keys", "encryption"] {
+            let text = format!(
+                "servers 3\nuntil 2s\noption protection {protection}\nat 1s clog all -> all\n"
+            );
+            assert_eq!(arrivals(&text, 1_000_001), BTreeMap::new(), "{protection}");
+        }
     }
 
     #[test]
