@@ -15,7 +15,7 @@ pub struct ReplicaComparison {
     pub conflicting: Vec<ServerId>,
     /// The lowest index at which any of `conflicting` differs, or 0 if there are none.
     pub first_conflict: Index,
-    /// Members whose state machine differs from another member's, although both have applied the
+    /// Members whose values differ from another member's, although both have applied the
     /// same number of entries.
     pub diverged: Vec<ServerId>,
     /// Members that lack committed entries.
@@ -95,4 +95,5 @@ fn have_diverged(one: &Host, other: &Host) -> bool {
         && has_state(other)
         && one.node().last_applied() == other.node().last_applied()
         && one.store().digest() != other.store().digest()
+        && !one.store().values().eq(other.store().values())
 }

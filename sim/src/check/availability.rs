@@ -120,11 +120,19 @@ impl<'a> QuorumAnalysis<'a> {
     }
 
     /// Returns the members of the [authority](Self::authority)'s configuration, sorted by ID. A
-    /// leader that is removing itself still counts.
+    /// server that is being removed still counts while it leads or may campaign.
     pub fn members(&self) -> Vec<ServerId> {
         let authority = self.authority();
+        let index = authority.node().configuration_index();
+        let is_leaving = |host: &Host| {
+            index > authority.committed()
+                && host.is_up()
+                && host.node().configuration_index() == index
+                && host.node().may_campaign()
+        };
         let is_member = |host: &&Host| {
             authority.node().configuration().contains(host.id())
+                || is_leaving(host)
                 || (host.id() == authority.id() && host.is_leader())
         };
         self.world

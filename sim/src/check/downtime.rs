@@ -191,10 +191,17 @@ impl Downtime {
         if intervened {
             self.interventions = world.digest();
         }
-        if intervened || self.serving.is_none() {
+        // If the cluster has split in two, the members of one half do not speak for the other.
+        let is_sole = |leader: &ServerId| {
+            let is_rival = |host: &Host| host.id != *leader && host.is_leader();
+            !world.hosts().iter().any(is_rival)
+                || QuorumAnalysis::new(world).authority().id == *leader
+        };
+        let leader = self.serving.map(|(id, _)| id).filter(is_sole);
+        if intervened || leader.is_none() {
             (self.catch_up_target, self.caught_up_at) = (None, None);
         }
-        if let Some((leader, _)) = self.serving {
+        if let Some(leader) = leader {
             self.observe_catch_up(world, &world.hosts[World::host_index(leader)]);
         }
     }
@@ -218,6 +225,10 @@ impl Downtime {
             || (new.is_idle && new.term == old.term && new.round > old.round);
         match &mut self.serving {
             Some((id, since)) if has_progressed && *id == leader.id => *since = now,
+            // After a forced reconfiguration, two leaders can complete writes at the same time.
+            Some(serving) if has_progressed && is_able(world, leader) => {
+                *serving = (leader.id, now)
+            }
             None if has_progressed && is_able(world, leader) => self.end_outage(leader.id, now),
             // A write from this outage has completed, but a new one would not.
             None if has_applied && applied(leader) > self.last_submitted => {
@@ -245,8 +256,15 @@ impl Downtime {
         let (target, since) = *self
             .catch_up_target
             .get_or_insert((node.commit_index(), now));
+        // A forced reconfiguration can lock the leader out, and the member then applies its own log.
+        let has_seceded = |host: &Host| {
+            host.node()
+                .configuration()
+                .locked_out()
+                .any(|id| id == leader.id)
+        };
         let lags = |host: &Host| {
-            host.node().last_applied() < target
+            (host.node().last_applied() < target || has_seceded(host))
                 && host.is_running()
                 && node.configuration().contains(host.id)
         };

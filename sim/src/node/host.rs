@@ -181,6 +181,16 @@ impl Host {
             && node.transfer_target().is_none()
             && node.config().max_command_bytes >= MIN_WRITE_BYTES
             && node.log().len() < node.config().max_log_entries
+            && !self.is_blocked_by_earlier_terms()
+    }
+
+    /// Returns whether entries from earlier terms use up the budget for uncommitted entries. Without
+    /// a no-op entry, the leader can then never append the entry that would commit them.
+    fn is_blocked_by_earlier_terms(&self) -> bool {
+        let (node, last) = (&self.node, self.node.log().last());
+        last.term < node.term()
+            && last.index.0.saturating_sub(node.commit_index().0)
+                >= node.config().max_uncommitted_entries
     }
 
     /// Returns the server's observable state, for the property checker.

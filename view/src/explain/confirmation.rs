@@ -5,7 +5,7 @@
 //! The check simulates copies of the cluster with and without the action, and warns only about
 //! problems that the action causes.
 
-use raftworks_sim::analysis::diagnosis::{Diagnosis, Forecast, Outlook};
+use raftworks_sim::analysis::diagnosis::{Diagnosis, Forecast, Outlook, Problem};
 use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, Host, Index, Run, ServerId, Term, World};
 
@@ -137,13 +137,22 @@ pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
         let current = Diagnosis::new(world);
         current.forecast.completed_us?;
         let is_serving = matches!(current.outlook, Outlook::Serving(_));
+        // With unsuitable timeouts, an election in the forecast succeeds only by chance.
+        let may_fail_to_elect = current.problems.iter().any(|it| {
+            matches!(
+                it,
+                Problem::TimeoutTooShort { .. } | Problem::TimeoutNotRandom
+            )
+        });
         let precaution = current
             .remedies
             .into_iter()
             .filter(|_| is_serving)
             .find(|remedy| {
                 let forecast = Forecast::new(world, &[&remedy.actions, actions].concat());
-                forecast.ends_stable && !forecast.violates
+                forecast.ends_stable
+                    && !forecast.violates
+                    && !(forecast.elects && may_fail_to_elect)
             });
         let claims = diagnosis
             .causes

@@ -151,6 +151,16 @@ fn every_statement_about_a_random_run_is_true() {
     }
 }
 
+#[test]
+fn seeds_that_exposed_false_statements_pass() {
+    let seeds = [
+        6_500, 7_777, 13_428, 14_675, 26_662, 31_251, 31_859, 38_992, 40_764, 45_345, 47_652,
+        55_270, 56_171, 58_401, 61_419, 62_263, 62_597,
+    ];
+    let failures = fuzz(seeds.into_iter(), |_, _| {}).failures;
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
 /// Asserts that the fuzzer rejects a statement that starts with `kind` once `tamper` adds it.
 fn assert_detects(kind: &str, tamper: fn(&World, &mut ClusterStatus)) {
     let is_detected = |seed| {

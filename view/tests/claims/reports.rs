@@ -112,11 +112,8 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     let reference = world.host(comparison.reference).unwrap().node();
     let members = reference.configuration().all();
     let members: Vec<&Host> = members.iter().map(|&id| world.host(id).unwrap()).collect();
-    let committed = members
-        .iter()
-        .map(|it| it.committed().max(it.node().log().base().index))
-        .max()
-        .unwrap_or_default();
+    let known = |host: &Host| host.committed().max(host.node().log().base().index);
+    let committed = members.iter().map(|it| known(it)).max().unwrap_or_default();
     let conflict = |host: &Host| {
         (1..=reference.log().last().index.0)
             .map(Index)
@@ -186,8 +183,13 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     let caught_up_at = world.downtime().unwrap().caught_up_at();
     if caught_up_at.is_some() && world.violations().is_empty() {
         let due = commits.index_at(Time(world.now().0.saturating_sub(3 * timeout_us(world))));
-        // Wiping every disk restarts the log.
-        let due = due.min(committed);
+        // Wiping every disk restarts the log, and a forced reconfiguration forks it.
+        let is_loyal = |it: &&&Host| {
+            let mut locked_out = it.node().configuration().locked_out();
+            !locked_out.any(|id| id == comparison.reference)
+        };
+        let loyal = members.iter().filter(is_loyal).map(|it| known(it));
+        let due = due.min(loyal.max().unwrap_or_default());
         let has_applied = |it: &&Host| !it.is_running() || it.node().last_applied() >= due;
         let is_true = members.iter().all(has_applied);
         tally.check(&format_args!("CaughtUp at {caught_up_at:?}"), is_true);

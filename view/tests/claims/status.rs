@@ -101,16 +101,16 @@ impl Oracle<'_> {
         };
         let for_servers = |holds: &dyn Fn(&[ServerId]) -> bool| {
             for_members(&|it| {
-                // A leader that is removing itself still takes part.
+                // A server that is being removed still takes part while it leads or campaigns.
                 let leaving = world.hosts().iter().filter(|host| {
-                    host.is_leader()
-                        && std::ptr::eq(host.node().configuration(), it)
+                    let node = host.node();
+                    (host.is_leader() || host.is_up() && node.may_campaign())
+                        && node.configuration() == it
                         && !it.contains(host.id())
                 });
-                holds(&it.all())
-                    || leaving
-                        .map(|host| [it.all(), vec![host.id()]].concat())
-                        .any(|ids| holds(&ids))
+                let leaving: Vec<ServerId> = leaving.map(Host::id).collect();
+                let with = |ids: &[ServerId]| holds(&[&it.all()[..], ids].concat());
+                with(&[]) || with(&leaving) || leaving.chunks(1).any(with)
             })
         };
         let is_cut = |from, to| world.link(from, to).unwrap().cut;

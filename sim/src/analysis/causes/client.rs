@@ -1,6 +1,6 @@
 //! Explains why a client is still waiting and why a read returned stale data.
 
-use raftworks_core::{Index, ReadStatus, ServerId};
+use raftworks_core::{Entry, Index, ReadStatus, ServerId};
 
 use super::quorum::{explain_entry, explain_no_progress, obstacle};
 use super::{CausalFact, ExplanationStep, client_lane, event_step, last_before, step};
@@ -49,9 +49,16 @@ pub fn locate_request(world: &World, client: &Client) -> Option<RequestLocation>
     let mut hosts: Vec<&Host> = world.hosts().iter().filter(|host| host.is_up()).collect();
     hosts.sort_by_key(|host| std::cmp::Reverse(host.node().term()));
     let in_log = hosts.iter().find_map(|host| {
-        let mut commands = host.pending_commands.iter();
-        let found =
-            commands.find(|(_, pending)| pending.client == id && pending.sequence == sequence);
+        // The client is told that its entry was overwritten only when that index is applied.
+        let is_overwritten = |index: Index| {
+            let log = host.node().log();
+            let command = log.get(index).and_then(Entry::command);
+            index > log.base().index
+                && command.is_none_or(|it| (it.client(), it.sequence()) != (id, sequence))
+        };
+        let found = host.pending_commands.iter().find(|(index, pending)| {
+            pending.client == id && pending.sequence == sequence && !is_overwritten(**index)
+        });
         let (server, index) = (host.id(), *found?.0);
         Some(RequestLocation::InLog { server, index })
     });

@@ -34,7 +34,7 @@ mod stability;
 
 pub use forecast::Forecast;
 pub use problem::{LinkFault, Problem, ServerFault, problems};
-use raftworks_core::{Index, ServerId, Term, Time};
+use raftworks_core::{Index, Role, ServerId, Term, Time};
 pub use remedy::Remedy;
 use remedy::Stall;
 pub use stability::{disruptors, is_stable, is_uniform};
@@ -103,7 +103,12 @@ impl Diagnosis {
             {
                 Outlook::Serving(leader)
             }
-            Availability::Unavailable if has_all_rules && !forecast.commits && !forecast.elects => {
+            Availability::Unavailable
+                if has_all_rules
+                    && !forecast.commits
+                    && !forecast.elects
+                    && !may_become_electable(world) =>
+            {
                 Outlook::Blocked
             }
             _ if !completes || situation.outage_timeouts == STALL_TIMEOUTS => Outlook::Stalled,
@@ -132,6 +137,17 @@ impl Diagnosis {
             problems,
         }
     }
+}
+
+/// Returns whether a leader still replicates to a server that needs only its entries to be elected.
+fn may_become_electable(world: &World) -> bool {
+    let analysis = QuorumAnalysis::new(world);
+    let hosts = world.hosts().iter();
+    let mut leaders = hosts.filter(|host| host.is_leader() && host.is_running());
+    leaders.any(|leader| {
+        let mut followers = leader.node().followers().map(|it| it.id);
+        followers.any(|id| analysis.can_reach(leader.id(), id) && analysis.lacks_entries(id))
+    })
 }
 
 /// Returns a minimal set of problems whose repair ends a stall, and the forecast after that repair.
@@ -165,11 +181,29 @@ fn find_causes(
             _ => Forecast::new(&fork, &[]),
         };
         // A write that completes may have been lucky, which proves nothing.
+        let is_follower = |id: &ServerId| {
+            let host = world.host(*id);
+            host.is_some_and(|host| host.node().role() == Role::Follower)
+        };
         let is_conclusive = match left {
             Problem::Servers(ServerFault::DiskFailed, _) => false,
-            Problem::Servers(ServerFault::DiskFull, _)
-            | Problem::TimeoutTooShort { .. }
-            | Problem::TimeoutNotRandom => result.ends_stable && !result.elects,
+            // A follower with a stuck disk cannot store its own vote, so it never wins.
+            Problem::Servers(ServerFault::DiskStuck, ids) if ids.iter().all(is_follower) => {
+                result.ends_stable
+            }
+            Problem::Servers(
+                ServerFault::DiskFull
+                | ServerFault::DiskStuck
+                | ServerFault::DiskSlow
+                | ServerFault::Slow
+                | ServerFault::Clock,
+                _,
+            ) => result.ends_stable && !result.elects,
+            // On faulty links, election timers may be about to fire when the repair comes.
+            Problem::TimeoutTooShort { .. } | Problem::TimeoutNotRandom => {
+                let has_link_fault = fewer.iter().any(|it| matches!(it, Problem::Links(..)));
+                result.ends_stable && !result.elects && !has_link_fault
+            }
             _ => result.ends_stable,
         };
         if result.completed_us.is_some() && is_conclusive {

@@ -306,7 +306,8 @@ impl<'a> Cluster<'a> {
             };
             available.contains(&other.id())
                 || !other.node().may_campaign() && !self.configuration().is_voter(other.id())
-                || !available.iter().any(is_connected)
+                // After a forced reconfiguration, it could form a second cluster.
+                || !available.iter().any(is_connected) && !self.analysis.could_win(other.id())
         };
         let is_simple = |problem: &Problem| {
             matches!(
