@@ -26,6 +26,12 @@ performance-adds-crash = Ein zusätzlicher Schritt lässt den Leader eine Sekund
 performance-as-it-stands = wie er ist
 performance-best = am besten
 performance-best-of = So ist es mit { $name }, der besten von { $count } Einstellungen.
+performance-no-best = Keine Einstellung ist zu empfehlen.
+performance-stalled =
+    { $count ->
+        [one] Eine Einstellung ist ausgeschlossen
+       *[other] { $count } Einstellungen sind ausgeschlossen
+    }, weil zu viele Läufe nichts committen, ihre Fehler verpassen oder ohne Leader enden.
 performance-runner-up = Der Unterschied zu { $name } liegt innerhalb des Stichprobenfehlers.
 performance-lower = Das ist weniger als mit deinen Einstellungen.
 performance-higher = Das ist mehr als mit deinen Einstellungen.

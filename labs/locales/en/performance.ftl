@@ -26,6 +26,12 @@ performance-adds-crash = A step was added that crashes the leader one second aft
 performance-as-it-stands = baseline
 performance-best = best
 performance-best-of = That is with { $name }, the best of { $count } settings.
+performance-no-best = No setting can be recommended.
+performance-stalled =
+    { $count ->
+        [one] One setting is excluded
+       *[other] { $count } settings are excluded
+    }, because too many runs commit nothing, miss their faults or end without a leader.
 performance-runner-up = The difference from { $name } is within sampling error.
 performance-lower = That is less than with your settings.
 performance-higher = That is more than with your settings.

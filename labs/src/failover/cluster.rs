@@ -4,7 +4,7 @@
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Directive, InitialLink, ScenarioStep, Schedule};
+use raftworks_sim::scenario::{InitialLink, ScenarioStep};
 use raftworks_sim::world::settings::DistributionShape;
 use raftworks_sim::{
     Action, ClusterSettings, DelayDistribution, DiskFault, Fault, Host, LinkChange, LinkSettings,
@@ -251,7 +251,7 @@ impl Cluster {
         let until_us = RUN_TIMEOUTS * timeouts_us.max().unwrap_or(0);
         let steps = self.disks.iter().map(|&(id, latency)| {
             let (target, fault) = (Selector::Server(id), DiskFault::Latency(latency));
-            step_at(Time(0), Action::Fault(Fault::Disk { target, fault }))
+            ScenarioStep::at(Time(0), Action::Fault(Fault::Disk { target, fault }))
         });
         Scenario {
             title: String::new(),
@@ -320,17 +320,6 @@ impl Cluster {
             },
         };
         groups.into_iter().map(line).collect()
-    }
-}
-
-/// Returns a scenario step that performs `action` at `time`.
-pub(super) fn step_at(time: Time, action: Action) -> ScenarioStep {
-    ScenarioStep {
-        line: 0,
-        then: false,
-        when: Schedule::At(time),
-        delay_us: 0,
-        directive: Directive::Act(action),
     }
 }
 

@@ -4,6 +4,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use super::tuning::has_less_progress;
 use super::{format_change, labels, samples_to_csv};
 use crate::experiment::charts::{
     AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart, heatmap, sweep_chart,
@@ -55,12 +56,34 @@ pub struct BenchmarkReport {
     pub bottlenecks: Vec<Option<Bottleneck>>,
     /// For each variant that measured nothing, the reason.
     pub failures: Vec<Option<NoMeasurement>>,
+    /// The variants of a sweep that cannot be the best, because their runs make too little progress.
+    /// A cluster that never elects a leader sends few messages, for example.
+    pub stalled: Vec<usize>,
 }
 
 impl Benchmark {
     /// Returns whether variants are compared with a baseline.
     pub fn is_comparison(&self) -> bool {
         self.swept.is_empty() && self.variants.len() > 1
+    }
+
+    fn find_stalled(&self, series: &[Series], trials: &mut dyn TrialSource) -> Option<Vec<usize>> {
+        // Latency and throughput get worse by themselves if the cluster stops working.
+        if self.swept.is_empty() || self.metric.needs_requests() {
+            return Some(Vec::new());
+        }
+        let progress = series.iter().map(|series| Series {
+            probe: Probe::Progress,
+            ..series.clone()
+        });
+        let results = trials.results(&progress.collect::<Vec<_>>());
+        let samples = results.iter().map(SeriesResults::complete_sample);
+        let samples: Vec<Sample> = samples.collect::<Option<_>>()?;
+        let most = samples
+            .iter()
+            .max_by(|a, b| a.mean().total_cmp(&b.mean()))?;
+        let is_stalled = |index: &usize| has_less_progress(&samples[*index], most);
+        Some((0..samples.len()).filter(is_stalled).collect())
     }
 
     fn find_bottlenecks(&self, trials: &mut dyn TrialSource) -> Vec<Option<Bottleneck>> {
@@ -111,6 +134,7 @@ impl Experiment for Benchmark {
             .map(|(series, sample)| NoMeasurement::find(series, self.metric, sample, trials));
         Some(BenchmarkReport {
             failures: failures.collect::<Option<_>>()?,
+            stalled: self.find_stalled(&series, trials)?,
             benchmark: self.clone(),
             samples,
             bottlenecks: self.find_bottlenecks(trials),
@@ -154,7 +178,14 @@ impl BenchmarkReport {
         if let Some(Some(failure)) = self.failures.get(index) {
             return labels::nothing_measured(*failure);
         }
-        let mut details = if !self.benchmark.swept.is_empty() {
+        let is_sweep = !self.benchmark.swept.is_empty();
+        if is_sweep && ranking.is_empty() {
+            return LabSummary {
+                headline: t!("performance-no-best").to_owned(),
+                details: t!("performance-stalled", count = self.stalled.len()),
+            };
+        }
+        let mut details = if is_sweep {
             self.describe_best(index, ranking.get(1).copied())
         } else if let Some(ratio) = self.ratio_to_baseline(index) {
             match self.failures[0] {
@@ -164,6 +195,10 @@ impl BenchmarkReport {
         } else {
             self.describe_interval(index)
         };
+        if !self.stalled.is_empty() {
+            let stalled = t!("performance-stalled", count = self.stalled.len());
+            details = [details, stalled].join(" ");
+        }
         if let Some(coverage) = self.describe_coverage(index) {
             details = [details, coverage].join(" ");
         }
@@ -180,11 +215,11 @@ impl BenchmarkReport {
         self.samples[index].get(self.benchmark.metric.statistic())
     }
 
-    /// Returns the variants that measured something, best first.
+    /// Returns the variants that measured something and made progress, best first.
     fn ranking(&self) -> Vec<usize> {
         let indexes = 0..self.samples.len();
         let mut ranking: Vec<_> = indexes
-            .filter(|index| self.failures[*index].is_none())
+            .filter(|index| self.failures[*index].is_none() && !self.stalled.contains(index))
             .collect();
         ranking.sort_by(|a, b| self.value(*a).total_cmp(&self.value(*b)));
         if !self.benchmark.metric.lower_is_better() {
@@ -198,7 +233,7 @@ impl BenchmarkReport {
         let text = t!(
             "performance-best-of",
             name = name(best),
-            count = self.samples.len()
+            count = self.samples.len() - self.stalled.len()
         );
         let is_close = |other: &usize| {
             let statistic = self.benchmark.metric.statistic();

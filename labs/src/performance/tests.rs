@@ -113,6 +113,17 @@ fn overrides_are_compared_with_the_baseline() {
 }
 
 #[test]
+fn setting_that_never_elects_is_not_the_best() {
+    let goal = PerformanceGoal::Metric(Metric::Messages);
+    let (report, summary) = run(&lab(CLUSTER, goal, "loss 0%,100%", false));
+    assert!(summary.details.contains("with loss 0%"), "{summary:?}");
+    assert!(summary.details.contains("One setting is excluded"));
+    assert!(report.chart(SIZE).is_some());
+    let (_, summary) = run(&lab(CLUSTER, goal, "loss 99%,100%", false));
+    assert_eq!(summary.headline, "No setting can be recommended.");
+}
+
+#[test]
 fn lists_are_swept() {
     let lab = lab(CLUSTER, LATENCY, "latency 30ms,2ms; disk 1ms,9ms", false);
     let (report, summary) = run(&lab);

@@ -239,8 +239,14 @@ fn loses_progress(
     else {
         return None;
     };
-    let ratio = changed.ratio_to(&baseline, Statistic::Mean);
-    Some(changed.mean() <= 0.0 || (ratio.is_significant() && ratio.value < 1.0 - MIN_IMPROVEMENT))
+    Some(has_less_progress(&changed, &baseline))
+}
+
+/// Returns whether `sample` shows no progress, or clearly less than `other`. Both are results of
+/// [`Probe::Progress`].
+pub(super) fn has_less_progress(sample: &Sample, other: &Sample) -> bool {
+    let ratio = sample.ratio_to(other, Statistic::Mean);
+    sample.mean() <= 0.0 || (ratio.is_significant() && ratio.value < 1.0 - MIN_IMPROVEMENT)
 }
 
 fn is_improvement(metric: Metric, ratio: &Ratio) -> bool {

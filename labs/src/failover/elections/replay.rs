@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use raftworks_sim::scenario::ScenarioStep;
 use raftworks_sim::{Action, Scenario, Selector, Time};
 use raftworks_view::i18n;
 use raftworks_view::markup::svg::Point;
@@ -10,7 +11,6 @@ use raftworks_view::markup::svg::Point;
 use super::{ElectionReport, format_failover, time_scale};
 use crate::experiment::charts::{CdfPlot, ChartSize};
 use crate::experiment::idle_cluster::crash_leader;
-use crate::failover::cluster::step_at;
 use crate::t;
 
 /// The quantiles that get a marker: the median and the maximum.
@@ -66,7 +66,8 @@ impl ElectionReport {
         let title = failover_us.map(|us| t!("elections-without", time = i18n::duration(us)));
         scenario.seed = seed;
         scenario.title = title.unwrap_or_else(|| t!("elections-without-end").to_owned());
-        let steps = crash.map(|it| step_at(it.time, Action::Crash(Selector::Server(it.leader))));
+        let steps =
+            crash.map(|it| ScenarioStep::at(it.time, Action::Crash(Selector::Server(it.leader))));
         scenario.steps.extend(steps);
         CrashReplay {
             scenario,
