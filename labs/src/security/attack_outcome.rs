@@ -9,9 +9,9 @@ use std::sync::Arc;
 
 use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 use raftworks_sim::{
-    Action, Attack, Configuration, Digest, EquivocationProof, Event, EventKind, FailedPrecondition,
-    Fault, Host, Index, LossReason, MessageId, Property, Scenario, ServerId, SkipReason, Time,
-    World,
+    Action, Attack, Client, Configuration, Digest, EquivocationProof, Event, EventKind,
+    FailedPrecondition, Fault, Host, Index, LossReason, MessageId, Property, Scenario, ServerId,
+    SkipReason, Time, World,
 };
 
 use super::Threat;
@@ -231,11 +231,17 @@ impl Trial {
         }
     }
 
-    /// Returns whether the run ended during an outage that is longer than a normal election.
+    /// Returns whether the run ended during an outage that is longer than a normal election, or
+    /// with a client that has been waiting for longer than an election and a retry.
     fn ends_in_outage(&self, world: &World, seen: &Observations) -> bool {
-        let election_us = 2 * world.settings().election_timeout.max_us;
+        let timeout_us = world.settings().election_timeout.max_us;
         let outage_us = world.now().0.saturating_sub(seen.available_at.0);
-        self.outage_limit_us.is_some() && (outage_us > election_us || !seen.was_available)
+        let is_overdue = seen.wait.is_some_and(|(completed, since)| {
+            let client = &world.clients()[0];
+            client.completed() == completed && since.after_us(3 * timeout_us) < seen.waited_until
+        });
+        self.outage_limit_us.is_some()
+            && (outage_us > 2 * timeout_us || !seen.was_available || is_overdue)
     }
 
     fn observe(&self, scenario: &Arc<Scenario>) -> (World, Observations) {
@@ -290,6 +296,8 @@ struct Observations {
     wait: Option<(u64, Time)>,
     /// The last time at which client 0 had a request pending.
     waited_until: Time,
+    /// The number of requests that all clients have completed, and the time of the last one.
+    last_response: (u64, Time),
     attacked_at: Option<Time>,
     outage_at: Option<Time>,
     read_at: Option<Time>,
@@ -381,6 +389,12 @@ impl Observations {
             waiting_since = wait.map_or(now, |(_, since)| since);
             (self.wait, self.waited_until) = (Some((client.completed(), waiting_since)), now);
         }
+        // It is no outage if only one client's requests take too long.
+        let completed = world.clients().iter().map(Client::completed).sum();
+        if completed != self.last_response.0 {
+            self.last_response = (completed, now);
+        }
+        let waiting_since = waiting_since.max(self.last_response.1);
         if self.available_at.min(waiting_since).after_us(limit_us) < now {
             self.outage_at.get_or_insert(now);
         }

@@ -3,12 +3,17 @@
 //! Every setting and option varies, and some clusters are extreme: a network that is faster than
 //! the disks, or so slow that no leader is ever elected. No Raft rule is disabled.
 
+use std::ops::Range;
+
 use raftworks_sim::Scenario;
 
-/// Returns the number of clusters to check: `LAB_CLUSTERS` if it is set, or else `default`.
-pub(crate) fn cluster_count(default: u64) -> u64 {
-    let count = std::env::var("LAB_CLUSTERS").ok();
-    count.map_or(default, |count| count.parse().expect("a number"))
+/// Returns the seeds of the clusters to check: `LAB_CLUSTERS` if it is set, or else `0..default`.
+pub(crate) fn cluster_seeds(default: u64) -> Range<u64> {
+    let Ok(text) = std::env::var("LAB_CLUSTERS") else {
+        return 0..default;
+    };
+    let (first, end) = text.split_once("..").expect("a range such as 0..200");
+    first.parse().unwrap()..end.parse().unwrap()
 }
 
 /// Returns a scenario that has settings but no steps. The same seed gives the same cluster.

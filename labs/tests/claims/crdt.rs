@@ -9,7 +9,7 @@ use raftworks_labs::crdt::comparison::{
 use raftworks_sim::check::history::OperationStatus;
 use raftworks_sim::{CommandKind, Invocation, OperationRecord, Run, Scenario, Time, World};
 
-use crate::clusters::{cluster_count, random_cluster};
+use crate::clusters::{cluster_seeds, random_cluster};
 
 fn completed_at(record: &OperationRecord) -> Option<Time> {
     match record.status {
@@ -131,7 +131,7 @@ fn check_convergence(comparison: &CrdtComparison, world: &World, case: &str) {
 #[test]
 fn the_raft_side_equals_the_client_history() {
     let (mut runs, mut requests) = (0, 0);
-    for seed in 0..cluster_count(12) {
+    for seed in cluster_seeds(12) {
         let cluster = random_cluster(seed);
         let (name, app) = APPS[usize::try_from(seed).unwrap() % APPS.len()];
         let case = format!("cluster {seed}");

@@ -9,7 +9,7 @@ use raftworks_labs::failover::cluster::Cluster;
 use raftworks_labs::failover::timeout_advice::{TimeoutAdvice, TimeoutAssessment, TimeoutSearch};
 use raftworks_sim::{Action, EventKind, Host, Note, Scenario, Selector, Time, World};
 
-use crate::clusters::{Rng, cluster_count, random_cluster_text};
+use crate::clusters::{Rng, cluster_seeds, random_cluster_text};
 
 /// The number of crashes in the lab, and in the oracle.
 const CRASHES: u64 = 150;
@@ -215,7 +215,7 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
 fn timeout_advice_holds_when_it_is_followed() {
     let (mut outcomes, mut failures) = (BTreeMap::new(), Vec::new());
     // In these clusters, the effects of the first election last unusually long.
-    for seed in (0..cluster_count(4)).chain([92, 126, 153]) {
+    for seed in cluster_seeds(4).chain([92, 126, 153]) {
         let text = random_cluster_text(seed);
         match check_advice(&text, seed % 3 == 2) {
             Ok(label) => *outcomes.entry(label).or_insert(0) += 1,

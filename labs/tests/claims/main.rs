@@ -1,6 +1,6 @@
 //! Checks what the labs say about random clusters against independent oracles, one module per lab.
 //!
-//! Set the `LAB_CLUSTERS` environment variable to change the number of clusters.
+//! `LAB_CLUSTERS=A..B` selects the seeds of the clusters.
 
 mod clusters;
 mod crdt;

@@ -15,7 +15,7 @@ use raftworks_labs::performance::tuning::{Tuning, TuningOutcome};
 use raftworks_sim::check::history::OperationStatus;
 use raftworks_sim::{Note, Scenario, World};
 
-use crate::clusters::{cluster_count, random_cluster, random_cluster_text};
+use crate::clusters::{cluster_seeds, random_cluster, random_cluster_text};
 
 const SEEDS: Range<u64> = 0..12;
 const FRESH_SEEDS: Range<u64> = 1_000..1_024;
@@ -64,7 +64,7 @@ fn report_of<E: Experiment>(experiment: E) -> E::Report {
 /// last 15 of those timeouts.
 fn check_clusters(check: impl Fn(u64, &str, u64) -> Result<String, String>) {
     let (mut outcomes, mut failures) = (BTreeMap::new(), Vec::new());
-    for seed in 0..cluster_count(6) {
+    for seed in cluster_seeds(6) {
         let timeout_us = random_cluster(seed).cluster.election_timeout.min_us;
         let until = format!("until {}us", 15 * timeout_us);
         let variant = ScenarioVariant::new(&random_cluster_text(seed), &until).unwrap();
@@ -175,15 +175,18 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
         let Some(rate) = report.max_sustained_rate() else {
             return Ok(format!("not sustained: {:?}", report.failure));
         };
-        let served = observe(&test.scenario_at(rate), 1_000..1_005)
-            .latencies_us
-            .len() as f64;
-        let offered = 5.0 * rate as f64 * test.scenario.until.0 as f64 / 1e6;
-        // The margin allows for sampling error, and for the requests in flight at the end.
-        let holds = served >= 0.7 * offered - 3.0 * offered.sqrt();
-        let problem = format!("{served} of {offered} requests succeed at {rate} per second");
-        holds
-            .then_some(format!("{:?}", report.saturation()))
-            .ok_or(problem)
+        let check = |seeds: Range<u64>| {
+            let seconds = (seeds.end - seeds.start) as f64 * test.scenario.until.0 as f64 / 1e6;
+            let offered = rate as f64 * seconds;
+            let served = observe(&test.scenario_at(rate), seeds).latencies_us.len() as f64;
+            // The margin allows for sampling error, and for the requests in flight at the end.
+            (served >= 0.7 * offered - 3.0 * offered.sqrt())
+                .then(|| format!("{:?}", report.saturation()))
+                .ok_or(format!(
+                    "{served} of {offered} requests succeed at {rate} per second"
+                ))
+        };
+        // One slow election can spoil a sample of five runs, so confirm a failure with more.
+        check(1_000..1_005).or_else(|_| check(1_000..1_050))
     });
 }

@@ -24,7 +24,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;
 use raftworks_view::panels::members::effective_configuration;
 
-use crate::clusters::{Rng, cluster_count, random_cluster, random_cluster_text};
+use crate::clusters::{Rng, cluster_seeds, random_cluster, random_cluster_text};
 
 /// A copy of a cluster, with the commands that reproduce it.
 #[derive(Clone)]
@@ -203,7 +203,7 @@ impl Tally {
 /// Runs `check` on each random cluster, once healthy and then after each of three random faults.
 fn for_random_moments(kinds: &[&str], check: impl Fn(&mut Tally, &Fork, &mut Rng)) {
     let mut tally = Tally::default();
-    for seed in 0..cluster_count(16) {
+    for seed in cluster_seeds(16) {
         let (scenario, rng) = (Arc::new(random_cluster(seed)), &mut Rng(!seed));
         let mut fork = Fork {
             world: World::new(Arc::clone(&scenario), scenario.seed),

@@ -5,13 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use raftworks_labs::security::{AdaptedAttack, AttackOutcome, NotApplicable, THREATS, Threat};
-use raftworks_sim::scenario::{Directive, Schedule, parse_action};
+use raftworks_sim::check::history::OperationStatus;
+use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Action, Attack, Body, Command, EventKind, LossReason, Message, PROTECTIONS, Packet, Protection,
-    Quorums, Run, Scenario, ServerId, Setting, Time, World,
+    Action, Attack, Body, Command, EventKind, Invocation, LossReason, Message, PROTECTIONS, Packet,
+    Protection, Quorums, Run, Scenario, ServerId, Setting, Time, World,
 };
 
-use crate::clusters::{Rng, cluster_count, random_cluster, random_cluster_text};
+use crate::clusters::{Rng, cluster_seeds, random_cluster, random_cluster_text};
 
 /// The network activity observed during an attack.
 #[derive(Default, Debug)]
@@ -21,6 +22,8 @@ struct Evidence {
     lost_on_cut_links: u64,
     commands_on_tapped_links: u64,
     is_violated: bool,
+    /// The time at which each write was submitted, and the time at which it succeeded.
+    writes: Vec<(Time, Option<Time>)>,
     /// The first vote (index 0) or entry that each server sent in each term.
     statements: BTreeMap<(ServerId, u64, u64), String>,
     has_equivocated: bool,
@@ -101,21 +104,18 @@ fn collect_evidence(scenario: &Arc<Scenario>) -> Evidence {
         }));
     }
     evidence.is_violated = !world.violations().is_empty();
+    let records = world.history().records();
+    let writes = records.filter(|it| matches!(it.invocation, Invocation::Command(_)));
+    evidence.writes.extend(writes.map(|it| match it.status {
+        OperationStatus::Completed { at, .. } => (it.invoked.time, Some(at.time)),
+        _ => (it.invoked.time, None),
+    }));
     evidence
 }
 
 /// Returns whether a write completes between `from` and `to`, if it is sent to the current leader
 /// again and again.
 fn write_completes(scenario: &Scenario, from: Time, to: Time) -> bool {
-    // The lab's own probes use the same client, so the two would abandon each other's writes.
-    let mut scenario = scenario.clone();
-    scenario.steps.retain(|step| {
-        let is_request = matches!(
-            step.directive,
-            Directive::Act(Action::Abandon | Action::Write { .. })
-        );
-        !(is_request && matches!(step.when, Schedule::Every { .. }))
-    });
     let mut world = World::new(Arc::new(scenario.clone()), scenario.seed);
     run_until(&mut world, from);
     let completed = world.clients()[0].completed();
@@ -134,9 +134,16 @@ fn write_completes(scenario: &Scenario, from: Time, to: Time) -> bool {
 fn outcome_is_true(threat: Threat, protection: Protection, attack: &AdaptedAttack) -> bool {
     let scenario = Arc::new(Scenario::parse(&attack.scenario.to_string()).unwrap());
     let seen = collect_evidence(&scenario);
-    let timeout_us = scenario.cluster.election_timeout.max_us;
+    let configs =
+        (1..=scenario.cluster.servers).map(|id| scenario.cluster.server_config(ServerId(id)));
+    let timeout_us = configs.map(|it| it.election_timeout_max_us).max().unwrap();
     let before = |time: Time, timeouts: u64| Time(time.0.saturating_sub(timeouts * timeout_us));
-    let commits_at_end = || write_completes(&scenario, before(scenario.until, 9), scenario.until);
+    let succeeds = |from: Time, to: Time| {
+        let mut writes = seen.writes.iter();
+        writes.any(|it| from <= it.0 && it.1.is_some_and(|at| at <= to))
+    };
+    // The lab's own writes are twice the longest election timeout apart.
+    let commits_at_end = || succeeds(before(scenario.until, 4), scenario.until);
     let is_encrypted = protection >= Protection::Encryption;
     match attack.result.outcome {
         AttackOutcome::Broken => seen.is_violated,
@@ -146,7 +153,7 @@ fn outcome_is_true(threat: Threat, protection: Protection, attack: &AdaptedAttac
         _ if seen.is_violated => false,
         AttackOutcome::NoLeader => {
             let end = attack.result.evident_at.unwrap();
-            !write_completes(&scenario, before(end, 4), before(end, 1))
+            !succeeds(before(end, 5), end)
         }
         AttackOutcome::Read => seen.commands_on_tapped_links > 0 && !is_encrypted,
         AttackOutcome::Stopped if threat == Threat::Eavesdrop => {
@@ -211,7 +218,8 @@ fn reason_is_true(reason: NotApplicable, protection: Protection, cluster: &Scena
 fn attack_outcomes_are_backed_by_evidence() {
     let (mut failures, mut tally) = (Vec::new(), BTreeMap::<String, u64>::new());
     let (mut unprotected, mut undecided) = (0, 0);
-    for seed in 0..cluster_count(4) {
+    // The last cluster was once called safe while no write completed.
+    for seed in cluster_seeds(4).chain([198]) {
         let cluster = random_cluster(seed);
         let mut run = Run::new(Arc::new(cluster.clone()), cluster.seed);
         run.seek_time(cluster.until);

@@ -48,7 +48,11 @@ impl Threat {
         let mut recorder = Recorder::new(run, now, protection)?;
         let mut reason = NotApplicable::Missed;
         for attempt in 0..ATTEMPTS {
-            recorder.await_leader()?;
+            match recorder.await_leader() {
+                // A leader has committed before, so the earlier attempts are the better reason.
+                Err(_) if attempt > 0 => break,
+                result => result?,
+            }
             match self.attempt(recorder.clone(), attempt) {
                 Ok(attack) => return Ok(attack),
                 Err(it) if it.depends_on_timing() => reason = it,

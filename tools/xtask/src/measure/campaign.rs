@@ -175,7 +175,7 @@ fn what_if() -> TaskResult {
 }
 
 fn lab_claims() -> TaskResult {
-    run_extended_test("raftworks-labs", "claims", "", ("LAB_CLUSTERS", "200"))
+    run_extended_test("raftworks-labs", "claims", "", ("LAB_CLUSTERS", "0..200"))
 }
 
 fn model_check() -> TaskResult {
