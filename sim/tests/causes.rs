@@ -311,6 +311,23 @@ fn overwritten_entries_and_deposed_leaders_lead_back_to_the_partition() {
 }
 
 #[test]
+fn paused_leader_is_not_said_to_reach_anyone() {
+    let run = run_of("servers 3\nat 0s timeout 1\nat 1s pause 1 2\n", 3_000_000);
+    let steps = explain(&run, CausalQuery::NoProgress);
+    assert_eq!(missing(&steps)[0].1, Obstacle::Paused);
+    let counts_followers = |step: &ExplanationStep| {
+        matches!(
+            step.fact,
+            CausalFact::Quorum {
+                need: QuorumPurpose::Lead(_),
+                ..
+            }
+        )
+    };
+    assert!(!steps.iter().any(counts_followers), "{steps:?}");
+}
+
+#[test]
 fn lost_quorum_lists_the_servers_needed_to_elect_a_leader() {
     let text = "servers 5\nat 100ms crash 1\nat 100ms crash 2\nat 100ms crash 3\nuntil 2s\n";
     let run = run_of(text, 1_500_000);

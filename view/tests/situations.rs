@@ -495,3 +495,10 @@ fn healthy_cluster_status_changes_only_once() {
         ]
     );
 }
+
+#[test]
+fn lost_quorum_is_not_an_unknown_cause() {
+    let status = cluster_status(&run_of("servers 5\nat 1s wipe 1 3 4\n", 4_000_000));
+    assert!(status.headline.starts_with("Three of five voters are down"));
+    assert!(!status.details.contains("unknown"), "{}", status.details);
+}

@@ -227,7 +227,7 @@ impl Downtime {
             Some((id, since)) if has_progressed && *id == leader.id => *since = now,
             // After a forced reconfiguration, two leaders can complete writes at the same time.
             Some(serving) if has_progressed && is_able(world, leader) => {
-                *serving = (leader.id, now)
+                *serving = (leader.id, now);
             }
             None if has_progressed && is_able(world, leader) => self.end_outage(leader.id, now),
             // A write from this outage has completed, but a new one would not.

@@ -142,10 +142,11 @@ pub(super) fn explain_no_progress(run: &Run) -> Vec<ExplanationStep> {
         }
         Outlook::Recovering | Outlook::Blocked => {}
     }
-    if let Some(leader) = world.leader() {
-        return explain_blocked_leader(run, analysis, leader);
-    }
-    let mut steps = vec![step(None, CausalFact::NoLeader)];
+    let mut steps = match world.leader().and_then(|id| world.host(id)) {
+        Some(leader) if leader.is_paused() => vec![obstacle(run, leader.id(), leader.id())],
+        Some(leader) => return explain_blocked_leader(run, analysis, leader.id()),
+        None => vec![step(None, CausalFact::NoLeader)],
+    };
     let winners = world.hosts().iter();
     let winners = winners.filter(|host| analysis.could_win(host.id()));
     let next = winners

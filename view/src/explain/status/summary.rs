@@ -188,7 +188,8 @@ impl<'a> Cluster<'a> {
         let mut summary = Summary::new(facts, Some(consequence));
         let details = &mut summary.details;
         details.extend(self.silence());
-        if causes.is_empty() {
+        // A missing quorum is a cause, even if no repair brings it back.
+        if causes.is_empty() && *outlook != Outlook::Blocked {
             details.push(Claim::CauseUnknown);
         }
         // Repairing the causes would suffice, but these may contribute to the stall.
