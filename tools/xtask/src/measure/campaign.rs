@@ -26,7 +26,7 @@ const STEPS: &[TaskStep] = &[
     },
     TaskStep {
         name: "seeds",
-        description: "fuzzing of a million seeds with all fault types (20 minutes on one CPU core)",
+        description: "fuzzing of a million seeds with all fault types (an hour on one CPU core)",
         run: seeds,
     },
     TaskStep {
