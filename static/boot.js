@@ -50,8 +50,8 @@ async function download(name, onRetry = () => {}) {
     onRetry();
     document.getElementById("boot")?.classList.add("retrying");
     say(
-      "The simulator could not be loaded: the connection seems to be gone. Retrying…",
-      "Der Simulator ließ sich nicht laden: Die Verbindung scheint unterbrochen zu sein. Neuer Versuch läuft …",
+      "The simulator could not be loaded. Check your connection. Retrying…",
+      "Der Simulator ließ sich nicht laden. Bitte die Verbindung prüfen. Neuer Versuch läuft …",
     );
     await new Promise((resolve) => setTimeout(resolve, delayMs));
   }
@@ -60,8 +60,8 @@ async function download(name, onRetry = () => {}) {
 async function boot() {
   if (typeof WebAssembly !== "object") {
     say(
-      "This page needs WebAssembly, which this browser does not have.",
-      "Diese Seite braucht WebAssembly, und dieser Browser hat es nicht.",
+      "The playground requires WebAssembly, which this browser does not support.",
+      "Der Playground benötigt WebAssembly, das dieser Browser nicht unterstützt.",
     );
     return;
   }
@@ -98,10 +98,10 @@ async function keep() {
     const goOn = () => (registration.installing ?? registration.waiting)?.postMessage("loaded");
     registration.addEventListener("updatefound", goOn);
     goOn();
-    // On a first visit there is nothing that could be older.
+    // On a first visit there is no cached version to update.
     if (navigator.serviceWorker.controller) await registration.update();
   } catch {
-    // Without it the page works as well, with a connection.
+    // The playground still works online without the service worker.
   }
 }
 

@@ -19,11 +19,11 @@
   let lastGoodLink = "";
   // Dialog text. The app replaces it with the current locale's strings by calling `teach`.
   let strings = [
-    "Raftworks stopped",
-    "This is a bug of ours, not of your cluster. Nothing that you did is lost.",
-    "This link brings back the last good moment; please send it along when you report this:",
-    "Link to the last good moment",
-    "Go on from the last good moment",
+    "Raftworks crashed",
+    "This is a bug in Raftworks, not a problem with your cluster. Your work has not been lost.",
+    "This link restores the last good state. Please include it in your bug report:",
+    "Link to the last good state",
+    "Resume from the last good state",
     "Start over",
   ];
   let hasCrashed = false;

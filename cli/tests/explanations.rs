@@ -78,10 +78,7 @@ fn learner_is_told_apart_from_the_voters() {
         "servers 4; members 1 2 3 learners 4; until 3s; at 1s crash voters; \
          at 1100ms cas lock nothing mine",
     );
-    assert_says(
-        &output,
-        &["All voters are down.", "lock = mine if it has no value"],
-    );
+    assert_says(&output, &["All voters are down.", "lock = mine if unset"]);
     assert!(!output.contains("All servers are down"), "{output}");
 }
 

@@ -46,11 +46,11 @@ fn every_view_can_be_animated_between_captions() {
             "--from",
             "The leader has",
             "--to",
-            "With an entry",
+            "When the new leader commits",
         ]);
         assert!(svg.contains("@keyframes") && svg.contains(part), "{view}");
         assert!(
-            svg.contains("committed five entries") && !svg.contains("inherited"),
+            svg.contains("committed five entries") && !svg.contains("When the new"),
             "{view}"
         );
     }

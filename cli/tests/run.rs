@@ -52,7 +52,7 @@ fn reports_skipped_and_untriggered_steps() {
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);
     let expected = [
-        "skipped at 1.000 s, line 5: add voter 4\n    reason: server 4 must be a learner first",
+        "skipped at 1.000 s, line 5: add voter 4\n    reason: server 4 must first catch up as a learner",
         "skipped at 2.500 s, one of lines 8, 9: crash 3\n    reason: the action would change nothing\n",
         "\nline 6 never triggered\n",
         "\nline 10 never triggered\n",
@@ -236,7 +236,7 @@ fn events_include_captions_and_descriptions() {
     raftworks(&["run", &scenario("clean-election"), "--events", &path]);
     let text = std::fs::read_to_string(&path).expect("the events");
     assert_eq!(text.matches("\"caption\":\"").count(), 9, "{text}");
-    assert!(text.contains("starts an election in term 1: no leader was heard from in time"));
+    assert!(text.contains("starts an election in term 1: its election timeout expired"));
     assert!(!text.contains("Term("), "no debug output");
 }
 

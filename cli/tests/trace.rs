@@ -277,7 +277,8 @@ fn documented_example_is_parsed_and_checked() {
     );
     let output = raftworks(&["check-trace", &path]);
     assert_eq!(output.status.code(), Some(1));
-    let expected = "Election Safety: violated\n    line 6: servers a and b both lead term 1\n";
+    let expected =
+        "Election Safety: violated\n    line 6: servers a and b are both leaders of term 1\n";
     assert!(stdout(&output).contains(expected), "{}", stdout(&output));
 }
 

@@ -210,7 +210,7 @@ fn reads_unmodified_etcd_raft_logs() {
     assert_eq!(output.status.code(), Some(1));
     let text = stdout(&output);
     for part in [
-        "line 10: server 2 votes for 2 in term 2 after voting for 1",
+        "line 10: server 2 voted for 2 in term 2 after voting for 1",
         "line 11: server 1, leader of term 2, removed its entry 4",
         "line 11: server 1 has commit index 5, but its log ends at 3",
     ] {

@@ -32,21 +32,25 @@ fn detects_election_or_commit_without_a_majority() {
     assert_eq!(
         violations(&trace("commit-alone.jsonl")),
         [
-            "Committed by a Majority, line 8: server a commits entry 1, which is missing on b, c (2 of 3 voters)"
+            "Committed by a Majority, line 8: server a committed entry 1, which is missing on b, c (2 of 3 voters)"
         ]
     );
     assert_eq!(
         violations(&trace("leader-alone.jsonl")),
         [
-            &format!("{elected} a leads term 1 without the votes of b, c (2 of 3 voters)"),
-            "Committed by a Majority, line 6: server a commits entry 1, which is missing on b, c (2 of 3 voters)",
+            &format!(
+                "{elected} a became leader of term 1 without the votes of b, c (2 of 3 voters)"
+            ),
+            "Committed by a Majority, line 6: server a committed entry 1, which is missing on b, c (2 of 3 voters)",
         ]
     );
     assert_eq!(
         violations(&trace("commit-alone.ndjson")),
         [
-            &format!("{elected} 1 leads term 1 without the votes of 2, 3 (2 of 3 voters)"),
-            "Committed by a Majority, line 7: server 1 commits entry 1, which is missing on 2, 3 (2 of 3 voters)",
+            &format!(
+                "{elected} 1 became leader of term 1 without the votes of 2, 3 (2 of 3 voters)"
+            ),
+            "Committed by a Majority, line 7: server 1 committed entry 1, which is missing on 2, 3 (2 of 3 voters)",
         ]
     );
 }

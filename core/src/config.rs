@@ -415,16 +415,14 @@ pub enum ConfigError {
 impl fmt::Display for ConfigError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            ConfigError::IdIsZero => "server ids start at 1",
-            ConfigError::TimeoutsReversed => {
-                "the shortest election timeout is longer than the longest"
-            }
+            ConfigError::IdIsZero => "server IDs start at 1",
+            ConfigError::TimeoutsReversed => "the minimum election timeout exceeds the maximum",
             ConfigError::HeartbeatIsZero => "the heartbeat interval must not be zero",
             ConfigError::BackoffIsZero => "the minimum backoff timeout must not be zero",
             ConfigError::HeartbeatTooSlow => {
                 "the heartbeat interval must be shorter than the shortest election timeout"
             }
-            ConfigError::LeaseWithoutStickiness => "lease reads need leader stickiness",
+            ConfigError::LeaseWithoutStickiness => "lease reads require leader stickiness",
             ConfigError::LimitIsZero => "limits must not be zero",
             ConfigError::IdChanges => "a server keeps its name",
         })

@@ -58,23 +58,24 @@ impl fmt::Display for ProposeRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             ProposeRefusal::NotLeader { leader: None } => {
-                f.write_str("this server does not lead and knows no leader")
+                f.write_str("this server is not the leader, and the leader is unknown")
             }
             ProposeRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(f, "this server does not lead; server {leader} does"),
+            } => write!(
+                f,
+                "this server is not the leader; the leader is server {leader}"
+            ),
             ProposeRefusal::TooLarge { size_bytes } => {
                 write!(f, "a command of {size_bytes} bytes is too large")
             }
-            ProposeRefusal::TooManyUncommitted => {
-                f.write_str("too many entries wait to be committed")
+            ProposeRefusal::TooManyUncommitted => f.write_str("too many uncommitted entries"),
+            ProposeRefusal::TooManyUncommittedBytes => f.write_str("too many uncommitted bytes"),
+            ProposeRefusal::LogFull => {
+                f.write_str("the log is full; take a snapshot to compact it")
             }
-            ProposeRefusal::TooManyUncommittedBytes => {
-                f.write_str("too many bytes wait to be committed")
-            }
-            ProposeRefusal::LogFull => f.write_str("the log is full; it needs a snapshot"),
             ProposeRefusal::TransferUnderWay { target } => {
-                write!(f, "leadership is being handed to server {target}")
+                write!(f, "a leadership transfer to server {target} is in progress")
             }
         }
     }
@@ -139,37 +140,50 @@ impl fmt::Display for ChangeRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             ChangeRefusal::NotLeader { leader: None } => {
-                f.write_str("this server does not lead and knows no leader")
+                f.write_str("this server is not the leader, and the leader is unknown")
             }
             ChangeRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(f, "this server does not lead; server {leader} does"),
+            } => write!(
+                f,
+                "this server is not the leader; the leader is server {leader}"
+            ),
             ChangeRefusal::NothingCommittedYet { first } => {
-                write!(f, "entry {first}, the leader's first, is not committed yet")
+                write!(
+                    f,
+                    "the leader has not yet committed entry {first}, the first of its term"
+                )
             }
             ChangeRefusal::AnotherUnderWay { index } => {
-                write!(f, "the change in entry {index} is not committed yet")
+                write!(
+                    f,
+                    "the membership change in entry {index} is not committed yet"
+                )
             }
-            ChangeRefusal::TransferUnderWay => f.write_str("leadership is being handed on"),
+            ChangeRefusal::TransferUnderWay => f.write_str("a leadership transfer is in progress"),
             ChangeRefusal::NotCaughtUp {
                 server,
                 round: None,
-            } => write!(f, "server {server} must be a learner first, and catch up"),
+            } => write!(f, "server {server} must first catch up as a learner"),
             ChangeRefusal::NotCaughtUp {
                 server,
                 round: Some(round),
             } => write!(f, "server {server} has not caught up yet (round {round})"),
-            ChangeRefusal::NoEffect => f.write_str("the configuration is so already"),
-            ChangeRefusal::Joint => f.write_str("a joint configuration has to end first"),
-            ChangeRefusal::NotJoint => f.write_str("the configuration is not joint"),
+            ChangeRefusal::NoEffect => f.write_str("the change would have no effect"),
+            ChangeRefusal::Joint => f.write_str("the cluster must leave joint consensus first"),
+            ChangeRefusal::NotJoint => f.write_str("the cluster is not in joint consensus"),
             ChangeRefusal::WitnessStays { server } => {
-                write!(f, "server {server} cannot turn from or into a witness")
+                write!(
+                    f,
+                    "server {server} cannot be converted to or from a witness"
+                )
             }
-            ChangeRefusal::NobodyCouldLead => {
-                f.write_str("none of the voters that would be has all commands: nobody could lead")
-            }
+            ChangeRefusal::NobodyCouldLead => f.write_str(
+                "no voter in the new configuration has all commands, so none could become \
+                     leader",
+            ),
             ChangeRefusal::Disjoint(pair) => {
-                write!(f, "{pair}: this takes joint consensus")
+                write!(f, "{pair}: use joint consensus")
             }
             ChangeRefusal::Configuration(error) => error.fmt(f),
         }
@@ -207,15 +221,15 @@ impl fmt::Display for ConfigurationError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             ConfigurationError::NoVoters => "a configuration needs at least one voter",
-            ConfigurationError::IdIsZero => "server ids start at 1",
-            ConfigurationError::Twice => "a server is named twice",
+            ConfigurationError::IdIsZero => "server IDs start at 1",
+            ConfigurationError::Twice => "a server is listed twice",
             ConfigurationError::WitnessWithoutVote => "a witness must be one of the voters",
-            ConfigurationError::OnlyWitnesses => "at least one voter must keep the commands",
+            ConfigurationError::OnlyWitnesses => "at least one voter must not be a witness",
             ConfigurationError::QuorumSize => {
-                "a quorum needs at least one voter and at most all of them"
+                "a quorum size must be between 1 and the number of voters"
             }
             ConfigurationError::LockedOut { server } => {
-                return write!(f, "server {server} was locked out and never comes back");
+                return write!(f, "server {server} was locked out and cannot rejoin");
             }
             ConfigurationError::Disjoint(pair) => return pair.fmt(f),
         })
@@ -234,7 +248,7 @@ impl fmt::Display for DisjointQuorums {
         list(f, &self.0)?;
         f.write_str("} and {")?;
         list(f, &self.1)?;
-        f.write_str("} share no server")
+        f.write_str("} do not overlap")
     }
 }
 
@@ -275,19 +289,19 @@ impl fmt::Display for RestoreError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             RestoreError::Gap { at } => {
-                write!(f, "entry {at} does not follow the one before it")
+                write!(f, "entry {at} does not follow the previous entry")
             }
             RestoreError::TermDecreases { at } => {
-                write!(f, "entry {at} has a lower term than the one before it")
+                write!(f, "entry {at} has a lower term than the previous entry")
             }
             RestoreError::TermAhead { last, term } => write!(
                 f,
-                "entry {} is of term {}, but the saved term is {term}",
+                "entry {} has term {}, but the persisted term is {term}",
                 last.index, last.term
             ),
             RestoreError::AppliedBeyondLog { applied, last } => write!(
                 f,
-                "entry {applied} is said to be applied, but the log ends at {}",
+                "the applied index is {applied}, but the log ends at {}",
                 last.index
             ),
         }

@@ -259,28 +259,34 @@ impl fmt::Display for ReceiveError {
         match self {
             ReceiveError::NotForMe { to } => write!(f, "the message is for server {to}"),
             ReceiveError::ImpossibleSender { from } => {
-                write!(f, "server {from} cannot have sent this")
+                write!(f, "server {from} is not a valid sender of this message")
             }
             ReceiveError::LockedOut { from } => {
                 write!(f, "server {from} was locked out")
             }
             ReceiveError::ImpossibleTerm { term } => {
-                write!(f, "nobody asks for votes or leads in term {term}")
+                write!(f, "a candidate or leader cannot be in term {term}")
             }
             ReceiveError::BadEntries { at } => {
-                write!(f, "entry {at} does not follow the one before it")
+                write!(f, "entry {at} does not follow the previous entry")
             }
             ReceiveError::SecondLeader { from } => {
-                write!(f, "server {from} claims to lead a term that has a leader")
+                write!(
+                    f,
+                    "server {from} claims to be the leader of a term that already has one"
+                )
             }
             ReceiveError::ConflictsWithCommitted { at } => {
                 write!(f, "entry {at} is committed and cannot be replaced")
             }
             ReceiveError::MatchBeyondLog { match_index } => {
-                write!(f, "no entry {match_index} was ever sent")
+                write!(
+                    f,
+                    "the response acknowledges entry {match_index}, which was never sent"
+                )
             }
             ReceiveError::BadSnapshot { offset } => {
-                write!(f, "the part at byte {offset} does not fit into a snapshot")
+                write!(f, "the snapshot chunk at offset {offset} is invalid")
             }
             ReceiveError::SnapshotTooLarge { size_bytes } => {
                 write!(f, "a snapshot of {size_bytes} bytes is too large")

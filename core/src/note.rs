@@ -537,10 +537,10 @@ fn fmt_election(note: &Note, f: &mut Formatter<'_>) -> Result {
             write!(f, "starts an election in term {term}: {reason}")
         }
         Note::PreElectionStarted { term, reason } => {
-            write!(f, "asks whether it could win term {term}: {reason}")
+            write!(f, "starts a pre-vote for term {term}: {reason}")
         }
         Note::PreVoteGranted { candidate, term } => {
-            write!(f, "would vote for server {candidate} in term {term}")
+            write!(f, "grants a pre-vote to server {candidate} for term {term}")
         }
         Note::PreVoteRefused {
             candidate,
@@ -548,7 +548,7 @@ fn fmt_election(note: &Note, f: &mut Formatter<'_>) -> Result {
             reason,
         } => write!(
             f,
-            "would not vote for server {candidate} in term {term}: {reason}"
+            "refuses a pre-vote to server {candidate} for term {term}: {reason}"
         ),
         Note::VoteGranted { candidate, term } => {
             write!(f, "votes for server {candidate} in term {term}")
@@ -559,7 +559,7 @@ fn fmt_election(note: &Note, f: &mut Formatter<'_>) -> Result {
             reason,
         } => write!(
             f,
-            "refuses server {candidate} its vote in term {term}: {reason}"
+            "refuses to vote for server {candidate} in term {term}: {reason}"
         ),
         Note::PreVoteCounted {
             voter,
@@ -574,20 +574,34 @@ fn fmt_election(note: &Note, f: &mut Formatter<'_>) -> Result {
             needed,
         } => {
             let answer = if *granted { "yes" } else { "no" };
-            write!(f, "hears {answer} from server {voter}: {votes} of {needed}")
+            write!(
+                f,
+                "receives \"{answer}\" from server {voter}: {votes} of {needed} required votes"
+            )
         }
         Note::LeaderElected { term, last } => {
-            write!(f, "leads term {term}, after {}", DisplayPosition(*last))
+            write!(
+                f,
+                "becomes leader of term {term}; its log ends at {}",
+                DisplayPosition(*last)
+            )
         }
         Note::LeaderRecognized { leader, term } => {
             write!(f, "follows server {leader} in term {term}")
         }
         Note::TermAdopted { from, old, new } => {
-            write!(f, "goes from term {old} to {new}, as server {from} did")
+            write!(
+                f,
+                "advances from term {old} to term {new} after a message from server {from}"
+            )
         }
-        Note::SteppedDown { was, reason } => write!(f, "is {was} no more: {reason}"),
+        Note::SteppedDown { was, reason } => write!(f, "steps down as {was}: {reason}"),
         Note::TimerReset { deadline, reason } => {
-            write!(f, "waits until {} us: {reason}", deadline.0)
+            write!(
+                f,
+                "sets its election timer to expire at {} us: {reason}",
+                deadline.0
+            )
         }
         _ => Ok(()),
     }
@@ -599,25 +613,29 @@ fn fmt_replication(note: &Note, f: &mut Formatter<'_>) -> Result {
         Note::EntriesAppended { first, last } => write!(f, "appends entries {first} to {last}"),
         Note::EntriesRemoved { first, last } => write!(
             f,
-            "removes entries {first} to {last}: the leader has others there"
+            "removes entries {first} to {last}: they conflict with the leader's log"
         ),
         Note::AppendRefused { leader, reason } => {
-            write!(f, "refuses entries of server {leader}: {reason}")
+            write!(f, "refuses entries from server {leader}: {reason}")
         }
         Note::MatchAdvanced {
             follower,
             match_index,
-        } => write!(f, "knows that server {follower} has entry {match_index}"),
+        } => write!(
+            f,
+            "advances matchIndex for server {follower} to {match_index}"
+        ),
         Note::NextMovedBack {
             follower,
             next_index,
-        } => write!(f, "goes back to entry {next_index} for server {follower}"),
+        } => write!(f, "lowers nextIndex for server {follower} to {next_index}"),
         Note::CommitAdvanced { index, reason } => {
-            write!(f, "knows entry {index} to be committed: {reason}")
+            write!(f, "advances its commit index to {index}: {reason}")
         }
         Note::CommitWithheld { index, term } => write!(
             f,
-            "does not commit entry {index}: it is of term {term}, and counting proves nothing for it"
+            "does not commit entry {index} by counting replicas: it is from an earlier term \
+             ({term})"
         ),
         Note::FollowerRegressed {
             follower,
@@ -625,7 +643,8 @@ fn fmt_replication(note: &Note, f: &mut Formatter<'_>) -> Result {
             hint,
         } => write!(
             f,
-            "counts server {follower} no more: it had entry {match_index}, and now it ends at {}",
+            "stops counting server {follower} as a replica: it acknowledged entry {match_index}, \
+             but its log now ends at {}",
             DisplayPosition(*hint)
         ),
         _ => Ok(()),
@@ -636,16 +655,13 @@ fn fmt_replication(note: &Note, f: &mut Formatter<'_>) -> Result {
 fn fmt_other(note: &Note, f: &mut Formatter<'_>) -> Result {
     match note {
         Note::ConfigurationAppended { index } => {
-            write!(f, "goes by the configuration in entry {index}")
+            write!(f, "uses the configuration in entry {index}")
         }
         Note::ConfigurationFellBack { index } => {
-            write!(f, "goes by the configuration in entry {index} again")
+            write!(f, "reverts to the configuration in entry {index}")
         }
         Note::ConfigurationCommitted { index } => {
-            write!(
-                f,
-                "knows the configuration in entry {index} to be committed"
-            )
+            write!(f, "marks the configuration in entry {index} as committed")
         }
         Note::CaughtUp { follower, rounds } => {
             write!(
@@ -653,48 +669,49 @@ fn fmt_other(note: &Note, f: &mut Formatter<'_>) -> Result {
                 "finds that server {follower} has caught up in round {rounds}"
             )
         }
-        Note::TransferStarted { target } => write!(f, "hands leadership to server {target}"),
-        Note::TransferAsked { target } => write!(f, "asks server {target} to start an election"),
+        Note::TransferStarted { target } => {
+            write!(f, "starts a leadership transfer to server {target}")
+        }
+        Note::TransferAsked { target } => write!(f, "sends TimeoutNow to server {target}"),
         Note::TransferEnded { target, end } => {
-            write!(f, "does not hand leadership to server {target}: {end}")
+            write!(
+                f,
+                "aborts the leadership transfer to server {target}: {end}"
+            )
         }
         Note::SnapshotTaken { last, compacted_to } => write!(
             f,
-            "has a snapshot to {}, and forgets entries to {compacted_to}",
+            "takes a snapshot up to {} and compacts its log up to entry {compacted_to}",
             DisplayPosition(*last)
         ),
         Note::SnapshotStarted { follower, last } => {
             write!(
                 f,
-                "sends server {follower} the snapshot to {}",
+                "starts sending server {follower} the snapshot up to {}",
                 DisplayPosition(*last)
             )
         }
         Note::SnapshotSent { follower, last } => {
             write!(
                 f,
-                "knows that server {follower} has the snapshot to {}",
+                "learns that server {follower} has the snapshot up to {}",
                 DisplayPosition(*last)
             )
         }
         Note::SnapshotInstalled { last, kept_log } => {
-            let log = if *kept_log { "goes on" } else { "is dropped" };
+            let log = if *kept_log { "is kept" } else { "is discarded" };
             write!(
                 f,
-                "installs the snapshot to {}; its log {log}",
+                "installs the snapshot up to {}; its log {log}",
                 DisplayPosition(*last)
             )
         }
         Note::ReadWaits { index, .. } => write!(
             f,
-            "asks whether it still leads, for a read that has to see entry {index}"
+            "starts confirming its leadership for a read at index {index}"
         ),
         Note::ReadConfirmed { read, index } => {
-            write!(
-                f,
-                "may answer read {} once entry {index} is applied",
-                read.0
-            )
+            write!(f, "can serve read {} once entry {index} is applied", read.0)
         }
         Note::ReadRefused { read, reason } => write!(f, "refuses read {}: {reason}", read.0),
         _ => Ok(()),
@@ -724,11 +741,13 @@ impl Display for Role {
 impl Display for ElectionReason {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            ElectionReason::TimedOut => f.write_str("no leader was heard from in time"),
-            ElectionReason::NoWinner => f.write_str("the election before had no winner"),
-            ElectionReason::Asked => f.write_str("it was asked to"),
-            ElectionReason::Transfer { from } => write!(f, "server {from} hands leadership on"),
-            ElectionReason::PreVoteWon => f.write_str("enough servers would vote for it"),
+            ElectionReason::TimedOut => f.write_str("its election timeout expired"),
+            ElectionReason::NoWinner => f.write_str("the previous election had no winner"),
+            ElectionReason::Asked => f.write_str("an election was requested"),
+            ElectionReason::Transfer { from } => {
+                write!(f, "server {from} is transferring leadership")
+            }
+            ElectionReason::PreVoteWon => f.write_str("it won the pre-vote"),
         }
     }
 }
@@ -736,8 +755,8 @@ impl Display for ElectionReason {
 impl Display for TransferEnd {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         f.write_str(match self {
-            TransferEnd::TimedOut => "that server did not win in time",
-            TransferEnd::Replaced => "another one was named",
+            TransferEnd::TimedOut => "the transfer timed out",
+            TransferEnd::Replaced => "another target was chosen",
         })
     }
 }
@@ -745,26 +764,29 @@ impl Display for TransferEnd {
 impl Display for VoteRefusal {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            VoteRefusal::StaleTerm { current } => write!(f, "it is term {current} already"),
+            VoteRefusal::StaleTerm { current } => {
+                write!(f, "the current term is already {current}")
+            }
             VoteRefusal::AlreadyVoted { for_candidate } => {
-                write!(f, "server {for_candidate} has its vote")
+                write!(f, "it already voted for server {for_candidate}")
             }
             VoteRefusal::LogBehind { candidate, voter } => write!(
                 f,
-                "that log ends at {}, its own at {}",
+                "the candidate's log ends at {}, but its own ends at {}",
                 DisplayPosition(*candidate),
                 DisplayPosition(*voter)
             ),
-            VoteRefusal::Leading => f.write_str("it leads itself"),
+            VoteRefusal::Leading => f.write_str("it is the leader"),
             VoteRefusal::LeaderAlive { leader, .. } => {
-                write!(f, "server {leader} leads and was heard from just now")
+                write!(f, "it recently heard from the leader, server {leader}")
             }
             VoteRefusal::LowerPriority { candidate, voter } => {
-                write!(f, "priority {candidate} is lower than its own, {voter}")
+                write!(
+                    f,
+                    "the candidate's priority ({candidate}) is lower than its own ({voter})"
+                )
             }
-            VoteRefusal::LeasePromised { .. } => {
-                f.write_str("it may have promised a leader to wait")
-            }
+            VoteRefusal::LeasePromised { .. } => f.write_str("a leader's lease may still be valid"),
         }
     }
 }
@@ -772,16 +794,22 @@ impl Display for VoteRefusal {
 impl Display for AppendRefusal {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            AppendRefusal::StaleTerm { current } => write!(f, "it is term {current} already"),
+            AppendRefusal::StaleTerm { current } => {
+                write!(f, "the current term is already {current}")
+            }
             AppendRefusal::TooShort { probed, last } => {
                 write!(
                     f,
-                    "entry {probed} is missing, the log ends at {}",
+                    "entry {probed} is missing; its log ends at {}",
                     DisplayPosition(*last)
                 )
             }
             AppendRefusal::TermMismatch { leader, follower } => {
-                write!(f, "{} is of term {follower} here", DisplayPosition(*leader))
+                write!(
+                    f,
+                    "{} conflicts with its own entry of term {follower}",
+                    DisplayPosition(*leader)
+                )
             }
         }
     }
@@ -793,12 +821,14 @@ impl Display for StepDownReason {
             StepDownReason::HigherTerm { term, from } => {
                 write!(f, "server {from} is in term {term}")
             }
-            StepDownReason::LeaderExists { leader } => write!(f, "server {leader} leads"),
-            StepDownReason::NoQuorum => f.write_str("no quorum was heard from in time"),
-            StepDownReason::DiskStalled => f.write_str("its disk has not written in time"),
-            StepDownReason::Removed { index } => write!(f, "entry {index} removes it"),
+            StepDownReason::LeaderExists { leader } => write!(f, "server {leader} is the leader"),
+            StepDownReason::NoQuorum => f.write_str("it did not hear from a quorum in time"),
+            StepDownReason::DiskStalled => f.write_str("its disk stalled"),
+            StepDownReason::Removed { index } => {
+                write!(f, "entry {index} removes it from the voters")
+            }
             StepDownReason::OthersCanLead => {
-                f.write_str("it is not meant to lead, and others can now")
+                f.write_str("it is not meant to be leader, and another server can now take over")
             }
         }
     }
@@ -807,8 +837,10 @@ impl Display for StepDownReason {
 impl Display for CommitReason {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            CommitReason::Majority => f.write_str("a majority has it"),
-            CommitReason::LeaderSaid { leader } => write!(f, "server {leader} says so"),
+            CommitReason::Majority => f.write_str("a quorum has stored the entry"),
+            CommitReason::LeaderSaid { leader } => {
+                write!(f, "server {leader} reported the entry as committed")
+            }
         }
     }
 }
@@ -816,17 +848,19 @@ impl Display for CommitReason {
 impl Display for TimerReason {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         f.write_str(match self {
-            TimerReason::Started => "it has started",
+            TimerReason::Started => "the server started",
             TimerReason::ElectionStarted => "it started an election",
-            TimerReason::VoteGranted => "it gave its vote",
+            TimerReason::VoteGranted => "it granted a vote",
             TimerReason::HeardFromLeader => "it heard from the leader",
-            TimerReason::SteppedDown => "it leads no more",
-            TimerReason::CountedAsVoter => "it was asked for a vote, and has the newer log",
-            TimerReason::GaveWay => "its vote for itself does not count, and another wanted it",
+            TimerReason::SteppedDown => "it stepped down",
+            TimerReason::CountedAsVoter => "a candidate with an older log requested its vote",
+            TimerReason::GaveWay => {
+                "its own vote does not count, so it yields to another candidate"
+            }
             TimerReason::SlowVote => "persisting its vote delayed the election",
             TimerReason::DiskStalled => "its disk stalled, so it lets a faster server win",
             #[cfg(feature = "ablation")]
-            TimerReason::VoteRefused => "it refused its vote",
+            TimerReason::VoteRefused => "it refused a vote",
         })
     }
 }

@@ -402,20 +402,25 @@ impl fmt::Display for ReadRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             ReadRefusal::NotLeader { leader: None } => {
-                f.write_str("this server does not lead and knows no leader")
+                f.write_str("this server is not the leader, and the leader is unknown")
             }
             ReadRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(f, "this server does not lead; server {leader} does"),
-            ReadRefusal::TooManyReads => f.write_str("too many reads wait"),
-            ReadRefusal::LeaseDisabled => f.write_str("leases are switched off"),
-            ReadRefusal::LeaseExpired => f.write_str("the lease ran out: no quorum has answered"),
+            } => write!(
+                f,
+                "this server is not the leader; the leader is server {leader}"
+            ),
+            ReadRefusal::TooManyReads => f.write_str("too many pending reads"),
+            ReadRefusal::LeaseDisabled => f.write_str("lease reads are disabled"),
+            ReadRefusal::LeaseExpired => f.write_str("the leader has no valid lease from a quorum"),
             ReadRefusal::LeadershipTransferred => {
-                f.write_str("leadership is being handed on, and the lease with it")
+                f.write_str("the lease is invalid because of a leadership transfer")
             }
-            ReadRefusal::LeadershipLost => f.write_str("the leader lost its leadership"),
-            ReadRefusal::LeaderRefused { leader } => write!(f, "server {leader} could not help"),
-            ReadRefusal::TimedOut => f.write_str("no answer in time"),
+            ReadRefusal::LeadershipLost => f.write_str("leadership was lost"),
+            ReadRefusal::LeaderRefused { leader } => {
+                write!(f, "server {leader} refused the forwarded read")
+            }
+            ReadRefusal::TimedOut => f.write_str("the read timed out"),
         }
     }
 }

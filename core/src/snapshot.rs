@@ -506,11 +506,15 @@ impl fmt::Display for SnapshotError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             SnapshotError::NotApplied { applied } => {
-                write!(f, "only entries up to {applied} were applied")
+                write!(f, "entries have only been applied up to index {applied}")
             }
-            SnapshotError::NotNewer => f.write_str("there is a snapshot that covers as much"),
-            SnapshotError::DiskBusy => f.write_str("too many writes wait for the disk"),
-            SnapshotError::NoConfiguration => f.write_str("nobody knows who decides there"),
+            SnapshotError::NotNewer => {
+                f.write_str("the current snapshot already covers this index")
+            }
+            SnapshotError::DiskBusy => f.write_str("too many pending disk writes"),
+            SnapshotError::NoConfiguration => {
+                f.write_str("the configuration at this index is unknown")
+            }
         }
     }
 }

@@ -115,7 +115,7 @@ impl<E: fmt::Display> fmt::Display for CheckError<E> {
                 found,
             } => write!(
                 f,
-                "after write {}, the {what} should be {expected} and is {found}",
+                "after write {}, expected the {what} to be {expected}, found {found}",
                 after.0
             ),
         }

@@ -156,14 +156,17 @@ impl fmt::Display for TransferRefusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             TransferRefusal::NotLeader { leader: None } => {
-                f.write_str("this server does not lead and knows no leader")
+                f.write_str("this server is not the leader, and the leader is unknown")
             }
             TransferRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(f, "this server does not lead; server {leader} does"),
-            TransferRefusal::LeadsAlready => f.write_str("this server leads already"),
+            } => write!(
+                f,
+                "this server is not the leader; the leader is server {leader}"
+            ),
+            TransferRefusal::LeadsAlready => f.write_str("this server is already the leader"),
             TransferRefusal::CannotLead => {
-                f.write_str("the target is no voter that has all commands")
+                f.write_str("the target is not a voter that has all commands")
             }
         }
     }

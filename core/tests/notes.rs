@@ -302,19 +302,19 @@ fn notes_display_as_log_lines() {
     let table = [
         (
             refused,
-            "refuses server 3 its vote in term 5: that log ends at entry 7 of term 2, its own \
-             at entry 6 of term 4",
+            "refuses to vote for server 3 in term 5: the candidate's log ends at entry 7 of term \
+             2, but its own ends at entry 6 of term 4",
         ),
         (
             stepped_down,
-            "is leader no more: no quorum was heard from in time",
+            "steps down as leader: it did not hear from a quorum in time",
         ),
         (
             Note::CommitAdvanced {
                 index: Index(9),
                 reason: CommitReason::Majority,
             },
-            "knows entry 9 to be committed: a majority has it",
+            "advances its commit index to 9: a quorum has stored the entry",
         ),
     ];
     for (note, text) in table {

@@ -114,22 +114,22 @@ fn deserialization_rejects_invalid_members() {
         (
             r#""voters":[1,2,3,4,5]"#,
             r#""voters":[1,1,5]"#,
-            "named twice",
+            "listed twice",
         ),
         (
             r#""voters":[1,2,3,4,5]"#,
             r#""voters":[0,1,5]"#,
             "start at 1",
         ),
-        (r#""learners":[6,7]"#, r#""learners":[5]"#, "named twice"),
+        (r#""learners":[6,7]"#, r#""learners":[5]"#, "listed twice"),
         (
             r#""witnesses":[5]"#,
             r#""witnesses":[6]"#,
             "one of the voters",
         ),
-        (r#""election":4"#, r#""election":0"#, "at least one voter"),
-        (r#""commit":2"#, r#""commit":0"#, "at least one voter"),
-        (r#""commit":2"#, r#""commit":1"#, "share no server"),
+        (r#""election":4"#, r#""election":0"#, "a quorum size"),
+        (r#""commit":2"#, r#""commit":0"#, "a quorum size"),
+        (r#""commit":2"#, r#""commit":1"#, "do not overlap"),
     ];
     for (part, replacement, expected_error) in table {
         assert!(good.contains(part), "{good} has {part}");

@@ -80,14 +80,14 @@ const LABS: [LabEntry; 6] = [
     },
     LabEntry {
         tab: crdt::TAB,
-        command: || raftworks_view::command_name!("command-lab-worlds"),
-        title: Some(|| t!("crdt-question")),
+        command: || raftworks_view::command_name!("command-lab-crdt"),
+        title: Some(|| t!("crdt-title")),
         restore: |_, _| Ok(None),
     },
     LabEntry {
         tab: AttackCase::TAB,
-        command: || raftworks_view::command_name!("command-lab-threats"),
-        title: Some(|| t!("security-question")),
+        command: || raftworks_view::command_name!("command-lab-security"),
+        title: Some(|| t!("security-title")),
         restore: restore::<AttackCase>,
     },
 ];

@@ -197,7 +197,7 @@ fn command_palette_finds_every_lab() {
     }
     let leader = UiCommand::Ui(QuorumQuestion::Leader.into_change());
     assert_eq!(
-        matching_commands(&items, "who should lead")[0].command,
+        matching_commands(&items, "leader placement")[0].command,
         leader
     );
 }

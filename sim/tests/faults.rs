@@ -380,7 +380,7 @@ fn server_without_a_configuration_takes_no_snapshot() {
         "its configuration is far behind in the log"
     );
     let why = act(&mut run, "snapshot 4").expect("it is skipped");
-    assert!(why.to_string().contains("knows no members"), "{why}");
+    assert!(why.to_string().contains("no configuration yet"), "{why}");
     step_until(&mut run, "it is told", |run| fourth(run).0);
     run.seek_time(Time(2_900_000));
     assert_eq!(act(&mut run, "snapshot 4"), None);

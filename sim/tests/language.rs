@@ -62,7 +62,7 @@ fn errors_give_position_expected_input_and_suggestion() {
         ),
         (
             "at 1s ask \"?\" wrong \"a\" wrong \"b\" because \"c\"",
-            "line 1, column 35: expected a choice that is right, found \u{201c}because\u{201d}",
+            "line 1, column 35: expected a correct choice, found \u{201c}because\u{201d}",
         ),
         (
             "at 1s ask \"?\" right \"a\" wrong \"b\"",
@@ -156,7 +156,7 @@ fn errors_give_position_expected_input_and_suggestion() {
         ),
         (
             "seed 1\nservers 3\nservers 5",
-            "line 3, column 1: expected one \u{201c}servers\u{201d} line only, found \
+            "line 3, column 1: expected only one \u{201c}servers\u{201d} line, found \
              \u{201c}servers\u{201d}",
         ),
         (
@@ -274,7 +274,7 @@ fn translations_attach_to_the_preceding_line() {
     let wrong = |line: &str| error(&format!("title \"A\"\nservers 3\nat 1s say \"B\"\n{line}"));
     assert!(wrong("in de").starts_with("line 4, column 6: expected quoted text"));
     assert!(wrong("in de \"C\" \"D\"").contains("column 11: expected the end of the line"));
-    assert!(wrong("in German \"C\"").contains("the code of a language"));
+    assert!(wrong("in German \"C\"").contains("a language code"));
     assert!(wrong("in de \"C\"\nin de \"D\"").contains("one translation of each text"));
     let nothing = error("servers 3\nin de \"A\"\n");
     assert!(nothing.contains("a preceding line with text to translate"));

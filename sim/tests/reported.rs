@@ -87,8 +87,8 @@ fn skipped_actions_report_the_correct_reason() {
         skipped,
         [
             "server 1 is the leader and has no election timer",
-            "there is no copy of the disk of server 2",
-            "server 4 may not lead, and starts no election",
+            "there is no backup of server 2's disk",
+            "server 4 is not eligible to be leader, so it cannot start an election",
             "server 3 is down",
             "server 3 is down",
             "your client has no pending request",
@@ -217,7 +217,7 @@ fn ineffective_actions_report_a_reason() {
     for (text, why) in [
         (
             "option lease drift 1%\nat 1s campaign follower",
-            "lease may run",
+            "lease may be valid",
         ),
         ("at 0s snapshot 3", "applied nothing"),
         ("at 0s cut 1 -> 1", "no link to itself"),

@@ -22,13 +22,13 @@ const CASES: &[Case] = &[
         THREE_CRASH,
         1300,
         server(2),
-        &["does nothing happen?", "did server 2 start an election?"],
+        &["is nothing happening?", "did server 2 start an election?"],
     ),
     (
         THREE_CRASH,
         1300,
         Selection::Nothing,
-        &["does nothing happen?", "is your client still waiting?"],
+        &["is nothing happening?", "is your client still waiting?"],
     ),
     (
         "at 1s partition leader | rest\nat 2s heal",
@@ -40,7 +40,7 @@ const CASES: &[Case] = &[
         "at 1s read x",
         1100,
         Selection::Client(0),
-        &["is what your client read so old?"],
+        &["did your client read this value?"],
     ),
 ];
 

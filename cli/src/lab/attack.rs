@@ -256,8 +256,8 @@ fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
         let attacker = threat.attacker();
         if previous != Some(attacker) {
             let name = match attacker {
-                Attacker::Network => raftworks_labs::t!("security-stranger"),
-                Attacker::Insider => raftworks_labs::t!("security-insider"),
+                Attacker::Network => raftworks_labs::t!("security-network-attacker"),
+                Attacker::Insider => raftworks_labs::t!("security-byzantine-server"),
             };
             let headings = levels
                 .iter()

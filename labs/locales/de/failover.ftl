@@ -1,45 +1,45 @@
-## Election lab
+## Failover time lab
 
-elections-question = Wie lange ohne Leader?
+elections-title = Failover-Zeit
 elections-runs = { $runs } Läufe
-elections-half = In der Hälfte der Fälle wird nach spätestens { $median } wieder committet.
+elections-median = Die Failover-Zeit beträgt im Median { $median }.
 elections-mostly-incomplete = Die meisten Läufe schließen kein Failover ab.
 elections-incomplete = In { $time } simulierter Zeit gab es entweder keinen stabilen Leader, oder nach seinem Absturz wurde nichts mehr committet.
-elections-incomplete-before = Vorher schlossen die meisten Läufe kein Failover ab.
-elections-chance = In jedem Lauf stürzt der Leader deines Clusters ab, ohne Clients und ohne weitere Fehler. Ein breiterer Timeout-Bereich macht Split Votes seltener. Kürzere Timeouts erkennen den Absturz früher, vertragen aber weniger verspätete Heartbeats.
-elections-shortest = Wahl-Timeout, mindestens
-elections-random-part = und zufällig mehr, bis zu
-elections-round-trip = Hin und zurück
-elections-disk = Schreiben auf die Platte
+elections-incomplete-before = Mit den vorherigen Einstellungen schlossen die meisten Läufe kein Failover ab.
+elections-explanation = In jedem Lauf stürzt der Leader deines Clusters ab, ohne Clients und ohne weitere Fehler. Ein breiterer Timeout-Bereich macht Split Votes seltener. Kürzere Timeouts erkennen den Absturz früher, vertragen aber weniger verspätete Heartbeats.
+elections-min-timeout = Minimaler Election-Timeout
+elections-max-timeout = Maximaler Election-Timeout
+elections-round-trip = Round-Trip-Zeit
+elections-disk = Festplattenlatenz
 elections-from-to = { $duration } bis { $other_duration }
-elections-over-after = Abstürze des Leaders, die überstanden sind nach
+elections-elected-within = Neuer Leader gewählt innerhalb von
 elections-paper = Abbildung 16 des Papers
 elections-as-published = wie veröffentlicht
-elections-yours-now = deine
-elections-selected = gewählt
-elections-in-use = Ihr Cluster verwendet ab jetzt diese Timeouts.
-elections-watch-one = Einen Absturz ansehen, der { $time } dauert
+elections-current = aktuell
+elections-selected = ausgewählt
+elections-in-use = Dein Cluster verwendet jetzt diese Timeouts.
+elections-watch-one = Ein Failover ansehen, das { $time } dauert
 elections-watch-never = Einen Lauf ohne abgeschlossenes Failover ansehen
-elections-without = Failover in { $time }
-elections-without-end = Kein abgeschlossenes Failover
+elections-replay-title = Failover in { $time }
+elections-replay-title-incomplete = Kein abgeschlossenes Failover
 elections-compare = Vergleichen
-elections-compare-no-more = Nicht mehr vergleichen
+elections-stop-comparing = Vergleich beenden
 elections-before = vorher
-elections-same = Dreh an den Reglern: Die Kurve von vorher bleibt stehen. Noch ist kein klarer Unterschied zu sehen.
-elections-less = Das ist { $percent } % kürzer als vorher.
-elections-hasty = Aber bei verspäteten Heartbeats läuft der Timeout der Follower auch früher ab.
-elections-more-time = Das ist { $percent } % länger als vorher.
+elections-same = Bisher gibt es keinen signifikanten Unterschied. Verschiebe die Regler, um andere Einstellungen mit der vorherigen Kurve zu vergleichen.
+elections-shorter = Das ist { $percent } % kürzer als vorher.
+elections-spurious-risk = Allerdings lösen verspätete Heartbeats jetzt eher eine Wahl aus.
+elections-longer = Das ist { $percent } % länger als vorher.
 
-## Timeout lab
+## Timeout tuning lab
 
-timeouts-question = Welche Timeouts?
-timeouts-fields-round-trip = Round Trip, Median
-timeouts-fields-slow-round-trip = 99 von 100 höchstens
-timeouts-fields-disk = Ein Schreibvorgang
-timeouts-fields-heartbeat = Heartbeat alle
-timeouts-advice = Nimm Wahl-Timeouts von { $best }.
-timeouts-keep = Behalte deine Wahl-Timeouts von { $range }.
-timeouts-no-advice = Es lässt sich kein Wahl-Timeout empfehlen.
+timeouts-title = Timeouts wählen
+timeouts-fields-round-trip = Round-Trip-Zeit, p50
+timeouts-fields-slow-round-trip = Round-Trip-Zeit, p99
+timeouts-fields-disk = Festplattenlatenz
+timeouts-fields-heartbeat = Heartbeat-Intervall
+timeouts-advice = Verwende Election-Timeouts von { $best }.
+timeouts-keep = Behalte deine Election-Timeouts von { $range }.
+timeouts-no-advice = Es lässt sich kein Election-Timeout empfehlen.
 timeouts-reason-best = In der Suche hatte dieser Bereich die kürzeste mittlere Failover-Zeit, bei höchstens einem unnötigen Timeout pro Jahr.
 timeouts-reason-spurious = Mit dem aktuellen Bereich kann es trotz gesundem Leader mehr als einen unnötigen Timeout pro Jahr geben.
 timeouts-reason-faster = Das Failover ist im Median schneller als mit dem aktuellen Bereich, bei höchstens einem unnötigen Timeout pro Jahr.
@@ -54,21 +54,21 @@ timeouts-recommended = empfohlen
 timeouts-current = aktuell
 timeouts-alternative = Alternative
 timeouts-spurious-chart = Unnötige Timeouts pro Jahr, höchstens (logarithmisch)
-timeouts-how = Sie sollen so kurz sein, dass ein Absturz bald überstanden ist, und so lang, dass ein gesunder Leader bleibt. Zuerst steht hier, wie dein Cluster ist; du kannst auch eingeben, wie es bei euch ist.
+timeouts-how = Election-Timeouts sollten kurz genug für ein schnelles Failover sein, aber lang genug, um keinen gesunden Leader abzusetzen. Das Formular zeigt die Werte des simulierten Clusters; du kannst eigene eingeben.
 
 ## Reproductions of published experiments
 
-reproduction-question = Abbildung 16 des Papers
+reproduction-title = Abbildung 16 des Papers
 reproduction-crashes = { $finished } von { $total } Abstürzen
-reproduction-all-agree = Alle { $total } Linien liegen innerhalb der Toleranz um die veröffentlichten Werte.
-reproduction-some-agree = { $matching } von { $total } Linien liegen innerhalb der Toleranz um die veröffentlichten Werte.
+reproduction-all-agree = Alle { $total } Kurven liegen innerhalb der Toleranz um die veröffentlichten Werte.
+reproduction-some-agree = { $matching } von { $total } Kurven liegen innerhalb der Toleranz um die veröffentlichten Werte.
 reproduction-within-sampling-error = innerhalb des Stichprobenfehlers
-reproduction-what = Der Leader von fünf Servern stürzt ab, bis zu tausendmal für jede Linie. Wie im Paper endet die Messung mit der Wahl, nicht mit dem nächsten Commit. Unter jeder Zahl steht die veröffentlichte.
-reproduction-fitted = Zwei Zahlen wurden angepasst: wie lange ein Schreibvorgang dauert (in der Mitte 2,8 ms), und um wie viel sich Timer verspäten, wo alle 150 ms warten (bis zu 60 µs). Alle anderen sind die des Papers.
-reproduction-wider-timeouts = Wahl-Timeouts weiter auseinander
-reproduction-shorter-timeouts = Kürzere Wahl-Timeouts
-reproduction-p50 = die Hälfte
-reproduction-p90 = 9 von 10
-reproduction-p99 = 99 von 100
+reproduction-method = Jede Kurve zeigt bis zu 1000 Leader-Abstürze in einem Cluster mit fünf Servern. Wie im Paper endet die Messung mit der Wahl, nicht mit dem nächsten Commit. Unter jedem Ergebnis steht der veröffentlichte Wert.
+reproduction-fitted = Zwei Parameter wurden angepasst: die Festplattenlatenz (Median 2,8 ms) und der Timer-Jitter beim festen Timeout von 150 ms (bis zu 60 µs). Alle anderen stammen aus dem Paper.
+reproduction-wider-timeouts = Breitere Timeout-Bereiche
+reproduction-shorter-timeouts = Kürzere Election-Timeouts
+reproduction-p50 = p50
+reproduction-p90 = p90
+reproduction-p99 = p99
 reproduction-agrees = wie veröffentlicht
 reproduction-differs = weicht ab

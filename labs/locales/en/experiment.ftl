@@ -1,12 +1,12 @@
 ## Shared by the measuring labs
 
-experiment-how = How it counts
-experiment-use-these = Use these here
+experiment-how = How this is calculated
+experiment-apply = Apply to my cluster
 experiment-save = Save
 experiment-save-chart = Chart (SVG)
-experiment-save-table = Numbers (CSV)
-experiment-copy-command = Copy the command that repeats it
-experiment-measures-without-leader = Failover time
+experiment-save-table = Data (CSV)
+experiment-copy-command = Copy CLI command
+experiment-measures-failover = Failover time
     .description = Failovers completed within
 experiment-measures-latency = Latency
     .description = Requests completed within
@@ -16,12 +16,12 @@ experiment-measures-elections = Elections per run
     .description = Runs with at most this many elections
 experiment-measures-messages = Messages per second
     .description = Runs with at most this many messages/s
-experiment-by = { $measured }, by { $parameter_names }
-experiment-of-2 = p50
-experiment-of-100 = p99
+experiment-by = { $measured } by { $parameter_names }
+experiment-p50 = p50
+experiment-p99 = p99
 experiment-stop = Stop
-experiment-go-on = Go on
-experiment-save-scenario = Scenario that is measured
+experiment-continue = Continue
+experiment-save-scenario = Scenario (.raft)
 experiment-no-leader = No leader was elected in any run.
 experiment-no-leader-no-fault = No leader was elected in any run, and the crash or other fault in the scenario never happened.
 experiment-fixed-timeout = The election timeout is a single value, but Raft needs a range, such as { $range }, to resolve split votes.

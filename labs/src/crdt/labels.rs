@@ -7,7 +7,7 @@ use crate::t;
 /// The localized captions and labels of one example application.
 #[derive(Clone, Copy)]
 pub struct AppTexts {
-    /// Short description of the application, such as "a bank account".
+    /// Name of the application, such as "Bank account".
     pub description: &'static str,
     /// Headline shown before the partition begins.
     pub before: &'static str,

@@ -10,8 +10,8 @@ use crate::t;
 pub fn metric_labels(metric: Metric) -> (&'static str, &'static str) {
     match metric {
         Metric::Failover => (
-            t!("experiment-measures-without-leader"),
-            t!("experiment-measures-without-leader.description"),
+            t!("experiment-measures-failover"),
+            t!("experiment-measures-failover.description"),
         ),
         Metric::Latency => (
             t!("experiment-measures-latency"),

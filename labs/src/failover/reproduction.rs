@@ -87,7 +87,7 @@ impl MeasuringLab for ReproductionLab {
     }
 
     fn title() -> &'static str {
-        t!("reproduction-question")
+        t!("reproduction-title")
     }
 
     fn summary(&self, report: Option<&ReproductionReport>) -> LabSummary {
@@ -95,11 +95,11 @@ impl MeasuringLab for ReproductionLab {
         let counts = complete.map(|it| (it.count(Agreement::Matches), it.results.len()));
         LabSummary {
             headline: match counts {
-                None => t!("reproduction-question").to_owned(),
+                None => t!("reproduction-title").to_owned(),
                 Some((matching, total)) if matching == total => t!("reproduction-all-agree", total),
                 Some((matching, total)) => t!("reproduction-some-agree", matching, total),
             },
-            details: t!("reproduction-what").to_owned(),
+            details: t!("reproduction-method").to_owned(),
         }
     }
 
@@ -162,8 +162,15 @@ impl ExperimentReport for ReproductionReport {
             FailoverPreset::Figure16 => t!("elections-paper"),
             FailoverPreset::WideArea | FailoverPreset::Backoff => t!("elections-as-published"),
         };
-        (!curves.is_empty())
-            .then(|| cdf_chart(t!("elections-over-after"), legend, &curves, &scale, size))
+        (!curves.is_empty()).then(|| {
+            cdf_chart(
+                t!("elections-elected-within"),
+                legend,
+                &curves,
+                &scale,
+                size,
+            )
+        })
     }
 
     fn to_csv(&self) -> String {

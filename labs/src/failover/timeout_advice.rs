@@ -329,14 +329,20 @@ impl ExperimentReport for TimeoutReport {
         }
         let values = curves.iter().flat_map(|curve| curve.sample.values());
         let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
-        let title = t!("experiment-measures-without-leader.description");
+        let title = t!("experiment-measures-failover.description");
         let failovers = |size| cdf_chart(title, "", &curves, &scale, size);
         (!bars.is_empty()).then(|| with_bars(t!("timeouts-spurious-chart"), &bars, size, failovers))
     }
 
     fn to_csv(&self) -> String {
-        let mut csv =
-            CsvWriter::with_header(["from", "to", "p50", "p90", "p99", "spurious_per_year"]);
+        let mut csv = CsvWriter::with_header([
+            "min_timeout_ms",
+            "max_timeout_ms",
+            "p50",
+            "p90",
+            "p99",
+            "spurious_per_year",
+        ]);
         for (_, assessment) in self.assessments() {
             let (min_us, max_us) = assessment.cluster.election_timeout();
             let range_ms = [min_us, max_us].map(|us| us as f64 / 1_000.0);

@@ -218,13 +218,13 @@ impl MeasuringLab for TimeoutLab {
     }
 
     fn title() -> &'static str {
-        t!("timeouts-question")
+        t!("timeouts-title")
     }
 
     fn summary(&self, report: Option<&TimeoutReport>) -> LabSummary {
         let Some(report) = report else {
             return LabSummary {
-                headline: t!("timeouts-question").to_owned(),
+                headline: t!("timeouts-title").to_owned(),
                 details: t!("timeouts-how").to_owned(),
             };
         };

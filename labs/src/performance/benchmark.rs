@@ -263,12 +263,12 @@ impl BenchmarkReport {
         let (low, high) = self.samples[index].confidence_interval(metric.statistic());
         let [low, high] = [low, high].map(|value| AxisUnit::of(metric).format(value));
         if low == high {
-            return t!("performance-again-and-again").to_owned();
+            return t!("performance-method").to_owned();
         }
         [
-            t!("performance-again-and-again"),
+            t!("performance-method"),
             " ",
-            &t!("performance-sure", low, high),
+            &t!("performance-confidence-interval", low, high),
         ]
         .concat()
     }
@@ -305,7 +305,7 @@ impl ExperimentReport for BenchmarkReport {
         Some(match &swept[..] {
             [] => {
                 let others = variants.iter().skip(1).map(|variant| variant.name.as_str());
-                let names = std::iter::once(t!("performance-as-it-stands")).chain(others);
+                let names = std::iter::once(t!("performance-baseline")).chain(others);
                 distribution_chart(*metric, names, &self.samples, size)
             }
             [parameter] => {

@@ -19,11 +19,11 @@ pub(super) fn nothing_measured(reason: NoMeasurement) -> LabSummary {
 /// Returns the headline that reports `value`, the formatted median or mean of `metric`.
 pub fn headline(metric: Metric, value: &str) -> String {
     match metric {
-        Metric::Failover => t!("performance-answers-without-leader", value),
-        Metric::Latency => t!("performance-answers-latency", value),
-        Metric::Throughput => t!("performance-answers-throughput", value),
-        Metric::Elections => t!("performance-answers-elections", value),
-        Metric::Messages => t!("performance-answers-messages", value),
+        Metric::Failover => t!("performance-headline-failover", value),
+        Metric::Latency => t!("performance-headline-latency", value),
+        Metric::Throughput => t!("performance-headline-throughput", value),
+        Metric::Elections => t!("performance-headline-elections", value),
+        Metric::Messages => t!("performance-headline-messages", value),
     }
 }
 
@@ -37,10 +37,10 @@ pub fn bottleneck(bottleneck: &Bottleneck) -> String {
         DelaySource::LeaderDisk => t!("performance-limits-leader-disk", percent),
         DelaySource::Disks => t!("performance-limits-disks", percent),
         DelaySource::StateMachine => t!("performance-limits-state-machine", percent),
-        DelaySource::Stalls => t!("performance-limits-turn", percent),
+        DelaySource::Stalls => t!("performance-limits-stalls", percent),
         DelaySource::Polling => t!("performance-limits-polling", percent),
         DelaySource::Unknown => t!("performance-limits-unknown", percent),
         DelaySource::Timer => t!("performance-limits-timer", percent),
-        DelaySource::Idle => t!("performance-limits-pauses", percent),
+        DelaySource::Idle => t!("performance-limits-idle", percent),
     }
 }

@@ -257,11 +257,14 @@ impl LoadReport {
                 t!("performance-incomplete-lowest-load"),
             ),
             (Some(rate), _) if !self.is_complete => (
-                t!("performance-bears-so-far", rate),
-                t!("performance-more-and-more"),
+                t!("performance-sustains-at-least", rate),
+                t!("performance-load-method"),
             ),
-            (Some(rate), Some(sign)) => (t!("performance-bears", rate), sign.describe()),
-            (Some(rate), None) => (t!("performance-bears", rate), t!("performance-not-tried")),
+            (Some(rate), Some(sign)) => (t!("performance-sustains", rate), sign.describe()),
+            (Some(rate), None) => (
+                t!("performance-sustains", rate),
+                t!("performance-not-tried"),
+            ),
         };
         let mut sentences = vec![details.to_owned()];
         sentences.extend(self.bottleneck.as_ref().map(labels::bottleneck));
@@ -289,7 +292,7 @@ impl ExperimentReport for LoadReport {
         let title = t!(
             "experiment-by",
             measured = latency,
-            parameter_names = t!("performance-requests-a-second")
+            parameter_names = t!("performance-offered-load")
         );
         Some(sweep_chart(&title, &points, AxisUnit::Milliseconds, size))
     }

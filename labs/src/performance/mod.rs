@@ -117,7 +117,7 @@ impl MeasuringLab for PerformanceLab {
     }
 
     fn title() -> &'static str {
-        t!("performance-question")
+        t!("performance-title")
     }
 
     fn summary(&self, report: Option<&PerformanceReport>) -> LabSummary {
@@ -126,10 +126,10 @@ impl MeasuringLab for PerformanceLab {
             Some(PerformanceReport::Tuning(report)) => report.summary(),
             Some(PerformanceReport::Load(report)) => report.summary(),
             None => LabSummary {
-                headline: t!("performance-question").to_owned(),
+                headline: t!("performance-title").to_owned(),
                 details: match self.parameters.goal {
-                    PerformanceGoal::MaxLoad => t!("performance-more-and-more").to_owned(),
-                    PerformanceGoal::Metric(_) => t!("performance-again-and-again").to_owned(),
+                    PerformanceGoal::MaxLoad => t!("performance-load-method").to_owned(),
+                    PerformanceGoal::Metric(_) => t!("performance-method").to_owned(),
                 },
             },
         };
@@ -151,7 +151,7 @@ impl MeasuringLab for PerformanceLab {
                 )
             }
             // A search does not know in advance how many runs it needs.
-            _ if !is_finished => t!("performance-under-way").to_owned(),
+            _ if !is_finished => t!("performance-measuring").to_owned(),
             _ => String::new(),
         };
         LabStatus { text, is_finished }
@@ -295,14 +295,14 @@ fn sweep_parameters(parameters: &PerformanceParameters) -> Result<Vec<SweepParam
     Ok(swept)
 }
 
-/// Writes a row of statistics for each sample. `low` and `high` bound the 95% confidence interval
+/// Writes a row of statistics for each sample. `ci_low` and `ci_high` bound the 95% confidence interval
 /// of the metric's main statistic.
 fn samples_to_csv<'a>(
     metric: Metric,
     rows: impl IntoIterator<Item = (String, &'a Sample)>,
 ) -> String {
     let mut csv = CsvWriter::with_header([
-        "settings", "mean", "p50", "p90", "p99", "max", "low", "high",
+        "settings", "mean", "p50", "p90", "p99", "max", "ci_low", "ci_high",
     ]);
     for (name, sample) in rows {
         let [p50, p90, p99, max] = [0.5, 0.9, 0.99, 1.0].map(|fraction| sample.quantile(fraction));

@@ -34,11 +34,7 @@ fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
     let without_client = lab(CLUSTER, LATENCY, "", false);
     assert!(without_client.additions.contains("client"));
     let (_, summary) = run(&without_client);
-    assert!(
-        summary
-            .headline
-            .starts_with("Half of the answers come within")
-    );
+    assert!(summary.headline.starts_with("The median latency is"));
     assert!(
         summary.details.contains("between clients and servers take"),
         "{summary:?}"
@@ -51,7 +47,7 @@ fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
         "",
         false,
     ));
-    assert!(summary.headline.contains("writes resume within"));
+    assert!(summary.headline.contains("median failover time"));
 }
 
 #[test]
@@ -106,7 +102,7 @@ fn overrides_are_compared_with_the_baseline() {
         "200 of 200 runs"
     );
     assert!(
-        summary.details.contains("% more than with your"),
+        summary.details.contains("% higher than with your"),
         "{summary:?}"
     );
     assert_eq!(report.to_csv().lines().count(), 3);
@@ -116,7 +112,7 @@ fn overrides_are_compared_with_the_baseline() {
 fn setting_that_never_elects_is_not_the_best() {
     let goal = PerformanceGoal::Metric(Metric::Messages);
     let (report, summary) = run(&lab(CLUSTER, goal, "loss 0%,100%", false));
-    assert!(summary.details.contains("with loss 0%"), "{summary:?}");
+    assert!(summary.details.contains("for loss 0%"), "{summary:?}");
     assert!(summary.details.contains("One setting is excluded"));
     assert!(report.chart(SIZE).is_some());
     let (_, summary) = run(&lab(CLUSTER, goal, "loss 99%,100%", false));
@@ -179,16 +175,16 @@ fn invalid_overrides_are_reported_and_nothing_is_measured() {
     for (overrides, tunes, reason) in [
         ("latncy 5ms", false, "latncy 5ms: "),
         ("latency 1ms,5", false, "latency 5: expected"),
-        ("latency 1ms,5ms; disk 1ms", false, "a list in each line"),
+        ("latency 1ms,5ms; disk 1ms", false, "a list of values"),
         ("seed 5", false, "own seed"),
-        ("disk 1ms", true, "a list in each line"),
+        ("disk 1ms", true, "a list of values"),
         (
             "disk 1ms,2ms; loss 1%,2%; servers 3,5",
             false,
-            "at most two lines",
+            "at most two settings",
         ),
         (&too_many, false, "10100 runs"),
-        (&overflowing, false, "expected at most 10000"),
+        (&overflowing, false, "the limit is 10000"),
     ] {
         let lab = lab(CLUSTER, LATENCY, overrides, tunes);
         let error = lab.error().unwrap();

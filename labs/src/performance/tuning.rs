@@ -291,7 +291,7 @@ impl TuningReport {
         } else if attempt.is_kept {
             t!("performance-kept", percent)
         } else if improvement(self.metric, ratio) > 0.0 {
-            t!("performance-hardly", percent)
+            t!("performance-slightly-better", percent)
         } else {
             t!("performance-worse-by", percent)
         };
@@ -327,7 +327,7 @@ impl ExperimentReport for TuningReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
         Some(distribution_chart(
             self.metric,
-            [t!("performance-as-it-stands"), t!("performance-best")],
+            [t!("performance-baseline"), t!("performance-best")],
             &self.samples,
             size,
         ))

@@ -16,13 +16,13 @@ pub fn fault_tolerance(
 ) -> String {
     let down_text = match down {
         0 => String::new(),
-        1 => t!("quorum-one-is-off").to_owned(),
-        _ => capitalize(&t!("quorum-are-off", off = number_word(down))),
+        1 => t!("quorum-one-down").to_owned(),
+        _ => capitalize(&t!("quorum-many-down", off = number_word(down))),
     };
     let tolerance_text = match (remaining, down) {
-        (1, 0) => t!("quorum-any-one-may-fail", voters = number_word(voters)),
+        (1, 0) => t!("quorum-tolerates-one", voters = number_word(voters)),
         (1.., 0) => t!(
-            "quorum-any-may-fail",
+            "quorum-tolerates-many",
             more = number_word(remaining),
             voters = number_word(voters)
         ),

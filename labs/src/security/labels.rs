@@ -8,28 +8,28 @@ use crate::t;
 /// Returns the name of an attack.
 pub fn threat_name(threat: Threat) -> &'static str {
     match threat {
-        Threat::Eavesdrop => t!("security-names-reads"),
+        Threat::Eavesdrop => t!("security-names-eavesdrop"),
         Threat::CutLinks => t!("security-names-cuts"),
-        Threat::ForgeTerm => t!("security-names-later-term"),
+        Threat::ForgeTerm => t!("security-names-higher-term"),
         Threat::ForgeVotes => t!("security-names-votes"),
         Threat::ForgeEntry => t!("security-names-entries"),
         Threat::AlterCommit => t!("security-names-commit"),
         Threat::ReplayHeartbeat => t!("security-names-heartbeat"),
-        Threat::DelayHeartbeats => t!("security-names-held"),
+        Threat::DelayHeartbeats => t!("security-names-delay"),
         Threat::RedirectVote => t!("security-names-redirected"),
         Threat::Reflect => t!("security-names-reflected"),
         Threat::Flood => t!("security-names-flood"),
-        Threat::Sybil => t!("security-names-phantoms"),
+        Threat::Sybil => t!("security-names-sybil"),
         Threat::StaleKeys => t!("security-names-removed"),
         Threat::DoubleVote => t!("security-names-votes-twice"),
         Threat::FalseAcknowledgement => t!("security-names-false-acknowledgement"),
-        Threat::Equivocate => t!("security-names-two-stories"),
+        Threat::Equivocate => t!("security-names-equivocate"),
         Threat::IgnoreLogs => t!("security-names-ignores-logs"),
         Threat::InflateTerms => t!("security-names-inflates-terms"),
         Threat::InsiderFlood => t!("security-names-floods"),
         Threat::RateLimitedFlood => t!("security-names-floods-limited"),
         Threat::Silent => t!("security-names-silent"),
-        Threat::DiskRollback => t!("security-names-old-disk"),
+        Threat::DiskRollback => t!("security-names-disk-rollback"),
     }
 }
 
@@ -49,9 +49,9 @@ pub fn outcome_name(outcome: AttackOutcome) -> &'static str {
 /// Returns the name of a protection level.
 pub fn protection_name(protection: Protection) -> &'static str {
     match protection {
-        Protection::Off => t!("security-protections-nothing"),
-        Protection::Mac => t!("security-protections-keys"),
-        Protection::AntiReplay => t!("security-protections-numbers"),
+        Protection::Off => t!("security-protections-none"),
+        Protection::Mac => t!("security-protections-mac"),
+        Protection::AntiReplay => t!("security-protections-replay"),
         Protection::Encryption => t!("security-protections-encryption"),
         Protection::Signatures => t!("security-protections-signatures"),
     }
@@ -60,9 +60,9 @@ pub fn protection_name(protection: Protection) -> &'static str {
 /// Describes the defense that a protection level adds to the previous one.
 pub fn protection_description(protection: Protection) -> &'static str {
     match protection {
-        Protection::Off => t!("security-adds-nothing"),
-        Protection::Mac => t!("security-adds-keys"),
-        Protection::AntiReplay => t!("security-adds-numbers"),
+        Protection::Off => t!("security-adds-none"),
+        Protection::Mac => t!("security-adds-mac"),
+        Protection::AntiReplay => t!("security-adds-replay"),
         Protection::Encryption => t!("security-adds-encryption"),
         Protection::Signatures => t!("security-adds-signatures"),
     }
@@ -71,9 +71,9 @@ pub fn protection_description(protection: Protection) -> &'static str {
 /// Returns the label of the button that enables a protection level.
 pub fn protection_button(protection: Protection) -> &'static str {
     match protection {
-        Protection::Off => t!("security-protect-nothing"),
-        Protection::Mac => t!("security-protect-keys"),
-        Protection::AntiReplay => t!("security-protect-numbers"),
+        Protection::Off => t!("security-protect-none"),
+        Protection::Mac => t!("security-protect-mac"),
+        Protection::AntiReplay => t!("security-protect-replay"),
         Protection::Encryption => t!("security-protect-encryption"),
         Protection::Signatures => t!("security-protect-signatures"),
     }

@@ -103,7 +103,7 @@ pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Sce
         AttackOutcome::Broken | AttackOutcome::Caught | AttackOutcome::NotApplicable(_) => {
             return Some(scenario);
         }
-        AttackOutcome::NoLeader => t!("security-is-stuck"),
+        AttackOutcome::NoLeader => t!("security-unavailable"),
         AttackOutcome::Read => t!("security-was-read"),
         AttackOutcome::Stopped | AttackOutcome::Harmless => t!("security-fails"),
     };
@@ -175,24 +175,24 @@ fn outcome_reason(threat: Threat, protection: Protection, result: &AttackResult)
     match result.outcome {
         AttackOutcome::NotApplicable(reason) => return describe_not_applicable(reason),
         AttackOutcome::Stopped if threat == Threat::Sybil => t!("security-not-signed"),
-        _ if threat == Threat::Sybil => t!("security-nobody-signs"),
+        _ if threat == Threat::Sybil => t!("security-change-unauthenticated"),
         AttackOutcome::Harmless => t!("security-tolerated"),
         AttackOutcome::Stopped => match result.rejected {
             [0, 0, 0, 0] => t!("security-hidden"),
             [0, 0, 0, _] => t!("security-too-many"),
             [0, 0, ..] => t!("security-too-old"),
             [0, ..] => t!("security-repeated"),
-            _ if threat == Threat::StaleKeys => t!("security-renewed"),
+            _ if threat == Threat::StaleKeys => t!("security-keys-rotated"),
             _ => t!("security-forged"),
         },
-        AttackOutcome::Caught => t!("security-insider-signs"),
+        AttackOutcome::Caught => t!("security-equivocation-proven"),
         AttackOutcome::Broken if insider && signed => t!("security-no-proof"),
         AttackOutcome::NoLeader if insider || threat == Threat::CutLinks => {
-            t!("security-no-key-helps")
+            t!("security-not-preventable")
         }
-        AttackOutcome::Broken if insider => t!("security-insider-may"),
-        AttackOutcome::Read if protection == Protection::Off => t!("security-unhidden"),
-        _ if protection == Protection::Off => t!("security-nothing-protects"),
+        AttackOutcome::Broken if insider => t!("security-valid-keys"),
+        AttackOutcome::Read if protection == Protection::Off => t!("security-plaintext"),
+        _ if protection == Protection::Off => t!("security-unauthenticated"),
         AttackOutcome::Read => t!("security-readable"),
         AttackOutcome::NoLeader if replays && protection == Protection::Mac => {
             t!("security-genuine")
@@ -217,7 +217,7 @@ mod tests {
         };
         let results = PROTECTIONS.map(of);
         let mac = view(Threat::ReplayHeartbeat, Protection::Mac, &results).unwrap();
-        assert_eq!(mac.headline, "A dead leader’s last heartbeat.");
+        assert_eq!(mac.headline, "A replayed heartbeat.");
         assert_eq!(mac.reason, t!("security-genuine"));
         let with_anti_replay = AttackCase {
             threat: Threat::ReplayHeartbeat,

@@ -94,7 +94,7 @@ impl fmt::Display for ActualState {
                 write_list(f, servers, write_server)
             }
             ActualState::Read(Some(read)) => f.write_str(read),
-            ActualState::Read(None) => f.write_str("no answer"),
+            ActualState::Read(None) => f.write_str("no response"),
             ActualState::Write(write) => {
                 write!(
                     f,
@@ -142,7 +142,7 @@ impl fmt::Display for ActualServerState {
             ActualServerState::Value(value) => f.write_str(value),
             ActualServerState::Log(last, applied) => write!(
                 f,
-                "log to {} of term {}, applied {applied}",
+                "log ends at entry {} of term {}, applied {applied}",
                 last.index, last.term
             ),
             ActualServerState::Terms(terms) if terms.is_empty() => f.write_str("an empty log"),

@@ -58,7 +58,7 @@ syntax_elements! {
     AnotherGroup: "\u{201c}|\u{201d} and another group",
     Direction: "\u{201c}->\u{201d} or \u{201c}<->\u{201d}",
     ServerWithoutLog: "a server whose log is not already defined",
-    ClientNumber: "the number of a client",
+    ClientNumber: "a client number",
     ServerCount: "the number of servers",
     ElectionQuorum: "the election quorum size",
     CommitQuorum: "the commit quorum size",
@@ -76,7 +76,7 @@ syntax_elements! {
     Rate: "a rate such as 120% or 99.5%, at most 1000%",
     // Numbers.
     Number: "a number",
-    EventNumber: "the number of an event",
+    EventNumber: "an event number",
     TermNumber: "a term",
     Index: "an index",
     EntryIndex: "the index of an entry",
@@ -85,10 +85,10 @@ syntax_elements! {
     Priority: "a priority",
     Maximum: "a maximum of at least 1",
     OccurrenceCount: "a number of times",
-    MessageNumber: "the number of the message, starting at 1",
+    MessageNumber: "a message number, starting at 1",
     SurvivingWrites: "the number of writes that survive, or all",
     Bandwidth: "bytes per second, at least 1, or off",
-    Capacity: "messages at once, at least 1, or off",
+    Capacity: "the maximum number of messages in flight (at least 1), or off",
     // Keywords.
     Rule: "a rule, such as one-vote",
     Option: "an option",
@@ -101,7 +101,8 @@ syntax_elements! {
     Protection: "off, keys, numbers, encryption or signatures",
     LinkChange: "a link property: latency, loss, duplicate, \u{2026}",
     MessageKind: "a kind of message",
-    ForgedKind: "a message that can be forged: append, append-reply, vote-request, vote-reply, pre-vote-request, pre-vote-reply or timeout-now, or a change of members",
+    ForgedKind: "a message that can be forged: append, append-reply, vote-request, vote-reply, \
+         pre-vote-request, pre-vote-reply or timeout-now, or a membership change",
     DiskFault: "a disk fault",
     ClockFault: "a clock fault",
     ClientSetting: "a client setting (each at most once, and not both pause and every)",
@@ -117,12 +118,12 @@ syntax_elements! {
     CountBound: "a count",
     RightOrWrong: "right or wrong",
     WrongChoice: "wrong and a choice",
-    RightChoice: "a choice that is right",
+    RightChoice: "a correct choice",
     Explanation: "\u{201c}because\u{201d} and the reason, or another wrong choice",
     Topic: "a topic, such as logs",
     // Translations.
     PrecedingText: "a preceding line with text to translate",
-    LanguageCode: "the code of a language, such as de",
+    LanguageCode: "a language code, such as de",
     UniqueTranslation: "one translation of each text",
 }
 
@@ -183,7 +184,7 @@ impl fmt::Display for Expected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Expected::Word(word) => write!(f, "\u{201c}{word}\u{201d}"),
-            Expected::Once(word) => write!(f, "one \u{201c}{word}\u{201d} line only"),
+            Expected::Once(word) => write!(f, "only one \u{201c}{word}\u{201d} line"),
             Expected::Element(element) => f.write_str(element.description()),
             Expected::Within(limit, number) => {
                 let (before, after) = limit.description();

@@ -44,12 +44,15 @@ pub enum Equivocation {
 impl fmt::Display for EquivocationProof {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let EquivocationProof { culprit, term, .. } = self;
-        write!(f, "server {culprit} signed that in term {term} ")?;
+        write!(
+            f,
+            "server {culprit} signed conflicting messages in term {term}: "
+        )?;
         match self.equivocation {
             Equivocation::Votes(one, other) => {
-                write!(f, "it votes for server {one} and for server {other}")
+                write!(f, "votes for both server {one} and server {other}")
             }
-            Equivocation::Entries(index) => write!(f, "entry {index} has two different values"),
+            Equivocation::Entries(index) => write!(f, "two different values for entry {index}"),
         }
     }
 }

@@ -100,10 +100,10 @@ fn description(event: &Event, host: Address) -> String {
     let mut description = match &event.kind {
         EventKind::Delivered { message, .. } => format!("receives {message}"),
         EventKind::Lost { message, .. } => format!("loses {message}"),
-        EventKind::DeadlinePassed { .. } => "its timer runs out".to_owned(),
-        EventKind::Written { write, .. } => format!("has finished write {}", write.0),
+        EventKind::DeadlinePassed { .. } => "times out".to_owned(),
+        EventKind::Written { write, .. } => format!("completes write {}", write.0),
         EventKind::Polled { .. } => "handles a batch of outputs".to_owned(),
-        EventKind::Applied { .. } => "has applied what it worked on".to_owned(),
+        EventKind::Applied { .. } => "finishes applying entries".to_owned(),
         EventKind::Acted { action, .. } => action.to_string(),
         _ => "acts".to_owned(),
     };

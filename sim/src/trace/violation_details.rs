@@ -217,7 +217,10 @@ impl fmt::Display for ViolationEvidence {
                 first,
                 second,
             } => {
-                write!(f, "servers {first} and {second} both lead term {term}")
+                write!(
+                    f,
+                    "servers {first} and {second} are both leaders of term {term}"
+                )
             }
             ViolationEvidence::NotElected {
                 server,
@@ -226,7 +229,8 @@ impl fmt::Display for ViolationEvidence {
                 voters,
             } => write!(
                 f,
-                "server {server} leads term {term} without the votes of {} ({} of {voters} voters)",
+                "server {server} became leader of term {term} without the votes of {} ({} of \
+                 {voters} voters)",
                 without.join(", "),
                 without.len()
             ),
@@ -237,7 +241,7 @@ impl fmt::Display for ViolationEvidence {
                 voters,
             } => write!(
                 f,
-                "server {server} commits entry {index}, which is missing on {} ({} of {voters} \
+                "server {server} committed entry {index}, which is missing on {} ({} of {voters} \
                  voters)",
                 without.join(", "),
                 without.len()
@@ -249,13 +253,13 @@ impl fmt::Display for ViolationEvidence {
                 second,
             } => write!(
                 f,
-                "server {server} votes for {second} in term {term} after voting for {first}"
+                "server {server} voted for {second} in term {term} after voting for {first}"
             ),
             ViolationEvidence::TermDecreased {
                 server,
                 before,
                 term,
-            } => write!(f, "server {server} goes from term {before} to term {term}"),
+            } => write!(f, "server {server} moved from term {before} to term {term}"),
             ViolationEvidence::LeaderRemovedEntry {
                 server,
                 term,
@@ -294,7 +298,7 @@ impl fmt::Display for ViolationEvidence {
                 other_term,
             } => write!(
                 f,
-                "server {server} commits entry {index} of term {term}, but server {other} \
+                "server {server} committed entry {index} of term {term}, but server {other} \
                  committed one of term {other_term}"
             ),
             ViolationEvidence::CommitDecreased {
@@ -303,7 +307,7 @@ impl fmt::Display for ViolationEvidence {
                 commit,
             } => write!(
                 f,
-                "server {server} goes back from commit index {before} to {commit}"
+                "the commit index of server {server} decreased from {before} to {commit}"
             ),
             ViolationEvidence::CommitBeyondLog {
                 server,

@@ -45,14 +45,11 @@ impl fmt::Display for AbortReason {
         match self {
             AbortReason::TimeStalled { time, events } => write!(
                 f,
-                "{events} events happened at {} µs and time does not pass",
+                "simulated time is stuck at {} µs after {events} events",
                 time.0
             ),
             AbortReason::LinkFlooded { from, to, messages } => {
-                write!(
-                    f,
-                    "{messages} messages are on their way from {from} to {to}"
-                )
+                write!(f, "{messages} messages are in flight from {from} to {to}")
             }
         }
     }

@@ -252,7 +252,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "two-leaders",
         RUN,
-        "await press('[data-room=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await until(() => /own cluster|eigenen Cluster/.test(document.querySelector('[data-does=another-way]')?.innerText))",
+        "await press('[data-room=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await until(() => /my cluster|meinem Cluster/.test(document.querySelector('[data-does=another-way]')?.innerText))",
     ),
     view(
         "labs",

@@ -19,23 +19,23 @@ status-paused =
     }
 status-disk-stuck =
     { $count ->
-        [one] { $servers } hat eine hängende Platte.
-       *[other] { $servers } haben hängende Platten.
+        [one] { $servers } hat eine hängende Festplatte.
+       *[other] { $servers } haben hängende Festplatten.
     }
 status-disk-full =
     { $count ->
-        [one] { $servers } hat eine volle Platte.
-       *[other] { $servers } haben volle Platten.
+        [one] { $servers } hat eine volle Festplatte.
+       *[other] { $servers } haben volle Festplatten.
     }
 status-disk-failed =
     { $count ->
-        [one] { $servers } hat eine defekte Platte.
-       *[other] { $servers } haben defekte Platten.
+        [one] { $servers } hat eine defekte Festplatte.
+       *[other] { $servers } haben defekte Festplatten.
     }
 status-disk-slow =
     { $count ->
-        [one] { $servers } hat eine langsame Platte.
-       *[other] { $servers } haben langsame Platten.
+        [one] { $servers } hat eine langsame Festplatte.
+       *[other] { $servers } haben langsame Festplatten.
     }
 status-regressed =
     { $count ->
@@ -64,8 +64,8 @@ status-may-not-campaign =
     }
 status-slow-state-machine =
     { $count ->
-        [one] { $servers } hat eine langsame State Machine.
-       *[other] { $servers } haben langsame State Machines.
+        [one] { $servers } hat eine langsame Zustandsmaschine.
+       *[other] { $servers } haben langsame Zustandsmaschinen.
     }
 status-long-timer =
     { $count ->
@@ -93,7 +93,7 @@ status-route-from = von { $from } an { $to }
 status-route-between = zwischen Server { $server } und { $others }
 status-route-all = zwischen allen Mitgliedern
 status-route-pairs = zwischen { $pairs } Serverpaaren
-status-links-cut = Verbindungen { $route } sind unterbrochen.
+status-links-cut = Verbindungen { $route } sind getrennt.
 status-links-clogged = Nachrichten { $route } werden zurückgehalten.
 status-links-dropping = Jede Nachricht { $route } geht verloren.
 status-links-flapping = Die Verbindung { $route } fällt immer wieder aus.
@@ -111,18 +111,18 @@ status-disabled-rule = Diese Regel gilt nicht: „{ $rule }“
 
 ## Status: leaders and elections
 
-status-healthy = Server { $leader } führt einen intakten Cluster.
+status-healthy = Server { $leader } ist Leader eines intakten Clusters.
 status-single-voter = Server { $leader } ist Leader und der einzige Voter.
-status-writes-continue = Server { $leader } ist Leader, und Writes laufen weiter.
+status-writes-continue = Server { $leader } ist Leader, Schreibzugriffe laufen weiter.
 status-leads = Server { $leader } ist Leader.
-status-quorum-remains = Ein Quorum bleibt.
-status-transferring = Writes warten, solange Server { $leader } an Server { $target } übergibt.
+status-quorum-remains = Ein Quorum ist weiterhin verfügbar.
+status-transferring = Schreibzugriffe warten auf den Leader-Wechsel von Server { $leader } zu Server { $target }.
 status-no-leader = Es gibt keinen Leader.
 status-unnoticed = Die Follower halten Server { $leader } noch für den Leader, bis ein Election-Timeout abläuft.
 status-stale-leader =
     { $count ->
-        [one] { $servers } hält sich noch für den Leader, kann aber keine neuen Writes committen.
-       *[other] { $servers } halten sich noch für Leader, können aber keine neuen Writes committen.
+        [one] { $servers } hält sich noch für den Leader, kann aber keine neuen Schreibzugriffe committen.
+       *[other] { $servers } halten sich noch für Leader, können aber keine neuen Schreibzugriffe committen.
     }
 status-leader-lacks-quorum =
     { $count ->
@@ -137,21 +137,21 @@ status-still-follow =
     }
 status-steps-down = Wegen CheckQuorum wird er zurücktreten.
 status-election-follows = Es folgt eine Wahl.
-status-rivals = { $servers } kandidieren im selben Term und teilen sich vielleicht die Stimmen.
+status-rivals = { $servers } kandidieren im selben Term, was zu einem Split Vote führen kann.
 status-logs-behind =
     { $count ->
         [one] { $servers } kann noch nicht gewinnen, weil sein Log veraltet ist.
        *[other] { $servers } können noch nicht gewinnen, weil ihre Logs veraltet sind.
     }
-status-may-disrupt = Kandidaturen von { $servers } können ihn absetzen und Writes unterbrechen.
+status-may-disrupt = Kandidaturen von { $servers } können ihn absetzen und Schreibzugriffe unterbrechen.
 
 ## Status: writes
 
-status-writes-interrupted = Writes sind unterbrochen.
-status-writes-stalled = Writes hängen.
-status-writes-may-stall = Writes können hängen.
-status-writes-unanswered = Writes werden committet, aber nicht beantwortet.
-status-cannot-commit = Kein Write wird committet.
+status-writes-interrupted = Schreibzugriffe sind unterbrochen.
+status-writes-stalled = Schreibzugriffe hängen.
+status-writes-may-stall = Schreibzugriffe können hängen.
+status-writes-unanswered = Schreibzugriffe werden committet, aber nicht beantwortet.
+status-cannot-commit = Commits sind nicht möglich.
 status-cannot-elect = Kein Leader ist wählbar.
 status-nothing-committed-for = Seit etwa { $duration } wurde nichts committet.
 status-cause-unknown = Die Ursache ist unbekannt.
@@ -165,7 +165,7 @@ status-joint = Der Cluster ist im Joint Consensus.
 status-joint-quorums = Jede Entscheidung braucht zwei Quoren: eines aus { $old } und eines aus { $new }.
 status-tolerates =
     { $count ->
-        [0] Jeder weitere Ausfall kann die Writes stoppen.
+        [0] Jeder weitere Ausfall kann die Schreibzugriffe stoppen.
         [one] Der Cluster verkraftet noch einen Ausfall.
        *[other] Der Cluster verkraftet noch { $failures } Ausfälle.
     }
@@ -184,17 +184,17 @@ status-end-joint = Joint Consensus beenden
 
 ## Status: pending requests
 
-status-write = Write { $write }
-status-read = Read von { $key }
+status-write = Schreibzugriff { $write }
+status-read = Lesezugriff auf { $key }
 status-your-request-waits = Dein { $request } wartet seit { $since }.
 status-client-waits = Client { $client } wartet seit { $since }.
 status-uncommitted = Server { $server } hat die Anfrage als Eintrag { $index } angehängt, der noch nicht committet ist.
 status-unapplied = Server { $server } hat die Anfrage als Eintrag { $index } committet, aber noch nicht angewendet.
 status-at-former-leader = Server { $server } hat die Anfrage angenommen, ist aber nicht der aktuelle Leader.
-status-read-held = Server { $server } hält den Read zurück, bis er sicher antworten kann.
+status-read-held = Server { $server } hält den Lesezugriff zurück, bis er sicher antworten kann.
 status-in-flight = Die Anfrage oder ihre Antwort ist unterwegs.
 status-at-stopped-server = Die Anfrage ging an Server { $server }, der nicht läuft.
-status-leases-disabled = Es ist ein Lease-Read, und Leases sind deaktiviert.
+status-leases-disabled = Der Lesezugriff braucht eine Lease, aber Leases sind deaktiviert.
 status-no-result = Der letzte Versuch wurde abgelehnt oder ging verloren.
 status-retries-at = Ohne Antwort versucht es dein Client bei { $time } erneut.
 
@@ -204,8 +204,8 @@ remedy-restart = { $servers } neu starten
 remedy-resume = { $servers } fortsetzen
 remedy-repair-disk =
     { $count ->
-        [one] Platte von { $servers } reparieren
-       *[other] Platten von { $servers } reparieren
+        [one] Festplatte von { $servers } reparieren
+       *[other] Festplatten von { $servers } reparieren
     }
 remedy-remove = { $servers } entfernen und abschalten
 remedy-speed-up = { $servers } beschleunigen
@@ -229,22 +229,22 @@ remedy-enable-rules =
         [one] Regel aktivieren
        *[other] Regeln aktivieren
     }
-remedy-all = All das beheben
+remedy-all = Alles beheben
 remedy-send-to-leader = An den aktuellen Leader senden
 
 ## Status: warnings before an action
 
-preflight-writes-stop = Das würde alle Writes stoppen.
-preflight-writes-may-stall = Das kann Writes blockieren.
-preflight-may-lose-writes = Dabei können committete Writes verloren gehen.
+preflight-writes-stop = Das würde alle Schreibzugriffe stoppen.
+preflight-writes-may-stall = Das kann Schreibzugriffe blockieren.
+preflight-may-lose-writes = Dabei können committete Schreibzugriffe verloren gehen.
 preflight-why-lost = Zwei Leader könnten gleichzeitig committen, oder ein Server ohne alle committeten Einträge könnte Leader werden.
 preflight-afterwards = Danach: { $state }
 preflight-first = Zuerst: { $remedy }
 preflight-anyway = Trotzdem: { $label }
 
-## The report on the last action
+## Report on the last action
 
-report-downtime = Ausfallzeit für Writes
+report-downtime = Ausfallzeit für Schreibzugriffe
 report-none = keine
 report-caught-up = Aufgeholt
 report-not-yet = noch nicht
@@ -275,285 +275,285 @@ report-not-compared =
        *[other] { $servers } laufen nicht und wurden nicht verglichen
     }
 
-## Questions and their answers
+## "Why?" questions and their explanations
 
-why-go = Zu diesem Moment
+why-go = Zu diesem Ereignis springen
 why-asked = Warum { $question }
 why-no-progress = hängt, steht still, kein Fortschritt, kein Leader
-why-event = ist das geschehen?
-why-election = hat Server { $server } eine Wahl begonnen?
-why-refusal = hat Server { $server } abgelehnt?
-why-not-elected = hat Server { $server } nicht gewonnen?
+why-event = ist das passiert?
+why-election = hat Server { $server } eine Wahl gestartet?
+why-refusal = hat Server { $server } die Anfrage abgelehnt?
+why-not-elected = wurde Server { $server } nicht gewählt?
 why-stepped-down = ist Server { $server } zurückgetreten?
-why-entries-overwritten = wurden Einträge von Server { $server } ersetzt?
-why-server-down = ist Server { $server } aus?
+why-entries-overwritten = wurden Einträge auf Server { $server } überschrieben?
+why-server-down = ist Server { $server } ausgefallen?
 why-not-committed = ist Eintrag { $index } nicht committet?
-why-waiting = wartet { $client } noch immer?
-why-so-old = ist so alt, was { $client } gelesen hat?
-why-silence = geschieht nichts?
+why-waiting = wartet { $client } noch?
+why-stale-read = hat { $client } diesen Wert gelesen?
+why-stalled = passiert nichts?
 why-your-client = dein Client
 why-client = Client { $client }
 why-your-client-first = Dein Client
 why-client-first = Client { $client }
-why-heard-nothing = Server { $server } hat seit { $time } von keinem Leader gehört; seitdem läuft sein Timeout.
-    .paper = Wahl-Timeout
+why-timed-out = Server { $server } hat von keinem Leader gehört, seit sein Election-Timer bei { $time } gestartet wurde.
+    .paper = Election-Timeout
     .section = §5.2
-why-old-term = Eine Mehrheit hat Eintrag { $index }, aber er stammt aus Term { $term }: ein anderer Leader könnte ihn noch ersetzen. Eintrag { $waits_for }, der erste eigene des Leaders, muss committet werden; dann ist es auch dieser.
-    .paper = nur Einträge aus dem eigenen Term des Leaders werden durch Zählen committet
+why-old-term = Eintrag { $index } ist auf einer Mehrheit gespeichert, stammt aber aus Term { $term }. Ein anderer Leader könnte ihn noch überschreiben. Er wird zusammen mit Eintrag { $waits_for } committet, dem ersten aus dem aktuellen Term des Leaders.
+    .paper = nur Einträge aus dem aktuellen Term des Leaders werden durch Zählen der Replikate committet
     .section = §5.4.2, Abbildung 8
 why-committed = Eintrag { $index } ist committet.
-    .paper = eine Mehrheit speichert ihn
+    .paper = auf eine Mehrheit repliziert
     .section = §5.3
-why-no-such-entry = Der Leader hat keinen Eintrag { $index }: er wird nie committet, außer es wird Leader, wer ihn hat.
-    .paper = das Log des Leaders entscheidet
+why-no-such-entry = Das Log des Leaders enthält keinen Eintrag { $index }. Der Eintrag kann nur committet werden, wenn ein Server Leader wird, der ihn hat.
+    .paper = das Log des Leaders ist maßgeblich
     .section = §5.3
-why-not-accepting = Server { $leader } ist Leader, kann aber gerade keine Writes abschließen.
+why-not-accepting = Server { $leader } ist Leader, kann aber gerade keine Schreibzugriffe abschließen.
 why-works = Server { $leader } ist Leader und erreicht ein Quorum.
     .paper = { "" }
     .section = { "" }
-why-no-leader = Niemand führt, also kann nichts committet werden.
-    .paper = Wahl eines Leaders
+why-no-leader = Es gibt keinen Leader, daher kann nichts committet werden.
+    .paper = Leader-Wahl
     .section = §5.2
-why-never-leads = Server { $server } darf nicht führen und wählt niemanden, dessen Log älter ist als seines.
+why-may-not-campaign = Server { $server } darf nicht kandidieren und stimmt für keinen Kandidaten, dessen Log weniger aktuell ist als sein eigenes.
     .paper = Wahlbeschränkung
     .section = §5.4.1
-why-nobody-can-win = Kein Server könnte jetzt eine Wahl gewinnen.
-    .paper = eine Mehrheit gewinnt
+why-no-electable-server = Derzeit kann kein Server eine Wahl gewinnen.
+    .paper = ein Kandidat braucht eine Mehrheit
     .section = §5.2
-why-election-comes = Der Election-Timer von Server { $server } läuft voraussichtlich bei { $time } ab, und er könnte eine Wahl gewinnen.
-    .paper = Wahl-Timeout
+why-election-pending = Der Election-Timer von Server { $server } läuft voraussichtlich bei { $time } ab. Der Server könnte die Wahl gewinnen.
+    .paper = Election-Timeout
     .section = §5.2
-why-log-behind = Server { $voter } würde Server { $candidate } seine Stimme verweigern: das eigene Log ist aktueller.
+why-log-behind = Server { $voter } würde nicht für Server { $candidate } stimmen, weil sein eigenes Log aktueller ist.
     .paper = Wahlbeschränkung
     .section = §5.4.1
-why-client-asked = { $client } wartet seit { $since } und hat zuletzt Server { $server } gefragt{ $attempt }.
+why-request-pending = { $client } wartet seit { $since }. Die Anfrage ging zuletzt an Server { $server }{ $attempt }.
     .paper = { "" }
     .section = §8
-why-times = , zum { $attempt }. Mal
-why-in-log = Server { $server } hat es als Eintrag { $index } im Log und antwortet, wenn dieser angewendet ist.
+why-attempt = { " " }({ $attempt }. Versuch)
+why-in-log = Server { $server } hat die Anfrage als Eintrag { $index } angehängt und antwortet, sobald er ihn angewendet hat.
     .paper = { "" }
     .section = §5.3
-why-read-waits = Server { $server } beantwortet die Leseanfrage, wenn ein Quorum bestätigt hat, dass er noch führt.
+why-read-waits = Server { $server } beantwortet den Lesezugriff, sobald ein Quorum bestätigt, dass er noch Leader ist.
     .paper = { "" }
     .section = Dissertation 6.4
-why-waits-to-apply = Server { $server } antwortet, wenn er Eintrag { $index } angewendet hat; er ist bei { $applied }.
+why-waits-to-apply = Server { $server } antwortet, sobald er Eintrag { $index } angewendet hat. Bisher hat er das Log bis Index { $applied } angewendet.
     .paper = { "" }
     .section = Dissertation 6.4
-why-travelling = Die Anfrage oder die Antwort ist noch unterwegs.
+why-in-flight = Die Anfrage oder ihre Antwort ist noch unterwegs.
     .paper = { "" }
     .section = { "" }
-why-asks-again = Bei { $time } verliert er die Geduld und fragt einen anderen Server.
+why-will-retry = Der Client versucht es bei { $time } erneut.
     .paper = { "" }
     .section = §8
-why-read-saw = Der antwortende Server hatte Einträge bis { $applied } angewendet; committet war Eintrag { $committed }.
+why-read-saw = Der antwortende Server hatte sein Log bis Index { $applied } angewendet. Der höchste Commit-Index im Cluster war { $committed }.
     .paper = { "" }
     .section = Dissertation 6.4
-why-read-saw-unconfirmed = Der antwortende Server hatte Einträge bis { $applied } angewendet; committet war Eintrag { $committed }. Nichts hat sichergestellt, dass das der neueste ist.
+why-read-saw-unconfirmed = Der antwortende Server hatte sein Log bis Index { $applied } angewendet und nicht geprüft, ob dieser Stand aktuell ist. Der höchste Commit-Index im Cluster war { $committed }.
     .paper = { "" }
     .section = Dissertation 6.4
-why-takes-all = Damit es weitergeht, braucht es { $servers }.
+why-needs-all = Um weiterzuarbeiten, braucht der Cluster { $servers }.
     .paper = { "" }
     .section = { "" }
-why-takes-any = Es genügen { $enough } von: { $servers }.
+why-needs-any = Um weiterzuarbeiten, braucht der Cluster { $enough } der folgenden Server: { $servers }.
     .paper = { "" }
     .section = { "" }
-why-elect = Server { $server } braucht { $needed } Stimmen zum Sieg: er kann auf { $have } zählen, und es fehlt { $missing }.
-    .paper = eine Mehrheit gewinnt
+why-elect = Server { $server } braucht { $needed } Stimmen, um zu gewinnen. Sicher: { $have }. Es fehlen: { $missing }.
+    .paper = ein Kandidat braucht eine Mehrheit
     .section = §5.2
-why-commit = Eintrag { $index } muss auf { $needed } Platten sein; er ist auf denen von { $have }, und von denen von { $missing } weiß es niemand.
-    .paper = eine Mehrheit speichert ihn
+why-commit = Eintrag { $index } muss für den Commit auf { $needed } Servern gespeichert sein. Bestätigt: { $have }. Ausstehend: { $missing }.
+    .paper = auf eine Mehrheit repliziert
     .section = §5.3
-why-lead = Server { $server } ist Leader, braucht für einen Commit aber { $needed } Server. Er kann auf { $have } zählen, nicht aber auf { $missing }.
-    .paper = eine Mehrheit speichert ihn
+why-lead = Server { $server } ist Leader, braucht für einen Commit aber { $needed } Server. Verfügbar: { $have }. Nicht verfügbar: { $missing }.
+    .paper = auf eine Mehrheit repliziert
     .section = §5.3
 why-missing = Server { $server } { $obstacle }.
-why-down = ist aus
-why-paused = ist angehalten
-why-disk-stuck = kann nicht schreiben: seine Platte hängt
-why-disk-full = hat keinen Platz für Einträge: seine Platte ist voll
-why-cut-to = ist nicht erreichbar: Keine Nachricht kommt bei ihm an
-why-cut-from = kann nicht antworten: Keine seiner Nachrichten kommt an
-why-regressed = hat Bestätigtes verloren und zählt nicht, bis jemand es erlaubt
-why-writing = schreibt noch auf seine Platte
-why-not-arrived = hat noch nicht geantwortet: Nachrichten sind unterwegs
-why-probing = liegt zurück: der Leader sucht, wo die Logs übereinstimmen
-why-refused = hat abgelehnt
+why-down = ist ausgefallen
+why-paused = ist pausiert
+why-disk-stuck = kann nichts persistieren, weil seine Festplatte hängt
+why-disk-full = kann keine Einträge speichern, weil seine Festplatte voll ist
+why-cut-to = ist nicht erreichbar: Nachrichten an ihn kommen nicht an
+why-cut-from = kann nicht antworten: Seine Nachrichten kommen nicht an
+why-regressed = hat bestätigte Einträge verloren und zählt erst nach einem manuellen Eingriff wieder zum Quorum
+why-writing = schreibt noch auf die Festplatte
+why-not-arrived = hat noch nicht geantwortet: Es sind noch Nachrichten unterwegs
+why-probing = liegt zurück, und der Leader sucht noch den letzten Index, an dem ihre Logs übereinstimmen
+why-refused = hat die Anfrage abgelehnt
 why-silent = hat noch nicht geantwortet
 why-figure-2 = Abbildung 2
 
 ## Counterexamples
 
 counterexample-two-leaders = Zwei Leader in Term { $term }.
-    .consequence = Jeder wird ein eigenes Log schreiben.
+    .consequence = Jeder Leader nimmt eigene Schreibzugriffe an, sodass die Logs auseinanderlaufen.
 counterexample-leader-lacks = Dem neuen Leader fehlt Eintrag { $index }.
-    .consequence = Er war committet, und Clients verlassen sich darauf. Jetzt wird er überschrieben.
-counterexample-disagree = Zwei Server sind sich über Eintrag { $index } uneins.
-    .consequence = Was ein Client jetzt liest, hängt davon ab, wen er fragt.
-counterexample-committed-removed = Eintrag { $index } war committet und wird entfernt.
-    .consequence = Einem Client wurde vielleicht gesagt, er sei sicher.
-counterexample-committed-early = Server { $server } nennt committet, was es nicht ist.
-    .consequence = Es kann noch verloren gehen, obwohl einem Client vielleicht gesagt wurde, es sei sicher.
+    .consequence = Der Eintrag war committet und Clients verlassen sich darauf, doch nun wird er überschrieben.
+counterexample-disagree = Zwei Server widersprechen sich bei Eintrag { $index }.
+    .consequence = Das Ergebnis eines Lesezugriffs hängt nun davon ab, welcher Server ihn beantwortet.
+counterexample-committed-removed = Der committete Eintrag { $index } wurde entfernt.
+    .consequence = Einem Client wurde der Schreibzugriff möglicherweise schon bestätigt.
+counterexample-committed-early = Server { $server } committet einen Eintrag zu früh.
+    .consequence = Der Eintrag kann noch verloren gehen, selbst wenn der Schreibzugriff einem Client schon bestätigt wurde.
 counterexample-logs-differ = Zwei Logs stimmen bei Eintrag { $index } überein, aber nicht davor.
-    .consequence = Niemand wird es bemerken: Verglichen werden nur die letzten Einträge.
-counterexample-leader-removed = Server { $leader } entfernt Einträge, während er führt.
-    .consequence = Seine Follower machen damit weiter.
-counterexample-copy-missing = Der Leader zählt Kopien, die Server { $follower } nicht hat.
-    .consequence = So kann ein Eintrag mit zu wenigen Kopien committet werden und verloren gehen.
-counterexample-loses-track = Der Leader weiß nicht mehr, was Server { $follower } hat.
-    .consequence = Er wird noch einmal senden, was längst bestätigt ist.
-counterexample-old-value = Ein Client liest einen alten Wert.
-    .consequence = Er war ersetzt, bevor der Client fragte.
-counterexample-impossible = Ein Client bekommt eine Antwort, die nicht stimmen kann.
-    .consequence = Keine Reihenfolge aller Anfragen erklärt, was Clients gesagt wurde.
-counterexample-twice = Eine Anfrage wird zweimal ausgeführt.
-    .consequence = Was dazwischen kam, ist damit rückgängig gemacht.
-counterexample-rule-forbids = Hier hätte die Regel nein gesagt ({ $section }).
-counterexample-raft-forbids = Hier hätte Raft nein gesagt ({ $property }).
-counterexample-believed = Raft kann nicht erkennen, dass das falsch ist.
-counterexample-proven = Raft kann nicht erkennen, dass das falsch ist. Aber Server { $culprit } hat zwei Nachrichten signiert, die einander widersprechen: Das ist ein Beweis.
+    .consequence = Raft erkennt das nicht, weil die Konsistenzprüfung nur einen Eintrag vergleicht.
+counterexample-leader-removed = Server { $leader } entfernt Einträge, während er Leader ist.
+    .consequence = Seine Follower behalten diese Einträge.
+counterexample-copy-missing = Der Leader zählt Einträge mit, die Server { $follower } nicht hat.
+    .consequence = So kann ein Eintrag mit zu wenigen Replikaten committet werden und später verloren gehen.
+counterexample-loses-track = Der Leader kennt den Log-Stand von Server { $follower } nicht mehr.
+    .consequence = Er wird bereits bestätigte Einträge erneut senden.
+counterexample-stale-read = Ein Client liest einen veralteten Wert.
+    .consequence = Der Wert war schon vor Beginn des Lesezugriffs überschrieben.
+counterexample-impossible = Ein Client erhält ein unmögliches Ergebnis.
+    .consequence = Keine Reihenfolge der Anfragen erklärt die Antworten, die die Clients erhalten haben.
+counterexample-twice = Eine Anfrage wird zweimal angewendet.
+    .consequence = Das Duplikat macht zwischenzeitliche Schreibzugriffe rückgängig.
+counterexample-rule-forbids = Die Regel hätte diesen Schritt verhindert ({ $section }).
+counterexample-raft-forbids = Raft erlaubt diesen Schritt nicht ({ $property }).
+counterexample-believed = Raft kann nicht erkennen, dass diese Information falsch ist.
+counterexample-proven = Raft kann nicht erkennen, dass diese Information falsch ist. Server { $culprit } hat jedoch zwei widersprüchliche Nachrichten signiert, was sein Fehlverhalten beweist.
 counterexample-is-violated = { $property } ist verletzt
-counterexample-leads-too = Auch Server { $server } führt Term { $term }.
-counterexample-applies-other = Server { $server } führt einen anderen Eintrag { $index } aus als die übrigen.
-counterexample-applies-again = Eintrag { $index } führt eine Anfrage aus, die schon erledigt war.
-counterexample-stays-so = So bleibt es bis zum Ende.
-counterexample-heals-later = Das Netz ist { $delay } später wieder verbunden.
+counterexample-second-leader = Auch Server { $server } wird Leader in Term { $term }.
+counterexample-applies-other = Server { $server } wendet an Index { $index } einen anderen Eintrag an als die übrigen Server.
+counterexample-applies-again = Eintrag { $index } wiederholt eine bereits angewendete Anfrage.
+counterexample-stall-persists = Das Problem bleibt bis zum Ende des Laufs bestehen.
+counterexample-heals-later = Die Netzwerkpartition wird { $delay } später behoben.
 counterexample-restarts-later = Server { $server } startet { $delay } später neu.
-counterexample-stands-still = Kein Fortschritt
+counterexample-no-progress = Kein Fortschritt
 counterexample-leader = Leader
-counterexample-lacks = ohne Eintrag { $index }
-counterexample-other-entry = hat einen anderen Eintrag { $index }
-counterexample-a-vote = eine Stimme
-counterexample-another-vote = und noch eine
-counterexample-fault-vote-up-to-date = Server { $server } stimmt für einen Kandidaten, dem ein Eintrag fehlt, den er selbst hat.
-    .mark = stimmte für weniger
-counterexample-fault-vote-by-last-term = Server { $server } stimmt für ein Log, das länger ist als seines, aber älter.
-    .mark = stimmte für ein älteres Log
-counterexample-fault-save-vote = Server { $server } gibt seine Stimme, speichert sie aber nicht.
+counterexample-lacks = Eintrag { $index } fehlt
+counterexample-other-entry = Eintrag { $index } weicht ab
+counterexample-vote = Stimme
+counterexample-second-vote = zweite Stimme
+counterexample-fault-vote-up-to-date = Server { $server } stimmt für einen Kandidaten, dessen Log weniger aktuell ist als sein eigenes.
+    .mark = stimmte für veraltetes Log
+counterexample-fault-vote-by-last-term = Server { $server } stimmt für einen Kandidaten, dessen Log länger ist als sein eigenes, aber in einem früheren Term endet.
+    .mark = stimmte für veraltetes Log
+counterexample-fault-save-vote = Server { $server } gibt seine Stimme ab, ohne sie zu persistieren.
     .mark = vergaß seine Stimme
-counterexample-fault-save-term = Server { $server } beginnt einen neuen Term und stimmt, speichert den Term aber nicht.
-    .mark = vergaß den Term
-counterexample-fault-vote-after-write = Server { $server } sendet seine Stimme, bevor sie auf der Platte ist.
+counterexample-fault-save-term = Server { $server } stimmt in einem neuen Term ab, ohne den Term zu persistieren.
+    .mark = vergaß seinen Term
+counterexample-fault-vote-after-write = Server { $server } sendet seine Stimme, bevor sie persistiert ist.
     .mark = vergaß seine Stimme
-counterexample-fault-one-vote = Server { $server } hat schon gestimmt und stimmt im selben Term noch einmal.
-    .mark = stimmte zweimal
-counterexample-fault-vote-for-self = Server { $server } bittet um Stimmen und hält seine eigene für andere frei.
-    .mark = stimmte zweimal
-counterexample-fault-keep-vote = Server { $server } hört vom Leader und hält seine Stimme wieder für frei.
-    .mark = stimmte zweimal
-counterexample-fault-votes-of-this-term = Server { $server } zählt eine Stimme, die in einem früheren Term gegeben wurde.
-    .mark = zählte eine alte Stimme
-counterexample-fault-count-voters-once = Server { $server } zählt dieselbe Stimme ein zweites Mal.
+counterexample-fault-one-vote = Server { $server } stimmt im selben Term ein zweites Mal ab.
+    .mark = stimmte zweimal ab
+counterexample-fault-vote-for-self = Server { $server } wird Kandidat, ohne die Stimme für sich selbst zu vermerken.
+    .mark = stimmte zweimal ab
+counterexample-fault-keep-vote = Server { $server } setzt seine Stimme zurück, als er vom Leader hört.
+    .mark = stimmte zweimal ab
+counterexample-fault-votes-of-this-term = Server { $server } zählt eine Stimme aus einem früheren Term.
+    .mark = zählte eine veraltete Stimme
+counterexample-fault-count-voters-once = Server { $server } zählt dieselbe Stimme doppelt.
     .mark = zählte eine Stimme doppelt
-counterexample-fault-strict-majority = Server { $server } gewinnt mit der Hälfte der Stimmen.
-    .mark = gewann mit der Hälfte
-counterexample-fault-both-majorities = Server { $server } gewinnt ohne eine Mehrheit der alten Mitglieder.
-    .mark = gewann ohne die alten Mitglieder
-counterexample-fault-timer-after-grant = Server { $server } verweigert seine Stimme und wartet trotzdem wieder von vorn.
-    .mark = wartet wieder von vorn
-counterexample-fault-timer-after-append = Server { $server } hört vom Leader, und seine Geduld läuft trotzdem ab.
-    .mark = wartet nicht auf den Leader
-counterexample-fault-random-timeouts = Server { $server } verliert die Geduld im selben Moment wie der andere.
-    .mark = nicht geduldiger als der andere
-counterexample-fault-terms-in-answers = Server { $server } sieht in einer Antwort einen neueren Term und beachtet ihn nicht.
-    .mark = glaubt, dass er führt
-counterexample-fault-match-previous = Server { $server } nimmt einen Eintrag an, obwohl der davor nicht der des Leaders ist.
-    .mark = hat andere Einträge
-counterexample-fault-match-first = Server { $server } nimmt Einträge an, obwohl sein erster nicht der des Leaders ist.
-    .mark = hat einen anderen ersten Eintrag
-counterexample-fault-keep-matching = Server { $server } bekommt eine alte Nachricht noch einmal und entfernt, was danach kam.
-    .mark = entfernte einen Wert
-counterexample-fault-remove-tail = Server { $server } ersetzt einen falschen Eintrag und behält die falschen dahinter.
-    .mark = behielt falsche Einträge
-counterexample-fault-refuse-old-terms = Server { $server } gehorcht einer Nachricht aus einem früheren Term.
-    .mark = gehorchte einem alten Leader
-counterexample-fault-ack-verified = Server { $server } bestätigt Einträge, die der Leader nicht verglichen hat.
+counterexample-fault-strict-majority = Server { $server } gewinnt die Wahl mit nur der Hälfte der Stimmen.
+    .mark = gewann ohne Mehrheit
+counterexample-fault-both-majorities = Server { $server } gewinnt die Wahl ohne eine Mehrheit der alten Konfiguration.
+    .mark = gewann ohne alte Mehrheit
+counterexample-fault-timer-after-grant = Server { $server } verweigert seine Stimme, setzt aber trotzdem seinen Election-Timer zurück.
+    .mark = setzte seinen Timer zurück
+counterexample-fault-timer-after-append = Server { $server } hört vom Leader, setzt aber seinen Election-Timer nicht zurück.
+    .mark = Timer nicht zurückgesetzt
+counterexample-fault-random-timeouts = Server { $server } erreicht seinen Election-Timeout gleichzeitig mit dem anderen Server.
+    .mark = gleicher Election-Timeout
+counterexample-fault-terms-in-answers = Server { $server } ignoriert einen höheren Term in einer Antwort.
+    .mark = hält sich noch für den Leader
+counterexample-fault-match-previous = Server { $server } nimmt einen Eintrag an, obwohl der vorherige Eintrag nicht mit dem des Leaders übereinstimmt.
+    .mark = Log weicht ab
+counterexample-fault-match-first = Server { $server } nimmt Einträge an, obwohl sein erster Eintrag nicht mit dem des Leaders übereinstimmt.
+    .mark = erster Eintrag weicht ab
+counterexample-fault-keep-matching = Server { $server } erhält ein Duplikat einer alten Nachricht und löscht die seitdem angehängten Einträge.
+    .mark = kürzte sein Log
+counterexample-fault-remove-tail = Server { $server } ersetzt einen abweichenden Eintrag, behält aber die Einträge danach.
+    .mark = behielt abweichende Einträge
+counterexample-fault-refuse-old-terms = Server { $server } akzeptiert eine Anfrage aus einem früheren Term.
+    .mark = folgte einem alten Leader
+counterexample-fault-ack-verified = Server { $server } bestätigt Einträge, die nie mit dem Log des Leaders abgeglichen wurden.
     .mark = bestätigte zu viel
-counterexample-fault-match-answered = Server { $server } hält die Antwort auf eine Nachricht auch für die auf die nächste.
-    .mark = zählte zu viel
+counterexample-fault-match-answered = Server { $server } wertet die Antwort auf eine Anfrage auch als Bestätigung der nächsten.
+    .mark = matchIndex zu hoch
 counterexample-fault-acks-of-this-term = Server { $server } zählt eine Bestätigung aus einem früheren Term.
-    .mark = zählte zu viel
-counterexample-fault-forget-match = Server { $server } zählt, was ein anderer Server hatte, als er früher führte.
-    .mark = zählte zu viel
-counterexample-fault-ignore-old-refusals = Server { $server } glaubt einer Ablehnung, die überholt ist.
-    .mark = glaubte einer alten Antwort
-counterexample-fault-next-moves-back = Server { $server } hört ein Nein und fragt dasselbe noch einmal.
-    .mark = fragt immer dasselbe
-counterexample-fault-leader-appends = Server { $server } führt nicht und macht trotzdem einen eigenen Eintrag.
-    .mark = schrieb eigenmächtig
-counterexample-fault-snapshot-matches = Server { $server } hält eine Frage nach seinem Snapshot für einen Widerspruch und entfernt Einträge.
-    .mark = entfernte einen Wert
-counterexample-fault-keep-unwritten = Server { $server } kann einen Eintrag nicht speichern und nimmt ihn zurück.
-    .mark = nahm einen Eintrag zurück
-counterexample-fault-commit-own-term = Server { $server } committet einen Eintrag aus einem früheren Term, weil ihn eine Mehrheit hat.
+    .mark = matchIndex zu hoch
+counterexample-fault-forget-match = Server { $server } übernimmt einen matchIndex aus einem früheren Term, in dem er Leader war.
+    .mark = matchIndex zu hoch
+counterexample-fault-ignore-old-refusals = Server { $server } reagiert auf eine veraltete Ablehnung.
+    .mark = nutzte eine veraltete Antwort
+counterexample-fault-next-moves-back = Server { $server } erhält eine Ablehnung, versucht es aber erneut, ohne nextIndex zu verringern.
+    .mark = wiederholt dieselbe Anfrage
+counterexample-fault-leader-appends = Server { $server } erzeugt einen Log-Eintrag, obwohl er nicht Leader ist.
+    .mark = erzeugte eigenen Eintrag
+counterexample-fault-snapshot-matches = Server { $server } wertet einen Eintrag, den sein Snapshot abdeckt, als Konflikt und kürzt sein Log.
+    .mark = kürzte sein Log
+counterexample-fault-keep-unwritten = Server { $server } kann einen Eintrag nicht persistieren und entfernt ihn aus seinem Log.
+    .mark = entfernte einen Eintrag
+counterexample-fault-commit-own-term = Server { $server } committet einen Eintrag aus einem früheren Term, weil eine Mehrheit ihn gespeichert hat.
     .mark = committete zu früh
-counterexample-fault-commit-majority = Server { $server } committet einen Eintrag, den keine Mehrheit hat.
+counterexample-fault-commit-majority = Server { $server } committet einen Eintrag, bevor eine Mehrheit ihn gespeichert hat.
     .mark = committete zu früh
-counterexample-fault-commit-verified = Server { $server } committet weiter, als der Leader sein Log verglichen hat.
-    .mark = committete zu viel
-counterexample-fault-refusal-is-no-match = Server { $server } hält eine Ablehnung für eine Bestätigung.
-    .mark = hielt ein Nein für ein Ja
-counterexample-fault-apply-committed = Server { $server } führt einen Eintrag aus, der nicht committet ist.
-    .mark = handelte zu früh
-counterexample-fault-ack-after-write = Server { $server } bestätigt einen Eintrag, bevor er auf seiner Platte ist.
+counterexample-fault-commit-verified = Server { $server } committet Einträge, die nie mit dem Log des Leaders abgeglichen wurden.
+    .mark = Commit-Index zu hoch
+counterexample-fault-refusal-is-no-match = Server { $server } wertet eine Ablehnung als Bestätigung.
+    .mark = zählte eine Ablehnung mit
+counterexample-fault-apply-committed = Server { $server } wendet einen Eintrag an, der nicht committet ist.
+    .mark = zu früh angewendet
+counterexample-fault-ack-after-write = Server { $server } bestätigt einen Eintrag, bevor er ihn persistiert hat.
     .mark = bestätigte zu früh
-counterexample-fault-count-own-writes = Server { $server } zählt seine eigene Kopie, bevor sie auf seiner Platte ist.
-    .mark = zählte zu früh
-counterexample-fault-restart-uncommitted = Server { $server } startet und hält sein ganzes Log für committet.
-    .mark = handelte zu früh
-counterexample-fault-noop = Server { $server } wird Leader und schreibt keinen eigenen Eintrag.
+counterexample-fault-count-own-writes = Server { $server } zählt sich selbst zur Mehrheit, bevor er den Eintrag persistiert hat.
+    .mark = zählte sich zu früh mit
+counterexample-fault-restart-uncommitted = Server { $server } startet neu und behandelt sein gesamtes Log als committet.
+    .mark = zu früh angewendet
+counterexample-fault-noop = Server { $server } wird Leader, hängt aber keinen No-op-Eintrag an.
     .mark = kann nicht committen
 counterexample-fault-damage-is-no-end = Server { $server } findet einen beschädigten Eintrag und startet ohne ihn.
     .mark = verlor einen Eintrag
-counterexample-fault-confirm-reads = Server { $server } beantwortet eine Leseanfrage, ohne zu fragen, ob er noch führt.
-    .mark = antwortete mit einem alten Wert
-counterexample-fault-read-own-term = Server { $server } nimmt eine Leseanfrage an, bevor er einen eigenen Eintrag committet hat.
+counterexample-fault-confirm-reads = Server { $server } beantwortet einen Lesezugriff, ohne zu prüfen, ob er noch Leader ist.
+    .mark = lieferte veralteten Wert
+counterexample-fault-read-own-term = Server { $server } nimmt einen Lesezugriff an, bevor er einen Eintrag aus seinem eigenen Term committet hat.
     .mark = antwortete zu früh
-counterexample-fault-read-majority = Server { $server } genügt das Wort von zwei der fünf Server, dass er noch führt.
-    .mark = antwortete mit einem alten Wert
-counterexample-fault-lease-ends = Server { $server } beantwortet eine Leseanfrage, obwohl seine Lease abgelaufen ist.
-    .mark = antwortete mit einem alten Wert
-counterexample-fault-lease-ends-with-transfer = Server { $server } verlässt sich auf eine Lease, die mit der Übergabe endete.
-    .mark = antwortete mit einem alten Wert
-counterexample-fault-lease-outlives-restart = Server { $server } ist gerade neu gestartet und stimmt gegen sein Versprechen.
-    .mark = brach sein Versprechen
-counterexample-fault-apply-once = Server { $server } führt eine Anfrage aus und merkt sich nicht, dass sie erledigt ist.
-    .mark = tat es zweimal
-counterexample-fault-sessions-in-snapshot = Server { $server } lässt aus seinem Snapshot weg, welche Anfragen erledigt sind.
-    .mark = vergaß, was erledigt ist
-counterexample-fault-step-down-is-no-failure = Server { $server } nennt ein Schreiben fehlgeschlagen, das noch committet werden kann.
-    .mark = sprach zu früh
-counterexample-fault-change-in-own-term = Server { $server } ändert die Mitglieder, bevor er einen eigenen Eintrag committet hat.
-    .mark = änderte Mitglieder zu früh
-counterexample-fault-one-change = Server { $server } ändert die Mitglieder wieder, bevor die letzte Änderung committet ist.
-    .mark = änderte Mitglieder zu früh
-counterexample-fault-leave-committed = Server { $server } lässt die alten Mitglieder weg, bevor eine Mehrheit von ihnen zugestimmt hat.
-    .mark = ließ sie zu früh weg
-counterexample-fault-latest-configuration = Server { $server } richtet sich nach den alten Mitgliedern, obwohl die neuen in seinem Log stehen.
-    .mark = richtet sich nach alten Mitgliedern
-counterexample-fault-configuration-in-snapshot = Server { $server } vergisst die Mitglieder, die in seinem Snapshot stehen sollten.
-    .mark = vergaß die Mitglieder
-counterexample-fault-snapshot-drops-configuration = Server { $server } ersetzt sein Log durch einen Snapshot und behält die Mitglieder des alten.
-    .mark = richtet sich nach alten Mitgliedern
-counterexample-fault-newer-snapshots = Server { $server } übernimmt einen Snapshot, der älter ist als das, was er hat.
-    .mark = ging zurück
-counterexample-fault-removed-campaigns = Server { $server } wird gerade entfernt und bittet nicht um Stimmen.
-    .mark = versucht es nicht
-counterexample-prevents = Eine Regel verhindert das: { $rule }
+counterexample-fault-read-majority = Server { $server } lässt sich seine Leader-Rolle von nur zwei der fünf Server bestätigen.
+    .mark = lieferte veralteten Wert
+counterexample-fault-lease-ends = Server { $server } beantwortet einen Lesezugriff, obwohl seine Lease abgelaufen ist.
+    .mark = lieferte veralteten Wert
+counterexample-fault-lease-ends-with-transfer = Server { $server } verlässt sich weiter auf seine Lease, obwohl er die Übertragung der Leader-Rolle begonnen hat.
+    .mark = lieferte veralteten Wert
+counterexample-fault-lease-outlives-restart = Server { $server } stimmt direkt nach einem Neustart ab, obwohl die Lease des Leaders noch gelten kann.
+    .mark = stimmte trotz Lease ab
+counterexample-fault-apply-once = Server { $server } wendet eine Anfrage an, ohne sie für die Duplikaterkennung zu vermerken.
+    .mark = doppelt angewendet
+counterexample-fault-sessions-in-snapshot = Server { $server } nimmt die Client-Sessions nicht in seinen Snapshot auf.
+    .mark = verlor die Client-Sessions
+counterexample-fault-step-down-is-no-failure = Server { $server } meldet einen Schreibzugriff als fehlgeschlagen, obwohl er noch committet werden kann.
+    .mark = meldete Fehler zu früh
+counterexample-fault-change-in-own-term = Server { $server } beginnt eine Mitgliedschaftsänderung, bevor er einen Eintrag aus seinem eigenen Term committet hat.
+    .mark = zu früh umkonfiguriert
+counterexample-fault-one-change = Server { $server } beginnt eine Mitgliedschaftsänderung, bevor die vorherige committet ist.
+    .mark = zu früh umkonfiguriert
+counterexample-fault-leave-committed = Server { $server } beendet den Joint Consensus, bevor die Joint-Konfiguration committet ist.
+    .mark = Joint Consensus zu früh beendet
+counterexample-fault-latest-configuration = Server { $server } verwendet die alte Konfiguration, obwohl sein Log eine neuere enthält.
+    .mark = nutzt alte Konfiguration
+counterexample-fault-configuration-in-snapshot = Server { $server } verliert die Konfiguration, die sein Snapshot enthalten sollte.
+    .mark = verlor die Konfiguration
+counterexample-fault-snapshot-drops-configuration = Server { $server } ersetzt sein Log durch einen Snapshot, behält aber die Konfiguration aus dem verworfenen Log.
+    .mark = nutzt alte Konfiguration
+counterexample-fault-newer-snapshots = Server { $server } installiert einen Snapshot, der älter ist als sein aktueller Zustand.
+    .mark = fiel auf alten Zustand zurück
+counterexample-fault-removed-campaigns = Server { $server } startet keine Wahl, weil er gerade entfernt wird.
+    .mark = kandidiert nicht
+counterexample-prevents = Diese Regel verhindert den Fehler: { $rule }
 
-## The tab for disabling rules
+## The "Break it" tab
 
-break-it-invitation = Eine Regel wegnehmen und sehen, wozu sie gut war.
-break-it-what-happens = Ein kurzer Lauf ohne sie spielt ab und hält dort an, wo Schaden entsteht.
-break-it-find = Eine Regel finden
-break-it-none = Davon handelt keine Regel.
-break-it-your-own = Im eigenen Cluster ohne die Regel gefunden und so weit wie möglich verkleinert.
-break-it-put-back = Die Regel zurücklegen
-break-it-holds = Mit der Regel entsteht kein Schaden.
-break-it-holds-more = Das ist derselbe Lauf, nur gilt diesmal die Regel.
-break-it-take-again = Wieder wegnehmen
+break-it-invitation = Deaktiviere eine Regel und sieh, wozu Raft sie braucht.
+break-it-what-happens = Eine kurze Simulation läuft ohne die Regel und hält beim Fehler an.
+break-it-find = Regeln durchsuchen
+break-it-none = Keine Treffer.
+break-it-found = Dieser Fehler wurde durch Fuzzing deines Clusters ohne die Regel gefunden und dann minimiert.
+break-it-enable = Regel aktivieren
+break-it-holds = Mit der Regel tritt der Fehler nicht auf.
+break-it-holds-more = Dies ist dasselbe Szenario mit aktivierter Regel.
+break-it-disable = Regel deaktivieren
 break-it-back-to-the-course = Zurück zum Kurs
 break-it-all-rules = Alle Regeln
-break-it-in-your-cluster = Im eigenen Cluster ansehen
-break-it-another-way = Ein anderer Weg zum Fehler
-break-it-searching = Der eigene Cluster läuft ohne die Regel, immer wieder. Bisher { $count }-mal.
-break-it-not-found = Der eigene Cluster hat so nicht versagt, wie oft er auch lief.
+break-it-in-your-cluster = In meinem Cluster reproduzieren
+break-it-another-way = Weiteren Fehler suchen
+break-it-searching = Fuzzing deines Clusters ohne die Regel. Bisherige Läufe: { $count }.
+break-it-not-found = Das Fuzzing konnte diesen Fehler in deinem Cluster nicht reproduzieren.

@@ -1,53 +1,53 @@
 ## Scenario editor and questions
 
 editor-prediction = Your prediction
-editor-continue = Go on
-editor-continue-title = Let time pass (Space)
-editor-right = Right.
-editor-wrong = Not so.
+editor-continue = Continue
+editor-continue-title = Resume playback (Space)
+editor-right = Correct.
+editor-wrong = Not quite.
 editor-your-answer = your answer
-editor-right-answer = the right one
-editor-title = The scenario
-editor-hint = A scenario says what the cluster is, what happens to it, and what must come out. Change this one, paste another, or choose a file.
-editor-my-run = The run that is played:
-editor-field = The scenario's text
-editor-may-follow = Could stand here
-editor-nothing-follows = Words that could stand at the cursor appear here; Ctrl + Space takes the first.
+editor-right-answer = correct answer
+editor-title = Scenario editor
+editor-hint = A scenario describes a cluster, the faults to inject and the expected results. Edit this one, paste another or open a file.
+editor-my-run = Export current run:
+editor-field = Scenario source
+editor-may-follow = Completions
+editor-nothing-follows = Completions appear here. Press Ctrl + Space to insert the first one.
 editor-no-errors = No errors.
 editor-more-errors = and { $count } more
-editor-file-too-large = This file has { $bytes } bytes, and a scenario has at most { $limit }.
+editor-file-too-large = This file is too large ({ $bytes } bytes). The limit for a scenario is { $limit } bytes.
 editor-file-unreadable = This file cannot be read as text.
-editor-line-says = line { $line }: { $expectation }
-editor-properties-hold = no property fails unexpectedly
-editor-failed = { $expectation }: not with seed { $seed } ({ $count } of { $seeds } seeds): { $actual }
-editor-run = Run
-editor-run-title = Open this scenario and let time pass (Ctrl + Enter)
+editor-at-line = line { $line }: { $expectation }
+editor-properties-hold = no unexpected property violations
+editor-failed = { $expectation }: failed with seed { $seed } ({ $count } of { $seeds } seeds failed): { $actual }
+editor-run = Play scenario
+editor-run-title = Close the editor and play this scenario in the playground (Ctrl + Enter)
 editor-format = Format
-editor-format-title = Write it tidily
-editor-attempt = Try it
-editor-attempt-title = See what comes out, with this seed and twenty others
-editor-save = Save to a file
-editor-save-title = Keep this text as a file
-editor-load = From a file…
+editor-format-title = Format the scenario source
+editor-check = Check expectations
+editor-check-title = Check the expectations with this seed and up to 20 others, without leaving the editor
+editor-save = Save file
+editor-save-title = Download this scenario as a file
+editor-load = Open file…
 editor-as-scenario = As a scenario
-editor-as-scenario-title = Put the run that is played here: its seed, and what you did as steps
+editor-as-scenario-title = Replace the editor's contents with the current run, including its seed and your actions
 editor-as-test = As a Rust test
 editor-as-test-title = Save a test that replays this run and compares its digest
 editor-as-trace = As a trace
-editor-open-trace = Open a trace…
-editor-open-trace-title = Replay a trace of this page and compare it, or look at one of another program
+editor-open-trace = Open trace…
+editor-open-trace-title = Replay and verify a Raftworks trace, or inspect a trace from another implementation
 editor-passed =
     { $count ->
-        [one] { $expectation }: so with the scenario's own seed
-       *[other] { $expectation }: so with all { $count } seeds
+        [one] { $expectation }: passed with the scenario's own seed
+       *[other] { $expectation }: passed with all { $count } seeds
     }
 editor-errors =
     { $count ->
         [one] One error: { $error }.
-       *[other] { $count } errors. The first: { $error }.
+       *[other] { $count } errors. First error: { $error }.
     }
-editor-help-tutorial = Six steps to a scenario.
-editor-help-reference = All words of the language.
+editor-help-tutorial = Scenario tutorial.
+editor-help-reference = Language reference.
 
 ## Parse errors
 
@@ -55,7 +55,7 @@ parse-error = line { $line }, column { $column }: { $problem }
 parse-problem = expected { $expected }, found { $found }
 parse-suggestion = { $problem }; did you mean “{ $word }”?
 parse-quoted = “{ $word }”
-parse-expected-once = one “{ $word }” line only
+parse-expected-once = only one “{ $word }” line
 parse-expected-before-end = a time before the scenario ends, { $end } at the latest
 parse-expected-members = a valid configuration: { $reason }
 parse-expected-end-of-line = the end of the line
@@ -68,7 +68,7 @@ parse-expected-new-name = a new name: lowercase letters, digits and hyphens, and
 parse-expected-another-group = “|” and another group
 parse-expected-direction = “->” or “<->”
 parse-expected-fresh-log = a server whose log is not already defined
-parse-expected-client-number = the number of a client
+parse-expected-client-number = a client number
 parse-expected-how-many-servers = the number of servers
 parse-expected-election-quorum = the election quorum size
 parse-expected-commit-quorum = the commit quorum size
@@ -84,7 +84,7 @@ parse-expected-later-time = a time after the first one
 parse-expected-percentage = a percentage such as 2% or 0.5%
 parse-expected-rate = a rate such as 120% or 99.5%, at most 1000%
 parse-expected-number = a number
-parse-expected-event-number = the number of an event
+parse-expected-event-number = an event number
 parse-expected-term-number = a term
 parse-expected-index = an index
 parse-expected-entry-index = the index of an entry
@@ -93,10 +93,10 @@ parse-expected-entries = a number of entries
 parse-expected-priority = a priority
 parse-expected-most = a maximum of at least 1
 parse-expected-times = a number of times
-parse-expected-which-message = the number of the message, starting at 1
+parse-expected-which-message = a message number, starting at 1
 parse-expected-survivors = the number of writes that survive, or all
 parse-expected-bandwidth = bytes per second, at least 1, or off
-parse-expected-capacity = messages at once, at least 1, or off
+parse-expected-capacity = the maximum number of messages in flight (at least 1), or off
 parse-expected-rule = a rule, such as one-vote
 parse-expected-option = an option
 parse-expected-own = a per-server setting, such as campaign off
@@ -108,7 +108,7 @@ parse-expected-application = cart, likes, bank, seats, name or configuration
 parse-expected-protection = off, keys, numbers, encryption or signatures
 parse-expected-link-change = a link property: latency, loss, duplicate, …
 parse-expected-message-kind = a kind of message
-parse-expected-forged-kind = a message that can be forged: append, append-reply, vote-request, vote-reply, pre-vote-request, pre-vote-reply or timeout-now, or a change of members
+parse-expected-forged-kind = a message that can be forged: append, append-reply, vote-request, vote-reply, pre-vote-request, pre-vote-reply or timeout-now, or a membership change
 parse-expected-disk-fault = a disk fault
 parse-expected-clock-fault = a clock fault
 parse-expected-about-client = a client setting (each at most once, and not both pause and every)
@@ -123,11 +123,11 @@ parse-expected-property = a property, such as log-matching
 parse-expected-how-often = a count
 parse-expected-right-or-wrong = right or wrong
 parse-expected-wrong-choice = wrong and a choice
-parse-expected-right-choice = a choice that is right
+parse-expected-right-choice = a correct choice
 parse-expected-because = “because” and the reason, or another wrong choice
 parse-expected-topic = a topic, such as logs
 parse-expected-text-above = a preceding line with text to translate
-parse-expected-language-code = the code of a language, such as de
+parse-expected-language-code = a language code, such as de
 parse-expected-one-translation = one translation of each text
 parse-limit-text-bytes = at most { $limit } bytes
 parse-limit-steps = at most { $limit } steps
@@ -152,7 +152,7 @@ parse-limit-chunk = a number of bytes from 1 to { $limit }
 
 ## Unmet expectations
 
-# A time, as written in a scenario (1500ms) or as elsewhere on the page (1.500 s).
+# A time, as written in a scenario (1500ms) or as elsewhere in the playground (1.500 s).
 # Optional: $literal $localized
 outcome-time = { $literal }
 outcome-at = at { $time }: { $actual }
@@ -161,7 +161,7 @@ outcome-too-short = the run ended at { $time }, before the result was known
 outcome-leader = server { $leader } is the leader
 outcome-no-leader = there is no leader
 outcome-wrote = the last response was to a write, { $write }, not to a read
-outcome-no-answer = no answer
+outcome-no-answer = no response
 outcome-no-violation = no violation
 outcome-happened =
     { $count ->
@@ -171,7 +171,7 @@ outcome-happened =
 outcome-server = server { $server }: { $state }
 outcome-down = down
 outcome-committed = committed { $index }
-outcome-log-end = log to { $index } of term { $term }, applied { $applied }
+outcome-log-end = log ends at entry { $index } of term { $term }, applied { $applied }
 outcome-empty-log = an empty log
 outcome-log = log { $terms }
 outcome-term = term { $term }
@@ -181,14 +181,12 @@ outcome-voters = voters{ $ids }
 outcome-uncommitted = { $voters }, not committed
 outcome-joint = { $voters }, joint
 outcome-missing-leader = no leader within { $duration }
-outcome-livelock = { $problem }, and a livelock: the cluster came back { $count } times to one state
-# $identifier is the untranslated name of the role, such as PreCandidate.
-# Optional: $identifier $role
-outcome-role = { $server } { $identifier } in term { $term }
+outcome-livelock = { $problem } (livelock: the cluster returned to the same state { $count } times)
+outcome-role = server { $server } is { $role } in term { $term }
 outcome-separator = ,{ " " }
-outcome-missing-answers = asked after { $time }, within { $duration }
-outcome-missing-convergence = entry { $index } is not applied everywhere, or state machines differ
-outcome-applied = server { $server } { $index }
+outcome-missing-answers = a client received no response to requests sent after { $time } (limit: { $duration })
+outcome-missing-convergence = not every server has applied entry { $index }, or the state machines differ
+outcome-applied = server { $server } applied { $index }
 outcome-applied-list = { $problem }: { $servers }
 liveness-disrupted = leader { $leader } stepped down or lost a follower without a new fault
 liveness-replication-failed = replication to server { $server } did not complete
@@ -197,4 +195,4 @@ liveness-read-failed = a read on server { $server } did not complete
 liveness-change-failed = a membership change on server { $server } did not complete
 liveness-transfer-not-aborted = a leadership transfer to server { $server } was not aborted in time
 liveness-transfer-failed = a leadership transfer to server { $server } did not complete
-outcome-still-joint = server { $leader } is still joint
+outcome-still-joint = server { $leader } is still in joint consensus

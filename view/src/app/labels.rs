@@ -23,7 +23,7 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
         Panel::Events => t!("player-events"),
         Panel::Values => t!("player-values"),
         Panel::Requests => t!("player-requests"),
-        Panel::Next => t!("player-coming"),
+        Panel::Next => t!("player-pending"),
         Panel::Metrics => t!("player-metrics"),
         Panel::Members => t!("player-members"),
         Panel::Options => t!("player-options"),
@@ -44,8 +44,8 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
 /// Returns the heading of a category in the command palette.
 pub fn heading(category: CommandCategory) -> &'static str {
     match category {
-        CommandCategory::Action => t!("player-to-do"),
-        CommandCategory::View => t!("player-to-show"),
+        CommandCategory::Action => t!("player-category-action"),
+        CommandCategory::View => t!("player-category-view"),
         CommandCategory::Chapter => t!("player-learn"),
         CommandCategory::Rule => t!("player-break-it"),
         CommandCategory::Scenario => t!("player-scenarios"),

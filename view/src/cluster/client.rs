@@ -117,11 +117,11 @@ fn status_text(client: &Client) -> String {
         },
         (None, Some((invocation, ResponseBody::Value { value, .. }))) => match value {
             Some(value) => t!(
-                "picture-heard",
+                "picture-read-result",
                 key = short(invocation.key()),
                 value = short(value)
             ),
-            None => t!("picture-heard-nothing", key = short(invocation.key())),
+            None => t!("picture-read-unset", key = short(invocation.key())),
         },
         (None, Some((invocation, _))) => t!("picture-done", key = short(invocation.key())),
         (None, None) => String::new(),

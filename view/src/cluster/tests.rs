@@ -111,7 +111,7 @@ fn parts_have_unique_keys_and_accessible_names() {
     let leaders: Vec<_> = leaders.collect();
     assert_eq!(leaders.len(), 1);
     assert!(
-        leaders[0].accessible_name.contains("leader of term 1"),
+        leaders[0].accessible_name.contains("leader in term 1"),
         "{}",
         leaders[0].accessible_name
     );

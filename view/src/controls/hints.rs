@@ -7,8 +7,8 @@ use crate::t;
 
 fn format_percent(ppm: u32) -> String {
     match ppm {
-        0 => t!("consequence-never").to_owned(),
-        1..100 => t!("consequence-almost-never").to_owned(),
+        0 => t!("consequence-zero").to_owned(),
+        1..100 => t!("consequence-almost-zero").to_owned(),
         100..10_000 => format!(
             "{}{}{:02} %",
             ppm / 10_000,
@@ -60,7 +60,7 @@ fn link_hint(consequence: &Consequence) -> String {
             one_ppm: 0,
             corrupt: true,
             ..
-        } => t!("consequence-whole").to_owned(),
+        } => t!("consequence-no-corruption").to_owned(),
         Consequence::HeartbeatLoss { one_ppm: 0, .. } => t!("consequence-none-lost").to_owned(),
         Consequence::HeartbeatLoss {
             one_ppm,
@@ -167,7 +167,7 @@ fn server_hint(consequence: &Consequence) -> String {
             excess_drift_ppm,
             ..
         } => match (timeout_us, excess_drift_ppm) {
-            (None, _) => t!("consequence-stands-still").to_owned(),
+            (None, _) => t!("consequence-clock-stopped").to_owned(),
             (_, Some(excess)) => drift_warning(excess),
             (Some(us), None) => {
                 if is_warning {
@@ -215,7 +215,7 @@ fn option_hint(consequence: &Consequence) -> String {
             ),
             None => t!("consequence-lease", duration = duration(us)),
         },
-        Consequence::NoLeader => t!("members-nobody-is-asked").to_owned(),
+        Consequence::NoLeader => t!("members-no-leader").to_owned(),
         Consequence::ReplicationThroughput { per_second } => {
             t!("consequence-entries", rate = per_second)
         }
@@ -241,7 +241,7 @@ fn option_hint(consequence: &Consequence) -> String {
         Consequence::RequestRate { in_ten_seconds } => {
             let (whole, tenth) = (in_ten_seconds / 10, in_ten_seconds % 10);
             t!(
-                "consequence-asks",
+                "consequence-request-rate",
                 rate = format!("{whole}{}{tenth}", t!("format-decimal-separator"))
             )
         }

@@ -57,13 +57,13 @@ pub fn control_text(id: ControlId) -> ControlText {
         ControlId::Backup => control_text!("control-backup"),
         ControlId::RollBack => control_text!("control-roll-back"),
         ControlId::DiskState => control_text!("control-disk-state"),
-        ControlId::DiskLatency => control_text!("control-disk-takes"),
+        ControlId::DiskLatency => control_text!("control-disk-latency"),
         ControlId::LoseEntries => control_text!("control-disk-loses"),
         ControlId::ProcessingDelay => control_text!("control-slow"),
         ControlId::ClockRate => control_text!("control-clock-rate"),
         ControlId::ClockAhead => control_text!("control-clock-ahead"),
         ControlId::ClockBack => control_text!("control-clock-back"),
-        ControlId::ResetClock => control_text!("control-clock-right"),
+        ControlId::ResetClock => control_text!("control-clock-reset"),
         ControlId::Priority => control_text!("control-priority"),
         ControlId::Drop => control_text!("control-drop"),
         ControlId::Duplicate => control_text!("control-duplicate"),
@@ -85,7 +85,7 @@ pub fn control_text(id: ControlId) -> ControlText {
         ControlId::Stragglers => control_text!("control-stragglers"),
         ControlId::Bandwidth => control_text!("control-bandwidth"),
         ControlId::Capacity => control_text!("control-capacity"),
-        ControlId::ResetLink => control_text!("control-plain-link"),
+        ControlId::ResetLink => control_text!("control-reset-link"),
         ControlId::IsolateLeader => control_text!("control-isolate-leader"),
         ControlId::PartitionMajority => control_text!("control-majority"),
         ControlId::CutLeaderOutbound => control_text!("control-leader-mute"),
@@ -158,7 +158,7 @@ pub fn disk_condition(condition: DiskCondition) -> DiskText {
         DiskCondition::Full => disk_text!("controls-disk-full"),
         DiskCondition::Failing => disk_text!("controls-disk-failing"),
         DiskCondition::Lying => disk_text!("controls-disk-lying"),
-        DiskCondition::Corrupt => disk_text!("controls-disk-rotten"),
+        DiskCondition::Corrupt => disk_text!("controls-disk-corrupt"),
     }
 }
 

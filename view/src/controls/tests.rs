@@ -509,7 +509,7 @@ fn highest_request_rate_is_not_exceeded() {
 #[test]
 fn hints_do_not_rule_out_what_can_happen() {
     let (_, text) = consequence_after("set 1 -> 2 loss 0.1%", LINK, ControlId::Loss);
-    assert!(text.ends_with("almost never."), "{text}");
+    assert!(text.ends_with("close to zero."), "{text}");
     let stragglers = "set 1 -> 2 latency 10ms | set 1 -> 2 stragglers 1% 1s";
     let (hint, _) = consequence_after(stragglers, LINK, ControlId::Jitter);
     assert_eq!(hint, Consequence::Reordering { us: 1_000_000 });

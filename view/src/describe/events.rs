@@ -72,7 +72,12 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                     sentence!("event-has-all", follower = to, leader = from)
                 }
                 Body::AppendEntriesAccepted { match_index, .. } => {
-                    sentence!("event-confirms", follower = from, leader = to, match_index)
+                    sentence!(
+                        "event-acknowledges",
+                        follower = from,
+                        leader = to,
+                        match_index
+                    )
                 }
                 Body::InstallSnapshot {
                     offset,
@@ -128,7 +133,11 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                 Some((by, None)) => {
                     sentence!("event-knows-no-leader", server = by, request = operation)
                 }
-                None => sentence!("event-takes", server = subject(to), request = operation),
+                None => sentence!(
+                    "event-receives-request",
+                    server = subject(to),
+                    request = operation
+                ),
             }
         }
         Packet::Response(response) => response_sentence(&subject(to), &response.body),
@@ -157,7 +166,7 @@ fn response_sentence(client: &str, body: &ResponseBody) -> Sentence {
         ResponseBody::Done { .. } => sentence!("event-write-done", client),
         ResponseBody::NotLeader {
             leader: Some(leader),
-        } => sentence!("event-sent-on", client, leader),
+        } => sentence!("event-redirected", client, leader),
         ResponseBody::NotLeader { leader: None } | ResponseBody::Busy => {
             sentence!("event-try-later", client)
         }
@@ -203,11 +212,7 @@ fn client_acted(event: &Event) -> Sentence {
                 return sentence!("event-asks", client = client_name(client.0), server = to);
             }
             Effect::Retried { client, to, .. } => {
-                return sentence!(
-                    "event-asks-again",
-                    client = client_name(client.0),
-                    server = to
-                );
+                return sentence!("event-retries", client = client_name(client.0), server = to);
             }
             Effect::Abandoned { client, .. } => {
                 return sentence!("event-gives-up", client = client_name(client.0));
@@ -246,7 +251,7 @@ pub fn client_name(client: u32) -> String {
 /// Formats a list of servers, as in "servers 1, 2 and 3".
 pub fn servers(ids: &[ServerId]) -> String {
     match ids {
-        [] => t!("event-nobody").to_owned(),
+        [] => t!("event-no-server").to_owned(),
         [one] => t!("event-one-server", server = one),
         [others @ .., last] => {
             let others: Vec<String> = others.iter().map(ToString::to_string).collect();

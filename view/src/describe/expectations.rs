@@ -43,8 +43,7 @@ pub fn liveness_failure(failure: &LivenessFailure) -> String {
                 return problem;
             }
             let roles = roles.iter().map(|(server, role, term)| {
-                let (identifier, role) = (format!("{role:?}"), role_name(*role));
-                t!("outcome-role", server, identifier, role, term)
+                t!("outcome-role", server, role = role_name(*role), term)
             });
             format!("{problem}; {}", join(roles, t!("outcome-separator")))
         }
@@ -171,42 +170,42 @@ mod tests {
             (
                 ExpectationFailure::At(Time(1_500_000), ActualState::Leader(None)),
                 "at 1500ms: there is no leader",
-                "bei 1,500 s: niemand führt",
+                "bei 1,500 s: es gibt keinen Leader",
             ),
             (
                 ExpectationFailure::RunTooShort(Time(1_500_000)),
                 "the run ended at 1500ms, before the result was known",
-                "der Lauf endete nach 1,500 s, bevor dies sicher war",
+                "der Lauf endete bei 1,500 s, bevor das Ergebnis feststand",
             ),
             (
                 ExpectationFailure::AtEnd(ActualState::EventCount(1)),
                 "at the end: it happened once",
-                "bis zum Ende: es geschah 1-mal",
+                "am Ende: es ist 1-mal aufgetreten",
             ),
             (
                 ExpectationFailure::AtEnd(ActualState::Violations(Vec::new())),
                 "at the end: no violation",
-                "bis zum Ende: keine Verletzung",
+                "am Ende: keine Verletzung",
             ),
             (
                 ExpectationFailure::AtEnd(ActualState::Read(None)),
-                "at the end: no answer",
-                "bis zum Ende: keine Antwort",
+                "at the end: no response",
+                "am Ende: keine Antwort",
             ),
             (
                 with_states(ActualServerState::Committed(Index(4))),
                 "at the end: server 1: committed 4; server 2: down",
-                "bis zum Ende: Server 1: committet bis 4; Server 2: aus",
+                "am Ende: Server 1: committet bis 4; Server 2: ausgefallen",
             ),
             (
                 with_states(ActualServerState::Log(position, Index(6))),
-                "at the end: server 1: log to 7 of term 3, applied 6; server 2: down",
-                "bis zum Ende: Server 1: Log bis 7 aus Term 3, angewendet bis 6; Server 2: aus",
+                "at the end: server 1: log ends at entry 7 of term 3, applied 6; server 2: down",
+                "am Ende: Server 1: Log bis 7 aus Term 3, angewendet bis 6; Server 2: ausgefallen",
             ),
             (
                 with_states(ActualServerState::Terms(vec![Term(1), Term(3)])),
                 "at the end: server 1: log 1 3; server 2: down",
-                "bis zum Ende: Server 1: Log 1 3; Server 2: aus",
+                "am Ende: Server 1: Log 1 3; Server 2: ausgefallen",
             ),
             (
                 with_states(ActualServerState::Voters(
@@ -214,7 +213,7 @@ mod tests {
                     ConfigurationStatus::Joint,
                 )),
                 "at the end: server 1: voters 1 3, joint; server 2: down",
-                "bis zum Ende: Server 1: Wähler: Server 1 und 3, gemeinsam; Server 2: aus",
+                "am Ende: Server 1: Voter: Server 1 und 3, Joint-Konfiguration; Server 2: ausgefallen",
             ),
         ] {
             assert_eq!(expectation_failure(&failure), english);
@@ -231,21 +230,21 @@ mod tests {
                     returns: Some(4),
                     roles: vec![(ServerId(2), Role::Candidate, Term(9))],
                 },
-                "no leader within 500ms, and a livelock: the cluster came back 4 times to one state; 2 Candidate in term 9",
-                "kein Leader innerhalb von 500 ms, und ein Livelock: der Cluster kam 4-mal in einen Zustand zurück; Server 2: Kandidat in Term 9",
+                "no leader within 500ms (livelock: the cluster returned to the same state 4 times); server 2 is candidate in term 9",
+                "kein Leader innerhalb von 500 ms; Livelock: Der Cluster kehrte 4-mal in denselben Zustand zurück; Server 2: Kandidat in Term 9",
             ),
             (
                 LivenessFailure::Convergence {
                     last: Index(8),
                     applied: vec![(ServerId(1), Index(8)), (ServerId(2), Index(5))],
                 },
-                "entry 8 is not applied everywhere, or state machines differ: server 1 8, server 2 5",
-                "Eintrag 8 ist nicht überall angewendet, oder Zustandsmaschinen sind verschieden; Server 1: bis 8; Server 2: bis 5",
+                "not every server has applied entry 8, or the state machines differ: server 1 applied 8, server 2 applied 5",
+                "Eintrag 8 wurde nicht überall angewendet, oder die Zustandsmaschinen weichen voneinander ab; Server 1: bis 8; Server 2: bis 5",
             ),
             (
                 LivenessFailure::LeavesJoint(ServerId(3)),
-                "server 3 is still joint",
-                "die Konfiguration von Server 3 ist noch gemeinsam",
+                "server 3 is still in joint consensus",
+                "Server 3 ist noch in einer Joint-Konfiguration",
             ),
         ] {
             assert_eq!(liveness_failure(&failure), english);

@@ -57,7 +57,7 @@ pub fn message_kind(kind: MessageKind) -> &'static str {
     i18n::with_language(i18n::Language::English, || message_name(kind))
 }
 
-/// Returns `value`, or the localized word for "nothing".
+/// Returns `value`, or "nil" if the key is not set.
 pub fn value_or_nothing(value: Option<&str>) -> &str {
     value.unwrap_or(t!("label-nothing"))
 }
@@ -80,7 +80,7 @@ pub fn response_name(body: &ResponseBody) -> String {
         ResponseBody::NotLeader {
             leader: Some(leader),
         } => t!("label-ask-server", leader),
-        ResponseBody::NotLeader { leader: None } => t!("label-ask-nobody").to_owned(),
+        ResponseBody::NotLeader { leader: None } => t!("label-leader-unknown").to_owned(),
         ResponseBody::Overwritten => t!("label-overwritten").to_owned(),
         ResponseBody::Busy => t!("label-busy").to_owned(),
         ResponseBody::Failed => t!("label-failed").to_owned(),
@@ -133,11 +133,11 @@ pub fn configuration(configuration: &Configuration) -> String {
         ids.join(" ")
     };
     let Some(members) = configuration.members() else {
-        return t!("label-nobody-yet").to_owned();
+        return t!("label-no-members").to_owned();
     };
     let mut parts = vec![list(members.voters())];
     if let Some(outgoing) = configuration.outgoing() {
-        parts.push(t!("label-until-agreed", voters = list(outgoing.voters())));
+        parts.push(t!("label-joint-with", voters = list(outgoing.voters())));
     }
     for (word, ids) in [
         (t!("label-witness"), members.witnesses()),
@@ -184,7 +184,7 @@ pub fn delivery_name(outcome: DeliveryOutcome) -> &'static str {
         DeliveryOutcome::Lost => t!("label-lost"),
         DeliveryOutcome::Cut => t!("label-cut"),
         DeliveryOutcome::Corrupt => t!("label-corrupt"),
-        DeliveryOutcome::Evicted => t!("label-crowded"),
+        DeliveryOutcome::Evicted => t!("label-link-full"),
     }
 }
 
@@ -235,6 +235,6 @@ pub fn outcome(outcome: &CommandResult) -> String {
             "verdict-not-set",
             value = value_or_nothing(current.as_deref())
         ),
-        CommandResult::Expired => t!("verdict-done-long-ago").to_owned(),
+        CommandResult::Expired => t!("verdict-outdated").to_owned(),
     }
 }

@@ -195,7 +195,7 @@ mod tests {
         let (english, german) = messages("servers 3\nat 1s crsh leader\n");
         let expected = "line 2, column 7: expected an action or a caption, found “crsh”; did you mean “crash”?";
         assert_eq!(english, expected);
-        let expected = "Zeile 2, Spalte 7: erwartet: etwas, das zu tun ist; gefunden: „crsh“; ist „crash“ gemeint?";
+        let expected = "Zeile 2, Spalte 7: erwartet: eine Aktion oder ein Begleittext; gefunden: „crsh“; ist „crash“ gemeint?";
         assert_eq!(german, expected);
         for (text, expected) in [
             (
@@ -212,7 +212,7 @@ mod tests {
             ),
             (
                 "members 1 2 2",
-                "erwartet: Mitglieder, die entscheiden können (ein Server ist zweimal genannt); gefunden: „1“",
+                "erwartet: eine gültige Konfiguration: ein Server ist doppelt aufgeführt; gefunden: „1“",
             ),
             ("seed", "erwartet: eine Zahl; gefunden: das Ende der Zeile"),
             ("at 1s cut 1 by", "erwartet: „->“; gefunden: „by“"),

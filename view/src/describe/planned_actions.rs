@@ -121,30 +121,26 @@ mod tests {
             )
         };
         for (text, english, german) in [
-            (
-                "pause leader",
-                "Pause of the leader:",
-                "Pause von dem Leader:",
-            ),
+            ("pause leader", "Pause the leader:", "Pause bei dem Leader:"),
             (
                 "crash all",
-                "Crash of all servers:",
+                "Crash all servers:",
                 "Absturz von allen Servern:",
             ),
             (
                 "cut leader -> followers",
-                "No message gets from the leader to all followers any more.",
-                "Keine Nachricht gelangt mehr von dem Leader zu allen Followern.",
+                "Cut the link from the leader to all followers.",
+                "Die Verbindung von dem Leader zu allen Followern wird getrennt.",
             ),
             (
                 "settle",
-                "No fault reaches a core of servers any more;",
-                "Kein Fehler trifft mehr einen Kern von Servern;",
+                "Stop all faults on a quorum of servers;",
+                "Alle Fehler bei einem Quorum von Servern werden behoben;",
             ),
             (
                 "partition 1 2 | rest",
-                "A partition between servers 1 and 2 and the rest.",
-                "Eine Partition zwischen Server 1 und 2 und dem Rest.",
+                "Partition the network between servers 1 and 2 and the rest.",
+                "Netzwerkpartition zwischen Server 1 und 2 und dem Rest.",
             ),
             (
                 "set all -> all latency 5ms",

@@ -12,8 +12,8 @@ use crate::{i18n, t};
 /// Explains why an action was skipped.
 pub fn skip_reason(skipped: &SkipReason) -> String {
     match skipped {
-        SkipReason::NoMatch(selector) => t!("refusal-means-nobody", selector),
-        SkipReason::Ambiguous(selector) => t!("refusal-means-several", selector),
+        SkipReason::NoMatch(selector) => t!("refusal-matches-none", selector),
+        SkipReason::Ambiguous(selector) => t!("refusal-matches-several", selector),
         SkipReason::NoSuchServer(id) => t!("refusal-no-such-server", server = id),
         SkipReason::NoSuchMessage(id) => t!("refusal-no-such-message", message = id),
         SkipReason::NothingToDo => t!("refusal-nothing-to-do").to_owned(),
@@ -27,7 +27,7 @@ pub fn skip_reason(skipped: &SkipReason) -> String {
             FailedPrecondition::SelfLink(id) => t!("refusal-no-link", server = id),
             FailedPrecondition::NoViableQuorum => t!("refusal-too-few-may-lead").to_owned(),
             FailedPrecondition::NoBackup(id) => t!("refusal-no-copy", server = id),
-            FailedPrecondition::NoRequest => t!("refusal-nothing-asked").to_owned(),
+            FailedPrecondition::NoRequest => t!("refusal-no-pending-request").to_owned(),
             FailedPrecondition::NoSuchMessage => t!("refusal-nothing-to-attack").to_owned(),
             FailedPrecondition::NotSigned => t!("refusal-not-signed").to_owned(),
         },
@@ -63,8 +63,8 @@ fn change_refusal(refusal: &ChangeRefusal) -> String {
         ChangeRefusal::NothingCommittedYet { first } => {
             t!("refusal-nothing-committed", index = first)
         }
-        ChangeRefusal::AnotherUnderWay { index } => t!("refusal-another-under-way", index),
-        ChangeRefusal::TransferUnderWay => t!("refusal-transfer-under-way").to_owned(),
+        ChangeRefusal::AnotherUnderWay { index } => t!("refusal-change-in-progress", index),
+        ChangeRefusal::TransferUnderWay => t!("refusal-transfer-in-progress").to_owned(),
         ChangeRefusal::NotCaughtUp {
             server,
             round: None,
@@ -77,8 +77,8 @@ fn change_refusal(refusal: &ChangeRefusal) -> String {
         ChangeRefusal::Joint => t!("refusal-joint").to_owned(),
         ChangeRefusal::NotJoint => t!("refusal-not-joint").to_owned(),
         ChangeRefusal::WitnessStays { server } => t!("refusal-witness-stays", server),
-        ChangeRefusal::NobodyCouldLead => t!("refusal-nobody-could-lead").to_owned(),
-        ChangeRefusal::Disjoint(pair) => t!("refusal-takes-joint", problem = disjoint(pair)),
+        ChangeRefusal::NobodyCouldLead => t!("refusal-no-eligible-leader").to_owned(),
+        ChangeRefusal::Disjoint(pair) => t!("refusal-requires-joint", problem = disjoint(pair)),
         ChangeRefusal::Configuration(error) => members_error(error),
     }
 }

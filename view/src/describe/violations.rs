@@ -268,7 +268,7 @@ fn replication_detail(detail: &ViolationDetail) -> String {
             )
         }
         ViolationDetail::AppendFromNonLeader { server, term } => {
-            t!("violation-append-from-stranger", server, term)
+            t!("violation-append-from-non-leader", server, term)
         }
         ViolationDetail::AppendNotInLog {
             server,
@@ -412,7 +412,7 @@ pub fn abort_reason(reason: &AbortReason) -> String {
 fn abort_text(reason: &AbortReason) -> String {
     match reason {
         AbortReason::TimeStalled { time, events } => {
-            t!("violation-stands-still", events, time = time.0)
+            t!("violation-time-stuck", events, time = time.0)
         }
         AbortReason::LinkFlooded { from, to, messages } => {
             let (from, to) = (address(*from), address(*to));

@@ -94,7 +94,7 @@ fn run_with_seed(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<ExpectationRe
 
 /// Prefixes an expectation with its line number.
 fn with_line(line: u32, check: &str) -> String {
-    t!("editor-line-says", line, expectation = check)
+    t!("editor-at-line", line, expectation = check)
 }
 
 /// Reports that a check passed with all `seeds` seeds.
@@ -133,11 +133,11 @@ mod tests {
             [
                 (
                     true,
-                    "line 3: expect leader by 2s: so with all 21 seeds".to_owned()
+                    "line 3: expect leader by 2s: passed with all 21 seeds".to_owned()
                 ),
                 (
                     true,
-                    "no property fails unexpectedly: so with all 21 seeds".to_owned()
+                    "no unexpected property violations: passed with all 21 seeds".to_owned()
                 ),
             ]
         );
@@ -147,7 +147,8 @@ mod tests {
     fn failure_reports_the_seed_and_the_observed_state() {
         let all = summarize("servers 3\nseed 7\nuntil 1s\nexpect term 9 by 1s\n");
         assert!(!all[0].0 && all[1].0);
-        let prefix = "line 4: expect term 9 by 1s: not with seed 7 (21 of 21 seeds): at the end: ";
+        let prefix =
+            "line 4: expect term 9 by 1s: failed with seed 7 (21 of 21 seeds failed): at the end: ";
         assert!(all[0].1.starts_with(prefix), "{}", all[0].1);
         let unsound = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
         let all = summarize(unsound);
@@ -161,7 +162,7 @@ mod tests {
     fn a_long_run_is_tried_with_fewer_seeds() {
         let all = summarize("servers 7\nuntil 3600s\nexpect leader by 1s\n");
         assert!(
-            all[0].1.ends_with("so with the scenario's own seed"),
+            all[0].1.ends_with("passed with the scenario's own seed"),
             "{all:?}"
         );
     }

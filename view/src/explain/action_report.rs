@@ -128,7 +128,7 @@ mod tests {
         assert_eq!(action_report(&run), None, "nobody leads yet");
         run.seek_time(Time(3_000_000));
         let card = action_report(&run).unwrap();
-        assert!(card.title.starts_with("Crash of server "), "{}", card.title);
+        assert!(card.title.starts_with("Crash server "), "{}", card.title);
         let [stopped, caught_up, longest, agree] = &card.fields[..] else {
             panic!("{card:?}");
         };
@@ -178,6 +178,6 @@ mod tests {
         }
         run.seek_time(Time(3_000_000));
         let card = action_report(&ActionReporter::default(), &run).unwrap();
-        assert!(card.title.starts_with("Crash of server "), "{}", card.title);
+        assert!(card.title.starts_with("Crash server "), "{}", card.title);
     }
 }

@@ -108,8 +108,8 @@ pub fn question_text(question: CausalQuery) -> String {
         CausalQuery::Down(id) => t!("why-server-down", server = id),
         CausalQuery::Entry(index) => t!("why-not-committed", index),
         CausalQuery::Waiting(id) => t!("why-waiting", client = client_name(id.0, false)),
-        CausalQuery::Stale(id) => t!("why-so-old", client = client_name(id.0, false)),
-        CausalQuery::NoProgress => t!("why-silence").to_owned(),
+        CausalQuery::Stale(id) => t!("why-stale-read", client = client_name(id.0, false)),
+        CausalQuery::NoProgress => t!("why-stalled").to_owned(),
     }
 }
 
@@ -118,7 +118,7 @@ fn fact_sentence(fact: &CausalFact) -> Sentence {
     match fact {
         CausalFact::Happened(event) => event_sentence(event),
         CausalFact::TimedOut { server, since } => {
-            sentence!("why-heard-nothing", server, time = time(since.0))
+            sentence!("why-timed-out", server, time = time(since.0))
         }
         CausalFact::Quorum {
             need: purpose,
@@ -145,10 +145,10 @@ fn fact_sentence(fact: &CausalFact) -> Sentence {
         }
         CausalFact::NotAccepting { leader } => plain(t!("why-not-accepting", leader)),
         CausalFact::NoLeader => sentence!("why-no-leader"),
-        CausalFact::MayNotLead(server) => sentence!("why-never-leads", server),
-        CausalFact::NoElectableServer => sentence!("why-nobody-can-win"),
+        CausalFact::MayNotLead(server) => sentence!("why-may-not-campaign", server),
+        CausalFact::NoElectableServer => sentence!("why-no-electable-server"),
         CausalFact::ElectionPending { server, at } => {
-            sentence!("why-election-comes", server, time = time(at.0))
+            sentence!("why-election-pending", server, time = time(at.0))
         }
         CausalFact::LogBehind { candidate, voter } => sentence!("why-log-behind", voter, candidate),
         other => client_fact_sentence(other),
@@ -174,11 +174,11 @@ fn client_fact_sentence(fact: &CausalFact) -> Sentence {
         } => {
             let times = match attempts {
                 0 | 1 => String::new(),
-                n => t!("why-times", attempt = n),
+                n => t!("why-attempt", attempt = n),
             };
             let (name, since) = (client_name(id.0, true), time(since.0));
             sentence!(
-                "why-client-asked",
+                "why-request-pending",
                 client = name,
                 since,
                 server,
@@ -192,8 +192,8 @@ fn client_fact_sentence(fact: &CausalFact) -> Sentence {
             index,
             applied,
         } => sentence!("why-waits-to-apply", server, index, applied),
-        CausalFact::InFlight => sentence!("why-travelling"),
-        CausalFact::WillRetry { at } => sentence!("why-asks-again", time = time(at.0)),
+        CausalFact::InFlight => sentence!("why-in-flight"),
+        CausalFact::WillRetry { at } => sentence!("why-will-retry", time = time(at.0)),
         CausalFact::ReadObserved {
             applied,
             committed,
@@ -210,9 +210,9 @@ fn client_fact_sentence(fact: &CausalFact) -> Sentence {
             enough,
         } => {
             if *enough >= ids.len() {
-                sentence!("why-takes-all", servers = servers(ids))
+                sentence!("why-needs-all", servers = servers(ids))
             } else {
-                sentence!("why-takes-any", enough, servers = servers(ids))
+                sentence!("why-needs-any", enough, servers = servers(ids))
             }
         }
         _ => plain(String::new()),

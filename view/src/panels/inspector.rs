@@ -149,7 +149,7 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
 fn server(host: &Host, now_us: u64) -> InspectorView {
     let node = host.node();
     let or_none =
-        |id: Option<ServerId>| id.map_or(t!("inspector-nobody").to_owned(), |id| id.to_string());
+        |id: Option<ServerId>| id.map_or(t!("inspector-none").to_owned(), |id| id.to_string());
     // Volatile state is lost in a crash.
     let in_memory = |index: Index| {
         if host.is_up() {
@@ -281,7 +281,7 @@ fn client(world: &World, id: u32) -> InspectorView {
     if let Some(operation) = client.current() {
         fields.push(field(t!("inspector-waits-for"), &operation.invocation));
         fields.push(field(
-            t!("inspector-asked"),
+            t!("inspector-sent-to"),
             &t!("inspector-server", server = operation.target),
         ));
         fields.push(field(t!("inspector-attempts"), &operation.attempts));
@@ -295,7 +295,7 @@ fn client(world: &World, id: u32) -> InspectorView {
     let waiting = client.queued().count();
     if waiting > 0 {
         fields.push(field(
-            t!("inspector-after-that"),
+            t!("inspector-queued"),
             &t!("inspector-more", count = waiting),
         ));
     }
@@ -351,7 +351,7 @@ fn message(world: &World, in_flight: &InFlightMessage, now_us: u64) -> Inspector
     ));
     let progress = elapsed_us * 10 / transit_us.max(1) * 10;
     fields.push(field(
-        t!("inspector-travels"),
+        t!("inspector-latency"),
         &t!(
             "inspector-percent-done",
             duration = i18n::duration(transit_us),
@@ -362,7 +362,7 @@ fn message(world: &World, in_flight: &InFlightMessage, now_us: u64) -> Inspector
         DeliveryOutcome::Arrives if is_receiver_down(world, in_flight) => t!("panel-receiver-down"),
         outcome => describe::delivery_name(outcome),
     };
-    fields.push(field(t!("inspector-fate"), fate));
+    fields.push(field(t!("inspector-outcome"), fate));
     if let Some(original) = in_flight.copy_of {
         fields.push(field(
             t!("inspector-copy-of"),
@@ -536,7 +536,7 @@ mod tests {
         else {
             panic!("no server");
         };
-        assert!(title.contains("leader of term 1"), "{title}");
+        assert!(title.contains("leader in term 1"), "{title}");
         assert_eq!(value(&fields, "currentTerm").as_deref(), Some("1"));
         assert_eq!(value(&fields, "votedFor"), Some(leader.to_string()));
         assert!(value(&fields, "next heartbeat").is_some());
@@ -573,7 +573,7 @@ mod tests {
             "prevLogTerm",
             "leaderCommit",
             "matchIndex",
-            "answer",
+            "response",
         ] {
             assert!(names.contains(name), "{name} was never shown");
         }
@@ -611,7 +611,7 @@ mod tests {
             let mut run = isolated_with(fault);
             let id = run.world().leader().unwrap();
             let text = lease(&run, id, 600_000);
-            let ms: u64 = text.split(' ').nth(1).unwrap().parse().unwrap();
+            let ms: u64 = text.split(' ').next().unwrap().parse().unwrap();
             // The remaining time is rounded down to 10 ms.
             for (after_ms, is_valid) in [(ms - 1, true), (ms + 11, false)] {
                 let now = Time(600_000 + after_ms * 1_000);

@@ -160,8 +160,8 @@ pub fn parse_members(
 /// leader that handles membership changes.
 pub fn summary(view: &MembersView) -> String {
     let leader = match view.leader {
-        Some(leader) => t!("members-leader-is-asked", leader),
-        None => t!("members-nobody-is-asked").to_owned(),
+        Some(leader) => t!("members-leader", leader),
+        None => t!("members-no-leader").to_owned(),
     };
     if view.outgoing.is_empty() {
         let quorums = view.quorums;

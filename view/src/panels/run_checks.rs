@@ -326,7 +326,7 @@ pub fn recovery_text(view: &RecoveryView) -> String {
             )
         }
         RecoveryOutcome::NotGuaranteed => t!("verdict-not-promised", healed),
-        RecoveryOutcome::NoQuorum => t!("verdict-no-core").to_owned(),
+        RecoveryOutcome::NoQuorum => t!("verdict-no-quorum").to_owned(),
         RecoveryOutcome::Unknown => t!("verdict-unknown-recovery", healed),
     }
 }

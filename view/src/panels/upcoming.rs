@@ -242,7 +242,7 @@ fn message_text(world: &World, in_flight: &InFlightMessage) -> String {
         (_, _, DeliveryOutcome::Lost) => t!("panel-lost"),
         (_, _, DeliveryOutcome::Cut) => t!("panel-cut"),
         (_, _, DeliveryOutcome::Corrupt) => t!("panel-corrupt"),
-        (_, _, DeliveryOutcome::Evicted) => t!("panel-crowded"),
+        (_, _, DeliveryOutcome::Evicted) => t!("panel-link-full"),
     };
     let endpoints = endpoint(id.from) + "→" + &endpoint(id.to);
     let contents = contents_text(&in_flight.packet);
@@ -272,7 +272,7 @@ fn contents_text(packet: &Packet) -> String {
                 };
             }
             Body::AppendEntriesAccepted { match_index, .. } => {
-                return t!("panel-has-all", match_index);
+                return t!("panel-acknowledged", match_index);
             }
             Body::AppendEntriesRejected { .. } => t!("panel-refused"),
             Body::RequestVoteReply { granted } | Body::RequestPreVoteReply { granted, .. } => {
@@ -386,15 +386,12 @@ mod tests {
         run.seek(at);
         let first = &upcoming_events(&run, run.world().now().0).rows[0];
         assert!(
-            first.class == "plan" && first.text.contains("Crash of server 2"),
+            first.class == "plan" && first.text.contains("Crash server 2"),
             "{first:?}"
         );
         run.seek(at - 5);
         let rows = upcoming_events(&run, run.world().now().0).rows;
-        assert!(
-            rows.iter()
-                .any(|row| row.text.contains("Crash of server 2"))
-        );
+        assert!(rows.iter().any(|row| row.text.contains("Crash server 2")));
     }
 
     /// Returns the text of every row that is listed during the first second of a scenario.

@@ -65,7 +65,7 @@ pub fn arrow_label(summary: &EventSummary) -> String {
         MessageKind::InstallSnapshotReply => "S✓",
         MessageKind::TimeoutNow => t!("sequence-timeout-now"),
         MessageKind::ReadIndex => t!("sequence-read-index"),
-        MessageKind::ReadIndexReply => return t!("sequence-see", index),
+        MessageKind::ReadIndexReply => return t!("sequence-read-index-reply", index),
         MessageKind::Request if count > 0 => t!("sequence-read"),
         MessageKind::Request => t!("sequence-write"),
         MessageKind::Response => t!("sequence-done"),

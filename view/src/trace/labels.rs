@@ -260,7 +260,7 @@ pub fn replay_summary(replay: &ReplayResult) -> String {
 
 fn mismatch_text(kind: &MismatchKind) -> String {
     match kind {
-        MismatchKind::Truncated => t!("trace-breaks-off").to_owned(),
+        MismatchKind::Truncated => t!("trace-truncated").to_owned(),
         MismatchKind::ReplayEnded => t!("trace-run-is-over").to_owned(),
         MismatchKind::TraceEnded => t!("trace-event-follows").to_owned(),
         MismatchKind::Value {
@@ -294,7 +294,7 @@ pub fn file_error(failure: &TraceFileError) -> String {
             limit = mebibytes(MAX_FILE_BYTES)
         ),
         TraceFileError::TooManyObservations => t!("trace-too-many", limit = MAX_OBSERVATIONS),
-        TraceFileError::NoObservations => t!("trace-nothing-said").to_owned(),
+        TraceFileError::NoObservations => t!("trace-no-observations").to_owned(),
         TraceFileError::Unreadable => t!("trace-unreadable").to_owned(),
         TraceFileError::RunTooLong => t!("trace-run-too-long", limit = mebibytes(MAX_FILE_BYTES)),
     }
@@ -481,6 +481,6 @@ mod tests {
             line: 0,
             kind: TraceErrorKind::Empty,
         });
-        assert!(in_german(|| file_error(&empty)).starts_with("Erwartet"));
+        assert!(in_german(|| file_error(&empty)).starts_with("Der Trace ist leer"));
     }
 }

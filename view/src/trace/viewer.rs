@@ -296,11 +296,11 @@ mod tests {
         let summary = |index| trace_state(&trace, index, None, 4).summary;
         assert_eq!(
             summary(0),
-            "starts, is a follower, is in term 1, its log from 1 on has terms 1 1, calls entry 1 committed"
+            "starts, is a follower, is in term 1, has entries with terms 1 1 from index 1, has commit index 1"
         );
         assert_eq!(
             in_german(|| summary(1)),
-            "ist Leader, ist in Term 2, hat für a gestimmt, sein Log endet bei 3, hat Eintrag 2 aus Term 1"
+            "ist Leader, ist in Term 2, hat für a gestimmt, hat den letzten Log-Index 3, hat Eintrag 2 aus Term 1"
         );
         assert!(trace_state(&trace, 2, None, 4).time.is_some());
     }

@@ -106,7 +106,7 @@ fn u64_argument(value: &JsValue, name: &str) -> Result<u64, JsValue> {
         .as_f64()
         .filter(|n| *n >= 0.0 && n.fract() == 0.0 && *n <= 2_f64.powi(53));
     let number = number.map(|number| number as u64);
-    number.ok_or_else(|| Error::new(&format!("{name} must be a whole number from 0 on")).into())
+    number.ok_or_else(|| Error::new(&format!("{name} must be a non-negative integer")).into())
 }
 
 fn string_argument(value: &JsValue, name: &str) -> Result<String, JsValue> {
@@ -245,7 +245,7 @@ fn methods() -> Vec<(&'static str, Method)> {
             method(|player, speed| {
                 let speed = speed.as_f64().filter(|speed| *speed > 0.0);
                 let speed =
-                    speed.ok_or_else(|| Error::new("the speed must be a number above 0"))?;
+                    speed.ok_or_else(|| Error::new("the speed must be a positive number"))?;
                 player.set_speed(speed);
                 Ok(JsValue::UNDEFINED)
             }),
@@ -300,7 +300,7 @@ fn methods() -> Vec<(&'static str, Method)> {
 /// Panics, so that tests can exercise the crash guard.
 #[allow(clippy::panic, reason = "the guard has to be tested with a real one")]
 fn force_panic() -> Result<JsValue, JsValue> {
-    panic!("a panic on purpose")
+    panic!("deliberate panic for testing")
 }
 
 /// Installs `window.raftworks` and dispatches the `raftworks:ready` event.

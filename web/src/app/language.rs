@@ -70,7 +70,7 @@ fn localize_document(mode: AppMode) {
     platform::set_guard_strings(&[
         t!("page-guard-head"),
         t!("page-guard-what"),
-        t!("page-guard-link-leads"),
+        t!("page-guard-link-hint"),
         t!("page-guard-link"),
         t!("page-guard-continue"),
         t!("page-guard-start-over"),

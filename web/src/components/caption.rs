@@ -76,7 +76,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let is_sandbox =
         ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
     html! {
-        <section class="words" aria-label={t!("player-words")}>
+        <section class="words" aria-label={t!("player-caption")}>
             if !ui.state.is_presenting {
                 { title_bar(ui, header, *key) }
             }

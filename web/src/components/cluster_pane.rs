@@ -76,7 +76,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
             } else if state.partition_side.is_some() {
                 { partition_overlay(ui) }
             } else if !commands.is_empty() && state.shows_context_menu() {
-                <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-verbs")}>
+                <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-actions")}>
                     { for commands.iter().map(|command| item(ui, command)) }
                     <hr />
                     { item(ui, &more_controls_item(state.selection)) }
@@ -153,7 +153,7 @@ fn PropertyChip(ui: &UiContext) -> Html {
     match violated {
         None => html! {
             <button type="button" class="on tr chip" data-does="properties" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}>
-                { icon(Icon::Check) }{ t!("player-hold", count = total) }
+                { icon(Icon::Check) }{ t!("player-checks-pass", count = total) }
             </button>
         },
         Some((name, event)) => {
@@ -207,7 +207,7 @@ pub fn view_switcher(ui: &UiContext) -> Html {
         }
     };
     html! {
-        <div class="on br two" role="group" aria-label={t!("player-drawn-as")}>
+        <div class="on br two" role="group" aria-label={t!("player-view")}>
             { button(MainView::Ring, t!("player-ring")) }
             { button(MainView::Sequence, t!("player-sequence")) }
         </div>

@@ -21,7 +21,7 @@ pub fn header(ui: &UiContext) -> Html {
         }
     });
     let more: Vec<CommandItem> = select_global_commands(&[
-        command_name!("command-lecture"),
+        command_name!("command-presentation"),
         command_name!("command-traces"),
         command_name!("command-save-svg"),
         command_name!("command-save-png"),

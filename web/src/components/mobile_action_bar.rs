@@ -35,7 +35,7 @@ pub fn MobileActionBar(ui: &UiContext) -> Html {
         };
     }
     html! {
-        <div class="thumb" role="group" aria-label={t!("player-verbs")}>
+        <div class="thumb" role="group" aria-label={t!("player-actions")}>
             { for commands.iter().take(3).map(|command| item(ui, command)) }
             { item(ui, &more_controls_item(state.selection)) }
         </div>

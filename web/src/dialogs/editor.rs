@@ -345,7 +345,7 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
         <div class="actions">
             { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
             { button_if(view.errors.is_empty(), t!("editor-format"), "format-text", t!("editor-format-title"), tidy) }
-            { button_if(view.errors.is_empty(), t!("editor-attempt"), "try-text", t!("editor-attempt-title"), try_seeds) }
+            { button_if(view.errors.is_empty(), t!("editor-check"), "try-text", t!("editor-check-title"), try_seeds) }
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
                 <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(state)} /></label>

@@ -67,8 +67,8 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
             { snippet(t!("page-link"), "link", (*link).clone()) }
             <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
             { snippet(t!("page-link-from-start"), "link-from-start", from_start) }
-            { snippet(t!("page-for-your-page"), "embed-code", element) }
-            { snippet(t!("page-without-script"), "frame-code", iframe) }
+            { snippet(t!("page-embed-code"), "embed-code", element) }
+            { snippet(t!("page-iframe-code"), "frame-code", iframe) }
         </div>
     }
 }

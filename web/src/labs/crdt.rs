@@ -136,8 +136,8 @@ fn CrdtLab(ui: &UiContext) -> Html {
             if *has_caption {
                 <CaptionPane ui={ui.clone()} />
             } else {
-                <section class="words" aria-label={t!("player-words")}>
-                    <div class="where">{ question_menu(ui, raftworks_labs::t!("crdt-question")) }{ selector }</div>
+                <section class="words" aria-label={t!("player-caption")}>
+                    <div class="where">{ question_menu(ui, raftworks_labs::t!("crdt-title")) }{ selector }</div>
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(summary) }
                         <p class="more">{ details }</p>
@@ -184,7 +184,7 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
             { table(&view.rows) }
             <div class="do">
                 if view.is_partitioned {
-                    <button type="button" class={button_class(view.awaits_healing)} data-does="mend" onclick={heal}>{ raftworks_labs::t!("crdt-mend") }</button>
+                    <button type="button" class={button_class(view.awaits_healing)} data-does="mend" onclick={heal}>{ raftworks_labs::t!("crdt-heal") }</button>
                 }
                 <button type="button" class={button_class(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
             </div>
@@ -212,7 +212,7 @@ fn table(rows: &[ComparisonRow]) -> Html {
     };
     html! {
         <table class="two-worlds">
-            <thead><tr><td></td><th scope="col">{ raftworks_labs::t!("crdt-with-raft") }</th><th scope="col">{ raftworks_labs::t!("crdt-without") }</th></tr></thead>
+            <thead><tr><td></td><th scope="col">{ raftworks_labs::t!("crdt-with-raft") }</th><th scope="col">{ raftworks_labs::t!("crdt-with-crdts") }</th></tr></thead>
             <tbody>{ for rows.iter().enumerate().map(row) }</tbody>
         </table>
     }

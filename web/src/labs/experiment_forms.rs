@@ -68,7 +68,7 @@ fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
         ui.player
             .notify(|| raftworks_labs::t!("elections-in-use").to_owned());
     });
-    html! { <button type="button" class="pill" data-does="use-these" {onclick}>{ raftworks_labs::t!("experiment-use-these") }</button> }
+    html! { <button type="button" class="pill" data-does="use-these" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> }
 }
 
 /// The id of the text field for overrides.
@@ -114,7 +114,7 @@ impl LabControls for PerformanceLab {
         html! {
             <>
                 <div class="asks">
-                    <label><span>{ raftworks_labs::t!("performance-measured") }</span><select data-part="measured" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
+                    <label><span>{ raftworks_labs::t!("performance-metric") }</span><select data-part="measured" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
                     if goal != PerformanceGoal::MaxLoad {
                         <label>
                             <span>{ raftworks_labs::t!("performance-settings") }</span>
@@ -147,7 +147,7 @@ impl LabControls for PerformanceLab {
                         .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
                 }
             });
-            return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ raftworks_labs::t!("performance-use-them") }</button> };
+            return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ raftworks_labs::t!("performance-apply") }</button> };
         }
         let Some(tuned) = self.tuned.clone() else {
             return Html::default();
@@ -168,7 +168,7 @@ impl LabControls for ElectionLab {
         let timing = ElectionParameters::of(&ui.state).timing;
         let (label, baseline) = match self.baseline {
             None => (raftworks_labs::t!("elections-compare"), Some(self.timing)),
-            Some(_) => (raftworks_labs::t!("elections-compare-no-more"), None),
+            Some(_) => (raftworks_labs::t!("elections-stop-comparing"), None),
         };
         let toggle_baseline =
             ui.change_on_click(ElectionParameters { timing, baseline }.into_change());

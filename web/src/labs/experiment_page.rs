@@ -73,12 +73,12 @@ where
     };
     html! {
         <>
-            <section class="words" aria-label={t!("player-words")}>
+            <section class="words" aria-label={t!("player-caption")}>
                 <div class="where">
                     { question_menu(ui, L::title()) }
                     <span>{ status.text }</span>
                     if !status.is_finished {
-                        <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-go-on") } else { raftworks_labs::t!("experiment-stop") } }</button>
+                        <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-continue") } else { raftworks_labs::t!("experiment-stop") } }</button>
                     }
                 </div>
                 <div class="sentence" data-part="sentence" aria-live="polite" aria-busy={(!status.is_finished).to_string()}>

@@ -48,7 +48,7 @@ fn QuorumLab(props: &QuorumLabProps) -> Html {
     let (ui, lab) = (&props.ui, &props.lab);
     html! {
         <>
-            <section class="words" aria-label={t!("player-words")}>
+            <section class="words" aria-label={t!("player-caption")}>
                 <div class="where">{ question_menu(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
                 <div class="sentence" data-part="sentence" aria-live="polite">
                     { headline(&lab.headline) }
@@ -104,7 +104,7 @@ fn plan_steps(ui: &UiContext, strategies: &[(LabButton, bool)], steps: &[PlanSte
     }
     html! {
         <>
-            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-who-decides")}>{ for strategies.iter().map(choice) }</div>
+            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-membership-plan")}>{ for strategies.iter().map(choice) }</div>
             <ol class="steps">{ for steps.iter().enumerate().map(step) }</ol>
         </>
     }
@@ -131,8 +131,8 @@ fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
     };
     html! {
         <div class="knobs">
-            { slider(raftworks_labs::t!("quorum-votes-elect"), sizes.election, |sizes, election| Quorums { election, ..sizes }) }
-            { slider(raftworks_labs::t!("quorum-copies-commit"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
+            { slider(raftworks_labs::t!("quorum-election-size"), sizes.election, |sizes, election| Quorums { election, ..sizes }) }
+            { slider(raftworks_labs::t!("quorum-commit-size"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
         </div>
     }
 }

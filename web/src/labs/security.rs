@@ -135,8 +135,8 @@ fn ThreatLab(ui: &UiContext) -> Html {
     let is_caught = outcome.is_some_and(|trial| trial.outcome == AttackOutcome::Caught);
     html! {
         <>
-            <section class="words" aria-label={t!("player-words")}>
-                <div class="where">{ question_menu(ui, raftworks_labs::t!("security-question")) }<span>{ security::labels::protection_name(protection) }</span></div>
+            <section class="words" aria-label={t!("player-caption")}>
+                <div class="where">{ question_menu(ui, raftworks_labs::t!("security-title")) }<span>{ security::labels::protection_name(protection) }</span></div>
                 if let Some(details) = &details {
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(&details.headline) }
@@ -229,8 +229,8 @@ fn matrix(
         <div class="attacks"><table>
             <caption>{ raftworks_labs::t!("security-lesson") }</caption>
             <thead><tr><td></td>{ for headings }</tr></thead>
-            { group(Attacker::Network, raftworks_labs::t!("security-stranger")) }
-            { group(Attacker::Insider, raftworks_labs::t!("security-insider")) }
+            { group(Attacker::Network, raftworks_labs::t!("security-network-attacker")) }
+            { group(Attacker::Insider, raftworks_labs::t!("security-byzantine-server")) }
         </table></div>
     }
 }
@@ -264,7 +264,7 @@ fn ProofPanel(props: &ProofPanelProps) -> Html {
     };
     html! {
         <div class="proof" role="status">
-            <p>{ raftworks_labs::t!("security-convicted", server = proof.server) }</p>
+            <p>{ raftworks_labs::t!("security-signed-both", server = proof.server) }</p>
             { for proof.statements.iter().map(|statement| html! { <blockquote>{ statement }</blockquote> }) }
             <button type="button" class="plain" data-does="save-evidence" {onclick}>{ raftworks_labs::t!("security-save-evidence") }</button>
         </div>

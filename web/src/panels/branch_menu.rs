@@ -59,7 +59,7 @@ fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
         Callback::from(move |()| act(&player, id))
     };
     let play = if branch.current {
-        t!("branch-played")
+        t!("branch-current")
     } else {
         t!("branch-play")
     };
@@ -74,7 +74,7 @@ fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
             // The active branch keeps this button, so that switching does not lose the focus.
             { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
             if !branch.current {
-                { button("✕", &format!("remove-branch-{id}"), t!("branch-forget-title"), act(Player::remove_branch)) }
+                { button("✕", &format!("remove-branch-{id}"), t!("branch-delete-title"), act(Player::remove_branch)) }
             }
             if count > 1 {
                 <span class="quiet branch-left">{ origin.unwrap_or_default() }</span>

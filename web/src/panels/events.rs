@@ -326,7 +326,7 @@ fn completion_list(
         }
     };
     html! {
-        <div class="offers" id="search-offers" data-part="search-offers" role="listbox" aria-label={t!("panel-search-offers")}>
+        <div class="offers" id="search-offers" data-part="search-offers" role="listbox" aria-label={t!("panel-search-suggestions")}>
             { for lines.into_iter().enumerate().map(completion) }
         </div>
     }

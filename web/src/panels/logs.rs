@@ -335,7 +335,7 @@ fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> 
                     <span class="journey-stop">{ t!("log-committed") }{ " " }{ seek_button(committed) }</span>
                 }
             } else {
-                <span class="quiet">{ t!("log-journey-hint") }</span>
+                <span class="quiet">{ t!("log-replication-hint") }</span>
             }
         </p>
     }

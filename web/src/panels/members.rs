@@ -54,7 +54,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
         <div class="members" data-part="members">
             <p>{ panels::members::summary(&view) }</p>
             <table>
-                <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-is-to-be") }</th></tr></thead>
+                <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-new-role") }</th></tr></thead>
                 <tbody>
                     { for roles.iter().map(|&(id, role)| {
                         row(id, role, &{
@@ -112,7 +112,7 @@ fn row(id: ServerId, role: MemberRole, set: &Callback<MemberRole>) -> Html {
     html! {
         <tr key={id.0.to_string()}>
             <th scope="row">{ format!("S{id}") }</th>
-            <td><select aria-label={t!("members-server-is-to-be", server = id)} data-member={id.0.to_string()} {onchange}>
+            <td><select aria-label={t!("members-server-new-role", server = id)} data-member={id.0.to_string()} {onchange}>
                 { for MEMBER_ROLES.iter().map(|&other| html! {
                     <option key={panels::members::member_role_name(other)} selected={other == role}>{ panels::members::member_role_name(other) }</option>
                 }) }

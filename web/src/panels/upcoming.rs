@@ -34,8 +34,8 @@ pub(crate) fn UpcomingEvents(props: &SelectablePanelProps) -> Html {
                 { for view.rows.iter().map(|row| upcoming_row(props, row)) }
             </ol>
             <p class="panel-foot quiet">
-                { if view.rows.is_empty() { t!("panel-nothing-comes") } else { t!("panel-next-hint") } }
-                if view.omitted > 0 { { " " }{ t!("panel-more-comes", count = view.omitted) } }
+                { if view.rows.is_empty() { t!("panel-nothing-pending") } else { t!("panel-next-hint") } }
+                if view.omitted > 0 { { " " }{ t!("panel-more-pending", count = view.omitted) } }
             </p>
         </section>
     }

@@ -85,7 +85,7 @@ impl Player {
         let other_engine = link.mismatched_version(&run).map(str::to_owned);
         drop(run);
         if let Some(engine) = other_engine {
-            self.notify(move || t!("page-made-elsewhere", version = engine));
+            self.notify(move || t!("page-version-mismatch", version = engine));
         }
         self.restart_reading_time();
     }

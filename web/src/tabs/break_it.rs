@@ -107,7 +107,7 @@ fn rule_restored_caption(
             </div>
             <div class="do">
                 <button type="button" class="pill" data-does="all-rules" onclick={show_all}>{ t!("break-it-all-rules") }</button>
-                <button type="button" class="plain" data-does="take-again" onclick={disable_again}>{ t!("break-it-take-again") }</button>
+                <button type="button" class="plain" data-does="take-again" onclick={disable_again}>{ t!("break-it-disable") }</button>
                 { back_to_tutorial_button(ui) }
             </div>
         </>
@@ -238,7 +238,7 @@ fn RuleList(props: &RuleListProps) -> Html {
         Some(html! {
             <li key={name}>
                 <span id={["rule-", name].concat()}>{ text.sentence }</span>
-                <button type="button" data-rule={name} aria-describedby={["rule-", name].concat()} {onclick}>{ t!("player-take-away") }</button>
+                <button type="button" data-rule={name} aria-describedby={["rule-", name].concat()} {onclick}>{ t!("player-disable-rule") }</button>
             </li>
         })
     };
@@ -331,7 +331,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         [&scenario.title, &scenario.description].map(|text| localize(run.world(), text))
     });
     let title = if texts[0].is_empty() {
-        t!("break-it-your-own")
+        t!("break-it-found")
     } else {
         &texts[0]
     };
@@ -447,7 +447,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         <>
             { caption }
             <div class="do">
-                <button type="button" class="pill" data-does="put-back" onclick={restore}>{ t!("break-it-put-back") }</button>
+                <button type="button" class="pill" data-does="put-back" onclick={restore}>{ t!("break-it-enable") }</button>
                 if can_search {
                     <button type="button" class="plain" data-does="another-way" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
                 }

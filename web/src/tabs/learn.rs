@@ -140,7 +140,7 @@ pub fn Learn(props: &LearnProps) -> Html {
             <CaptionPane ui={ui.clone()} after={outcome}>
                 <Prompt player={player.clone()} has_cluster_view=true />
                 if state.is_taken_over {
-                    <p class="more dare">{ t!("player-you-took-over") }</p>
+                    <p class="more dare">{ t!("player-chapter-paused") }</p>
                     <div class="do">
                         <button type="button" class="pill" data-does="undo" onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Undo))}>{ t!("player-back-to-the-chapter") }</button>
                     </div>
@@ -163,9 +163,9 @@ fn chapter_end_buttons(ui: &UiContext, next: Option<&'static str>, rule: Option<
                 <button type="button" class="pill" data-does="explore" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}>{ t!("player-explore") }</button>
             }
             if let Some(rule) = rule {
-                <button type="button" class="plain" data-does="take-away" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-take-the-rule-away") }</button>
+                <button type="button" class="plain" data-does="take-away" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
             }
-            <button type="button" class="plain" data-does="once-more" onclick={ui.run_on_click(UiCommand::Restart { new_seed: false })}>{ t!("player-once-more") }</button>
+            <button type="button" class="plain" data-does="once-more" onclick={ui.run_on_click(UiCommand::Restart { new_seed: false })}>{ t!("player-replay") }</button>
             if let Some(rule) = rule {
                 <p class="quiet">{ t!("player-the-rule", rule = describe::rule_text(rule).sentence) }</p>
             }

@@ -170,7 +170,7 @@ fn replay_result(props: &TraceDialogProps, summary: &ReplaySummary) -> Html {
             }
             { invariant_list(&summary.results, &seek) }
             if let Some(trace) = &summary.trace {
-                <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><TraceViewer trace={trace.clone()} shows_invariants=false /></details>
+                <details class="folded" data-part="trace-says"><summary>{ t!("trace-contents") }</summary><TraceViewer trace={trace.clone()} shows_invariants=false /></details>
             }
         </div>
     }
@@ -180,7 +180,7 @@ fn replay_result(props: &TraceDialogProps, summary: &ReplaySummary) -> Html {
 pub(super) fn invariant_list(results: &[InvariantResult], seek: &Callback<u64>) -> Html {
     html! {
         <section class="claims" data-part="claims">
-            <h3>{ t!("trace-claims") }</h3>
+            <h3>{ t!("trace-properties") }</h3>
             <ul>{ for results.iter().map(|result| invariant_row(result, seek)) }</ul>
         </section>
     }

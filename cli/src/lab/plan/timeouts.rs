@@ -103,7 +103,9 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     }
     let is_possible = cluster.has_valid_timers() && (!for_etcd || etcd_timers(&cluster).is_some());
     if arguments.file.is_some() && !is_possible {
-        warning("the file's election timeout is not compared: the options rule it out");
+        warning(
+            "the file's election timeout is not compared, because it conflicts with the options",
+        );
     }
     let search = TimeoutSearch {
         has_current: is_possible && (given.is_some() || arguments.file.is_some()),

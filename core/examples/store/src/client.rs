@@ -153,6 +153,6 @@ fn into_value(response: StoreResponse) -> io::Result<Option<String>> {
 fn unexpected(response: &StoreResponse) -> io::Error {
     match response {
         StoreResponse::Refused(reason) => io::Error::other(reason.clone()),
-        other => io::Error::other(format!("an answer to something else: {other:?}")),
+        other => io::Error::other(format!("unexpected response: {other:?}")),
     }
 }

@@ -95,7 +95,7 @@ impl StateMachine {
             } => {
                 let Some(session) = self.clients.get_mut(client) else {
                     return StoreResponse::Refused(
-                        "this client was forgotten; begin a new one".to_owned(),
+                        "the client session has expired; start a new session".to_owned(),
                     );
                 };
                 session.at = at;

@@ -42,7 +42,7 @@ fn spawn_server() -> io::Result<()> {
             match members.address(id).cloned() {
                 Some(address) => serve(id, &address, members.into()),
                 None => Err(io::Error::other(
-                    "the ID is a place in the list of addresses",
+                    "the ID must be a position in the list of addresses, starting at 1",
                 )),
             }
         }
@@ -79,7 +79,7 @@ fn initial_members(addresses: &[&str]) -> io::Result<Members> {
 fn force_single_member(id: ServerId, initial_members: Members) -> io::Result<()> {
     let folder = folder(id);
     let no_data_error =
-        || io::Error::other(format!("{} holds nothing of a server", folder.display()));
+        || io::Error::other(format!("{} contains no server data", folder.display()));
     if !folder.is_dir() {
         return Err(no_data_error());
     }

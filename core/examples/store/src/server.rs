@@ -83,7 +83,7 @@ impl Store {
             self.process_outputs()?;
             self.maybe_take_snapshot()?;
             if self.raft.is_leader() && !was_leader {
-                println!("server {id} leads in term {}", self.raft.term());
+                println!("server {id} is the leader of term {}", self.raft.term());
             }
             was_leader = self.raft.is_leader();
             // A non-voter has no deadline, so it blocks until input arrives.
@@ -252,7 +252,10 @@ impl Store {
         match self.raft.snapshot_taken(last, state.len() as u64) {
             // Keep the previous snapshot until the journal durably records the new one.
             Ok(_) => self.process_outputs()?,
-            Err(refusal) => println!("server {}: no snapshot, {refusal}", self.raft.id()),
+            Err(refusal) => println!(
+                "server {}: cannot take a snapshot: {refusal}",
+                self.raft.id()
+            ),
         }
         self.disk.collect_garbage(self.raft.snapshots_in_use())
     }

@@ -123,7 +123,7 @@ impl Area {
             -radius - size - 10.0 * scale,
             radius + size + 10.0 + 14.0 * scale,
         ];
-        let placeholder = t!("crdt-nobody");
+        let placeholder = t!("crdt-no-value");
         let response = system.responses.iter().zip(offsets);
         for (response, down) in response.filter(|(response, _)| response.text != placeholder) {
             let at = center.offset(0.0, down);

@@ -187,7 +187,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         rows,
         results: verdicts::rows(comparison),
         conflicts: conflicts(comparison),
-        systems: [(0, t!("crdt-with-raft")), (1, t!("crdt-without"))].map(|(system, name)| {
+        systems: [(0, t!("crdt-with-raft")), (1, t!("crdt-with-crdts"))].map(|(system, name)| {
             SystemView {
                 name,
                 sides: sides_of(comparison)
@@ -239,7 +239,7 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
             return (
                 app.before,
                 t!(
-                    "crdt-soon",
+                    "crdt-before-partition",
                     count = sides[0].len(),
                     other_count = sides[1].len()
                 ),
@@ -248,23 +248,23 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
         DemoStage::Before => (t!("crdt-same-requests"), t!("crdt-the-difference")),
         DemoStage::Diverged if matches_lesson => (app.during, t!("crdt-the-difference")),
         DemoStage::Partitioned | DemoStage::Diverged => {
-            (t!("crdt-is-cut"), t!("crdt-the-difference"))
+            (t!("crdt-partitioned"), t!("crdt-the-difference"))
         }
-        DemoStage::Healed => (t!("crdt-is-mended"), t!("crdt-the-difference")),
+        DemoStage::Healed => (t!("crdt-healed"), t!("crdt-the-difference")),
         DemoStage::After if !crdt.converged && crdt.conflicts.is_empty() => {
-            (t!("crdt-not-equal"), t!("crdt-the-difference"))
+            (t!("crdt-not-converged"), t!("crdt-the-difference"))
         }
         DemoStage::After if matches_lesson && supports_lesson(comparison) => {
             (app.after, app.lesson)
         }
         DemoStage::After if !crdt.invariant_holds => {
             let first = conflicts(comparison).into_iter().next();
-            return (t!("crdt-rule-broken"), first.unwrap_or_default());
+            return (t!("crdt-invariant-violated"), first.unwrap_or_default());
         }
         DemoStage::After if is_standard_setup && clients_compete && has_healed => {
-            (t!("crdt-in-time"), t!("crdt-nothing-lost"))
+            (t!("crdt-in-time"), t!("crdt-no-violation"))
         }
-        DemoStage::After => (t!("crdt-rule-held"), t!("crdt-nothing-lost")),
+        DemoStage::After => (t!("crdt-invariant-holds"), t!("crdt-no-violation")),
     };
     (headline, explanation.to_owned())
 }
@@ -436,16 +436,16 @@ fn summarize_responses(
     is_partitioned: bool,
 ) -> String {
     match (counts.pending, counts.accepted, counts.rejected) {
-        (0, 0, 0) => t!("crdt-nobody").to_owned(),
+        (0, 0, 0) => t!("crdt-no-value").to_owned(),
         (0, 0, _) => t!("crdt-refused").to_owned(),
         (0, 1, _) if success.is_some() => success.unwrap_or_default().to_owned(),
-        (0, accepted, _) => t!("crdt-answered", count = accepted),
+        (0, accepted, _) => t!("crdt-accepted", count = accepted),
         (1, ..) if is_partitioned => t!("crdt-waits").to_owned(),
         (pending, ..) if is_partitioned => t!("crdt-wait", count = pending),
-        (1, ..) if counts.rejected_later > 0 => t!("crdt-waited-in-vain").to_owned(),
+        (1, ..) if counts.rejected_later > 0 => t!("crdt-waited-refused").to_owned(),
         (1, ..) => t!("crdt-waited").to_owned(),
         (pending, ..) if counts.rejected_later > 0 => t!(
-            "crdt-have-waited-in-vain",
+            "crdt-have-waited-refused",
             count = pending,
             refused = counts.rejected_later
         ),
@@ -505,7 +505,7 @@ fn format_value(value: &DisplayValue) -> String {
             )
         }
         DisplayValue::Owners(clients) => match &clients[..] {
-            [] => t!("crdt-nobody").to_owned(),
+            [] => t!("crdt-no-value").to_owned(),
             [one] => client_label(*one),
             [_, _] => t!("crdt-both").to_owned(),
             _ => t!("crdt-several", count = clients.len()),

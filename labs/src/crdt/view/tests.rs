@@ -24,7 +24,7 @@ fn bank_demo_narrates_each_stage() {
     let comparison = run_builtin(ExampleApp::Bank);
     assert_eq!(cues(&comparison).len(), 4);
     let before = at(&comparison, 1_000);
-    assert!(before.headline.starts_with("There are 100") && !before.is_partitioned);
+    assert!(before.headline.starts_with("The balance is 100") && !before.is_partitioned);
     assert_eq!(
         cells(&before.rows[2]),
         ["100\u{a0}€"; 2],
@@ -33,11 +33,11 @@ fn bank_demo_narrates_each_stage() {
     let partitioned = at(&comparison, 2_300);
     assert_eq!(
         (partitioned.headline, partitioned.is_partitioned),
-        ("The network is cut.", true)
+        ("The network is partitioned.", true)
     );
     let diverged = at(&comparison, 4_500);
     assert!(diverged.headline.contains("twice"), "{}", diverged.headline);
-    assert_eq!(cells(&diverged.rows[0]), ["waits", "gets 80\u{a0}€"]);
+    assert_eq!(cells(&diverged.rows[0]), ["waiting", "gets 80\u{a0}€"]);
     assert_eq!(cells(&diverged.rows[1]), ["gets 80\u{a0}€"; 2]);
     let violations = |system: &SystemView| {
         system
@@ -53,7 +53,7 @@ fn bank_demo_narrates_each_stage() {
         "one side overdraws the account"
     );
     let after = at(&comparison, 5_900);
-    assert_eq!(after.rows[0].cells[0].text, "waited, then refused");
+    assert_eq!(after.rows[0].cells[0].text, "delayed, then refused");
     assert_eq!(cells(&after.rows[2]), ["20\u{a0}€", "\u{2212}60\u{a0}€"]);
     assert!(
         after.is_over
@@ -133,12 +133,12 @@ fn custom_scenarios_get_generic_captions() {
     let three = format!("{clients}until 5s\nat 1s partition 1 2 | 3 4 | 5\n");
     assert_eq!(
         at(&of(&three).unwrap(), 9_000).headline,
-        t!("crdt-rule-broken")
+        t!("crdt-invariant-violated")
     );
     let end = at(&of(&(three + "at 4s heal")).unwrap(), 9_000);
     assert_eq!(
         (end.headline, end.conflicts.len()),
-        (t!("crdt-rule-broken"), 2)
+        (t!("crdt-invariant-violated"), 2)
     );
     assert!(
         end.explanation.ends_with("overdrew the account."),

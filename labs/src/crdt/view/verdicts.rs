@@ -49,7 +49,7 @@ fn yes_or_no(value: Option<bool>) -> String {
 }
 
 fn format_optional_duration(us: Option<u64>) -> String {
-    us.map_or_else(|| t!("crdt-nobody").to_owned(), i18n::duration)
+    us.map_or_else(|| t!("crdt-no-value").to_owned(), i18n::duration)
 }
 
 /// Describes the conflicting and undone requests of the CRDT run, each with its time, server and

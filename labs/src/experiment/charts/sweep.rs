@@ -49,13 +49,13 @@ pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: Cha
             "curve",
             "name",
             plot.line(|it| it.p99.unwrap_or(f64::NAN)),
-            t!("experiment-of-100"),
+            t!("experiment-p99"),
         ),
         (
             "curve is-yours",
             "name is-yours",
             plot.line(|it| it.value),
-            t!("experiment-of-2"),
+            t!("experiment-p50"),
         ),
     ];
     let needs_labels = points.iter().any(|point| point.p99.is_some());

@@ -146,14 +146,14 @@ impl MeasuringLab for ElectionLab {
     }
 
     fn title() -> &'static str {
-        t!("elections-question")
+        t!("elections-title")
     }
 
     fn summary(&self, report: Option<&ElectionReport>) -> LabSummary {
         let details = report.and_then(|it| it.failure().or_else(|| it.comparison()));
         LabSummary {
             headline: report.map(ElectionReport::headline).unwrap_or_default(),
-            details: details.unwrap_or_else(|| t!("elections-chance").to_owned()),
+            details: details.unwrap_or_else(|| t!("elections-explanation").to_owned()),
         }
     }
 
@@ -183,7 +183,7 @@ impl ElectionCurve {
     /// Returns the curve with the name `label`, unless it is that of the user's own cluster.
     fn named(&self, label: &str) -> CdfCurve<'_> {
         let label = if self.is_running {
-            t!("elections-yours-now")
+            t!("elections-current")
         } else {
             label
         };
@@ -198,7 +198,7 @@ impl ElectionReport {
             return String::new();
         }
         match format_failover(self.current.times_ms.quantile(0.5)) {
-            Some(median) => t!("elections-half", median),
+            Some(median) => t!("elections-median", median),
             None => t!("elections-mostly-incomplete").to_owned(),
         }
     }
@@ -236,11 +236,14 @@ impl ElectionReport {
         Some(match ratio.value {
             _ if !ratio.is_significant() || percent == "0" => t!("elections-same").to_owned(),
             _ if !ratio.has_percentage() => t!("elections-incomplete-before").to_owned(),
-            ..1.0 if risks_spurious_elections => {
-                [&t!("elections-less", percent), " ", t!("elections-hasty")].concat()
-            }
-            ..1.0 => t!("elections-less", percent),
-            _ => t!("elections-more-time", percent),
+            ..1.0 if risks_spurious_elections => [
+                &t!("elections-shorter", percent),
+                " ",
+                t!("elections-spurious-risk"),
+            ]
+            .concat(),
+            ..1.0 => t!("elections-shorter", percent),
+            _ => t!("elections-longer", percent),
         })
     }
 
@@ -256,7 +259,7 @@ impl ElectionReport {
 
 impl ExperimentReport for ElectionReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let title = t!("experiment-measures-without-leader.description");
+        let title = t!("experiment-measures-failover.description");
         Some(cdf_chart(title, "", &self.curves(), &time_scale(), size))
     }
 
@@ -264,7 +267,7 @@ impl ExperimentReport for ElectionReport {
     fn to_csv(&self) -> String {
         let curves = self.curves();
         let names = curves.iter().map(|curve| curve.name.as_str());
-        let mut csv = CsvWriter::with_header(std::iter::once("%").chain(names));
+        let mut csv = CsvWriter::with_header(std::iter::once("percentile").chain(names));
         for percent in 1..=100_u32 {
             let fraction = f64::from(percent) / 100.0;
             csv.labeled_row(
@@ -339,7 +342,7 @@ mod tests {
             (status.text.as_str(), status.is_finished),
             ("1000 runs", true)
         );
-        assert!(report.headline().starts_with("Half of the time"));
+        assert!(report.headline().starts_with("The median failover time"));
         assert_eq!(lab.actions(), []);
 
         let other = TimeoutLab::new(&TimeoutParameters::default(), &run_of(CLUSTER, 0));
@@ -357,12 +360,14 @@ mod tests {
         assert_eq!(lab.actions().len(), 2);
         let report = report_of::<ElectionLab>(lab).unwrap();
         let comparison = report.comparison().unwrap();
-        assert!(comparison.contains(" % shorter") && comparison.ends_with(t!("elections-hasty")));
+        assert!(
+            comparison.contains("% shorter") && comparison.ends_with(t!("elections-spurious-risk"))
+        );
         let drawing = report.chart(SIZE).unwrap().drawing;
         assert_eq!(drawing.matches("class=\"curve").count(), 2);
         assert!(!drawing.contains("NaN") && !drawing.contains("inf"));
         let csv = report.to_csv();
-        assert!(csv.starts_with("%,selected: 50ms..200ms,yours: 150ms..300ms\n1,"));
+        assert!(csv.starts_with("percentile,selected: 50ms..200ms,current: 150ms..300ms\n1,"));
         assert_eq!(csv.lines().count(), 101);
     }
 

@@ -113,8 +113,8 @@ impl TimingSlider {
     /// Returns the slider's label in the current language.
     pub fn label(self) -> &'static str {
         match self {
-            TimingSlider::MinTimeout => t!("elections-shortest"),
-            TimingSlider::TimeoutSpread => t!("elections-random-part"),
+            TimingSlider::MinTimeout => t!("elections-min-timeout"),
+            TimingSlider::TimeoutSpread => t!("elections-max-timeout"),
             TimingSlider::RoundTrip => t!("elections-round-trip"),
             TimingSlider::Disk => t!("elections-disk"),
         }

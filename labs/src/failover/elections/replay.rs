@@ -63,9 +63,10 @@ impl ElectionReport {
         let mut scenario = self.current.cluster.scenario();
         let crash = crash_leader(&Arc::new(scenario.clone()), seed);
         let failover_us = crash.and_then(|crash| crash.failover_us);
-        let title = failover_us.map(|us| t!("elections-without", time = i18n::duration(us)));
+        let title = failover_us.map(|us| t!("elections-replay-title", time = i18n::duration(us)));
         scenario.seed = seed;
-        scenario.title = title.unwrap_or_else(|| t!("elections-without-end").to_owned());
+        scenario.title =
+            title.unwrap_or_else(|| t!("elections-replay-title-incomplete").to_owned());
         let steps =
             crash.map(|it| ScenarioStep::at(it.time, Action::Crash(Selector::Server(it.leader))));
         scenario.steps.extend(steps);

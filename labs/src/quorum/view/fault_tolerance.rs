@@ -66,7 +66,7 @@ pub(super) fn view(
         overlay: WhatIfOverlay {
             labels: down
                 .iter()
-                .map(|&id| (id, t!("quorum-off").to_owned()))
+                .map(|&id| (id, t!("quorum-down").to_owned()))
                 .collect(),
             toggled_links: what_if.links.clone(),
             ..WhatIfOverlay::default()
@@ -75,10 +75,10 @@ pub(super) fn view(
     };
     let reset = UiCommand::Ui(QuorumQuestion::default().into_change());
     if !actions.is_empty() || what_if.exclude_down {
-        view.primary = Some(LabButton::new("turn-back", t!("quorum-put-back"), reset));
+        view.primary = Some(LabButton::new("turn-back", t!("quorum-reset"), reset));
     }
     if !actions.is_empty() && !what_if.exclude_down {
-        let apply = LabButton::new("do-it", t!("quorum-do-it"), UiCommand::Act(actions));
+        let apply = LabButton::new("do-it", t!("quorum-apply"), UiCommand::Act(actions));
         view.secondary.push(apply);
     }
     let all = configuration.all().into_iter();
@@ -100,7 +100,7 @@ pub(super) fn view(
             let (down, all) = (down_voters.len(), down_voters.len() + running_voters.len());
             view.headline =
                 labels::fault_tolerance(all, down, tolerance.remaining, &tolerance.critical);
-            let needed = |&id| (id, t!("quorum-needed").to_owned());
+            let needed = |&id| (id, t!("quorum-critical").to_owned());
             view.overlay
                 .labels
                 .extend(tolerance.critical.iter().map(needed));
@@ -118,7 +118,7 @@ pub(super) fn view(
             view.explanation = t!("quorum-leader-blocks-election", leader);
         }
         Err(Outage::NoCandidate) => {
-            t!("quorum-nobody").clone_into(&mut view.headline);
+            t!("quorum-unavailable").clone_into(&mut view.headline);
             t!("quorum-no-candidate").clone_into(&mut view.explanation);
             explain_obstacles(&mut view, &obstacles);
             return view;
@@ -135,7 +135,7 @@ fn no_quorum(
     running_voters: &[ServerId],
     down_voters: &[ServerId],
 ) -> QuorumLabView {
-    t!("quorum-nobody").clone_into(&mut view.headline);
+    t!("quorum-unavailable").clone_into(&mut view.headline);
     t!("quorum-no-quorum").clone_into(&mut view.explanation);
     match disjoint_excluding_unreachable(running_voters, down_voters) {
         Some(disjoint) if what_if.exclude_down => {
@@ -143,7 +143,7 @@ fn no_quorum(
             view.overlay.labels.clear();
             let mut view = show_disjoint_quorums(view, &disjoint);
             view.explanation.push(' ');
-            view.explanation.push_str(t!("quorum-only-cut-off"));
+            view.explanation.push_str(t!("quorum-only-partitioned"));
             view
         }
         Some(_) => {

@@ -37,7 +37,7 @@ pub(super) fn view(
         (
             ChangeStrategy::JointConsensus,
             "at-once",
-            t!("quorum-at-once"),
+            t!("quorum-joint-consensus"),
         ),
     ];
     let strategies = strategies.into_iter().map(|(other, name, label)| {
@@ -50,7 +50,7 @@ pub(super) fn view(
         (LabButton::new(name, label, command), other == strategy)
     });
     let mut view = QuorumLabView {
-        question: t!("quorum-who-decides"),
+        question: t!("quorum-membership-plan"),
         overlay: membership_overlay(world, configuration.voters(), target),
         ..QuorumLabView::default()
     };
@@ -66,8 +66,8 @@ pub(super) fn view(
     match &steps {
         Ok(steps) if steps.is_empty() => {
             view.headline = match target.len() {
-                1 => t!("quorum-one-decides").to_owned(),
-                voters => capitalize(&t!("quorum-decide", voters = number_word(voters))),
+                1 => t!("quorum-one-voter").to_owned(),
+                voters => t!("quorum-voters", voters = number_word(voters)),
             };
             t!("quorum-tap-members").clone_into(&mut view.explanation);
         }
@@ -81,7 +81,10 @@ pub(super) fn view(
                 |step: &MembershipStep| step.fault_tolerance.min(step.fault_tolerance_before);
             view.explanation = match steps.iter().map(lowest).min() {
                 Some(failures @ 1..) => {
-                    t!("quorum-on-the-way", may_fail = tolerance_phrase(failures))
+                    t!(
+                        "quorum-during-change",
+                        may_fail = tolerance_phrase(failures)
+                    )
                 }
                 _ => t!("quorum-plan-has-no-margin").to_owned(),
             };
@@ -97,7 +100,7 @@ pub(super) fn view(
             }
         }
         Err(reason) => {
-            t!("quorum-no-way").clone_into(&mut view.headline);
+            t!("quorum-plan-impossible").clone_into(&mut view.headline);
             view.explanation = match reason {
                 PlanError::InvalidConfiguration(error) => {
                     let refusal = AdminRefusal::Members(error.clone());
@@ -122,8 +125,8 @@ pub(super) fn view(
 /// Returns an overlay that highlights the target voters and labels the servers that join or leave.
 fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) -> WhatIfOverlay {
     let labels = |id: &ServerId| match (current.contains(id), target.contains(id)) {
-        (false, true) => Some((*id, t!("quorum-comes").to_owned())),
-        (true, false) => Some((*id, t!("quorum-goes").to_owned())),
+        (false, true) => Some((*id, t!("quorum-joining").to_owned())),
+        (true, false) => Some((*id, t!("quorum-leaving").to_owned())),
         _ => None,
     };
     let ids: Vec<ServerId> = world.hosts().iter().map(Host::id).collect();
@@ -139,16 +142,16 @@ fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) 
 fn step_view(step: &MembershipStep) -> PlanStepView {
     let warning = step.warning.map(|warning| match warning {
         StepWarning::Fewer => t!("quorum-fewer"),
-        StepWarning::Even => t!("quorum-even-buys-nothing"),
+        StepWarning::Even => t!("quorum-even-no-gain"),
     });
     PlanStepView {
         description: step_label(step),
         fault_tolerance: tolerance_phrase(step.fault_tolerance),
-        warning: warning.or(step.is_joint.then_some(t!("quorum-while-both"))),
+        warning: warning.or(step.is_joint.then_some(t!("quorum-during-joint"))),
     }
 }
 
-/// Returns a mid-sentence phrase such as "any one may fail".
+/// Returns a mid-sentence phrase such as "tolerates one failure".
 pub(super) fn tolerance_phrase(failures: usize) -> String {
     match failures {
         0 => t!("quorum-none-fails").to_owned(),
@@ -164,16 +167,16 @@ fn step_label(step: &MembershipStep) -> String {
         other => other.to_string(),
     };
     match &step.change {
-        None => t!("quorum-by-itself").to_owned(),
+        None => t!("quorum-automatic-step").to_owned(),
         Some(MemberChange::AddLearner(selector)) => {
-            t!("quorum-teach", servers = server_name(selector))
+            t!("quorum-add-learners", servers = server_name(selector))
         }
         Some(MemberChange::AddVoter(selector)) => t!("quorum-add", server = server_name(selector)),
         Some(MemberChange::Remove(selector)) => t!("quorum-remove", server = server_name(selector)),
         Some(MemberChange::Replace { members, .. }) if !step.is_joint => {
-            t!("quorum-teach", servers = servers(&members.learners))
+            t!("quorum-add-learners", servers = servers(&members.learners))
         }
         Some(MemberChange::Leave) => raftworks_view::t!("status-end-joint").to_owned(),
-        Some(_) => t!("quorum-all-change").to_owned(),
+        Some(_) => t!("quorum-enter-joint").to_owned(),
     }
 }

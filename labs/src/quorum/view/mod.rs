@@ -113,7 +113,7 @@ pub fn quorum_lab_view(
     else {
         return QuorumLabView {
             question: t!("quorum-title"),
-            headline: t!("quorum-nobody").to_owned(),
+            headline: t!("quorum-unavailable").to_owned(),
             ..QuorumLabView::default()
         };
     };
@@ -175,7 +175,7 @@ fn show_disjoint_quorums(mut view: QuorumLabView, disjoint: &DisjointPair) -> Qu
         ),
         SafetyRisk::LostWrite => (
             t!("quorum-lost-write"),
-            t!("quorum-unknown-to", first, second),
+            t!("quorum-lost-write-explanation", first, second),
         ),
     };
     headline.clone_into(&mut view.headline);

@@ -18,7 +18,7 @@ const MIN_IMPROVEMENT: f64 = 0.1;
 pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabView {
     let estimates = rank_leaders(world, configuration);
     let view = QuorumLabView {
-        question: t!("quorum-who-leads"),
+        question: t!("quorum-leader-placement"),
         details: LabDetails::Nothing,
         overlay: WhatIfOverlay {
             labels: estimates
@@ -47,11 +47,11 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabVie
             t!("quorum-commits-after", duration = duration(fastest_us)),
         ),
         _ if !is_worth_transfer(slowest_us) => (
-            t!("quorum-any-may-lead").to_owned(),
+            t!("quorum-leaders-equal").to_owned(),
             t!("quorum-commits-after", duration = duration(fastest_us)),
         ),
         Some(&(id, latency_us)) if !is_worth_transfer(latency_us) => (
-            capitalize(&t!("quorum-leads-well", server = name(id))),
+            capitalize(&t!("quorum-good-leader", server = name(id))),
             t!(
                 "quorum-others-take",
                 duration = duration(latency_us),
@@ -89,7 +89,7 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabVie
         });
     QuorumLabView {
         headline,
-        explanation: [&explanation, " ", t!("quorum-how-soon")].concat(),
+        explanation: [&explanation, " ", t!("quorum-commit-explanation")].concat(),
         primary: transfer,
         ..view
     }

@@ -100,8 +100,8 @@ pub fn lab_commands(world: &World) -> Vec<CommandItem> {
     )];
     items.push(named(
         &CommandName {
-            name: t!("quorum-who-leads"),
-            keywords: t!("quorum-who-leads.also"),
+            name: t!("quorum-leader-placement"),
+            keywords: t!("quorum-leader-placement.also"),
         },
         QuorumQuestion::Leader,
     ));
@@ -111,15 +111,15 @@ pub fn lab_commands(world: &World) -> Vec<CommandItem> {
         let strategy = ChangeStrategy::default();
         items.push(named(
             &CommandName {
-                name: t!("quorum-who-decides"),
-                keywords: t!("quorum-who-decides.also"),
+                name: t!("quorum-membership-plan"),
+                keywords: t!("quorum-membership-plan.also"),
             },
             QuorumQuestion::Members { target, strategy },
         ));
         items.push(named(
             &CommandName {
-                name: t!("quorum-is-less-enough"),
-                keywords: t!("quorum-is-less-enough.also"),
+                name: t!("quorum-sizes"),
+                keywords: t!("quorum-sizes.also"),
             },
             QuorumQuestion::Sizes(sizes),
         ));

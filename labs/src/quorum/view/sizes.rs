@@ -22,7 +22,7 @@ pub(super) fn view(world: &World, configuration: &Configuration, sizes: Quorums)
         commit: sizes.commit.clamp(1, voters.len().max(1)),
     };
     let mut view = QuorumLabView {
-        question: t!("quorum-is-less-enough"),
+        question: t!("quorum-sizes"),
         details: LabDetails::Sizes(sizes),
         ..QuorumLabView::default()
     };
@@ -35,7 +35,7 @@ pub(super) fn view(world: &World, configuration: &Configuration, sizes: Quorums)
     let Ok(next) = current.clone().with_quorums(sizes) else {
         return view;
     };
-    t!("quorum-all-meet").clone_into(&mut view.explanation);
+    t!("quorum-all-overlap").clone_into(&mut view.explanation);
     view.headline = match QuorumSystem::of(&next.clone().into()) {
         Ok(quorums) => {
             let quorums = quorums.without_candidates(ClusterState::of(world).cannot_lead());
@@ -69,10 +69,6 @@ pub(super) fn view(world: &World, configuration: &Configuration, sizes: Quorums)
         refusal_reason(world, &action)
     };
     let apply = UiCommand::Act(vec![action]);
-    view.primary = Some(LabButton::new(
-        "use-these",
-        t!("experiment-use-these"),
-        apply,
-    ));
+    view.primary = Some(LabButton::new("use-these", t!("experiment-apply"), apply));
     view
 }

@@ -31,19 +31,22 @@ fn actions(button: &LabButton) -> &[Action] {
 #[test]
 fn headline_reports_remaining_fault_tolerance() {
     let headline = |toggled: &[u64]| view_with_toggled("servers 5\n", toggled).headline;
-    assert_eq!(headline(&[]), "Any two of five may fail.");
+    assert_eq!(
+        headline(&[]),
+        "This cluster of five tolerates two failures."
+    );
     assert_eq!(
         headline(&[1]),
-        "One is off. One more may fail, whichever it is."
+        "One server is down. The cluster tolerates one more failure."
     );
     assert_eq!(
         headline(&[3, 5]),
-        "Two are off. Now each of the others is needed."
+        "Two servers are down. One more failure would stop the cluster."
     );
-    assert_eq!(headline(&[1, 2, 3]), "Nobody can lead any more.");
+    assert_eq!(headline(&[1, 2, 3]), "The cluster is unavailable.");
     assert_eq!(
         view_with_toggled("servers 2\n", &[]).headline,
-        "None may fail: each of them is needed."
+        "This cluster cannot tolerate any failures."
     );
 }
 
@@ -54,7 +57,10 @@ fn toggling_a_crashed_server_offers_a_restart() {
     assert_eq!(now.overlay.down, ids([3]));
     assert_eq!(now.overlay.quorums, [ids([1, 2])]);
     let restarted = view_with_toggled(text, &[3]);
-    assert_eq!(restarted.headline, "Any one of three may fail.");
+    assert_eq!(
+        restarted.headline,
+        "This cluster of three tolerates one failure."
+    );
     let restart = Action::Restart(Selector::Server(ServerId(3)));
     assert_eq!(actions(&restarted.secondary[0]), [restart]);
 }
@@ -81,7 +87,7 @@ fn clicking_a_link_cycles_through_hypothetical_cuts() {
     let both_ways = after_clicks(1, [(leader, a), (leader, b)]);
     assert_eq!(
         both_ways.headline,
-        format!("Now servers {a} and {b} are needed.")
+        format!("The cluster depends on servers {a} and {b}.")
     );
     for (times, links) in [(1, 4), (2, 2), (3, 2)] {
         let view = after_clicks(times, [(leader, a), (leader, b)]);
@@ -128,12 +134,12 @@ fn unsafe_sizes_show_disjoint_quorums() {
         two.explanation
     );
     let lost = view(3, 2);
-    assert_eq!(lost.headline, "A leader may lack a write.");
+    assert_eq!(lost.headline, "A committed write can be lost.");
     assert_eq!(lost.overlay.quorums, [ids([1, 2, 3]), ids([4, 5])]);
     // An old election quorum of three need not overlap a new commit quorum of two, so the change
     // needs joint consensus.
     let safe = view(4, 2);
-    assert_eq!(safe.headline, "Any one of five may fail.");
+    assert_eq!(safe.headline, "This cluster of five tolerates one failure.");
     assert_eq!(
         actions(safe.primary.as_ref().unwrap())[0].to_string(),
         "reconfigure 1 2 3 4 5 quorums 4 2"
@@ -153,7 +159,7 @@ fn primary_button_executes_the_plan_step_by_step() {
     for _ in 0..100 {
         let view = quorum_lab_view(run.world(), &question, &cache);
         let Some(next) = &view.primary else {
-            assert_eq!(view.headline, "Five servers decide.");
+            assert_eq!(view.headline, "The cluster has five voters.");
             break;
         };
         if view.disabled_reason.is_none() {
@@ -164,7 +170,7 @@ fn primary_button_executes_the_plan_step_by_step() {
         run.seek_time(raftworks_sim::Time(run.world().now().0 + 50_000));
     }
     let steps = [
-        "Send servers 4 and 5 the log",
+        "Replicate the log to servers 4 and 5",
         "Add server 4",
         "Add server 5",
     ];
@@ -181,16 +187,19 @@ fn plan_steps_report_fault_tolerance() {
     };
     let three = view(3);
     assert_eq!(three.headline, "Two steps to go.");
-    assert_eq!(three.explanation, "At any time, any one may fail.");
+    assert_eq!(
+        three.explanation,
+        "Throughout the change, the cluster tolerates one failure."
+    );
     let LabDetails::Steps { steps, .. } = three.details else {
         panic!("no steps");
     };
     assert_eq!(steps[0].warning, Some("fewer than before"));
     assert_eq!(
         (&*steps[1].fault_tolerance, steps[1].warning),
-        ("any one may fail", None)
+        ("tolerates one failure", None)
     );
-    assert_eq!(view(0).headline, "Not like this.");
+    assert_eq!(view(0).headline, "This change is not possible.");
 }
 
 #[test]
@@ -206,14 +215,11 @@ fn even_cluster_sizes_have_more_downtime() {
 fn advice_offers_a_membership_change() {
     let advice_for = |text: &str| voter_advice(run_of(text, 2_000_000).world(), 0.01);
     let (message, button) = advice_for("servers 4\n").unwrap();
-    assert!(
-        message.ends_with("works 99.9702 % of the time instead of 99.9408 %."),
-        "{message}"
-    );
+    assert!(message.ends_with("from 99.9408% to 99.9702%."), "{message}");
     assert!(actions(&button)[0].to_string().starts_with("remove "));
     let (message, button) = advice_for("servers 5\nmembers 1 2 3\n").unwrap();
     assert!(
-        message.starts_with("With servers 4 and 5, any two may fail"),
+        message.starts_with("With servers 4 and 5, the cluster tolerates two failures"),
         "{message}"
     );
     assert!(matches!(
@@ -238,7 +244,7 @@ fn recommended_leader_depends_on_link_latency() {
     assert_eq!(view.headline, "Server 1 is the only suitable leader.");
     assert_eq!(view.primary, None);
     let view = view_for(&run_of(far, 2_000_000), &QuorumQuestion::Leader);
-    assert_eq!(view.headline, "Server 2 should lead.");
+    assert_eq!(view.headline, "Server 2 should be the leader.");
     let [Action::Transfer { to, .. }] = actions(view.primary.as_ref().unwrap()) else {
         panic!("{view:?}");
     };
@@ -282,7 +288,7 @@ fn leader_that_cannot_receive_blocks_writes_without_check_quorum() {
         view_with_cuts(&run_of(&text, 1_000_000), links).headline
     };
     let (inbound, outbound) = ([(2, 1), (3, 1)], [(1, 2), (1, 3)]);
-    let replaced = "Now servers 2 and 3 are needed.";
+    let replaced = "The cluster depends on servers 2 and 3.";
     assert_eq!(headline("", &inbound), "Writes cannot complete.");
     assert_eq!(headline("option check-quorum on", &inbound), replaced);
     assert_eq!(headline("", &outbound), replaced);
@@ -293,7 +299,7 @@ fn servers_that_may_not_campaign_do_not_replace_the_leader() {
     let text = "servers 3\nserver 2 campaign off\nserver 3 campaign off\n";
     assert_eq!(
         view_with_toggled(text, &[]).headline,
-        "Now server 1 is needed."
+        "The cluster depends on server 1."
     );
     let crashed = view_with_toggled(text, &[1]);
     assert_eq!(
@@ -315,7 +321,7 @@ fn plan_counts_a_crashed_voter() {
         panic!("no steps");
     };
     let add = (&*steps[1].description, &*steps[1].fault_tolerance);
-    assert_eq!(add, ("Add server 4", "none may fail"));
+    assert_eq!(add, ("Add server 4", "tolerates no failures"));
 }
 
 #[test]
@@ -335,7 +341,7 @@ fn quorum_sizes_account_for_witnesses_and_the_current_sizes() {
     let run = run_of("servers 3\nmembers 1 2 3 witnesses 2 3\n", 2_000_000);
     assert_eq!(
         view_for(&run, &majorities).headline,
-        "Now server 1 is needed."
+        "The cluster depends on server 1."
     );
     let run = run_of("servers 3\nmembers 1 2 3 quorums 3 1\n", 2_000_000);
     let view = view_for(&run, &majorities);

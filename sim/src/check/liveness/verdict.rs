@@ -45,8 +45,8 @@ impl fmt::Display for LivenessRequirement {
             LivenessRequirement::StableLeader => "a stable leader",
             LivenessRequirement::Responses => "responses to clients",
             LivenessRequirement::Convergence => "the same state on all healed servers",
-            LivenessRequirement::LeavesJoint => "no joint configuration",
-            LivenessRequirement::Operations => "working operations once the clients stop",
+            LivenessRequirement::LeavesJoint => "completion of joint consensus",
+            LivenessRequirement::Operations => "successful operations after the clients stop",
         })
     }
 }
@@ -129,12 +129,12 @@ impl fmt::Display for LivenessFailure {
                 if let Some(times) = returns {
                     write!(
                         f,
-                        ", and a livelock: the cluster came back {times} times to one state"
+                        " (livelock: the cluster returned to the same state {times} times)"
                     )?;
                 }
                 let mut separator = "; ";
                 roles.iter().try_for_each(|(id, role, term)| {
-                    write!(f, "{separator}{id} {role:?} in term {term}")?;
+                    write!(f, "{separator}server {id} is {role} in term {term}")?;
                     separator = ", ";
                     Ok(())
                 })
@@ -142,7 +142,7 @@ impl fmt::Display for LivenessFailure {
             LivenessFailure::Responses { since, within_us } => {
                 write!(
                     f,
-                    "asked after {}, within {}",
+                    "a client received no response to requests sent after {} (limit: {})",
                     DisplayMicros(since.0),
                     DisplayMicros(*within_us)
                 )
@@ -150,16 +150,18 @@ impl fmt::Display for LivenessFailure {
             LivenessFailure::Convergence { last, applied } => {
                 write!(
                     f,
-                    "entry {last} is not applied everywhere, or state machines differ"
+                    "not every server has applied entry {last}, or the state machines differ"
                 )?;
                 let mut separator = ": ";
                 applied.iter().try_for_each(|(id, index)| {
-                    write!(f, "{separator}server {id} {index}")?;
+                    write!(f, "{separator}server {id} applied {index}")?;
                     separator = ", ";
                     Ok(())
                 })
             }
-            LivenessFailure::LeavesJoint(leader) => write!(f, "server {leader} is still joint"),
+            LivenessFailure::LeavesJoint(leader) => {
+                write!(f, "server {leader} is still in joint consensus")
+            }
             LivenessFailure::Disrupted(leader) => write!(
                 f,
                 "leader {leader} stepped down or lost a follower without a new fault"
@@ -212,7 +214,7 @@ impl fmt::Display for LivenessVerdict {
         let quorum: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
         write!(
             f,
-            "servers {} are healthy from {}; ",
+            "servers {} have been healthy since {}; ",
             quorum.join(" "),
             DisplayMicros(self.since.0)
         )?;
@@ -220,7 +222,7 @@ impl fmt::Display for LivenessVerdict {
             None if !self.guaranteed => f.write_str("these settings do not guarantee recovery"),
             None => f.write_str("they recovered"),
             Some(failed) => {
-                write!(f, "missing: {}: ", failed.requirement)?;
+                write!(f, "expected {}: ", failed.requirement)?;
                 failed.failure.iter().try_for_each(|failure| failure.fmt(f))
             }
         }

@@ -60,14 +60,14 @@ pub enum UnjustifiedChange {
 impl fmt::Display for UnjustifiedChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            UnjustifiedChange::Unrelated => "changed in an event that is not about it",
-            UnjustifiedChange::Restart => "did not start from what its disk holds",
-            UnjustifiedChange::Term => "changed its term without a reason",
-            UnjustifiedChange::Vote => "gave its vote without a reason",
-            UnjustifiedChange::Role => "changed its role without a reason",
-            UnjustifiedChange::Log => "changed its log without a reason",
-            UnjustifiedChange::Commit => "moved its commitIndex without a reason",
-            UnjustifiedChange::Applied => "applied what is not committed",
+            UnjustifiedChange::Unrelated => "changed state in an event that did not involve it",
+            UnjustifiedChange::Restart => "started with a state that differs from its disk",
+            UnjustifiedChange::Term => "changed its term without cause",
+            UnjustifiedChange::Vote => "granted a vote without cause",
+            UnjustifiedChange::Role => "changed its role without cause",
+            UnjustifiedChange::Log => "changed its log without cause",
+            UnjustifiedChange::Commit => "changed its commitIndex without cause",
+            UnjustifiedChange::Applied => "applied an uncommitted entry",
         })
     }
 }

@@ -393,11 +393,13 @@ impl ConfigurationRule {
     /// Describes a violation of this rule.
     pub(super) fn violation_message(self) -> &'static str {
         match self {
-            ConfigurationRule::OneAtATime => "the configuration before it is not committed",
+            ConfigurationRule::OneAtATime => "the previous configuration is not committed",
             ConfigurationRule::OwnTermFirst => {
-                "its leader has not committed an entry of its own term"
+                "the leader has not committed an entry from its own term"
             }
-            ConfigurationRule::OneVoter => "it is more than one step away from the one before it",
+            ConfigurationRule::OneVoter => {
+                "it differs from the previous configuration by more than one step"
+            }
             ConfigurationRule::JointCommitted => {
                 "it ends a joint configuration that is not committed"
             }
@@ -428,7 +430,9 @@ impl SnapshotFault {
     pub(super) fn description(self) -> &'static str {
         match self {
             SnapshotFault::LastEntry => "no such entry is committed",
-            SnapshotFault::Configuration => "its configuration is not the one at that entry",
+            SnapshotFault::Configuration => {
+                "its configuration differs from the one in effect at that entry"
+            }
             SnapshotFault::State => "its state differs from the result of applying the log",
             SnapshotFault::LowersIndices => "it rolls back entries that the server had applied",
             SnapshotFault::Suffix => "the entries after it belong to a conflicting log",
@@ -497,7 +501,10 @@ fn fmt_election(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Re
             term,
             first,
             second,
-        } => write!(f, "servers {first} and {second} both lead term {term}"),
+        } => write!(
+            f,
+            "servers {first} and {second} are both leaders of term {term}"
+        ),
         ViolationDetail::TwoVotes {
             voter,
             term,
@@ -532,7 +539,7 @@ fn fmt_election(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Re
             term,
             votes,
         } => {
-            write!(f, "server {leader} leads term {term} with ")?;
+            write!(f, "server {leader} became leader of term {term} with ")?;
             let mut voters = (0..128_u32).filter(|bit| votes >> bit & 1 == 1);
             match voters.next() {
                 None => return f.write_str("no votes"),
@@ -607,8 +614,8 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
             last,
         } => write!(
             f,
-            "the committed log from entry {first} to entry {last} is lost: the configuration was \
-             forced on server {server}, which does not have it"
+            "committed entries {first} to {last} were lost: the configuration was forced on \
+             server {server}, which lacks them"
         ),
         ViolationDetail::CommittedRemoved {
             server,
@@ -632,7 +639,7 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
         ),
         ViolationDetail::IndexDecreased { server, from, to } => write!(
             f,
-            "commitIndex or lastApplied of server {server} went back from {from} to {to}"
+            "commitIndex or lastApplied of server {server} decreased from {from} to {to}"
         ),
         _ => Ok(()),
     }
@@ -667,8 +674,7 @@ fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt:
             to,
         } => write!(
             f,
-            "the matchIndex that leader {leader} keeps for server {follower} decreased from \
-             {from} to {to}"
+            "the matchIndex of leader {leader} for server {follower} decreased from {from} to {to}"
         ),
         ViolationDetail::NextOutOfRange {
             leader,
@@ -683,7 +689,7 @@ fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt:
         ),
         ViolationDetail::AppendFromNonLeader { server, term } => write!(
             f,
-            "server {server} sends AppendEntries of term {term}, which it does not lead"
+            "server {server} sent AppendEntries in term {term} without being its leader"
         ),
         ViolationDetail::AppendNotInLog {
             server,
@@ -691,8 +697,8 @@ fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt:
             index,
         } => write!(
             f,
-            "server {server}, leader of term {term}, sends an entry {index} that is not in \
-             its log"
+            "server {server}, leader of term {term}, sent an entry at index {index} that is not \
+             in its log"
         ),
         _ => Ok(()),
     }
@@ -706,7 +712,7 @@ fn fmt_membership(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::
             rule,
         } => write!(
             f,
-            "the configuration in entry {index} of server {server}: {}",
+            "invalid configuration in entry {index} of server {server}: {}",
             rule.violation_message()
         ),
         ViolationDetail::DisjointQuorums {
@@ -717,7 +723,7 @@ fn fmt_membership(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::
         } => write!(
             f,
             "the configurations in entry {index} of server {server} and in entry {other_index} \
-             of server {other} have quorums that share no server"
+             of server {other} have disjoint quorums"
         ),
         ViolationDetail::SnapshotWrong {
             server,
@@ -725,7 +731,7 @@ fn fmt_membership(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::
             fault,
         } => write!(
             f,
-            "the snapshot of server {server} up to entry {} of term {}: {}",
+            "invalid snapshot on server {server}, up to entry {} of term {}: {}",
             last.index,
             last.term,
             fault.description()

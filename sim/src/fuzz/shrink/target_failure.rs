@@ -91,8 +91,8 @@ impl ShrinkTarget {
     pub fn name(self) -> &'static str {
         match self {
             ShrinkTarget::Violates(property) => property.name(),
-            ShrinkTarget::TimeStalled => "Stands Still",
-            ShrinkTarget::LinkFlooded => "Floods a Link",
+            ShrinkTarget::TimeStalled => "Simulated Time Stalled",
+            ShrinkTarget::LinkFlooded => "Link Flooded",
             ShrinkTarget::DoesNotRecover => liveness::NAME,
         }
     }

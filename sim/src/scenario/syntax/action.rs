@@ -540,16 +540,16 @@ impl Display for SkipReason {
             }
             SkipReason::Ambiguous(target) => write!(
                 f,
-                "\u{201c}{target}\u{201d} means several servers now, and members change one by one"
+                "\u{201c}{target}\u{201d} matches several servers, but this membership change \
+                 takes only one"
             ),
             SkipReason::NoSuchServer(id) => write!(f, "there is no server {id}"),
-            SkipReason::NoSuchMessage(id) => write!(f, "there is no message {id} on its way"),
+            SkipReason::NoSuchMessage(id) => write!(f, "message {id} is not in flight"),
             SkipReason::NothingToDo => f.write_str("the action would change nothing"),
             SkipReason::NotPossible(reason) => reason.fmt(f),
             SkipReason::CorruptDisk(id) => write!(
                 f,
-                "the disk of server {id} has a record that fails its checksum: it must not start \
-                 from it"
+                "server {id} cannot start, because a record on its disk fails its checksum"
             ),
             SkipReason::ClientBusy => f.write_str("too many requests are pending"),
             SkipReason::Refused(refusal) => refusal.fmt(f),
@@ -567,26 +567,32 @@ impl Display for FailedPrecondition {
             }
             FailedPrecondition::LeaseActive(id) => write!(
                 f,
-                "server {id} starts no election while its leader’s lease may run"
+                "server {id} cannot start an election while its leader’s lease may be valid"
             ),
             FailedPrecondition::NothingApplied(id) => write!(
                 f,
-                "server {id} has applied nothing new, or knows no members yet"
+                "server {id} has no newly applied entries to snapshot, or no configuration yet"
             ),
             FailedPrecondition::SelfLink(id) => write!(f, "server {id} has no link to itself"),
             FailedPrecondition::NoViableQuorum => write!(
                 f,
-                "the servers that may lead do not form a quorum, so recovery is not guaranteed"
+                "the servers eligible to be leader do not form a quorum, so recovery is not \
+                 guaranteed"
             ),
             FailedPrecondition::MayNotLead(id) => {
-                write!(f, "server {id} may not lead, and starts no election")
+                write!(
+                    f,
+                    "server {id} is not eligible to be leader, so it cannot start an election"
+                )
             }
             FailedPrecondition::NoBackup(id) => {
-                write!(f, "there is no copy of the disk of server {id}")
+                write!(f, "there is no backup of server {id}'s disk")
             }
             FailedPrecondition::NoRequest => f.write_str("your client has no pending request"),
             FailedPrecondition::NoSuchMessage => f.write_str("there is no matching message"),
-            FailedPrecondition::NotSigned => f.write_str("no administrator has signed it"),
+            FailedPrecondition::NotSigned => {
+                f.write_str("the change is not signed by an administrator")
+            }
         }
     }
 }

@@ -139,7 +139,9 @@ fn expected(name: &str) -> &'static str {
         "started" | "wiped" | "sampled" => "true or false",
         "role" => "\"follower\", \"candidate\" or \"leader\"",
         "voted_for" => "a server or null",
-        "members" => "[{\"voters\": [server, \u{2026}]}], or two such groups while they change,",
+        "members" => {
+            "[{\"voters\": [server, \u{2026}]}], or two such groups during joint consensus,"
+        }
         "snapshot" => "{\"index\": number, \"term\": number}",
         "log" => "{\"from\": index, \"terms\": [term, \u{2026}]}",
         "has" => "[[index, term], \u{2026}]",

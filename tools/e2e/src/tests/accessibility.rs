@@ -248,7 +248,7 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let begins = |name: &Value, with: &str| name.as_str().is_some_and(|it| it.starts_with(with));
     check(
         &format!("the label {leader} describes the leader"),
-        begins(&leader, "server 5, leader of term 2"),
+        begins(&leader, "server 5, leader in term 2"),
     )?;
     let message = name(".message")?;
     check(

@@ -245,7 +245,7 @@ fn multi_seed_check(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     let digest = browser.run("return raftworks.digest()")?;
     browser.click("[data-action=try-text]")?;
-    browser.wait("the results for all seeds", "const t = document.querySelector('[data-part=tried]'); const l = [...t.children].map(c => c.innerText); return t.getAttribute('aria-live') === 'polite' && l.length === 3 && l[0].includes('line 3') && l[0].endsWith('so with all 21 seeds') && l[1].includes('line 4: expect term 9 by 1s: not with seed 1 (21 of 21 seeds)') && l[2].includes('no property')")?;
+    browser.wait("the results for all seeds", "const t = document.querySelector('[data-part=tried]'); const l = [...t.children].map(c => c.innerText); return t.getAttribute('aria-live') === 'polite' && l.length === 3 && l[0].includes('line 3') && l[0].endsWith('passed with all 21 seeds') && l[1].includes('line 4: expect term 9 by 1s: failed with seed 1 (21 of 21 seeds failed)') && l[2].includes('no unexpected property')")?;
     check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
     // Editing the text clears the previous results.
     browser.run(&format!("{FIELD}.focus()"))?;

@@ -99,20 +99,20 @@ fn check_controls_did_not_move(browser: &Browser<'_>) -> TestResult {
 fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.open('servers 5\\nmembers 1 2 3\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    wait_for_caption(browser, "Any one of three may fail.")?;
+    wait_for_caption(browser, "This cluster of three tolerates one failure.")?;
     // A first-time user must guess before the lab shows the result and its advice.
     browser.click("[data-guess='4']")?;
     let works =
-        "return document.querySelector('[data-part=advice]')?.innerText.includes('works 99.999')";
+        "return document.querySelector('[data-part=advice]')?.innerText.includes('to 99.999')";
     browser.wait("the availability estimate for five servers", works)?;
     browser.click("[data-does=advice]")?;
     wait_for_caption(browser, "Three steps to go.")?;
-    let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('an even number buys nothing')";
+    let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('no gain from an even number')";
     browser.wait("the warning about an even number of voters", warned)?;
     for (left, action) in [
         ("Two steps to go.", "learners 4 5"),
         ("One step to go.", "add voter 4"),
-        ("Five servers decide.", "add voter 5"),
+        ("The cluster has five voters.", "add voter 5"),
     ] {
         browser.wait(
             "the next step to be enabled",
@@ -129,7 +129,7 @@ fn disjoint_quorums(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    open_lab(browser, "Is less than a majority enough?")?;
+    open_lab(browser, "Quorum sizes")?;
     wait_for_caption(browser, "Two leaders are possible.")?;
     let marked = "return document.querySelectorAll('.needed.is-wrong').length === 2";
     browser.wait("both quorums to be marked as unsafe", marked)?;
@@ -145,10 +145,10 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    expect_caption("Any two of five may fail.")?;
+    expect_caption("This cluster of five tolerates two failures.")?;
     browser.click("[data-key=server-3] .body")?;
     browser.click("[data-key=server-5] .body")?;
-    expect_caption("Two are off. Now each of the others is needed.")?;
+    expect_caption("Two servers are down. One more failure would stop the cluster.")?;
     let up = "return raftworks.state().servers.map(server => server.up)";
     check_eq(
         "the servers that are up during the preview",
@@ -158,11 +158,11 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-does=do-it]")?;
     let down = "return !raftworks.state().servers[2].up && !raftworks.state().servers[4].up";
     browser.wait("both servers to crash", down)?;
-    expect_caption("Two are off. Now each of the others is needed.")?;
+    expect_caption("Two servers are down. One more failure would stop the cluster.")?;
     browser.click("[data-key=server-1] .body")?;
-    expect_caption("Nobody can lead any more.")?;
+    expect_caption("The cluster is unavailable.")?;
     browser.click("[data-does=turn-back]")?;
-    expect_caption("Two are off. Now each of the others is needed.")
+    expect_caption("Two servers are down. One more failure would stop the cluster.")
 }
 
 /// Benchmarks the user's scenario with its baseline and alternative settings, then applies the best
@@ -172,19 +172,19 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "speed")?;
-    open_lab(browser, "How fast is it?")?;
+    open_lab(browser, "Performance")?;
     let expect_text = |text: &str| {
         let script = format!(
             "return document.querySelector('.sentence').innerText.replace(/\\s+/g, ' ').includes('{text}')"
         );
         browser.wait(text, &script).map(drop)
     };
-    expect_text("Half of the answers come within")?;
+    expect_text("The median latency is")?;
     let enter = |settings: &str| {
         browser.run(&format!("const it = document.querySelector('#other-settings'); it.value = '{settings}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
     enter("latency 20ms,2ms")?;
-    expect_text("with latency 2ms, the best of 2")?;
+    expect_text("for latency 2ms, the best of 2")?;
     enter("latncy 2ms")?;
     let error_shown =
         "return document.querySelector('.asks [role=alert]')?.innerText.includes('latency')";
@@ -204,10 +204,10 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "elections")?;
-    open_lab(browser, "How long without a leader?")?;
+    open_lab(browser, "Failover time")?;
     // Simulate 1,000 leader crashes in the default cluster, and later with a wider timeout
     // range.
-    let median = "const it = /within ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
+    let median = "const it = /time is ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
     let wide = browser.wait("all trials to finish", median)?;
     let wide = wide.as_f64().unwrap_or_default();
     check(
@@ -242,7 +242,7 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the equivalent CLI command", command)?;
     browser.click("[data-does=use-these]")?;
     wait_for_action(browser, "election-timeout 150ms..650ms")?;
-    let notice = "return document.body.innerText.includes('uses these timeouts from now on')";
+    let notice = "return document.body.innerText.includes('now uses these timeouts')";
     browser
         .wait("the notice about the new timeouts", notice)
         .map(drop)
@@ -256,7 +256,7 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "timeouts")?;
-    open_lab(browser, "Which timeouts?")?;
+    open_lab(browser, "Timeout tuning")?;
     // Waits until the longest timeout exceeds `max_ms`, and returns the shortest.
     let shortest = |max_ms: u32| {
         let script = format!(
@@ -283,7 +283,7 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// The first rows of Figure 16 get a verdict while the others are still being measured.
 fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-room=labs]")?;
-    open_lab(browser, "How long without a leader?")?;
+    open_lab(browser, "Failover time")?;
     browser.click("[data-does=figure-16]")?;
     let has_verdict = "return document.querySelectorAll('.published tbody tr').length === 13 && document.querySelector('.published abbr')?.title === 'as published'";
     browser.wait("a verdict", has_verdict)?;
@@ -299,9 +299,9 @@ fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let median = "return /(\\d+) ms/.exec(document.querySelector('.say')?.innerText)?.[1]";
     browser.click("[data-room=labs]")?;
-    open_lab(browser, "How long without a leader?")?;
+    open_lab(browser, "Failover time")?;
     browser.run("const it = document.querySelectorAll('.knob input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
-    let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /within 1[12]\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
+    let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /time is 1[12]\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
     browser.wait("all trials to finish", quick)?;
     let before = browser.run(median)?;
     browser.click("[data-does=share]")?;
@@ -336,7 +336,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser
         .run("raftworks.pause(); raftworks.open('servers 3\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
-    open_lab(browser, "Do I need Raft?")?;
+    open_lab(browser, "Raft vs. CRDTs")?;
     browser.wait(
         "the Raft and CRDT clusters",
         "return document.querySelectorAll('.worlds .purse').length === 6",
@@ -349,7 +349,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.wait("the final balances", &cells).map(drop)
     };
     at(4_500)?;
-    wait_for_caption(browser, "There were 100 €. Now 80 € are paid out twice.")?;
+    wait_for_caption(browser, "With CRDTs, the bank pays out 80 € twice.")?;
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
     browser.click("[data-part=ending] summary")?;
@@ -361,7 +361,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-does=mend]")?;
     at(5_900)?;
     ends("20 €", "20 €")?;
-    wait_for_caption(browser, "Mended in time.")?;
+    wait_for_caption(browser, "The partition healed in time.")?;
     // Run again without healing the partition.
     browser.click("[data-does=next-application]")?;
     at(5_900)?;
@@ -373,7 +373,10 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.wait("the user's cluster to be restored", own)?;
     // The user's cluster is also kept when the lab is opened through the URL.
     browser.run(&format!("location.hash = {shared}"))?;
-    wait_for_caption(browser, "The servers agree again, and 60 € are missing.")?;
+    wait_for_caption(
+        browser,
+        "The servers converge, but the account is 60 € overdrawn.",
+    )?;
     browser.click("[data-room=explore]")?;
     browser.wait("the user's cluster to be restored again", own)?;
     // The share link and the embed both show the comparison for the same run.
@@ -392,8 +395,8 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
     browser.click("[data-room=labs]")?;
-    open_lab(browser, "Who can harm it?")?;
-    wait_for_caption(browser, "A dead leader’s last heartbeat.")?;
+    open_lab(browser, "Security")?;
+    wait_for_caption(browser, "A replayed heartbeat.")?;
     let outcome = |expected: &str| {
         let chosen = format!(
             "return document.querySelector('.attacks [aria-pressed=true]')?.dataset.outcome === '{expected}'"
@@ -413,7 +416,7 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser
             .run("raftworks.open('servers 5'); raftworks.pause(); raftworks.seekTime(2000000)")?;
         browser.click("[data-room=labs]")?;
-        open_lab(browser, "Who can harm it?")?;
+        open_lab(browser, "Security")?;
         browser.click(&format!("[data-does={play}]"))?;
         browser.run(&format!(
             "raftworks.pause(); raftworks.seekTime({until_us})"
@@ -422,6 +425,6 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     }
     // The lab remembers the selected attack.
     browser.click("[data-room=labs]")?;
-    open_lab(browser, "Who can harm it?")?;
+    open_lab(browser, "Security")?;
     outcome("caught")
 }

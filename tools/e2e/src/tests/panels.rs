@@ -134,12 +134,12 @@ fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     let search = "[data-part=search]";
     set_field(browser, search, "kind:vote sevrer:3")?;
-    wait_for_text(browser, ".search-status", "At letter 11")?;
+    wait_for_text(browser, ".search-status", "Column 11")?;
     set_field(browser, search, "kind:leader")?;
     wait_for_text(browser, ".search-status", "found")?;
     browser.run("raftworks.seek(0)")?;
     browser.click("[data-action=match-next]")?;
-    browser.wait("the first leader", "return raftworks.state().event > 0 && document.querySelector('.say').innerText.includes('leads')")?;
+    browser.wait("the first leader", "return raftworks.state().event > 0 && document.querySelector('.say').innerText.includes('becomes leader')")?;
     // The query survives switching tabs.
     browser.click("[data-tab=logs]")?;
     browser.click("[data-tab=events]")?;
@@ -167,11 +167,7 @@ fn long_search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-action=search-go-on]")?;
     wait_for_text(browser, ".search-status", "0 events found")?;
     // An empty result suggests what to try.
-    wait_for_text(
-        browser,
-        "[data-part=nothing-found]",
-        "Leave a condition out",
-    )
+    wait_for_text(browser, "[data-part=nothing-found]", "Remove a filter")
 }
 
 fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -361,7 +357,7 @@ fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(
         browser,
         "[data-says=latency]",
-        "over half the shortest election timeout",
+        "more than half the minimum election timeout",
     )?;
     set_field(browser, "[data-setting=jitter]", "soon")?;
     browser
@@ -378,7 +374,7 @@ fn members(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "servers 5\nseed 3\nmembers 1 2 3\noption catch-up off\n",
         1_000,
     )?;
-    run_command(browser, "members: add")?;
+    run_command(browser, "add or remove servers")?;
     for id in [4, 5] {
         browser.wait("the form", &format!("const f = document.querySelector('[data-member=\"{id}\"]'); if (!f) return false; f.selectedIndex = 0; f.dispatchEvent(new Event('change', {{ bubbles: true }})); return true"))?;
         browser.wait_for_render()?;
@@ -458,10 +454,10 @@ fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(
         browser,
         "[data-part=linearizability]",
-        "the order of the log explains",
+        "the log order is a valid linearization",
     )?;
     browser.click("[data-action=settle]")?;
-    wait_for_text(browser, "[data-part=recovery]", "It recovers")?;
+    wait_for_text(browser, "[data-part=recovery]", "The cluster recovers")?;
     let kept = browser.run("return raftworks.state().playing")?;
     check_eq("playing", kept, Value::Bool(false))
 }
@@ -507,9 +503,9 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-rule=one-vote]")?;
     expect_part("broken")?;
     // Meanwhile, web workers fuzz the user's own cluster.
-    wait_for_text(browser, ".words", "See it in your own cluster")?;
+    wait_for_text(browser, ".words", "Reproduce in my cluster")?;
     browser.click("[data-does=another-way]")?;
-    let found = "return document.body.innerText.includes('Found in your own cluster')";
+    let found = "return document.body.innerText.includes('found by fuzzing your cluster')";
     browser.wait("a counterexample in the user's cluster", found)?;
     browser.click("[data-does=put-back]")?;
     expect_part("with-the-rule")?;

@@ -49,14 +49,14 @@ fn by_mouse(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     let event = browser.state()?["event"].clone();
     browser.click("[data-choice='0']")?;
-    browser.wait("the verdict", "return document.querySelector('[data-part=verdict]')?.innerText === 'Not so. Leaders lead while they live.'")?;
+    browser.wait("the verdict", "return document.querySelector('[data-part=verdict]')?.innerText === 'Not quite. Leaders lead while they live.'")?;
     let choices = browser.run("return [...document.querySelectorAll('[data-choice]')].map(c => c.innerText.replace(/\\s+/g, ' ').trim())")?;
     check_eq(
         "the choices",
         choices,
         json!([
             "\u{2717} For ever your answer",
-            "\u{2713} Until it crashes the right one"
+            "\u{2713} Until it crashes correct answer"
         ]),
     )?;
     check_eq(
@@ -82,7 +82,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return document.activeElement?.dataset.choice === '0'",
     )?;
     browser.press(&["Tab", "Enter"])?;
-    browser.wait("the verdict", "const v = document.querySelector('[data-part=verdict]'); return v?.innerText.startsWith('Right.') && v.parentElement.getAttribute('role') === 'status'")?;
+    browser.wait("the verdict", "const v = document.querySelector('[data-part=verdict]'); return v?.innerText.startsWith('Correct.') && v.parentElement.getAttribute('role') === 'status'")?;
     browser.wait(
         "the continue button to get focus",
         "return document.activeElement?.dataset.action === 'go-on'",
@@ -107,6 +107,6 @@ fn embed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the answer is marked correct",
         verdict
             .as_str()
-            .is_some_and(|verdict| verdict.starts_with("Right.")),
+            .is_some_and(|verdict| verdict.starts_with("Correct.")),
     )
 }

@@ -163,7 +163,7 @@ fn panic(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("try { raftworks.panic() } catch {}")?;
     browser.wait(
         "the panic screen",
-        "return document.querySelector('.guard')?.innerText.includes('a panic on purpose')",
+        "return document.querySelector('.guard')?.innerText.includes('deliberate panic for testing')",
     )?;
     let reported = browser.take_console_errors()?;
     check(

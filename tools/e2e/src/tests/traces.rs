@@ -144,7 +144,7 @@ fn round_trip(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait(
         "all events to match",
         &format!(
-            "return {OUTCOME}?.includes('all {} events are the same')",
+            "return {OUTCOME}?.includes('all {} events match')",
             lines.len() - 2
         ),
     )?;
@@ -174,7 +174,7 @@ fn replay_mismatch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser)?;
     choose_file(browser, &lines.join("\n"))?;
     let line = format!(
-        "Line {} differs, after {} events",
+        "Line {} differs after {} matching events",
         changed_index + 1,
         changed_index - 1
     );
@@ -205,7 +205,7 @@ fn replay_mismatch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .wait(
             "the truncation error",
-            &format!("return {OUTCOME}?.includes('breaks off before its end')"),
+            &format!("return {OUTCOME}?.includes('the trace is truncated')"),
         )
         .map(drop)
 }
@@ -249,7 +249,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         ),
     )?;
     browser.press(&["Shift+Right"])?;
-    browser.wait("the violation", &format!("const t = {CURRENT_OBSERVATION}; return t?.includes('observation 5 of 6') && t.includes('Election Safety: servers anna and bert both lead term 1')"))?;
+    browser.wait("the violation", &format!("const t = {CURRENT_OBSERVATION}; return t?.includes('observation 5 of 6') && t.includes('Election Safety: servers anna and bert are both leaders of term 1')"))?;
     check_eq(
         "the servers",
         browser.run(rows)?,
@@ -303,7 +303,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn etcd(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser)?;
     paste(browser, ETCD)?;
-    browser.wait("the trace to be displayed", "return document.querySelector('[data-part=observed]')?.innerText.includes('A trace of etcd/raft, 4 observations')")?;
+    browser.wait("the trace to be displayed", "return document.querySelector('[data-part=observed]')?.innerText.includes('etcd/raft trace, 4 observations')")?;
     browser.click("[data-action=told-next]")?;
     browser.click("[data-action=told-next]")?;
     browser.wait(
@@ -321,7 +321,7 @@ fn etcd(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "Log Matching is reported as unchecked",
         missing
             .as_str()
-            .is_some_and(|text| text.contains("not judged")),
+            .is_some_and(|text| text.contains("not checked")),
     )
 }
 
@@ -330,22 +330,22 @@ fn invalid_input(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let digest = browser.run("return raftworks.digest()")?;
     open(browser)?;
     for (text, expected) in [
-        ("", "Erwartet: ein Trace"),
+        ("", "Der Trace ist leer"),
         (
             "{\"server\": 1}\nso nicht",
-            "Zeile 2: erwartet: JSON; bei Spalte 1",
+            "Zeile 2: ungültiges JSON in Spalte 1",
         ),
         (
             "{\"server\": 1, \"term\": -1}",
-            "Zeile 1: „term“ ist nicht, was es sein soll: -1",
+            "Zeile 1: ungültiger Wert für „term“: -1",
         ),
         (
             "{\"trace\": \"raftworks\", \"version\": 2}",
-            "Zeile 1: erwartet: Version 1 des Formats; dies ist Version 2",
+            "Zeile 1: nicht unterstützte Formatversion 2 (erwartet: 1)",
         ),
         (
             "{\"trace\": \"raftworks\", \"version\": 1, \"scenario\": \"srvers 3\"}",
-            "in seinem Szenario: Zeile 1, Spalte 1",
+            "ungültiges Szenario: Zeile 1, Spalte 1",
         ),
     ] {
         paste(browser, text)?;

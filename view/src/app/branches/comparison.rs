@@ -106,7 +106,7 @@ fn fields(host: &Host) -> Vec<(&'static str, String)> {
     let last = server.log().last();
     let voted = server
         .voted_for()
-        .map_or(t!("branch-nobody").to_owned(), |id| id.to_string());
+        .map_or(t!("branch-no-vote").to_owned(), |id| id.to_string());
     vec![
         (t!("branch-role"), role),
         ("currentTerm", server.term().to_string()),

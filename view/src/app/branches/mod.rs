@@ -218,7 +218,7 @@ pub fn menu_label(name: &str, count: usize) -> String {
 
 /// Returns a label saying that a branch forked from the branch `name` at `time_us`.
 pub fn fork_label(name: &str, time_us: u64) -> String {
-    t!("branch-left", name, time = time(time_us))
+    t!("branch-forked", name, time = time(time_us))
 }
 
 #[cfg(test)]

@@ -30,7 +30,7 @@ pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem>
                 CommandItem::act(&command_name!("command-hold"), "G", [Action::Hold(id)])
             };
             vec![
-                CommandItem::act(&command_name!("command-lose"), "C", [Action::Drop(id)]),
+                CommandItem::act(&command_name!("command-drop"), "C", [Action::Drop(id)]),
                 hold_or_release,
                 CommandItem::act(
                     &command_name!("command-deliver"),
@@ -81,7 +81,7 @@ fn server_commands(host: &Host) -> Vec<CommandItem> {
         "C",
         [Action::Crash(target())],
     );
-    let isolate = CommandItem::act(&command_name!("command-cut-off"), "I", isolate(id));
+    let isolate = CommandItem::act(&command_name!("command-isolate"), "I", isolate(id));
     if !host.is_up() {
         return vec![
             CommandItem::act(
@@ -167,6 +167,6 @@ fn link_commands(world: &World, a: ServerId, b: ServerId) -> Vec<CommandItem> {
             }],
         ),
         CommandItem::act(&command_name!("command-slow"), "", change(slow)),
-        CommandItem::act(&command_name!("command-lose-some"), "", change(lossy)),
+        CommandItem::act(&command_name!("command-packet-loss"), "", change(lossy)),
     ]
 }

@@ -166,7 +166,7 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiChange::ShowPanel(Panel::Requests),
         ),
         ui_item(
-            &command_name!("command-coming"),
+            &command_name!("command-pending"),
             "",
             UiChange::ShowPanel(Panel::Next),
         ),
@@ -181,7 +181,7 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiChange::ShowPanel(Panel::Properties),
         ),
         ui_item(
-            &command_name!("command-lecture"),
+            &command_name!("command-presentation"),
             "F",
             UiChange::TogglePresentation,
         ),

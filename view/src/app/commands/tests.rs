@@ -56,7 +56,7 @@ fn search_matches_common_terms_and_symptoms() {
             .iter()
             .any(is_partition)
     );
-    assert_eq!(first("stuck").as_deref(), Some("Why does nothing happen?"));
+    assert_eq!(first("stuck").as_deref(), Some("Why is nothing happening?"));
     for query in [
         "kill",
         "crash",

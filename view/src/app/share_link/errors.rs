@@ -12,7 +12,7 @@ pub fn link_error(error: &LinkError) -> String {
         LinkError::UnknownVersion { version } => {
             t!("link-unknown-version", version, supported = VERSION)
         }
-        LinkError::Truncated => t!("link-cut-off").to_owned(),
+        LinkError::Truncated => t!("link-truncated").to_owned(),
         LinkError::Missing { name } => t!("link-missing", name),
         LinkError::BadParameter {
             name,

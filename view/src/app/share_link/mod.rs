@@ -466,8 +466,8 @@ mod tests {
         assert!(error_message(&"x".repeat(300_000)).contains("300000 bytes"));
         assert!(error_message("v=1&scenario=welcome").contains("version \u{201c}1\u{201d}"));
         assert!(error_message("v=3&scenario=welcome").contains("version \u{201c}3\u{201d}"));
-        assert!(error_message("scenario=welcome").contains("does not say \u{201c}v\u{201d}"));
-        assert!(error_message("v=2").contains("does not say \u{201c}scenario\u{201d}"));
+        assert!(error_message("scenario=welcome").contains("\u{201c}v\u{201d} is missing"));
+        assert!(error_message("v=2").contains("\u{201c}scenario\u{201d} is missing"));
         assert!(error_message("v=2&scenario=nothing").contains("one of one-leader, votes"));
         assert!(error_message("v=2&scenario=welcome&at=soon").contains("expected a number"));
         assert!(error_message("v=2&scenario=welcome&at=99999999999").contains("to 2000000"));
@@ -475,7 +475,7 @@ mod tests {
             error_message("v=2&scenario=welcome&do=1+at+5ms+crsh+3").contains("action 1, line 1")
         );
         let reversed = "v=2&scenario=welcome&do=5+at+5ms+heal&do=4+at+4ms+heal";
-        assert!(error_message(reversed).contains("in the order of their events"));
+        assert!(error_message(reversed).contains("in chronological order"));
         assert!(error_message("v=2&text=servers+many").contains("line 1, column 9"));
         let actions = (1..=MAX_ACTIONS + 1).map(|event| format!("do={event}+at+1s+heal"));
         let actions = actions.collect::<Vec<_>>().join("&");

@@ -195,14 +195,14 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
     let (server, fault, label) = fault(&events, decisive_event, rule);
     let mut steps = steps(&events, decisive_event, &fault, &rule_objection(rule));
     if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
-        t!("counterexample-stays-so").clone_into(&mut last.sentence);
+        t!("counterexample-stall-persists").clone_into(&mut last.sentence);
     }
     let scenario = run.scenario();
     let description = localize(run.world(), &scenario.description);
     Some(Counterexample {
         headline: format!("{}.", localize(run.world(), &scenario.title)),
         details: format!("{description} {}", prevention_text(rule)),
-        property: t!("counterexample-stands-still").to_owned(),
+        property: t!("counterexample-no-progress").to_owned(),
         steps,
         highlights: highlights(&events, decisive_event, Some(&(server, label)), &[]),
     })
@@ -253,7 +253,7 @@ fn steps(
 fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: &ViolationDetail) {
     let description = match detail {
         ViolationDetail::TwoLeaders { second, term, .. } => {
-            t!("counterexample-leads-too", server = second, term)
+            t!("counterexample-second-leader", server = second, term)
         }
         ViolationDetail::AppliedDifferently { server, index }
         | ViolationDetail::StatesDiffer { server, index } => {
@@ -350,9 +350,9 @@ fn arrows(events: &[KeyEvent], decisive_event: u64, shown: &KeyEvent) -> Vec<Arr
         if let Some((voter, candidate, term)) = vote {
             let again = votes.contains(&(voter, term));
             let label = if again {
-                t!("counterexample-another-vote")
+                t!("counterexample-second-vote")
             } else {
-                t!("counterexample-a-vote")
+                t!("counterexample-vote")
             };
             votes.push((voter, term));
             if shown
@@ -368,7 +368,7 @@ fn arrows(events: &[KeyEvent], decisive_event: u64, shown: &KeyEvent) -> Vec<Arr
             && is_unchanged(to)
         {
             let label = match message.kind {
-                MessageKind::RequestVoteReply => t!("counterexample-a-vote"),
+                MessageKind::RequestVoteReply => t!("counterexample-vote"),
                 other => describe::message_name(other),
             };
             arrows.retain(|(other, other_to, ..)| (*other, *other_to) != (from, to));

@@ -55,8 +55,8 @@ pub(super) fn failure_text(violation: &ViolationDetail) -> (String, &'static str
             t!("counterexample-loses-track.consequence"),
         ),
         ViolationDetail::StaleRead { .. } => (
-            t!("counterexample-old-value").to_owned(),
-            t!("counterexample-old-value.consequence"),
+            t!("counterexample-stale-read").to_owned(),
+            t!("counterexample-stale-read.consequence"),
         ),
         ViolationDetail::WrongResponse { .. } | ViolationDetail::NotLinearizable { .. } => (
             t!("counterexample-impossible").to_owned(),

@@ -120,7 +120,7 @@ pub fn suggested_searches() -> [(&'static str, &'static str); 8] {
             "kind:append-refused refusal:too-short",
             t!("panel-example-too-short"),
         ),
-        ("reason:cut-off", t!("panel-example-cut-off")),
+        ("reason:cut-off", t!("panel-example-link-cut")),
         (
             "kind:stepped-down reason:higher-term",
             t!("panel-example-higher-term"),

@@ -459,7 +459,7 @@ fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
     };
     let end = match &record.status {
         OperationStatus::Pending => t!("panel-no-answer").to_owned(),
-        OperationStatus::Abandoned { at } => t!("panel-given-up", time = time(at.time.0)),
+        OperationStatus::Abandoned { at } => t!("panel-abandoned", time = time(at.time.0)),
         OperationStatus::Failed { at, by } => {
             let failed = describe::response_name(&ResponseBody::Failed);
             t!(

@@ -49,7 +49,7 @@ pub(super) fn replication_rows(world: &World) -> Vec<StateRow> {
             per_follower(&|it| last.saturating_sub(it.match_index.0).to_string()),
         ),
         row(
-            t!("panel-on-the-way"),
+            t!("panel-in-flight"),
             per_follower(&|it| it.messages_in_flight.to_string()),
         ),
         row(t!("panel-sending"), per_follower(&mode_label)),
@@ -142,7 +142,7 @@ pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
     vec![
         row(t!("panel-suspects"), now),
         row(t!("panel-false-alarms"), wrong),
-        row(t!("panel-noticed-after"), delay),
+        row(t!("panel-detection-time"), delay),
     ]
 }
 

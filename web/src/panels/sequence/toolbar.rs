@@ -35,7 +35,7 @@ pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) 
                 { send("›", "pan-right", t!("sequence-later"), || DiagramMsg::Pan(PAN_STEP)) }
                 { pressed(t!("sequence-follow"), "follow", t!("sequence-follow-title"), window.follows_playhead, link.callback(|_| DiagramMsg::ToggleFollow)) }
             </div>
-            <div class="joined" role="group" aria-label={t!("sequence-measure")}>
+            <div class="joined" role="group" aria-label={t!("sequence-scale")}>
                 { pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| DiagramMsg::Compact(false))) }
                 { pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| DiagramMsg::Compact(true))) }
             </div>

@@ -34,22 +34,22 @@ macro_rules! promises {
 
 promises! {
     ElectionRules {
-        Term: "did not move to the term that its input calls for",
+        Term: "did not move to the term that its input requires",
         Role: "has the wrong role or follows the wrong leader",
-        Vote: "granted a vote or pre-vote that it had to refuse, or the reverse",
+        Vote: "granted a vote or pre-vote that it should have refused, or vice versa",
         Campaign: "started an election without cause, or did not start one that was due",
         VoteRequest: "misstated its log, term or reason in a vote request",
-        Eligibility: "is wrong about whether it may lead",
+        Eligibility: "misjudged whether it is eligible to be leader",
         Transfer: "broke a rule of leadership transfer",
     }
     ReplicationRules {
-        Log: "does not have the log that its input calls for",
+        Log: "has a log that is inconsistent with its input",
         FollowerCommit: "has a commit index other than the one that the leader's request verified",
         LeaderCommit: "has a commit index other than the one that a quorum acknowledged",
         MatchIndex: "has a match index that differs from the acknowledgements it received",
         Response: "sent a response that matches no request, or left a request unanswered",
-        Regression: "is wrong about whether a follower has lost data",
-        SnapshotProgress: "is wrong about how much of a snapshot a follower has",
+        Regression: "misjudged whether a follower has lost data",
+        SnapshotProgress: "tracked a follower's snapshot progress incorrectly",
         Witness: "sent a witness too much, or withheld commands from another server",
         Membership: "broke a rule of membership changes",
     }
@@ -63,7 +63,7 @@ promises! {
     }
     StorageRules {
         Write: "changed its term, vote, log or snapshot without writing the change",
-        Durable: "is wrong about how much of its log is durable",
+        Durable: "tracked the durable part of its log incorrectly",
         Recovery: "started with a state that differs from its disk",
         Chunk: "stored a received snapshot incorrectly",
         SnapshotDurable: "sent or acknowledged part of a snapshot before it was durable",
@@ -75,7 +75,7 @@ promises! {
         Heartbeat: "did not send a heartbeat to every member",
         StepDown: "stepped down without cause, or did not step down when it had to",
         Timeout: "timed out a read or leadership transfer too early or too late",
-        Admission: "accepted a request that it had to refuse, or the reverse",
+        Admission: "accepted a request that it should have refused, or vice versa",
         SnapshotSlot: "made a follower wait for a snapshot although a transfer slot was free",
         FlowControl: "sent more than its limits allow",
     }

@@ -142,11 +142,11 @@ const CASES: [(&str, Predicate); 14] = [
             && describe::event_sentence(event).text.contains("Crash")
     }),
     (
-        "\"asks for votes\" kind:election,vote-refused",
+        "\"requests votes\" kind:election,vote-refused",
         |event, summary| {
             describe::event_sentence(event)
                 .text
-                .contains("asks for votes")
+                .contains("requests votes")
                 && (summary.flags.intersects(EventFlags::ELECTION)
                     || event
                         .notes
