@@ -66,15 +66,15 @@
   /** Returns the height in which nothing is cut off or squeezed, whatever the frame's height is. */
   function neededHeight() {
     const player = document.querySelector(".embed");
-    const words = player.querySelector(".words");
-    if (!words) return 0;
+    const narration = player.querySelector(".narration");
+    if (!narration) return 0;
     const style = getComputedStyle(player);
     const pixels = (value) => parseFloat(value) || 0;
-    const wordsTop = words.getBoundingClientRect().top - words.scrollTop;
-    const wordsHeight = Math.max(0, ...[...words.children].map((child) => child.getBoundingClientRect().bottom - wordsTop));
+    const narrationTop = narration.getBoundingClientRect().top - narration.scrollTop;
+    const narrationHeight = Math.max(0, ...[...narration.children].map((child) => child.getBoundingClientRect().bottom - narrationTop));
 
     // embed.css gives each view its preferred height as flex-basis. The logs are as high as their table.
-    const views = [...player.querySelectorAll(":scope > .picture, .views > *")];
+    const views = [...player.querySelectorAll(":scope > .stage, .views > *")];
     const heightOf = (view) => {
       const limit = pixels(style.getPropertyValue("--max-logs-height"));
       const table = view.querySelector(".log-scroll > table");
@@ -85,8 +85,8 @@
 
     const isStacked = pixels(style.rowGap) > 0;
     const content = isStacked
-      ? Math.max(wordsHeight, pixels(getComputedStyle(words).minHeight)) + viewsHeight + 2 * gap
-      : Math.max(wordsHeight, viewsHeight);
+      ? Math.max(narrationHeight, pixels(getComputedStyle(narration).minHeight)) + viewsHeight + 2 * gap
+      : Math.max(narrationHeight, viewsHeight);
     return Math.ceil(content + pixels(style.paddingTop) + pixels(style.getPropertyValue("--foot")));
   }
 
@@ -120,7 +120,7 @@
     addEventListener("resize", reportHeight);
     // The picture changes with every frame, but only these parts affect the height.
     const content = new MutationObserver((changes) => {
-      const matters = ({ target }) => !(target.parentElement ?? target).closest(".picture, .time, .transport");
+      const matters = ({ target }) => !(target.parentElement ?? target).closest(".stage, .time, .transport");
       if (changes.some(matters)) reportHeight();
     });
     content.observe(document.getElementById("app"), { childList: true, characterData: true, subtree: true });

@@ -128,6 +128,6 @@ fn values_that_are_out_of_date_do_not_agree() {
 fn wiped_server_stays_down_while_other_faults_are_repaired() {
     let output =
         explain("servers 3; until 4s; at 10ms timeout 1; at 500ms wipe 3; at 1s cut 2 -> 1");
-    assert_says(&output, &["Reconnect all"]);
+    assert_says(&output, &["Heal the network"]);
     assert!(!output.contains("Restart"), "{output}");
 }

@@ -36,7 +36,7 @@ fn times_default_to_the_start_and_end_of_the_run() {
 #[test]
 fn every_view_can_be_animated_between_captions() {
     for (view, part) in [
-        ("picture", "patience"),
+        ("picture", "election-timer"),
         ("logs", "log-head"),
         ("sequence", "needle"),
     ] {

@@ -79,7 +79,7 @@ fn placeholder() -> (String, String) {
             t!("player-chapter", chapter = 1, chapters = chapter_count())
         })
     };
-    let mut html = "<section class=\"words\"><div class=\"where\">".to_owned();
+    let mut html = "<section class=\"narration\"><div class=\"breadcrumb\">".to_owned();
     html += &bilingual_element("b", "", title, run.scenario().localize("de", title));
     html += &bilingual_element(
         "span",
@@ -90,7 +90,7 @@ fn placeholder() -> (String, String) {
     html += "</div><div class=\"sentence\">";
     html += &bilingual_element(
         "h1",
-        "say",
+        "headline",
         split_first_sentence(&english).0,
         split_first_sentence(german).0,
     );
@@ -100,8 +100,8 @@ fn placeholder() -> (String, String) {
         split_first_sentence(&english).1,
         split_first_sentence(german).1,
     );
-    html += "</div></section>\n<section class=\"picture\" aria-hidden=\"true\">\n";
-    let mut style = "@layer picture {\n".to_owned();
+    html += "</div></section>\n<section class=\"stage\" aria-hidden=\"true\">\n";
+    let mut style = "@layer drawing {\n".to_owned();
     for (name, width, height) in SIZES {
         let viewport = Viewport {
             width,
@@ -122,7 +122,7 @@ fn placeholder() -> (String, String) {
         let markup = &animation.markup;
         writeln!(
             html,
-            "<svg class=\"cluster film {name}\" viewBox=\"0 0 {width} {height}\">{markup}</svg>"
+            "<svg class=\"cluster animation {name}\" viewBox=\"0 0 {width} {height}\">{markup}</svg>"
         )
         .unwrap();
         style += &animation.css;

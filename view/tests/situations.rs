@@ -184,7 +184,7 @@ const CASES: &[Case] = &[
         "Servers 1 and 2 are partitioned from the rest. An election will follow.",
         "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
          cannot commit new writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s partition 1 2 | rest",
@@ -192,7 +192,7 @@ const CASES: &[Case] = &[
         "Servers 1 and 2 are partitioned from the rest. A quorum remains.",
         "Server 3 is the leader, and writes continue. Any further failure may stop writes. \
          Server 2 still considers itself the leader, but cannot commit new writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s partition 1 2 | 3 4 | 5",
@@ -200,14 +200,14 @@ const CASES: &[Case] = &[
         "The network is split into three partitions. New writes cannot commit.",
         "Nothing has been committed for about 800 ms. Server 2 needs three of five voters to \
          commit, and only two are available to it.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 25; at 1s partition minority | rest",
         1001,
         "Twelve servers are partitioned from the rest. A quorum remains.",
         "Server 24 is the leader, and writes continue. Any further failure may stop writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; option check-quorum on; at 1s cut followers -> leader",
@@ -215,28 +215,28 @@ const CASES: &[Case] = &[
         "Servers 1, 3, 4 and 5 cannot reach server 2. An election will follow.",
         "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
          cannot commit new writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut leader -> 1",
         1001,
         "Server 2 cannot reach server 1. Server 2 is the leader.",
         "Elections by server 1 may depose it and interrupt writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; option pre-vote on; at 1s cut leader -> 1",
         1001,
         "Server 2 cannot reach server 1. A quorum remains.",
         "Server 2 is the leader, and writes continue.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut 1 -> leader",
         1001,
         "Server 1 cannot reach server 2. A quorum remains.",
         "Server 2 is the leader, and writes continue.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s clog all -> all",
@@ -252,7 +252,7 @@ const CASES: &[Case] = &[
         "Links between six pairs of servers are cut. An election will follow.",
         "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
          cannot commit new writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; option pre-vote on; option check-quorum on; at 1s cut all -> all; \
@@ -261,14 +261,14 @@ const CASES: &[Case] = &[
         "Links between six pairs of servers are cut. An election will follow.",
         "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
          cannot commit new writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut 2 -> 3; at 1s cut 3 -> 2",
         1001,
         "Servers 2 and 3 cannot reach each other. Server 2 is the leader.",
         "Elections by server 3 may depose it and interrupt writes.",
-        Some("Reconnect all"),
+        Some("Heal the network"),
     ),
     // Disk faults.
     (

@@ -142,7 +142,7 @@ impl<'a> Browser<'a> {
 
     /// Waits until the playground has rendered a cluster or an error.
     pub(crate) fn wait_ready(&self) -> TestResult {
-        self.wait("the playground to load", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .purse')").map(drop)
+        self.wait("the playground to load", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .balance')").map(drop)
     }
 
     /// Waits a few animation frames for pending changes to render. Returns immediately if the app

@@ -145,7 +145,7 @@ pub(crate) const VIEWS: &[PageView] = &[
         RUN,
         "key('2'); await there('[data-key=server-2].chosen'); key('Enter'); await there('[data-group=disk]'); for (const d of document.querySelectorAll('.inspector details')) d.open = true",
     ),
-    view("links", RUN, "key('n'); await there('[data-dial=loss]')"),
+    view("links", RUN, "key('n'); await there('[data-control=loss]')"),
     view(
         "members",
         RUN,
@@ -159,7 +159,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "properties",
         RUN,
-        "await press('[data-does=properties]'); await there('[data-part=linearizability]')",
+        "await press('[data-command=properties]'); await there('[data-part=linearizability]')",
     ),
     view("sides", RUN, "key('x'); await there('[data-part=sides]')"),
     view(
@@ -172,41 +172,45 @@ pub(crate) const VIEWS: &[PageView] = &[
         RUN,
         "await find('compare', 'zwei zweige vergleichen'); await press('[data-action=vary-pre-vote-on]'); await there('.differences table')",
     ),
-    view("lecture", RUN, "key('f'); await there('.lecture .server')"),
+    view(
+        "presentation",
+        RUN,
+        "key('f'); await there('.presenting .server')",
+    ),
     view(
         "speed",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-last-child(5)'); await there('.chart .curve.is-yours')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(5)'); await there('.chart .curve.is-yours')",
     ),
     view(
         "elections",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-last-child(4)'); await there('.chart .curve.is-yours'); await press('[data-menu=save-chart] summary')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(4)'); await there('.chart .curve.is-yours'); await press('[data-menu=save-chart] summary')",
     ),
     view(
         "timeouts",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-last-child(3)'); await there('.chart .curve.is-yours')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(3)'); await there('.chart .curve.is-yours')",
     ),
     view(
         "figure-16",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-last-child(4)'); await press('[data-does=figure-16]'); await there('.published abbr')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(4)'); await press('[data-command=figure-16]'); await there('.published abbr')",
     ),
     view(
         "worlds",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-last-child(2)'); await there('.worlds .purse'); raftworks.pause(); raftworks.seekTime(4500000); await press('[data-part=ending] summary')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(2)'); await there('.worlds .balance'); raftworks.pause(); raftworks.seekTime(4500000); await press('[data-part=ending] summary')",
     ),
     view(
         "attacks",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :last-child'); await there('[data-outcome=caught]'); await press('[data-outcome=caught]'); await there('[data-does=proof]'); await press('[data-does=proof]'); await there('.proof')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :last-child'); await there('[data-outcome=caught]'); await press('[data-outcome=caught]'); await there('[data-command=proof]'); await press('[data-command=proof]'); await there('.proof')",
     ),
     view(
         "gate",
         RUN,
-        "open('servers 5\\nat 1s crash 4\\nat 1s crash 5\\n', 2000000); await select('server-2'); await press('.on.verbs button'); await there('.gate .pill')",
+        "open('servers 5\\nat 1s crash 4\\nat 1s crash 5\\n', 2000000); await select('server-2'); await press('.on.commands button'); await there('.gate .pill')",
     ),
     view(
         "find",
@@ -247,27 +251,27 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "break-it",
         RUN,
-        "await press('[data-room=break-it]'); await press('[data-rule=one-vote]'); await there('.modified')",
+        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified')",
     ),
     view(
         "two-leaders",
         RUN,
-        "await press('[data-room=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await until(() => /my cluster|meinem Cluster/.test(document.querySelector('[data-does=another-way]')?.innerText))",
+        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await until(() => /my cluster|meinem Cluster/.test(document.querySelector('[data-command=another-way]')?.innerText))",
     ),
     view(
         "labs",
         RUN,
-        "await press('[data-room=labs]'); await there('[data-part=lab]'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",
+        "await press('[data-nav=labs]'); await there('[data-part=lab]'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",
     ),
     view(
         "plan",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-child(3)'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('.steps li')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-child(3)'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('.steps li')",
     ),
     view(
         "unsafe",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-child(4)'); await there('.needed.is-wrong')",
+        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-child(4)'); await there('.needed.is-wrong')",
     ),
     view(
         "many",
@@ -287,7 +291,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "embed-worlds",
         "embed.html?autoplay=0&start=4s#text=application+bank%0Aservers+7%0Auntil+6s%0Aclient+near+1+pause+2600ms%0Aclient+near+4+pause+3200ms%0Aat+2s+partition+1+2+3+|+4+5+6+7%0Aat+5s+heal",
-        "await there('.purse')",
+        "await there('.balance')",
     ),
     view(
         "guard",

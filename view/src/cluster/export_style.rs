@@ -29,6 +29,6 @@ pub(crate) fn cluster_css() -> String {
 /// Returns the CSS for charts: the colour definitions and the chart rules.
 pub fn chart_css() -> String {
     let (before, charts) = split_sheet();
-    let colours = before.split("@layer picture {").next().unwrap_or_default();
+    let colours = before.split("@layer drawing {").next().unwrap_or_default();
     minify(&[colours, "/*", charts].concat())
 }

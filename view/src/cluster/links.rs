@@ -169,8 +169,8 @@ pub(super) fn violation_arrows(
         }
         let term = world.host(*from).map(|host| host.node().term());
         let term = term_colours::term_class(term.unwrap_or_default());
-        let breaks_rule = if *breaks_rule { " guilty" } else { "" };
-        let class = ["led-there ", &term, breaks_rule].concat();
+        let breaks_rule = if *breaks_rule { " decisive" } else { "" };
+        let class = ["cause-arrow ", &term, breaks_rule].concat();
         SvgPart::decorative(&format!("arrow-{index}"), &class, drawing.into_markup())
     })
     .collect()

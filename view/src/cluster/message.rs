@@ -107,7 +107,7 @@ impl MessageMarker {
         let mut class = ["message ", &self.term_class()].concat();
         let states = [
             (self.reply, " reply"),
-            (self.client, " of-a-client"),
+            (self.client, " client-message"),
             (self.will_be_lost, " doomed"),
             (self.held, " held"),
             (self.forged, " forged"),

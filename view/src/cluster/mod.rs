@@ -53,7 +53,7 @@ pub fn topic_class(topic: CaptionTopic) -> &'static str {
     match topic {
         CaptionTopic::Writes => "about-writes",
         CaptionTopic::Messages => "about-messages",
-        CaptionTopic::ElectionTimer => "about-patience",
+        CaptionTopic::ElectionTimer => "about-timers",
         CaptionTopic::Votes => "about-votes",
         CaptionTopic::Terms => "about-terms",
         CaptionTopic::Logs => "about-logs",

@@ -238,7 +238,7 @@ impl ServerDrawer<'_> {
         drawing.circle("mark", at, r + 12.0 * k, None);
         if self.violation_label().is_some() && self.is_leader() {
             let edge = polyline(ClusterLayout::hexagon(at, r * 1.34), true);
-            drawing.path("harm", &edge, None);
+            drawing.path("violation-edge", &edge, None);
         }
         if self.is_leader() {
             let shape = polyline(ClusterLayout::hexagon(at, r * 1.02), true);
@@ -257,7 +257,7 @@ impl ServerDrawer<'_> {
             };
             let ring = r + 6.5 * k;
             drawing.circle("track", at, ring, Some(stroke_width));
-            drawing.circle("patience", at, ring, Some(stroke_width));
+            drawing.circle("election-timer", at, ring, Some(stroke_width));
         }
         let id = self.host.id();
         if self.layout.has_terms() {

@@ -51,10 +51,10 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         "player",
         "embed",
         (!has_controls).then_some("is-watched"),
-        (!has_cluster_view).then_some("no-picture"),
+        (!has_cluster_view).then_some("no-stage"),
     );
     html! {
-        <div class="room-for-it">
+        <div class="viewport">
             <main {class}>
                 if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Crdt]) {
                     { (lazy.crdt_lab)(ui) }

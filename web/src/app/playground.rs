@@ -61,7 +61,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let class = classes!(
         "player",
         state.tab.key(),
-        state.is_presenting.then_some("lecture"),
+        state.is_presenting.then_some("presenting"),
         state.is_sheet_open.then_some("sheet-up")
     );
     let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
@@ -70,7 +70,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     // State classes that the styles of several components depend on.
     let page_class = classes!(
         "page",
-        state.is_presenting.then_some("is-lecture"),
+        state.is_presenting.then_some("is-presenting"),
         is_lab.then_some("is-lab"),
         state.partition_side.is_some().then_some("is-cutting"),
         failure.is_displayed(state.tab).then_some("is-broken"),
@@ -80,7 +80,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
             if !state.is_presenting {
                 { header(ui) }
             }
-            <div class="room-for-it">
+            <div class="viewport">
                 <main {class}>
                     if let Some(lazy) = lazy.filter(|_| state.tab.is_standalone_lab() && !shows_panels) {
                         { (lazy.standalone_lab)(ui) }

@@ -57,7 +57,7 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
     );
     html! {
         if let Some(outcome) = &*outcome {
-            <p class="more dare" data-part="outcome">{ outcome }</p>
+            <p class="more prompt" data-part="outcome">{ outcome }</p>
         }
     }
 }
@@ -104,11 +104,11 @@ pub fn Prompt(props: &PromptProps) -> Html {
     };
     html! {
         <>
-            <p class="more dare">{ if *can_bet { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
+            <p class="more prompt">{ if *can_bet { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
             if let Some(action) = action {
                 { action_button(player, action) }
             }
-            <p class="do"><InvitationButtons player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={skip}>{ t!("player-just-show-me") }</button></p>
+            <p class="button-row"><InvitationButtons player={player.clone()} in_a_row=true /><button type="button" class="plain" data-command="just-show-me" onclick={skip}>{ t!("player-just-show-me") }</button></p>
         </>
     }
 }
@@ -184,7 +184,7 @@ pub fn InvitationButtons(
     let buttons: Html = servers.iter().map(button).collect();
     match in_a_row {
         true if is_single || servers.is_empty() => Html::default(),
-        true => html! { <span class="in-a-row">{ buttons }</span> },
+        true => html! { <span class="inline-choices">{ buttons }</span> },
         false => buttons,
     }
 }

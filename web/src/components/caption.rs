@@ -76,7 +76,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let is_sandbox =
         ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
     html! {
-        <section class="words" aria-label={t!("player-caption")}>
+        <section class="narration" aria-label={t!("player-caption")}>
             if !ui.state.is_presenting {
                 { title_bar(ui, header, *key) }
             }
@@ -85,7 +85,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
             } else {
                 { caption(narration) }
                 if let Some(remedy) = narration.remedy.clone().filter(|_| is_sandbox) {
-                    <p class="help-it"><button type="button" class="pill is-line" data-does="help-it" onclick={ui.run_on_click(UiCommand::Act(remedy.actions))}>{ remedy.label }</button></p>
+                    <p class="remedy"><button type="button" class="pill is-line" data-command="help-it" onclick={ui.run_on_click(UiCommand::Act(remedy.actions))}>{ remedy.label }</button></p>
                 }
                 { props.after.clone() }
                 { question }
@@ -140,7 +140,7 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
     ]);
     let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
     html! {
-        <div class="where" data-part="where">
+        <div class="breadcrumb" data-part="where">
             { menu(ui, "title", title, summary, &items) }
             <span class={classes!(header.modified.is_some().then_some("modified"))}>{ subtitle }</span>
         </div>
@@ -157,7 +157,7 @@ pub fn caption(narration: &Narration) -> Html {
                 <p class="more">{ for narration.details.iter().map(|piece| render_piece(piece, &narration.term_class)) }</p>
             }
             if narration.source == raftworks_view::explain::narration::CaptionSource::Event {
-                <p class="paper">{ &narration.paper }</p>
+                <p class="citation">{ &narration.paper }</p>
             }
         </div>
     }
@@ -166,7 +166,7 @@ pub fn caption(narration: &Narration) -> Html {
 /// Renders the headline of a caption.
 pub fn headline(text: &str) -> Html {
     let is_long = text.chars().count() > LONG_HEADLINE_CHARS;
-    html! { <h1 class={classes!("say", is_long.then_some("is-long"))}>{ text }</h1> }
+    html! { <h1 class={classes!("headline", is_long.then_some("is-long"))}>{ text }</h1> }
 }
 
 /// Renders a caption fragment: either text, or an inline icon for the term before it.
@@ -182,7 +182,7 @@ fn render_piece(piece: &CaptionPiece, term_class: &str) -> Html {
                 CaptionIcon::Write => html! { <circle cx="8" cy="8" r="7" /> },
                 CaptionIcon::Vote => html! { <circle cx="8" cy="8" r="5.5" /> },
                 CaptionIcon::Ring => html! {
-                    <><circle class="track" cx="8" cy="8" r="5.8" /><path class="patience" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
+                    <><circle class="track" cx="8" cy="8" r="5.8" /><path class="election-timer" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
                 },
             };
             html! { <>{ " " }<svg {class} viewBox="0 0 16 16" aria-hidden="true">{ glyph }</svg></> }

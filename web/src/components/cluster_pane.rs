@@ -76,7 +76,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
             } else if state.partition_side.is_some() {
                 { partition_overlay(ui) }
             } else if !commands.is_empty() && state.shows_context_menu() {
-                <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-actions")}>
+                <div key="verbs" class="on commands" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-actions")}>
                     { for commands.iter().map(|command| item(ui, command)) }
                     <hr />
                     { item(ui, &more_controls_item(state.selection)) }
@@ -119,9 +119,9 @@ fn PreflightPrompt(props: &PreflightPromptProps) -> Html {
         <div key={at.clone().unwrap_or_default()} ref={dialog_ref} class={classes!("on", "gate", warning.server.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={warning.headline}>
             <p><b>{ warning.headline }</b><br />{ &warning.details }</p>
             if let Some((first, actions)) = &warning.precaution {
-                <button type="button" class="pill" data-does="safe-first" onclick={ui.run_on_click(UiCommand::ForceAct(actions.clone()))}>{ first }</button>
+                <button type="button" class="pill" data-command="safe-first" onclick={ui.run_on_click(UiCommand::ForceAct(actions.clone()))}>{ first }</button>
             }
-            <button type="button" class="plain" data-does="anyway" onclick={ui.run_on_click(UiCommand::ForceAct(actions))}>{ anyway }</button>
+            <button type="button" class="plain" data-command="anyway" onclick={ui.run_on_click(UiCommand::ForceAct(actions))}>{ anyway }</button>
         </div>
     }
 }
@@ -152,7 +152,7 @@ fn PropertyChip(ui: &UiContext) -> Html {
     let (total, violated) = *view;
     match violated {
         None => html! {
-            <button type="button" class="on tr chip" data-does="properties" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}>
+            <button type="button" class="on tr chip" data-command="properties" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}>
                 { icon(Icon::Check) }{ t!("player-checks-pass", count = total) }
             </button>
         },
@@ -193,7 +193,7 @@ pub fn WriteButton(ui: &UiContext) -> Html {
         UiCommand::Act(vec![action])
     };
     html! {
-        <button type="button" class="on chip is-raised reader" data-at="you" data-does="write" onclick={ui.run_on_click(command)}>{ label }</button>
+        <button type="button" class="on chip is-raised reader" data-at="you" data-command="write" onclick={ui.run_on_click(command)}>{ label }</button>
     }
 }
 
@@ -239,8 +239,8 @@ fn partition_overlay(ui: &UiContext) -> Html {
     html! {
         <div class="on sides" data-part="sides" role="group" aria-label={t!("player-choose-sides")}>
             <p aria-live="polite">{ description }</p>
-            <button type="button" class="pill" data-does="cut-sides" disabled={side.is_empty()} {onclick}>{ t!("player-cut") }</button>
-            <button type="button" class="plain" data-does="cancel-sides" onclick={ui.change_on_click(UiChange::EndPartition)}>{ t!("player-cancel") }</button>
+            <button type="button" class="pill" data-command="cut-sides" disabled={side.is_empty()} {onclick}>{ t!("player-cut") }</button>
+            <button type="button" class="plain" data-command="cancel-sides" onclick={ui.change_on_click(UiChange::EndPartition)}>{ t!("player-cancel") }</button>
         </div>
     }
 }

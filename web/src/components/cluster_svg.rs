@@ -177,7 +177,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
         })
     };
     html! {
-        <section class="picture" data-part="picture" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
+        <section class="stage" data-part="picture" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
             <svg ref={surface.svg.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
             { props.children.clone() }
         </section>

@@ -16,7 +16,7 @@ pub fn header(ui: &UiContext) -> Html {
     let tabs = HEADER_TABS.into_iter().map(|tab| {
         let is_active = ui.state.tab.belongs_to(tab);
         html! {
-            <button type="button" key={tab.key()} class="room" data-room={tab.key()}
+            <button type="button" key={tab.key()} class="nav-tab" data-nav={tab.key()}
                 aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(tab))}>{ app::labels::tab(tab) }</button>
         }
     });
@@ -33,13 +33,13 @@ pub fn header(ui: &UiContext) -> Html {
     html! {
         <header class="header">
             <p class="brand">{ logo() }<span>{ NAME }</span></p>
-            <nav class="rooms" aria-label={t!("player-tabs")}>{ for tabs }</nav>
+            <nav class="nav-tabs" aria-label={t!("player-tabs")}>{ for tabs }</nav>
             <div class="rest">
-                <button type="button" class="find" data-does="find" aria-label={t!("player-find")} onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Palette))}>
+                <button type="button" class="find" data-command="find" aria-label={t!("player-find")} onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Palette))}>
                     { icon(Icon::Search) }<span>{ t!("player-find") }</span><kbd aria-hidden="true">{ "/" }</kbd>
                 </button>
                 <a class="docs" href={platform::BOOK_URL} target="_blank" rel="noopener">{ t!("page-docs") }</a>
-                <button type="button" class="share" data-does="share" onclick={ui.run_on_click(UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)))}>{ t!("player-share") }</button>
+                <button type="button" class="share" data-command="share" onclick={ui.run_on_click(UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)))}>{ t!("player-share") }</button>
                 { menu(ui, "more", t!("player-more"), icon(Icon::More), &more) }
             </div>
         </header>

@@ -18,7 +18,7 @@ pub fn menu(
     html! {
         <details class={classes!("menu", name)} data-menu={name}>
             <summary aria-label={label.to_owned()}>{ summary }</summary>
-            <div class="verbs">{ for items.iter().map(|entry| item(ui, entry)) }</div>
+            <div class="commands">{ for items.iter().map(|entry| item(ui, entry)) }</div>
         </details>
     }
 }
@@ -34,7 +34,7 @@ pub fn item(ui: &UiContext, entry: &CommandItem) -> Html {
         run.emit(command.clone());
     });
     html! {
-        <button type="button" key={entry.name.clone()} data-does={entry.name.clone()} {onclick}>
+        <button type="button" key={entry.name.clone()} data-command={entry.name.clone()} {onclick}>
             <span>{ &entry.name }</span>
             if !entry.shortcut.is_empty() {
                 <kbd aria-hidden="true">{ entry.shortcut }</kbd>

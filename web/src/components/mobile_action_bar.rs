@@ -28,14 +28,14 @@ pub fn MobileActionBar(ui: &UiContext) -> Html {
     }
     if state.selection == Selection::Nothing || commands.is_empty() {
         return html! {
-            <div class="thumb">
+            <div class="action-bar">
                 <WriteButton ..ui.clone() />
-                <button type="button" data-does="panels" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Logs))}>{ t!("player-logs") }</button>
+                <button type="button" data-command="panels" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Logs))}>{ t!("player-logs") }</button>
             </div>
         };
     }
     html! {
-        <div class="thumb" role="group" aria-label={t!("player-actions")}>
+        <div class="action-bar" role="group" aria-label={t!("player-actions")}>
             { for commands.iter().take(3).map(|command| item(ui, command)) }
             { item(ui, &more_controls_item(state.selection)) }
         </div>

@@ -39,13 +39,13 @@ pub fn PlaybackControls(ui: &UiContext) -> Html {
                   glyph: Icon,
                   command: PlaybackCommand| {
         html! {
-            <button type="button" data-does={name} aria-label={label} title={label} onclick={ui.run_on_click(UiCommand::Playback(command))}>{ icon(glyph) }</button>
+            <button type="button" data-command={name} aria-label={label} title={label} onclick={ui.run_on_click(UiCommand::Playback(command))}>{ icon(glyph) }</button>
         }
     };
     html! {
         <div class="transport" role="group" aria-label={t!("player-transport")}>
             { button("back", t!("player-back"), Icon::Back, PlaybackCommand::Back) }
-            <button type="button" class={classes!("play", is_waiting.then_some("waits"))} data-does="play" aria-label={label} title={label}
+            <button type="button" class={classes!("play", is_waiting.then_some("waits"))} data-command="play" aria-label={label} title={label}
                 onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(glyph) }</button>
             { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
             <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, rate, playing) }</p>
@@ -94,7 +94,7 @@ fn speed_menu(
     html! {
         <details class="menu pace up" data-menu="pace">
             <summary title={t!("player-pace")}>{ summary }</summary>
-            <div class="verbs">
+            <div class="commands">
                 { preset_button(PlaybackRate::Reading) }
                 { for PRESET_SPEEDS.into_iter().map(|speed| preset_button(PlaybackRate::Fixed(speed))) }
                 <label><span class="hidden">{ t!("player-pace") }</span>

@@ -29,7 +29,7 @@ pub fn StatusBar(ui: &UiContext) -> Html {
             if let Some(percent) = progress {
                 <p data-part="replaying" aria-live="off">
                     <span>{ t!("page-replaying", percent) }</span>
-                    <button type="button" data-does="cancel-replay" onclick={cancel}>{ t!("page-cancel") }</button>
+                    <button type="button" data-command="cancel-replay" onclick={cancel}>{ t!("page-cancel") }</button>
                 </p>
             }
         </div>

@@ -166,7 +166,7 @@ impl MountedPart {
             match edit {
                 // The cached ring element may no longer be the right one.
                 SvgEdit::Attribute("class", class)
-                    if class == "patience" || Some(&shape) == self.ring.as_ref() =>
+                    if class == "election-timer" || Some(&shape) == self.ring.as_ref() =>
                 {
                     return None;
                 }
@@ -181,7 +181,11 @@ impl MountedPart {
     fn replace_children(&mut self) {
         self.element.set_inner_html(&self.part.markup);
         if matches!(self.part.motion, Motion::ElectionTimer(_)) {
-            self.ring = self.element.query_selector(".patience").ok().flatten();
+            self.ring = self
+                .element
+                .query_selector(".election-timer")
+                .ok()
+                .flatten();
             self.pose = None;
         }
         if let Some(ring) = &self.ring {

@@ -223,7 +223,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 }
             </div>
             { actions(&state, &view, run) }
-            <ul class="editor-tried" aria-live="polite" data-part="tried">
+            <ul class="seed-results" aria-live="polite" data-part="tried">
                 { for state.trial_results.iter().enumerate().map(|(index, result)| html! {
                     <li key={index} class={if result.passed { "holds" } else { "fails" }}>
                         { if result.passed { "\u{2713} " } else { "\u{2717} " } }{ &result.text }

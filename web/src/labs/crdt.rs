@@ -136,8 +136,8 @@ fn CrdtLab(ui: &UiContext) -> Html {
             if *has_caption {
                 <CaptionPane ui={ui.clone()} />
             } else {
-                <section class="words" aria-label={t!("player-caption")}>
-                    <div class="where">{ question_menu(ui, raftworks_labs::t!("crdt-title")) }{ selector }</div>
+                <section class="narration" aria-label={t!("player-caption")}>
+                    <div class="breadcrumb">{ question_menu(ui, raftworks_labs::t!("crdt-title")) }{ selector }</div>
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(summary) }
                         <p class="more">{ details }</p>
@@ -146,7 +146,7 @@ fn CrdtLab(ui: &UiContext) -> Html {
                 </section>
             }
             { results }
-            <section class="picture"><ComparisonChart view={Rc::clone(&shown)} /></section>
+            <section class="stage"><ComparisonChart view={Rc::clone(&shown)} /></section>
         </>
     }
 }
@@ -180,13 +180,13 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     let selector = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };
     let heal = ui.run_on_click(UiCommand::Act(vec![Action::Heal]));
     let results = html! {
-        <section class="facts lab" data-part="worlds">
+        <section class="sidebar lab" data-part="worlds">
             { table(&view.rows) }
-            <div class="do">
+            <div class="button-row">
                 if view.is_partitioned {
-                    <button type="button" class={button_class(view.awaits_healing)} data-does="mend" onclick={heal}>{ raftworks_labs::t!("crdt-heal") }</button>
+                    <button type="button" class={button_class(view.awaits_healing)} data-command="mend" onclick={heal}>{ raftworks_labs::t!("crdt-heal") }</button>
                 }
-                <button type="button" class={button_class(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
+                <button type="button" class={button_class(view.is_over)} data-command="next-application" onclick={next}>{ view.next.1 }</button>
             </div>
             <details class="folded" data-part="ending" ontoggle={|_| scroll_into_view("[data-part=ending]")}>
                 <summary>{ raftworks_labs::t!("crdt-verdicts") }</summary>
@@ -211,7 +211,7 @@ fn table(rows: &[ComparisonRow]) -> Html {
         html! { <tr key={index}><th scope="row">{ &row.name }</th>{ for row.cells.iter().map(cell) }</tr> }
     };
     html! {
-        <table class="two-worlds">
+        <table class="crdt-comparison">
             <thead><tr><td></td><th scope="col">{ raftworks_labs::t!("crdt-with-raft") }</th><th scope="col">{ raftworks_labs::t!("crdt-with-crdts") }</th></tr></thead>
             <tbody>{ for rows.iter().enumerate().map(row) }</tbody>
         </table>

@@ -68,7 +68,7 @@ fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
         ui.player
             .notify(|| raftworks_labs::t!("elections-in-use").to_owned());
     });
-    html! { <button type="button" class="pill" data-does="use-these" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> }
+    html! { <button type="button" class="pill" data-command="use-these" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> }
 }
 
 /// The id of the text field for overrides.
@@ -128,7 +128,7 @@ impl LabControls for PerformanceLab {
                     }
                 </div>
                 if let Some(tuning) = tuning {
-                    <ul class="tried">{ for tuning.attempts.iter().map(|it| html! { <li><code>{ &it.line }</code><span>{ tuning.describe(it) }</span></li> }) }</ul>
+                    <ul class="examples">{ for tuning.attempts.iter().map(|it| html! { <li><code>{ &it.line }</code><span>{ tuning.describe(it) }</span></li> }) }</ul>
                 }
             </>
         }
@@ -147,12 +147,12 @@ impl LabControls for PerformanceLab {
                         .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
                 }
             });
-            return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ raftworks_labs::t!("performance-apply") }</button> };
+            return html! { <button type="button" class="pill" data-command="use-them" {onclick}>{ raftworks_labs::t!("performance-apply") }</button> };
         }
         let Some(tuned) = self.tuned.clone() else {
             return Html::default();
         };
-        html! { <button type="button" class="pill" data-does="find-better" onclick={ui.change_on_click(tuned.into_change())}>{ raftworks_labs::t!("performance-find-better") }</button> }
+        html! { <button type="button" class="pill" data-command="find-better" onclick={ui.change_on_click(tuned.into_change())}>{ raftworks_labs::t!("performance-find-better") }</button> }
     }
 }
 
@@ -161,7 +161,7 @@ impl LabControls for ElectionLab {
     const BOOK_PAGE: &str = "book/failover.html";
 
     fn form(&self, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
-        html! { <div class="knobs">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self)) }</div> }
+        html! { <div class="parameters">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self)) }</div> }
     }
 
     fn buttons(self: &Rc<Self>, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
@@ -174,8 +174,8 @@ impl LabControls for ElectionLab {
             ui.change_on_click(ElectionParameters { timing, baseline }.into_change());
         html! {
             <>
-                <button type="button" class="plain" data-does="compare" onclick={toggle_baseline}>{ label }</button>
-                <button type="button" class="plain" data-does="figure-16" onclick={ui.change_on_click(UiChange::SwitchTab(Figure16Parameters::TAB))}>{ ReproductionLab::title() }</button>
+                <button type="button" class="plain" data-command="compare" onclick={toggle_baseline}>{ label }</button>
+                <button type="button" class="plain" data-command="figure-16" onclick={ui.change_on_click(UiChange::SwitchTab(Figure16Parameters::TAB))}>{ ReproductionLab::title() }</button>
                 { apply_timeouts_button(ui, self.actions()) }
             </>
         }
@@ -234,7 +234,7 @@ fn timing_slider(ui: &UiContext, slider: TimingSlider, lab: &ElectionLab) -> Htm
     });
     let value = slider.value_text(timing);
     html! {
-        <label class="knob" key={slider.label()}>
+        <label class="parameter" key={slider.label()}>
             <span>{ slider.label() }</span>
             <input type="range" min="0" max={last.to_string()} value={position.unwrap_or(last).to_string()} aria-valuetext={value.clone()} {oninput} />
             <output>{ value }</output>

@@ -73,12 +73,12 @@ where
     };
     html! {
         <>
-            <section class="words" aria-label={t!("player-caption")}>
-                <div class="where">
+            <section class="narration" aria-label={t!("player-caption")}>
+                <div class="breadcrumb">
                     { question_menu(ui, L::title()) }
                     <span>{ status.text }</span>
                     if !status.is_finished {
-                        <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-continue") } else { raftworks_labs::t!("experiment-stop") } }</button>
+                        <button type="button" class="plain" data-command="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-continue") } else { raftworks_labs::t!("experiment-stop") } }</button>
                     }
                 </div>
                 <div class="sentence" data-part="sentence" aria-live="polite" aria-busy={(!status.is_finished).to_string()}>
@@ -87,9 +87,9 @@ where
                 </div>
                 <LabNotice ..ui.clone() />
             </section>
-            <section class="facts lab" data-part={L::DATA_PART}>
+            <section class="sidebar lab" data-part={L::DATA_PART}>
                 { lab.form(ui, report) }
-                <div class="do">
+                <div class="button-row">
                     { lab.buttons(ui, report) }
                     if report.is_some() {
                         <SaveMenu<L> command={lab.command()} evaluation={Rc::clone(&evaluation)} />
@@ -97,7 +97,7 @@ where
                     <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
-            <section class="picture">
+            <section class="stage">
                 <svg class="chart" ref={chart} role="img" aria-label={summary.headline.clone()} />
                 { L::overlay(ui, &evaluation, size) }
             </section>

@@ -58,7 +58,7 @@ where
         <>
             <details class="menu up" data-menu="save-chart">
                 <summary class="plain">{ raftworks_labs::t!("experiment-save") }</summary>
-                <div class="verbs">
+                <div class="commands">
                     { menu_item("save-svg", raftworks_labs::t!("experiment-save-chart"), download("svg", "image/svg+xml", svg)) }
                     { menu_item("save-csv", raftworks_labs::t!("experiment-save-table"), download("csv", "text/csv", csv)) }
                     if evaluation.experiment.scenario_text().is_some() {
@@ -79,5 +79,5 @@ fn menu_item(id: &'static str, label: &'static str, on_select: Callback<()>) -> 
         platform::close_menus(None);
         on_select.emit(());
     });
-    html! { <button type="button" data-does={id} {onclick}>{ label }</button> }
+    html! { <button type="button" data-command={id} {onclick}>{ label }</button> }
 }

@@ -48,22 +48,22 @@ fn QuorumLab(props: &QuorumLabProps) -> Html {
     let (ui, lab) = (&props.ui, &props.lab);
     html! {
         <>
-            <section class="words" aria-label={t!("player-caption")}>
-                <div class="where">{ question_menu(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
+            <section class="narration" aria-label={t!("player-caption")}>
+                <div class="breadcrumb">{ question_menu(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
                 <div class="sentence" data-part="sentence" aria-live="polite">
                     { headline(&lab.headline) }
                     <p class="more">{ &lab.explanation }</p>
                 </div>
                 <LabNotice ..ui.clone() />
             </section>
-            <section class="facts lab" data-part="lab">
+            <section class="sidebar lab" data-part="lab">
                 { match &lab.details {
                     LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.is_plain.then_some(lab.voters)} is_real={lab.primary.is_none()} /> },
                     LabDetails::Steps { strategies, steps } => plan_steps(ui, strategies, steps),
                     LabDetails::Nothing => Html::default(),
                     LabDetails::Sizes(sizes) => quorum_sliders(ui, *sizes, lab.voters),
                 } }
-                <div class="do">
+                <div class="button-row">
                     if let Some(primary) = &lab.primary {
                         { button(ui, primary, "pill", lab.disabled_reason.is_some()) }
                     }
@@ -80,7 +80,7 @@ fn QuorumLab(props: &QuorumLabProps) -> Html {
 
 fn button(ui: &UiContext, it: &LabButton, class: &'static str, disabled: bool) -> Html {
     html! {
-        <button key={it.name} type="button" {class} data-does={it.name} {disabled} onclick={ui.run_on_click(it.command.clone())}>{ &it.label }</button>
+        <button key={it.name} type="button" {class} data-command={it.name} {disabled} onclick={ui.run_on_click(it.command.clone())}>{ &it.label }</button>
     }
 }
 
@@ -88,7 +88,7 @@ fn button(ui: &UiContext, it: &LabButton, class: &'static str, disabled: bool) -
 fn plan_steps(ui: &UiContext, strategies: &[(LabButton, bool)], steps: &[PlanStepView]) -> Html {
     let choice = |(strategy, chosen): &(LabButton, bool)| {
         html! {
-            <button key={strategy.name} type="button" data-does={strategy.name} aria-pressed={chosen.to_string()} onclick={ui.run_on_click(strategy.command.clone())}>{ &strategy.label }</button>
+            <button key={strategy.name} type="button" data-command={strategy.name} aria-pressed={chosen.to_string()} onclick={ui.run_on_click(strategy.command.clone())}>{ &strategy.label }</button>
         }
     };
     let step = |(index, step): (usize, &PlanStepView)| {
@@ -122,7 +122,7 @@ fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
             }
         });
         html! {
-            <label class="knob" key={name}>
+            <label class="parameter" key={name}>
                 <span>{ name }</span>
                 <input type="range" min="1" max={voters.to_string()} value={value.to_string()} {oninput} />
                 <output>{ value }</output>
@@ -130,7 +130,7 @@ fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
         }
     };
     html! {
-        <div class="knobs">
+        <div class="parameters">
             { slider(raftworks_labs::t!("quorum-election-size"), sizes.election, |sizes, election| Quorums { election, ..sizes }) }
             { slider(raftworks_labs::t!("quorum-commit-size"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
         </div>

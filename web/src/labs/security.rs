@@ -130,13 +130,13 @@ fn ThreatLab(ui: &UiContext) -> Html {
     let mitigation = details.as_ref().and_then(|details| details.mitigation);
     let mitigation = mitigation.map(|(mitigation, label)| {
         let onclick = choose.reform(move |_: MouseEvent| mitigation);
-        html! { <button type="button" class="plain" data-does="protect" {onclick}>{ label }</button> }
+        html! { <button type="button" class="plain" data-command="protect" {onclick}>{ label }</button> }
     });
     let is_caught = outcome.is_some_and(|trial| trial.outcome == AttackOutcome::Caught);
     html! {
         <>
-            <section class="words" aria-label={t!("player-caption")}>
-                <div class="where">{ question_menu(ui, raftworks_labs::t!("security-title")) }<span>{ security::labels::protection_name(protection) }</span></div>
+            <section class="narration" aria-label={t!("player-caption")}>
+                <div class="breadcrumb">{ question_menu(ui, raftworks_labs::t!("security-title")) }<span>{ security::labels::protection_name(protection) }</span></div>
                 if let Some(details) = &details {
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(&details.headline) }
@@ -148,24 +148,24 @@ fn ThreatLab(ui: &UiContext) -> Html {
                 // Render the buttons only with the text above them, which would otherwise shift
                 // them.
                 if details.is_some() {
-                    <div class="do">
-                        <button type="button" class="pill" data-does="play-attack" onclick={play}>{ raftworks_labs::t!("security-play") }</button>
-                        <button type="button" class="plain" data-does="play-attack-here" onclick={play_here}>{ raftworks_labs::t!("security-play-here") }</button>
+                    <div class="button-row">
+                        <button type="button" class="pill" data-command="play-attack" onclick={play}>{ raftworks_labs::t!("security-play") }</button>
+                        <button type="button" class="plain" data-command="play-attack-here" onclick={play_here}>{ raftworks_labs::t!("security-play-here") }</button>
                         { for mitigation }
                     </div>
                 }
             </section>
-            <section class="facts lab" data-part="threats">
+            <section class="sidebar lab" data-part="threats">
                 if is_caught {
                     <ProofPanel key={threat.name()} ui={ui.clone()} {threat} />
                 }
                 <p class="quiet">{ raftworks_labs::t!("security-legend") }</p>
-                <div class="do">
-                    <button type="button" class="plain" data-does="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { raftworks_labs::t!("security-show-few") } else { raftworks_labs::t!("security-show-all") } }</button>
+                <div class="button-row">
+                    <button type="button" class="plain" data-command="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { raftworks_labs::t!("security-show-few") } else { raftworks_labs::t!("security-show-all") } }</button>
                     <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
-            <section class="picture">{ matrix(&shown, &results, case, &choose) }</section>
+            <section class="stage">{ matrix(&shown, &results, case, &choose) }</section>
         </>
     }
 }
@@ -253,7 +253,7 @@ fn ProofPanel(props: &ProofPanelProps) -> Html {
             prove_equivocation(&player, threat, move |it| found.set(Some(it)));
         });
         return html! {
-            <div class="do"><button type="button" class="plain" data-does="proof" {onclick}>{ raftworks_labs::t!("security-evidence") }</button></div>
+            <div class="button-row"><button type="button" class="plain" data-command="proof" {onclick}>{ raftworks_labs::t!("security-evidence") }</button></div>
         };
     };
     let onclick = {
@@ -266,7 +266,7 @@ fn ProofPanel(props: &ProofPanelProps) -> Html {
         <div class="proof" role="status">
             <p>{ raftworks_labs::t!("security-signed-both", server = proof.server) }</p>
             { for proof.statements.iter().map(|statement| html! { <blockquote>{ statement }</blockquote> }) }
-            <button type="button" class="plain" data-does="save-evidence" {onclick}>{ raftworks_labs::t!("security-save-evidence") }</button>
+            <button type="button" class="plain" data-command="save-evidence" {onclick}>{ raftworks_labs::t!("security-save-evidence") }</button>
         </div>
     }
 }

@@ -46,7 +46,7 @@ pub(crate) fn groups(ui: &UiContext, groups: &[ControlGroup], open: bool) -> Htm
         let body = html! {
             <>
                 <div class="actions">{ rows(ui, &buttons) }</div>
-                <div class="dials">{ rows(ui, &others) }</div>
+                <div class="controls">{ rows(ui, &others) }</div>
             </>
         };
         match group.topic {
@@ -201,7 +201,7 @@ fn button(control: &Control, act: &Callback<String>) -> Html {
     if control.consequence.is_none() {
         return button;
     }
-    html! { <div class="dial wide"><div class="actions">{ button }</div>{ consequence(control) }</div> }
+    html! { <div class="control wide"><div class="actions">{ button }</div>{ consequence(control) }</div> }
 }
 
 fn consequence(control: &Control) -> Html {
@@ -210,7 +210,7 @@ fn consequence(control: &Control) -> Html {
     };
     let is_warning = consequence.is_warning();
     html! {
-        <p class={classes!("says", is_warning.then_some("warns"))} data-says={control.key.clone()}>
+        <p class={classes!("description", is_warning.then_some("warns"))} data-description={control.key.clone()}>
             if is_warning {
                 <span aria-hidden="true">{ "⚠ " }</span>
             }
@@ -231,7 +231,7 @@ fn field(control: &Control, initial: &str, act: &Callback<String>) -> Html {
         Callback::from(move |()| act.emit(input_value_by_id(&id)))
     };
     html! {
-        <div class="dial give">
+        <div class="control with-button">
             { crate::components::button(&control.label, &control.key, control.title, onclick) }
             <input type="text" id={id.clone()} size="12" value={platform::value_unless_focused(&id, initial)} aria-label={control.label.clone()}
                 data-setting={control.key.clone()} autocomplete="off" spellcheck="false" />
@@ -258,7 +258,7 @@ fn checkbox(control: &Control, on: bool, act: &Callback<String>) -> Html {
     });
     let id = element_id(control);
     html! {
-        <div class="dial">
+        <div class="control">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <input type="checkbox" {id} data-setting={control.key.clone()} checked={on} {onchange} />
             { consequence(control) }
@@ -283,7 +283,7 @@ fn select(
     let is_listed = choices.iter().any(|choice| choice.value == current);
     let id = element_id(control);
     html! {
-        <div class="dial">
+        <div class="control">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <select {id} data-setting={control.key.clone()} {onchange}>
                 if !is_listed {
@@ -336,11 +336,11 @@ fn slider(
     };
     let (id, last) = (element_id(control), values.len() - 1);
     html! {
-        <div class="dial turn">
+        <div class="control turn">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <input type="text" id={id.clone()} data-setting={control.key.clone()} value={platform::value_unless_focused(&id, &value)} size="12"
                 placeholder={t!("controls-differs")} autocomplete="off" spellcheck="false" {onchange} />
-            <input type="range" data-dial={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
+            <input type="range" data-control={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
                 step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={on_release} />
             { consequence(control) }
         </div>

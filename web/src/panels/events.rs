@@ -110,7 +110,7 @@ fn event_row(seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
             <span class="event-time">{ &row.time }</span>
             <span class="event-class" lang="en">{ row.class }</span>
             <span class="event-lane">{ &row.lane }</span>
-            <span class="event-says">{ &row.text }</span>
+            <span class="event-text">{ &row.text }</span>
         </div>
     }
 }

@@ -206,7 +206,7 @@ fn header_row(view: &LogsView) -> Html {
     let columns = view.first..view.first + view.columns;
     html! {
         <tr>
-            <th key="who" class="who" scope="col"><span class="hidden">{ t!("cluster-server-head") }</span></th>
+            <th key="who" class="row-name" scope="col"><span class="hidden">{ t!("cluster-server-head") }</span></th>
             { for columns.map(|index| html! { <th key={index} scope="col" data-of={HoverTarget::index(index).to_string()}>{ index }</th> }) }
         </tr>
     }
@@ -228,7 +228,7 @@ fn draw_row(
     let draw = |it: &LogCell| cell(it, target, cursor == Some((row_number, it.index)));
     html! {
         <tr key={row.id.0.to_string()} {class} data-row={row_number.to_string()}>
-            <th key="who" class="who" scope="row" data-of={target.to_string()}>
+            <th key="who" class="row-name" scope="row" data-of={target.to_string()}>
                 <button type="button" class="bare" title={row.title.clone()} {onclick}>
                     <b>{ format!("S{}", row.id) }</b>{ " " }<span>{ row.role }</span><span class="hidden">{ &row.title }</span>
                 </button>

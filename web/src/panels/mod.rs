@@ -81,7 +81,7 @@ pub(crate) fn main_view(ui: &UiContext) -> Html {
         }
     };
     html! {
-        <section class="picture drawn" data-part="picture">
+        <section class="stage drawn" data-part="picture">
             { content }
             { crate::components::cluster_pane::view_switcher(ui) }
         </section>

@@ -85,7 +85,7 @@ fn recovery_result(view: &RecoveryView) -> Html {
     html! {
         <>
             <p class={has_failed.then_some("broken")}>{ run_checks::recovery_text(view) }</p>
-            <ul class="demands">
+            <ul class="expectations">
                 { for view.requirements.iter().map(|&(requirement, bound, took)| html! {
                     <li key={run_checks::requirement_label(requirement)}>
                         { if took.is_some() { "✓ " } else { "✗ " } }{ run_checks::requirement_label(requirement) }{ ": " }{ run_checks::deadline_text(bound, took) }

@@ -52,7 +52,7 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
         <>
             <span class="next-when" title={row.time.clone()}>{ when }</span>
             <span class={classes!("next-sign", row.term_class.clone())} aria-hidden="true"></span>
-            <span class="next-says">{ &row.text }</span>
+            <span class="next-text">{ &row.text }</span>
         </>
     };
     let line = if selection == Selection::Nothing {
@@ -64,7 +64,7 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
     html! {
         <li key={row.key.clone()} {class} data-next={row.class} data-of={row.hover_target.map(|target| target.to_string())}>
             { line }
-            <span class="next-acts">
+            <span class="next-actions">
                 { for row.buttons.iter().map(|(kind, action)| {
                     let (label, title) = upcoming::button_labels(*kind);
                     let (player, action) = (props.player.clone(), action.clone());

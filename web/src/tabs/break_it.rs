@@ -102,12 +102,12 @@ fn rule_restored_caption(
     html! {
         <>
             <div class="sentence" data-part="with-the-rule">
-                <h1 class="say">{ t!("break-it-holds") }</h1>
+                <h1 class="headline">{ t!("break-it-holds") }</h1>
                 <p class="more">{ describe::rule_text(rule).sentence }{ " " }{ t!("break-it-holds-more") }</p>
             </div>
-            <div class="do">
-                <button type="button" class="pill" data-does="all-rules" onclick={show_all}>{ t!("break-it-all-rules") }</button>
-                <button type="button" class="plain" data-does="take-again" onclick={disable_again}>{ t!("break-it-disable") }</button>
+            <div class="button-row">
+                <button type="button" class="pill" data-command="all-rules" onclick={show_all}>{ t!("break-it-all-rules") }</button>
+                <button type="button" class="plain" data-command="take-again" onclick={disable_again}>{ t!("break-it-disable") }</button>
                 { back_to_tutorial_button(ui) }
             </div>
         </>
@@ -126,7 +126,7 @@ fn back_to_tutorial_button(ui: &UiContext) -> Html {
     });
     html! {
         if is_from_chapter {
-            <button type="button" class="plain to-course" data-does="back-to-the-course" onclick={ui.run_on_click(UiCommand::OpenScenario(learn::saved_chapter().key))}>{ t!("break-it-back-to-the-course") }</button>
+            <button type="button" class="plain back-to-course" data-command="back-to-the-course" onclick={ui.run_on_click(UiCommand::OpenScenario(learn::saved_chapter().key))}>{ t!("break-it-back-to-the-course") }</button>
         }
     }
 }
@@ -256,14 +256,14 @@ fn RuleList(props: &RuleListProps) -> Html {
     let groups: Vec<Html> = groups.collect();
     let replacement = html! {
         <div class="sentence">
-            <h1 class="say">{ t!("break-it-invitation") }</h1>
+            <h1 class="headline">{ t!("break-it-invitation") }</h1>
             <p class="more">{ t!("break-it-what-happens") }</p>
         </div>
     };
     html! {
         <>
             <CaptionPane ui={ui.clone()} {replacement} />
-            <section class="facts rules" data-part="rules">
+            <section class="sidebar rules" data-part="rules">
                 <label class="find-rule">{ icon(Icon::Search) }<input type="search" placeholder={t!("break-it-find")} aria-label={t!("break-it-find")} value={(*query).clone()} {oninput} /></label>
                 if groups.is_empty() {
                     <p class="more">{ t!("break-it-none") }</p>
@@ -423,7 +423,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
     let caption = match &props.counterexample {
         Some(counterexample) => render_counterexample(player, counterexample),
         None => html! {
-            <div class="sentence"><h1 class="say">{ title }</h1><p class="more">{ &texts[1] }</p></div>
+            <div class="sentence"><h1 class="headline">{ title }</h1><p class="more">{ &texts[1] }</p></div>
         },
     };
     let state = search.borrow();
@@ -436,7 +436,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
             let tried: u64 = tried.iter().flatten().sum();
             html! {
                 <p class="more" role="status" data-part="searching">{ t!("break-it-searching", count = tried) }{ " " }
-                    <button type="button" class="plain" data-does="cancel-search" onclick={cancel}>{ t!("player-cancel") }</button></p>
+                    <button type="button" class="plain" data-command="cancel-search" onclick={cancel}>{ t!("player-cancel") }</button></p>
             }
         }
     };
@@ -446,10 +446,10 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
     let replacement = html! {
         <>
             { caption }
-            <div class="do">
-                <button type="button" class="pill" data-does="put-back" onclick={restore}>{ t!("break-it-enable") }</button>
+            <div class="button-row">
+                <button type="button" class="pill" data-command="put-back" onclick={restore}>{ t!("break-it-enable") }</button>
                 if can_search {
-                    <button type="button" class="plain" data-does="another-way" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
+                    <button type="button" class="plain" data-command="another-way" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
                 }
                 { back_to_tutorial_button(ui) }
             </div>

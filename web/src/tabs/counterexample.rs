@@ -151,7 +151,7 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
         let (player, event) = (player.clone(), step.event);
         let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
         html! {
-            <li key={index} class={step.objection.is_some().then_some("guilty")}>
+            <li key={index} class={step.objection.is_some().then_some("decisive")}>
                 <button type="button" data-step={event.to_string()} {onclick}>
                     <span class="number">{ index + 1 }</span>
                     <span>{ &step.sentence }if let Some(objection) = &step.objection { <small>{ objection }</small> }</span>
@@ -162,10 +162,10 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
     html! {
         <div class="sentence broken" data-part="broken">
             <div aria-live="assertive">
-                <h1 class="say">{ &counterexample.headline }</h1>
+                <h1 class="headline">{ &counterexample.headline }</h1>
                 <p class="more">{ &counterexample.details }</p>
             </div>
-            <ol class="came-to-this">{ for counterexample.steps.iter().enumerate().map(step) }</ol>
+            <ol class="cause-steps">{ for counterexample.steps.iter().enumerate().map(step) }</ol>
         </div>
     }
 }

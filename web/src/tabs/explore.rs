@@ -51,14 +51,14 @@ pub fn Explore(ui: &UiContext) -> Html {
         None => html! { <p class="quiet" role="status">{ t!("page-loading") }</p> },
     };
     html! {
-        <section ref={column} class="facts" data-panel={state.panel.key()}>
-            <button type="button" class="lower" data-does="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
+        <section ref={column} class="sidebar" data-panel={state.panel.key()}>
+            <button type="button" class="close-sheet" data-command="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
             if is_tab {
                 { panel_tabs(ui) }
             } else {
                 <div class="panel-title">
                     <h2>{ app::labels::panel(state.panel, state.selection) }</h2>
-                    <button type="button" data-does="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
+                    <button type="button" data-command="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
                 </div>
             }
             <div class="panel-body">{ body }</div>

@@ -140,9 +140,9 @@ pub fn Learn(props: &LearnProps) -> Html {
             <CaptionPane ui={ui.clone()} after={outcome}>
                 <Prompt player={player.clone()} has_cluster_view=true />
                 if state.is_taken_over {
-                    <p class="more dare">{ t!("player-chapter-paused") }</p>
-                    <div class="do">
-                        <button type="button" class="pill" data-does="undo" onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Undo))}>{ t!("player-back-to-the-chapter") }</button>
+                    <p class="more prompt">{ t!("player-chapter-paused") }</p>
+                    <div class="button-row">
+                        <button type="button" class="pill" data-command="undo" onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Undo))}>{ t!("player-back-to-the-chapter") }</button>
                     </div>
                 }
                 if state.is_takeaway {
@@ -156,16 +156,16 @@ pub fn Learn(props: &LearnProps) -> Html {
 fn chapter_end_buttons(ui: &UiContext, next: Option<&'static str>, rule: Option<Rule>) -> Html {
     let next = next.and_then(scenarios::find);
     html! {
-        <div class="do">
+        <div class="button-row">
             if let Some(file) = next {
-                <button type="button" class="pill" data-does="next-chapter" onclick={ui.run_on_click(UiCommand::OpenScenario(file.key))}>{ t!("player-next-chapter", title = file.title()) }</button>
+                <button type="button" class="pill" data-command="next-chapter" onclick={ui.run_on_click(UiCommand::OpenScenario(file.key))}>{ t!("player-next-chapter", title = file.title()) }</button>
             } else {
-                <button type="button" class="pill" data-does="explore" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}>{ t!("player-explore") }</button>
+                <button type="button" class="pill" data-command="explore" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}>{ t!("player-explore") }</button>
             }
             if let Some(rule) = rule {
-                <button type="button" class="plain" data-does="take-away" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
+                <button type="button" class="plain" data-command="take-away" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
             }
-            <button type="button" class="plain" data-does="once-more" onclick={ui.run_on_click(UiCommand::Restart { new_seed: false })}>{ t!("player-replay") }</button>
+            <button type="button" class="plain" data-command="once-more" onclick={ui.run_on_click(UiCommand::Restart { new_seed: false })}>{ t!("player-replay") }</button>
             if let Some(rule) = rule {
                 <p class="quiet">{ t!("player-the-rule", rule = describe::rule_text(rule).sentence) }</p>
             }

@@ -183,7 +183,7 @@ fn server_table(
             <div class="log-scroll" ref={table.clone()} tabindex="0" role="group" aria-label={t!("trace-servers")}>
                 <table>
                     <thead><tr>
-                        <th key="who" class="who" scope="col"><span class="hidden">{ t!("trace-server") }</span></th>
+                        <th key="who" class="row-name" scope="col"><span class="hidden">{ t!("trace-server") }</span></th>
                         { for columns.map(|index| html! { <th key={index} scope="col">{ index }</th> }) }
                     </tr></thead>
                     <tbody>{ for view.servers.iter().map(server_row) }</tbody>
@@ -253,9 +253,9 @@ fn server_row(row: &TraceServerRow) -> Html {
     ]
     .concat();
     html! {
-        <tr key={row.name.to_string()} class={row.is_observed.then_some("selected")} data-told={row.name.to_string()}>
-            <th key="who" class="who" scope="row" {title}>
-                <div class="observed-who">
+        <tr key={row.name.to_string()} class={row.is_observed.then_some("selected")} data-trace-event={row.name.to_string()}>
+            <th key="who" class="row-name" scope="row" {title}>
+                <div class="observed-server">
                     { server_icon(row, role, &term) }
                     <div><b>{ &row.name }</b><span class="hidden">{ t!("trace-term", term) }</span><span>{ details.join(" · ") }</span></div>
                 </div>
@@ -323,7 +323,7 @@ fn line_list(list: &ListHandle, shown: &[ObservationRow], seek: &Callback<usize>
         let onclick = seek.reform(move |_: MouseEvent| position);
         let class = classes!(
             "event-row",
-            "told-row",
+            "trace-row",
             row.is_current.then_some("now"),
             row.is_future.then_some("later")
         );
@@ -331,7 +331,7 @@ fn line_list(list: &ListHandle, shown: &[ObservationRow], seek: &Callback<usize>
             <div key={position} id={format!("told-{position}")} {class} role="option" aria-selected={row.is_current.to_string()} data-line={row.line.to_string()} {onclick}>
                 <span class="event-number">{ row.line }</span>
                 <span class="event-lane">{ &row.server }</span>
-                <span class="event-says">
+                <span class="event-text">
                     if row.is_violation { <b class="broken">{ "✗ " }</b> }
                     { &row.summary }
                 </span>

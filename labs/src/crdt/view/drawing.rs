@@ -128,7 +128,7 @@ impl Area {
         for (response, down) in response.filter(|(response, _)| response.text != placeholder) {
             let at = center.offset(0.0, down);
             drawing.text(
-                class("told", response),
+                class("response", response),
                 at,
                 (15.0 * scale).max(13.0),
                 Anchor::Middle,
@@ -140,7 +140,7 @@ impl Area {
 
 /// Draws a server as a circle that contains its value.
 fn draw_server(server: &ComparisonCell, at: Point, radius: f64, drawing: &mut Drawing) {
-    drawing.circle(class("purse", server), at, radius, None);
+    drawing.circle(class("balance", server), at, radius, None);
     // Use a smaller font for long text, so that it fits in the circle.
     let font_ratio = if server.text.chars().count() > 5 {
         0.4
@@ -172,9 +172,9 @@ fn partition_path(borders: &[Point], center: Point) -> String {
 
 fn class(name: &'static str, cell: &ComparisonCell) -> &'static str {
     match (name, cell.is_violation) {
-        ("purse", true) => "purse is-bad",
+        ("balance", true) => "balance is-bad",
         ("holds", true) => "holds is-bad",
-        ("told", true) => "told is-bad",
+        ("response", true) => "response is-bad",
         (name, _) => name,
     }
 }

@@ -96,7 +96,7 @@ fn drawing_shows_all_servers_of_both_systems() {
     let view = at(&comparison, 4_500);
     for size in [(816.0, 656.0), (360.0, 420.0)] {
         let svg = draw(&view, size).drawing;
-        assert_eq!(svg.matches("class=\"purse").count(), 10);
+        assert_eq!(svg.matches("class=\"balance").count(), 10);
         assert_eq!(svg.matches("class=\"divides\"").count(), 2);
         assert!(!svg.contains("NaN") && !svg.contains("inf"));
     }

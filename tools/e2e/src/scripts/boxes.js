@@ -8,12 +8,12 @@ const record = (name, selector, format) => {
   if (box?.width) boxes[name] = format(box);
 };
 const bounds = (box) => round(box.left, box.top, box.width, box.height);
-record("the first line", ".say", (box) => round(box.left, box.top));
-record("the picture", ".picture", bounds);
+record("the first line", ".headline", (box) => round(box.left, box.top));
+record("the picture", ".stage", bounds);
 record("the transport", ".transport", bounds);
 record("the bar", ".bar", bounds);
-for (const { dataset } of document.querySelectorAll(".picture [data-key^=server]")) {
+for (const { dataset } of document.querySelectorAll(".stage [data-key^=server]")) {
   // Measure the server's name, because its bounding box changes with its timer ring and labels.
-  record(dataset.key, `.picture [data-key="${dataset.key}"] .name`, (box) => round(box.left + box.width / 2, box.bottom));
+  record(dataset.key, `.stage [data-key="${dataset.key}"] .name`, (box) => round(box.left + box.width / 2, box.bottom));
 }
 return boxes;

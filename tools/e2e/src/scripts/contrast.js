@@ -12,7 +12,7 @@ const parse = (text) => {
   return numbers[3] === 0 || numbers.length < 3 ? null : numbers.slice(0, 3).map((value) => value / (text.startsWith("color(") ? 1 : 255));
 };
 const picture = document.querySelector(".cluster");
-const stage = parse(getComputedStyle(document.querySelector(".picture")).backgroundColor);
+const stage = parse(getComputedStyle(document.querySelector(".stage")).backgroundColor);
 const failures = [];
 const checkContrast = (label, foreground, background, minimum) => {
   const contrast = ratio(foreground, background);

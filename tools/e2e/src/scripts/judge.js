@@ -21,7 +21,7 @@ for (let text = walker.nextNode(); text; text = walker.nextNode()) {
 // Overlapping labels in the cluster view and the timeline. Moving messages and open menus may cover
 // them.
 const labels = [];
-for (const element of document.querySelectorAll(".cluster text, .chart.worlds text, .bar text, .picture > .on:not(.verbs, .gate)")) {
+for (const element of document.querySelectorAll(".cluster text, .chart.worlds text, .bar text, .stage > .on:not(.commands, .gate)")) {
   if (!isShown(element) || element.closest(".message, .crowd")) continue;
   const { left, top, right, bottom } = element.getBoundingClientRect();
   // The bounding box of SVG text is taller than its glyphs.
@@ -53,10 +53,10 @@ for (const element of document.querySelectorAll(controls)) {
 
 // Overflow.
 if (document.documentElement.scrollWidth > viewportWidth) problems.add(`the page is ${document.documentElement.scrollWidth} wide`);
-for (const element of document.querySelectorAll(".words, .facts, .dialog[open]")) {
+for (const element of document.querySelectorAll(".narration, .sidebar, .dialog[open]")) {
   if (isShown(element) && element.scrollWidth > element.clientWidth + 1) problems.add(`${element.scrollWidth} in ${element.clientWidth}: ${describe(element)}`);
 }
-for (const element of document.querySelectorAll(".facts:has(.panel-body)")) {
+for (const element of document.querySelectorAll(".sidebar:has(.panel-body)")) {
   if (isShown(element) && element.clientHeight < 160) problems.add(`a panel of ${element.clientHeight}: ${describe(element)}`);
 }
 const scrolls = (element) => element && (["auto", "scroll"].includes(getComputedStyle(element).overflowX) || scrolls(element.parentElement));

@@ -33,7 +33,7 @@ const MAIN_VIEWS: [&str; 15] = [
     "break-it",
     "find",
     "contents",
-    "lecture",
+    "presentation",
     "gate",
     "labs",
     "speed",
@@ -256,7 +256,7 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         begins(&message, "AppendEntries"),
     )?;
     let aria_live = browser.run(
-        "return document.querySelector('.say').closest('[aria-live]')?.getAttribute('aria-live')",
+        "return document.querySelector('.headline').closest('[aria-live]')?.getAttribute('aria-live')",
     )?;
     check_eq(
         "the caption's aria-live attribute",
@@ -311,7 +311,7 @@ fn printing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .filter(|part| part.starts_with(b"/Type /Page") && !part.ends_with(b"s"));
     check_eq("pages", pages.count(), 1)?;
     browser.print_media(true)?;
-    let seen = "const seen = s => [...document.querySelectorAll(s)].filter(e => e.checkVisibility() && e.getClientRects().length).length; return [seen('.cluster .server'), seen('.say'), getComputedStyle(document.body).backgroundColor]";
+    let seen = "const seen = s => [...document.querySelectorAll(s)].filter(e => e.checkVisibility() && e.getClientRects().length).length; return [seen('.cluster .server'), seen('.headline'), getComputedStyle(document.body).backgroundColor]";
     let seen = browser.run(seen)?;
     browser.print_media(false)?;
     check_eq(

@@ -178,7 +178,7 @@ fn hostile_size(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn long_replay(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const [player] = mount("<raft-playground link='#v=2&text=servers+9&at=2000000' start=3000s><p>Poster</p></raft-playground>");
-        const cancel = await until(() => frameOf(player) && inside(player, "[data-does=cancel-replay]"));
+        const cancel = await until(() => frameOf(player) && inside(player, "[data-command=cancel-replay]"));
         await until(() => getComputedStyle(frameOf(player)).opacity === "1");
         cancel.click();
         same("it stopped midway", (await player.state()).event < 2000000, true);
@@ -234,7 +234,7 @@ fn harmless(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         console.warn = (message) => warnings.push(message);
         const [player] = mount("<raft-playground scenario=leader-crash lang=fr controls name=a alt=b poster=c data-x=d></raft-playground>");
         await player.state();
-        same("the controls", isShown(inside(player, "[data-does=play]")), true);
+        same("the controls", isShown(inside(player, "[data-command=play]")), true);
         same("the warnings", warnings.map((it) => /"(.*?)"/.exec(it)[1]).sort(), ["alt", "fr", "name", "poster"]);"#;
     script(browser, body).map(drop)
 }
@@ -272,7 +272,7 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             (await visible(player, "[data-part=invited]")).click();
             await until(async () => (await player.state()).caption === "Who?" && player.paused);
             same("crashed servers after the click", await crashed(player), 1);
-            (await visible(player, "[data-part=bet], .in-a-row button")).click();
+            (await visible(player, "[data-part=bet], .inline-choices button")).click();
             await visible(player, "[data-part=outcome]");
         }
 
@@ -294,9 +294,9 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             await until(() => allInside(player, ".logs tbody tr").length === 7);
             await until(() => inside(player, ".logs thead [data-of]").textContent === "1");
             await until(() => allInside(player, ".logs thead [data-of]").length >= 12);
-            await until(() => isUnclipped(inside(player, ".words")));
+            await until(() => isUnclipped(inside(player, ".narration")));
             await until(() => isUnclipped(inside(player, ".log-scroll")));
-            await until(() => inside(player, ".views > .picture").offsetHeight >= 345);
+            await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
             await until(() => allInside(player, ".lane-names button").every((it) => it.offsetHeight >= 30));
         }
 

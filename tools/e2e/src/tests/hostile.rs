@@ -111,7 +111,7 @@ fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             $(`[data-tab=${tab}]`).click();
             await look();
         }
-        $('[data-does=share]').click();
+        $('[data-command=share]').click();
         await until(() => $('[data-part=embed-code]'));
         const snippet = (part) => new DOMParser().parseFromString($(`[data-part=${part}]`).value, 'text/html');
         for (const url of [

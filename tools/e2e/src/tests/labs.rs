@@ -63,7 +63,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
 
 fn wait_for_caption(browser: &Browser<'_>, text: &str) -> TestResult {
     let script = format!(
-        "return document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ') === '{text}'"
+        "return document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ') === '{text}'"
     );
     browser.wait(text, &script).map(drop)
 }
@@ -71,7 +71,7 @@ fn wait_for_caption(browser: &Browser<'_>, text: &str) -> TestResult {
 /// Selects a lab from the menu of questions.
 fn open_lab(browser: &Browser<'_>, question: &str) -> TestResult {
     browser.click("[data-menu=questions] summary")?;
-    browser.click(&format!("[data-does='{question}']"))
+    browser.click(&format!("[data-command='{question}']"))
 }
 
 /// Starts recording every vertical position of a lab's controls, for
@@ -98,14 +98,14 @@ fn check_controls_did_not_move(browser: &Browser<'_>) -> TestResult {
 
 fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.open('servers 5\\nmembers 1 2 3\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     wait_for_caption(browser, "This cluster of three tolerates one failure.")?;
     // A first-time user must guess before the lab shows the result and its advice.
     browser.click("[data-guess='4']")?;
     let works =
         "return document.querySelector('[data-part=advice]')?.innerText.includes('to 99.999')";
     browser.wait("the availability estimate for five servers", works)?;
-    browser.click("[data-does=advice]")?;
+    browser.click("[data-command=advice]")?;
     wait_for_caption(browser, "Three steps to go.")?;
     let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('no gain from an even number')";
     browser.wait("the warning about an even number of voters", warned)?;
@@ -116,9 +116,9 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     ] {
         browser.wait(
             "the next step to be enabled",
-            "return !document.querySelector('[data-does=next-step]').disabled",
+            "return !document.querySelector('[data-command=next-step]').disabled",
         )?;
-        browser.click("[data-does=next-step]")?;
+        browser.click("[data-command=next-step]")?;
         wait_for_action(browser, action)?;
         wait_for_caption(browser, left)?;
     }
@@ -128,12 +128,12 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn disjoint_quorums(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     open_lab(browser, "Quorum sizes")?;
     wait_for_caption(browser, "Two leaders are possible.")?;
     let marked = "return document.querySelectorAll('.needed.is-wrong').length === 2";
     browser.wait("both quorums to be marked as unsafe", marked)?;
-    browser.click("[data-does=watch]")?;
+    browser.click("[data-command=watch]")?;
     let violation = "return !!document.querySelector('.player.break-it .modified')";
     browser
         .wait("a run with the rule disabled", violation)
@@ -144,7 +144,7 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let expect_caption = |text: &str| wait_for_caption(browser, text);
     browser
         .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     expect_caption("This cluster of five tolerates two failures.")?;
     browser.click("[data-key=server-3] .body")?;
     browser.click("[data-key=server-5] .body")?;
@@ -155,13 +155,13 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(up)?,
         json!([true, true, true, true, true]),
     )?;
-    browser.click("[data-does=do-it]")?;
+    browser.click("[data-command=do-it]")?;
     let down = "return !raftworks.state().servers[2].up && !raftworks.state().servers[4].up";
     browser.wait("both servers to crash", down)?;
     expect_caption("Two servers are down. One more failure would stop the cluster.")?;
     browser.click("[data-key=server-1] .body")?;
     expect_caption("The cluster is unavailable.")?;
-    browser.click("[data-does=turn-back]")?;
+    browser.click("[data-command=turn-back]")?;
     expect_caption("Two servers are down. One more failure would stop the cluster.")
 }
 
@@ -170,7 +170,7 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let own = "servers 3\\nuntil 1s\\nlatency 5ms\\ndisk 1ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     watch_controls(browser, "speed")?;
     open_lab(browser, "Performance")?;
     let expect_text = |text: &str| {
@@ -190,10 +190,10 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return document.querySelector('.asks [role=alert]')?.innerText.includes('latency')";
     browser.wait("the validation error", error_shown)?;
     enter("latency 5ms,1ms")?;
-    browser.click("[data-does=find-better]")?;
+    browser.click("[data-command=find-better]")?;
     expect_text("% better")?;
     check_controls_did_not_move(browser)?;
-    browser.click("[data-does=use-them]")?;
+    browser.click("[data-command=use-them]")?;
     let used =
         "return location.hash.includes('room=explore') && location.hash.includes('latency+1ms')";
     browser
@@ -202,12 +202,12 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     watch_controls(browser, "elections")?;
     open_lab(browser, "Failover time")?;
     // Simulate 1,000 leader crashes in the default cluster, and later with a wider timeout
     // range.
-    let median = "const it = /time is ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
+    let median = "const it = /time is ([\\d.]+) (m?s)/.exec(document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.breadcrumb > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
     let wide = browser.wait("all trials to finish", median)?;
     let wide = wide.as_f64().unwrap_or_default();
     check(
@@ -220,9 +220,9 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     };
     curves(1)?;
     // Keep the current curve for comparison with the next one.
-    browser.click("[data-does=compare]")?;
+    browser.click("[data-command=compare]")?;
     curves(2)?;
-    browser.run("const it = document.querySelectorAll('.knob input')[1]; it.value = 9; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
+    browser.run("const it = document.querySelectorAll('.parameter input')[1]; it.value = 9; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
     browser.wait(
         "a longer median failover time",
         &median.replace(
@@ -233,14 +233,14 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let longer = "return document.querySelector('.sentence .more').innerText.endsWith('% longer than before.')";
     browser.wait("the comparison with the previous result", longer)?;
     check_controls_did_not_move(browser)?;
-    browser.click("[data-does=compare]")?;
+    browser.click("[data-command=compare]")?;
     // The cluster's own timing remains for comparison.
     curves(2)?;
     browser.click("[data-menu=save-chart] summary")?;
-    browser.click("[data-does=copy-command]")?;
+    browser.click("[data-command=copy-command]")?;
     let command = "return document.querySelector('.again').innerText.endsWith('plan timeouts elections.raft')";
     browser.wait("the equivalent CLI command", command)?;
-    browser.click("[data-does=use-these]")?;
+    browser.click("[data-command=use-these]")?;
     wait_for_action(browser, "election-timeout 150ms..650ms")?;
     let notice = "return document.body.innerText.includes('now uses these timeouts')";
     browser
@@ -254,13 +254,13 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let own =
         "servers 3\\nlatency 5ms\\nloss 1%\\nheartbeat 50ms\\nelection-timeout 80ms..120ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     watch_controls(browser, "timeouts")?;
     open_lab(browser, "Timeout tuning")?;
     // Waits until the longest timeout exceeds `max_ms`, and returns the shortest.
     let shortest = |max_ms: u32| {
         let script = format!(
-            "const it = /timeouts of (\\d+) ms to (\\d+) ms/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); return it && it[2] > {max_ms} && it[1]"
+            "const it = /timeouts of (\\d+) ms to (\\d+) ms/.exec(document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ')); return it && it[2] > {max_ms} && it[1]"
         );
         browser.wait("a timeout recommendation", &script)
     };
@@ -275,36 +275,36 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     enter("80 ms")?;
     let shortest = shortest(500)?;
     check_controls_did_not_move(browser)?;
-    browser.click("[data-does=use-these]")?;
+    browser.click("[data-command=use-these]")?;
     let shortest = shortest.as_str().unwrap_or_default();
     wait_for_action(browser, &format!("election-timeout {shortest}ms.."))
 }
 
 /// The first rows of Figure 16 get a verdict while the others are still being measured.
 fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     open_lab(browser, "Failover time")?;
-    browser.click("[data-does=figure-16]")?;
+    browser.click("[data-command=figure-16]")?;
     let has_verdict = "return document.querySelectorAll('.published tbody tr').length === 13 && document.querySelector('.published abbr')?.title === 'as published'";
     browser.wait("a verdict", has_verdict)?;
     browser.wait(
         "the curve in the chart",
         "return !!document.querySelector('.chart .curve')",
     )?;
-    browser.click("[data-does=stop]").map(drop)
+    browser.click("[data-command=stop]").map(drop)
 }
 
 /// A share link restores the experiment, and so does navigating back after watching one of its
 /// crashes.
 fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let median = "return /(\\d+) ms/.exec(document.querySelector('.say')?.innerText)?.[1]";
-    browser.click("[data-room=labs]")?;
+    let median = "return /(\\d+) ms/.exec(document.querySelector('.headline')?.innerText)?.[1]";
+    browser.click("[data-nav=labs]")?;
     open_lab(browser, "Failover time")?;
-    browser.run("const it = document.querySelectorAll('.knob input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
-    let quick = "return document.querySelector('.where > span').innerText.startsWith('1000 ') && document.querySelector('.knob output').innerText === '50 ms' && /time is 1[12]\\d ms/.test(document.querySelector('.say').innerText.replace(/\\s+/g, ' '))";
+    browser.run("const it = document.querySelectorAll('.parameter input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
+    let quick = "return document.querySelector('.breadcrumb > span').innerText.startsWith('1000 ') && document.querySelector('.parameter output').innerText === '50 ms' && /time is 1[12]\\d ms/.test(document.querySelector('.headline').innerText.replace(/\\s+/g, ' '))";
     browser.wait("all trials to finish", quick)?;
     let before = browser.run(median)?;
-    browser.click("[data-does=share]")?;
+    browser.click("[data-command=share]")?;
     let link = "return document.querySelector('[data-part=link]')?.value";
     let link = browser.wait("the share link", link)?;
     browser.navigate("about:blank")?;
@@ -335,16 +335,16 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser
         .run("raftworks.pause(); raftworks.open('servers 3\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     open_lab(browser, "Raft vs. CRDTs")?;
     browser.wait(
         "the Raft and CRDT clusters",
-        "return document.querySelectorAll('.worlds .purse').length === 6",
+        "return document.querySelectorAll('.worlds .balance').length === 6",
     )?;
     let at = |ms: u32| browser.run(&format!("raftworks.pause(); raftworks.seekTime({ms}000)"));
     let ends = |with_raft: &str, without: &str| {
         let cells = format!(
-            "const cells = [...document.querySelectorAll('.lab > .two-worlds tbody tr:last-child td')].map(it => it.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
+            "const cells = [...document.querySelectorAll('.lab > .crdt-comparison tbody tr:last-child td')].map(it => it.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
         );
         browser.wait("the final balances", &cells).map(drop)
     };
@@ -358,17 +358,17 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let shared = browser.run("return raftworks.link().split('#')[1]")?;
     let digest = browser.run("return raftworks.digest()")?;
     at(2_700)?;
-    browser.click("[data-does=mend]")?;
+    browser.click("[data-command=mend]")?;
     at(5_900)?;
     ends("20 €", "20 €")?;
     wait_for_caption(browser, "The partition healed in time.")?;
     // Run again without healing the partition.
-    browser.click("[data-does=next-application]")?;
+    browser.click("[data-command=next-application]")?;
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
-    browser.click("[data-does=next-application]")?;
+    browser.click("[data-command=next-application]")?;
     wait_for_caption(browser, "Clients send likes to their nearest server.")?;
-    browser.click("[data-room=explore]")?;
+    browser.click("[data-nav=explore]")?;
     let own = "return !raftworks.link().includes('application')";
     browser.wait("the user's cluster to be restored", own)?;
     // The user's cluster is also kept when the lab is opened through the URL.
@@ -377,7 +377,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser,
         "The servers converge, but the account is 60 € overdrawn.",
     )?;
-    browser.click("[data-room=explore]")?;
+    browser.click("[data-nav=explore]")?;
     browser.wait("the user's cluster to be restored again", own)?;
     // The share link and the embed both show the comparison for the same run.
     for page in ["index.html#room=worlds&", "embed.html?autoplay=0#"] {
@@ -385,7 +385,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.navigate(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
         browser.wait(
             page,
-            "return document.querySelectorAll('.purse.is-bad').length === 3",
+            "return document.querySelectorAll('.balance.is-bad').length === 3",
         )?;
         check(page, browser.run("return raftworks.digest()")? == digest)?;
     }
@@ -394,7 +394,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     open_lab(browser, "Security")?;
     wait_for_caption(browser, "A replayed heartbeat.")?;
     let outcome = |expected: &str| {
@@ -404,10 +404,10 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.wait(expected, &chosen).map(drop)
     };
     outcome("no-leader")?;
-    browser.click("[data-does=protect]")?;
+    browser.click("[data-command=protect]")?;
     outcome("stopped")?;
     browser.click("[data-outcome=caught]")?;
-    browser.click("[data-does=proof]")?;
+    browser.click("[data-command=proof]")?;
     let signed = "return document.querySelectorAll('.proof blockquote').length === 2";
     browser.wait("two signed messages", signed)?;
     let violation = "return document.body.innerText.includes('Election Safety is violated')";
@@ -415,16 +415,16 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     for (play, until_us) in [("play-attack-here", 3_000_000), ("play-attack", 1_000_000)] {
         browser
             .run("raftworks.open('servers 5'); raftworks.pause(); raftworks.seekTime(2000000)")?;
-        browser.click("[data-room=labs]")?;
+        browser.click("[data-nav=labs]")?;
         open_lab(browser, "Security")?;
-        browser.click(&format!("[data-does={play}]"))?;
+        browser.click(&format!("[data-command={play}]"))?;
         browser.run(&format!(
             "raftworks.pause(); raftworks.seekTime({until_us})"
         ))?;
         browser.wait("two leaders", violation)?;
     }
     // The lab remembers the selected attack.
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     open_lab(browser, "Security")?;
     outcome("caught")
 }

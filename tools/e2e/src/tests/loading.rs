@@ -101,7 +101,7 @@ fn visit(browser: &Browser<'_>, server: &TestServer, path: &str) -> TestResult {
 
 fn crash_server_3(browser: &Browser<'_>) -> TestResult {
     browser.click(".cluster [data-key=server-3] .body")?;
-    browser.click("[data-does=Crash]")?;
+    browser.click("[data-command=Crash]")?;
     let is_down = "return !raftworks.state().servers[2].up";
     browser.wait("the crash", is_down).map(drop)
 }
@@ -126,20 +126,20 @@ fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let headline = "return document.querySelector('.say')?.innerText";
+    let headline = "return document.querySelector('.headline')?.innerText";
     let first = browser.run(headline)?;
     block(browser, &["*_bg.wasm"])?;
     visit(browser, server, "index.html")?;
     browser.wait(
         "a moving message",
-        "const it = document.querySelector('.film.wide .message'); const at = () => it.getBoundingClientRect().x; const x = at(); return new Promise(done => setTimeout(() => done(at() !== x), 200))",
+        "const it = document.querySelector('.animation.wide .message'); const at = () => it.getBoundingClientRect().x; const x = at(); return new Promise(done => setTimeout(() => done(at() !== x), 200))",
     )?;
     check_eq("the caption", browser.run(headline)?, first)?;
     let retrying = "return document.getElementById('boot')?.innerText.includes('Retrying')";
     browser.wait("the error message", retrying)?;
     // A share link does not show the first chapter's animation.
     visit(browser, server, "index.html#v=2&scenario=leader-crash")?;
-    browser.wait("the animation to be hidden", "const it = document.querySelector('.film.wide'); return !!it && getComputedStyle(it).display === 'none'")?;
+    browser.wait("the animation to be hidden", "const it = document.querySelector('.animation.wide'); return !!it && getComputedStyle(it).display === 'none'")?;
     browser.wait("the error message", retrying)?;
     block(browser, &[])?;
     browser.wait_ready()?;
@@ -161,17 +161,17 @@ fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 /// The download never finishes. A synchronous request would hang this test.
 fn slow_module(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.set_network_latency(600_000, true)?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     browser.wait_for_render()?;
     check(
         "the tab is selected",
-        is_shown(browser, "[data-room=labs][aria-current]")?,
+        is_shown(browser, "[data-nav=labs][aria-current]")?,
     )?;
     check(
         "a loading state is shown",
         is_shown(browser, "[data-part=loading]")?,
     )?;
-    browser.click("[data-room=explore]")?;
+    browser.click("[data-nav=explore]")?;
     crash_server_3(browser)?;
     browser.run("raftworks.open('#v=2&scenario=figure-7')")?;
     check_eq(
@@ -220,9 +220,9 @@ fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     crash_server_3(browser)?;
     browser.run("raftworks.pause()")?;
     let digest = browser.run("return raftworks.digest()")?;
-    browser.click("[data-room=labs]")?;
+    browser.click("[data-nav=labs]")?;
     block(browser, &[])?;
-    wait_for(browser, ".facts.lab")?;
+    wait_for(browser, ".sidebar.lab")?;
     browser.wait(
         "the message to disappear",
         "return !document.querySelector('.status-bar p')",
@@ -245,11 +245,11 @@ fn lost_language(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     wait_for(browser, "[data-part=download-failed]")?;
     check_eq(
         "the tab",
-        browser.text("[data-room=learn]")?.as_str(),
+        browser.text("[data-nav=learn]")?.as_str(),
         "Learn",
     )?;
     block(browser, &[])?;
-    let german = "return document.querySelector('[data-room=learn]').innerText === 'Lernen' && document.documentElement.lang === 'de'";
+    let german = "return document.querySelector('[data-nav=learn]').innerText === 'Lernen' && document.documentElement.lang === 'de'";
     browser.wait("German", german)?;
     browser.take_console_errors().map(drop)
 }
@@ -276,7 +276,7 @@ fn distant_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     // The same by mouse, for a link that is opened later.
     browser.run("raftworks.open('#v=2&text=servers+9%0Aclient+pause+0ms&at=2000000')")?;
-    browser.run("return new Promise(done => { const look = () => document.querySelector('[data-does=cancel-replay]') ? done(document.querySelector('[data-does=cancel-replay]').click()) : setTimeout(look); look(); })")?;
+    browser.run("return new Promise(done => { const look = () => document.querySelector('[data-command=cancel-replay]') ? done(document.querySelector('[data-command=cancel-replay]').click()) : setTimeout(look); look(); })")?;
     browser.wait_for_render()?;
     check(
         "no progress is shown",
@@ -321,11 +321,11 @@ fn caption_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.wait_ready()?;
     check_eq(
         "the headline",
-        browser.text(".say")?.as_str(),
+        browser.text(".headline")?.as_str(),
         "The network is back.",
     )?;
     browser.press(&["Right"])?;
-    let event = "return document.querySelector('.say').innerText !== 'The network is back.'";
+    let event = "return document.querySelector('.headline').innerText !== 'The network is back.'";
     browser.wait("the next event's caption", event).map(drop)
 }
 

@@ -121,7 +121,7 @@ pub(super) fn wait_for_action(browser: &Browser<'_>, action: &str) -> TestResult
 fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=events]")?;
     // The list follows the playhead, and its current row matches the caption.
-    let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && row.querySelector('.event-says').innerText === document.querySelector('.say').innerText";
+    let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && row.querySelector('.event-text').innerText === document.querySelector('.headline').innerText";
     browser.wait("the row at the playhead", same)?;
     browser.run("raftworks.seekTime(600000)")?;
     browser.wait("the current row to follow a seek", same)?;
@@ -139,7 +139,7 @@ fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(browser, ".search-status", "found")?;
     browser.run("raftworks.seek(0)")?;
     browser.click("[data-action=match-next]")?;
-    browser.wait("the first leader", "return raftworks.state().event > 0 && document.querySelector('.say').innerText.includes('becomes leader')")?;
+    browser.wait("the first leader", "return raftworks.state().event > 0 && document.querySelector('.headline').innerText.includes('becomes leader')")?;
     // The query survives switching tabs.
     browser.click("[data-tab=logs]")?;
     browser.click("[data-tab=events]")?;
@@ -175,10 +175,10 @@ fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("two messages in flight", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
     browser.wait_for_render()?;
     // Delivering the last message now moves it to the top of the list.
-    let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const it = rows.at(-1); it.querySelector('[data-action=next-now]').id = 'chosen'; return it.querySelector('.next-says').innerText.replace(/:[^:]*$/, '')";
+    let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const it = rows.at(-1); it.querySelector('[data-action=next-now]').id = 'chosen'; return it.querySelector('.next-text').innerText.replace(/:[^:]*$/, '')";
     let text = browser.run(last)?;
     browser.click("#chosen")?;
-    browser.wait("the chosen message to be first in the queue", &format!("return document.querySelector('[data-part=coming] li .next-says').innerText.startsWith({text})"))?;
+    browser.wait("the chosen message to be first in the queue", &format!("return document.querySelector('[data-part=coming] li .next-text').innerText.startsWith({text})"))?;
     browser.wait("a message in flight", "if (!document.querySelector('[data-part=coming] [data-next=message]')) { raftworks.step(1); return false; } return true")?;
     browser.wait_for_render()?;
     browser.click("[data-next=message] [data-action=next-hold]")?;
@@ -209,7 +209,7 @@ fn hover_highlight(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.hover_at(5.0, 5.0)?;
     browser.run("document.querySelector('[data-key=server-2]').focus()")?;
     browser.wait_for_render()?;
-    let rows = "return [...document.querySelectorAll('.logs th.who[data-lit]')].map(it => it.innerText.slice(0, 2))";
+    let rows = "return [...document.querySelectorAll('.logs th.row-name[data-lit]')].map(it => it.innerText.slice(0, 2))";
     check_eq("the highlighted log row", browser.run(rows)?, json!(["S2"]))
 }
 
@@ -343,7 +343,7 @@ fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return !!document.querySelector('[data-part=verbs]')",
     )?;
     browser.press(&["Enter"])?;
-    let slider = "[data-dial=loss]";
+    let slider = "[data-control=loss]";
     let (x, y) = browser.center_of(slider)?;
     let width = browser.run(&format!(
         "return document.querySelector('{slider}').getBoundingClientRect().width"
@@ -356,7 +356,7 @@ fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_action(browser, "set 2 -> 1 latency 80ms..120ms")?;
     wait_for_text(
         browser,
-        "[data-says=latency]",
+        "[data-description=latency]",
         "more than half the minimum election timeout",
     )?;
     set_field(browser, "[data-setting=jitter]", "soon")?;
@@ -403,7 +403,7 @@ fn options(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // An invalid value shows an error next to the field and changes nothing.
     let events = browser.state()?["events"].clone();
     set_field(browser, "[data-setting=lease]", "drif 1%")?;
-    wait_for_text(browser, ".facts", "did you mean \u{201c}drift\u{201d}?")?;
+    wait_for_text(browser, ".sidebar", "did you mean \u{201c}drift\u{201d}?")?;
     check_eq("events", &browser.state()?["events"], &events)?;
     set_field(browser, "[data-setting=heartbeat]", "140ms")?;
     wait_for_text(
@@ -450,7 +450,7 @@ fn requests(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-does=properties]")?;
+    browser.click("[data-command=properties]")?;
     wait_for_text(
         browser,
         "[data-part=linearizability]",
@@ -475,7 +475,7 @@ fn preflight_confirmation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(up)?,
         3.into(),
     )?;
-    let inside = "const [a, b] = ['.gate', '.picture'].map(it => document.querySelector(it).getBoundingClientRect()); return a.left >= b.left && a.right <= b.right && a.bottom <= b.bottom";
+    let inside = "const [a, b] = ['.gate', '.stage'].map(it => document.querySelector(it).getBoundingClientRect()); return a.left >= b.left && a.right <= b.right && a.bottom <= b.bottom";
     browser.wait("the confirmation to fit inside the cluster view", inside)?;
     browser.press(&["Escape"])?;
     browser.wait(
@@ -483,7 +483,7 @@ fn preflight_confirmation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return !document.querySelector('.gate')",
     )?;
     browser.click("[data-part=verbs] button")?;
-    browser.click("[data-does=safe-first]")?;
+    browser.click("[data-command=safe-first]")?;
     browser.wait("the servers to restart", &format!("{up} === 5"))?;
     // The cluster now tolerates failures, so no confirmation is needed.
     browser.click("[data-key=server-3] .body")?;
@@ -499,15 +499,15 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         let expect_part = format!("return !!document.querySelector('[data-part={part}]')");
         browser.wait(part, &expect_part).map(drop)
     };
-    browser.click("[data-room=break-it]")?;
+    browser.click("[data-nav=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
     expect_part("broken")?;
     // Meanwhile, web workers fuzz the user's own cluster.
-    wait_for_text(browser, ".words", "Reproduce in my cluster")?;
-    browser.click("[data-does=another-way]")?;
+    wait_for_text(browser, ".narration", "Reproduce in my cluster")?;
+    browser.click("[data-command=another-way]")?;
     let found = "return document.body.innerText.includes('found by fuzzing your cluster')";
     browser.wait("a counterexample in the user's cluster", found)?;
-    browser.click("[data-does=put-back]")?;
+    browser.click("[data-command=put-back]")?;
     expect_part("with-the-rule")?;
     // With the rule disabled, there would be two leaders by this time.
     browser.run("raftworks.seekTime(40000)")?;
@@ -519,15 +519,15 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         has_violation,
         json!(false),
     )?;
-    browser.click("[data-does=take-again]")?;
+    browser.click("[data-command=take-again]")?;
     expect_part("broken")?;
-    browser.click("[data-does=put-back]")?;
-    browser.click("[data-does=all-rules]")?;
+    browser.click("[data-command=put-back]")?;
+    browser.click("[data-command=all-rules]")?;
     expect_part("rules")?;
     run_command(browser, "who may lead")?;
     expect_part("where")?;
-    browser.click("[data-room=break-it]")?;
+    browser.click("[data-nav=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
-    browser.click("[data-does=back-to-the-course]")?;
-    wait_for_text(browser, ".learn .where", "Who may lead")
+    browser.click("[data-command=back-to-the-course]")?;
+    wait_for_text(browser, ".learn .breadcrumb", "Who may lead")
 }

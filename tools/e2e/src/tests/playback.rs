@@ -58,9 +58,9 @@ fn first_screen(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("playback to start", "return raftworks.state().playing")?;
     browser.wait(
         "a caption",
-        "return document.querySelector('.say').innerText.length > 10",
+        "return document.querySelector('.headline').innerText.length > 10",
     )?;
-    let seen = "const seen = it => it.checkVisibility({ visibilityProperty: true }) && it.getClientRects().length; const { width, height } = document.querySelector('.picture').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
+    let seen = "const seen = it => it.checkVisibility({ visibilityProperty: true }) && it.getClientRects().length; const { width, height } = document.querySelector('.stage').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
     let seen = browser.run(seen)?;
     let (controls, fraction) = (seen[0].as_u64(), seen[1].as_f64());
     check(
@@ -106,12 +106,12 @@ fn stepping_and_scrubbing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let event = browser.state()?["event"].as_u64().unwrap_or_default();
     let is_at = |event: u64| format!("return raftworks.state().event === {event}");
     let digest = browser.run("return raftworks.digest()")?;
-    let caption = browser.text(".say")?;
-    browser.click("[data-does=forward]")?;
+    let caption = browser.text(".headline")?;
+    browser.click("[data-command=forward]")?;
     browser.wait("the next event", &is_at(event + 1))?;
     browser.wait_for_render()?;
-    check("the caption changes", browser.text(".say")? != caption)?;
-    browser.click("[data-does=back]")?;
+    check("the caption changes", browser.text(".headline")? != caption)?;
+    browser.click("[data-command=back]")?;
     browser.wait("the previous event", &is_at(event))?;
     check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
     // Dragging on the timeline seeks.
@@ -133,7 +133,7 @@ fn stepping_and_scrubbing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .wait(
             "the crash",
-            "return document.querySelector('.say').innerText.startsWith('Crash')",
+            "return document.querySelector('.headline').innerText.startsWith('Crash')",
         )
         .map(drop)
 }
@@ -183,7 +183,7 @@ fn subdirectory(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// animated.
 fn reduced_motion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("playing", &browser.state()?["playing"], &json!(false))?;
-    browser.click("[data-room=explore]")?;
+    browser.click("[data-nav=explore]")?;
     browser
         .run("raftworks.seek(0); while (!raftworks.state().messages.length) raftworks.step(1)")?;
     browser.wait_for_render()?;

@@ -44,7 +44,7 @@ fn by_mouse(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     play(browser)?;
     check_eq(
         "the question",
-        browser.text(".say")?,
+        browser.text(".headline")?,
         "Will it lead?".to_owned(),
     )?;
     let event = browser.state()?["event"].clone();

@@ -87,8 +87,8 @@ impl Route {
 const TITLE: &str = "[data-menu=title] summary";
 const MORE: &str = "[data-menu=more] summary";
 const CLUSTER: &str = "[data-menu^=cluster-menu] summary";
-const FIND: &str = "[data-does=find]";
-const PANELS: &str = "[data-does=panels]";
+const FIND: &str = "[data-command=find]";
+const PANELS: &str = "[data-command=panels]";
 const SERVER: &str = "[data-key=server-2] .body";
 const CRASHED: &str = "[data-key=server-3] .body";
 const LINK: &str = "[data-key=link-1-2]";
@@ -98,27 +98,27 @@ const YOU: &str = "[data-key=client-0] .person";
 #[rustfmt::skip]
 const ROUTES: &[Route] = &[
     // Tabs.
-    route("Learn", &["[data-room=learn]"], &["/", ">learn raft"], "!!document.querySelector('.player.learn')").changing_layout(),
-    route("Explore", &["[data-room=explore]"], &["/", ">explore"], "!!document.querySelector('.player.explore')").on_first_visit().changing_layout(),
-    route("Break it", &["[data-room=break-it]"], &["/", ">break it"], "!!document.querySelector('[data-part=rules] [data-rule]')").changing_layout(),
-    route("Labs", &["[data-room=labs]"], &["/", ">fault tolerance"], "!!document.querySelector('[data-part=lab] .outages li')").changing_layout(),
+    route("Learn", &["[data-nav=learn]"], &["/", ">learn raft"], "!!document.querySelector('.player.learn')").changing_layout(),
+    route("Explore", &["[data-nav=explore]"], &["/", ">explore"], "!!document.querySelector('.player.explore')").on_first_visit().changing_layout(),
+    route("Break it", &["[data-nav=break-it]"], &["/", ">break it"], "!!document.querySelector('[data-part=rules] [data-rule]')").changing_layout(),
+    route("Labs", &["[data-nav=labs]"], &["/", ">fault tolerance"], "!!document.querySelector('[data-part=lab] .outages li')").changing_layout(),
     // Scenarios.
-    route("the table of contents", &[TITLE, "[data-does^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
-    route("restart with the same seed", &[TITLE, "[data-does='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),
-    route("restart with a new seed", &[TITLE, "[data-does='Run with a new seed']"], &["Shift+R"], "raftworks.state().seed !== '11'"),
-    route("the scenario editor", &[TITLE, "[data-does='Edit scenario']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value"),
+    route("the table of contents", &[TITLE, "[data-command^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
+    route("restart with the same seed", &[TITLE, "[data-command='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),
+    route("restart with a new seed", &[TITLE, "[data-command='Run with a new seed']"], &["Shift+R"], "raftworks.state().seed !== '11'"),
+    route("the scenario editor", &[TITLE, "[data-command='Edit scenario']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value"),
     route("run an action from the search", &[FIND, ">crash 1"], &["/", ">crash 1"], "!raftworks.state().servers[0].up"),
     route("find a chapter by keyword", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").changing_layout(),
     // The "More" menu.
-    route("switch the theme", &[MORE, "[data-does='Switch theme']"], &["/", ">switch theme"], "!!document.documentElement.dataset.theme"),
-    route("switch the language", &[MORE, "[data-does=Deutsch]"], &["/", ">deutsch"], "document.documentElement.lang === 'de'"),
-    route("the help and legend", &[MORE, "[data-does='Shortcuts and legend']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
-    route("presentation mode", &[MORE, "[data-does='Presentation mode']"], &["f"], "!!document.querySelector('.player.lecture')").changing_layout(),
-    route("the trace dialog", &[MORE, "[data-does='Open or save a trace']"], &["/", ">open or save a trace"], "!!document.querySelector('dialog[open] [data-part=trace-text]')"),
-    route("export the cluster view as SVG", &[MORE, "[data-does='Save cluster view as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
-    route("export the cluster view as PNG", &[MORE, "[data-does='Save cluster view as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
+    route("switch the theme", &[MORE, "[data-command='Switch theme']"], &["/", ">switch theme"], "!!document.documentElement.dataset.theme"),
+    route("switch the language", &[MORE, "[data-command=Deutsch]"], &["/", ">deutsch"], "document.documentElement.lang === 'de'"),
+    route("the help and legend", &[MORE, "[data-command='Shortcuts and legend']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
+    route("presentation mode", &[MORE, "[data-command='Presentation mode']"], &["f"], "!!document.querySelector('.player.presenting')").changing_layout(),
+    route("the trace dialog", &[MORE, "[data-command='Open or save a trace']"], &["/", ">open or save a trace"], "!!document.querySelector('dialog[open] [data-part=trace-text]')"),
+    route("export the cluster view as SVG", &[MORE, "[data-command='Save cluster view as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
+    route("export the cluster view as PNG", &[MORE, "[data-command='Save cluster view as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
     route("export the logs as SVG", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')"),
-    route("share a link to the current state", &["[data-does=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[FIND, ">share"]),
+    route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[FIND, ">share"]),
     // Views of the run.
     route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[FIND, ">sequence"]).changing_layout(),
     route("compare two branches", &[FIND, ">compare"], &["/", ">compare"], "!!document.querySelector('[data-part=compare]')").changing_layout(),
@@ -128,37 +128,37 @@ const ROUTES: &[Route] = &[
     route("requests", &["[data-tab=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, "[data-tab=requests]"]),
     route("pending events", &["[data-tab=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, "[data-tab=next]"]),
     route("metrics", &["[data-tab=metrics]"], &["/", ">metrics"], "!!document.querySelector('[data-part=metrics]')").on_a_phone(&[PANELS, "[data-tab=metrics]"]),
-    route("properties and check results", &["[data-does=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[FIND, ">properties"]),
+    route("properties and check results", &["[data-command=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[FIND, ">properties"]),
     route("explain an event", &["[data-question] button"], &["/", ">why did this"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-question] button"]),
     // Client requests.
-    route("send a write", &["[data-does=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
-    route("the request form", &[YOU, "[data-does='Write a value']"], &["w"], "!!document.querySelector('form[data-part=write] select')").on_a_phone(&[FIND, ">write a value"]),
+    route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
+    route("the request form", &[YOU, "[data-command='Write a value']"], &["w"], "!!document.querySelector('form[data-part=write] select')").on_a_phone(&[FIND, ">write a value"]),
     // Server actions.
-    route("crash a server", &[SERVER, "[data-does=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),
-    route("restart a server", &[CRASHED, "[data-does=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
-    route("wipe a disk", &[CRASHED, "[data-does='Wipe disk']"], &["/", ">wipe disk"], "raftworks.link().includes('wipe+3')"),
-    route("pause a server", &[SERVER, "[data-does=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
-    route("isolate a server", &[SERVER, "[data-does='Isolate']"], &["2", "i"], "raftworks.state().cut.length === 8"),
-    route("start an election", &[SERVER, "[data-does='Start election']"], &["2", "t"], "raftworks.state().servers[1].term === 3").on_a_phone(&[FIND, ">election: server 2"]),
-    route("a server's disk and clock settings", &[SERVER, "[data-does=More]"], &["2", "Enter"], "!!document.querySelector('[data-group=disk]') && !!document.querySelector('[data-group=clock]')"),
+    route("crash a server", &[SERVER, "[data-command=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),
+    route("restart a server", &[CRASHED, "[data-command=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
+    route("wipe a disk", &[CRASHED, "[data-command='Wipe disk']"], &["/", ">wipe disk"], "raftworks.link().includes('wipe+3')"),
+    route("pause a server", &[SERVER, "[data-command=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
+    route("isolate a server", &[SERVER, "[data-command='Isolate']"], &["2", "i"], "raftworks.state().cut.length === 8"),
+    route("start an election", &[SERVER, "[data-command='Start election']"], &["2", "t"], "raftworks.state().servers[1].term === 3").on_a_phone(&[FIND, ">election: server 2"]),
+    route("a server's disk and clock settings", &[SERVER, "[data-command=More]"], &["2", "Enter"], "!!document.querySelector('[data-group=disk]') && !!document.querySelector('[data-group=clock]')"),
     // Message and link actions.
-    route("drop a message", &[MESSAGE, "[data-does='Drop']"], &["m", "c"], "raftworks.link().includes('drop')"),
-    route("hold a message", &[MESSAGE, "[data-does='Hold']"], &["m", "g"], "raftworks.state().messages.some(m => m.held)"),
-    route("cut a link", &[LINK, "[data-does='Cut link']"], &["l", "c"], "raftworks.state().cut.length === 2"),
-    route("cut a link in one direction", &[LINK, "[data-does='Cut one direction']"], &["/", ">cut 1 -> 2"], "JSON.stringify(raftworks.state().cut) === '[[1,2]]'"),
-    route("add latency to a link", &[LINK, "[data-does='Add latency']"], &["/", ">set 1 -> 2 latency 90ms"], "raftworks.link().includes('latency')"),
-    route("add packet loss to a link", &[LINK, "[data-does='Add packet loss']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')").on_a_phone(&[FIND, ">set 1 -> 2 loss 30%"]),
+    route("drop a message", &[MESSAGE, "[data-command='Drop']"], &["m", "c"], "raftworks.link().includes('drop')"),
+    route("hold a message", &[MESSAGE, "[data-command='Hold']"], &["m", "g"], "raftworks.state().messages.some(m => m.held)"),
+    route("cut a link", &[LINK, "[data-command='Cut link']"], &["l", "c"], "raftworks.state().cut.length === 2"),
+    route("cut a link in one direction", &[LINK, "[data-command='Cut one direction']"], &["/", ">cut 1 -> 2"], "JSON.stringify(raftworks.state().cut) === '[[1,2]]'"),
+    route("add latency to a link", &[LINK, "[data-command='Add latency']"], &["/", ">set 1 -> 2 latency 90ms"], "raftworks.link().includes('latency')"),
+    route("add packet loss to a link", &[LINK, "[data-command='Add packet loss']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')").on_a_phone(&[FIND, ">set 1 -> 2 loss 30%"]),
     // Cluster-wide actions.
-    route("partition the network", &[CLUSTER, "[data-does^=Partition]"], &["x"], "!!document.querySelector('[data-part=sides]')").on_a_phone(&[FIND, ">partition"]),
-    route("network settings", &[CLUSTER, "[data-does='Network settings']"], &["n"], "!!document.querySelector('[data-dial=loss]')").on_a_phone(&[FIND, ">network settings"]),
-    route("change the membership", &[CLUSTER, "[data-does='Add or remove servers']"], &["/", ">add or remove servers"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[FIND, ">add or remove servers"]),
-    route("Raft options", &[CLUSTER, "[data-does='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[FIND, ">raft options"]),
-    route("disable a rule", &["[data-room=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").changing_layout(),
+    route("partition the network", &[CLUSTER, "[data-command^=Partition]"], &["x"], "!!document.querySelector('[data-part=sides]')").on_a_phone(&[FIND, ">partition"]),
+    route("network settings", &[CLUSTER, "[data-command='Network settings']"], &["n"], "!!document.querySelector('[data-control=loss]')").on_a_phone(&[FIND, ">network settings"]),
+    route("change the membership", &[CLUSTER, "[data-command='Add or remove servers']"], &["/", ">add or remove servers"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[FIND, ">add or remove servers"]),
+    route("Raft options", &[CLUSTER, "[data-command='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[FIND, ">raft options"]),
+    route("disable a rule", &["[data-nav=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").changing_layout(),
     // Playback.
-    route("start playback", &["[data-does=play]"], &["Space"], "raftworks.state().playing"),
-    route("step back", &["[data-does=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
-    route("step forward", &["[data-does=forward]"], &["Right"], "raftworks.state().event === before.event + 1"),
-    route("step to the next caption", &["[data-does=forward]"], &["Right"], "raftworks.state().event > before.event && !raftworks.state().playing").on_first_visit(),
+    route("start playback", &["[data-command=play]"], &["Space"], "raftworks.state().playing"),
+    route("step back", &["[data-command=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
+    route("step forward", &["[data-command=forward]"], &["Right"], "raftworks.state().event === before.event + 1"),
+    route("step to the next caption", &["[data-command=forward]"], &["Right"], "raftworks.state().event > before.event && !raftworks.state().playing").on_first_visit(),
     route("jump to the previous notable event", &[FIND, ">previous notable event"], &["Shift+Left"], "raftworks.state().event < before.event"),
     route("jump to the start", &[FIND, ">jump to start"], &["Home"], "raftworks.state().event === 0"),
     route("change the playback speed", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[FIND, ">faster"]),

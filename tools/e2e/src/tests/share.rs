@@ -52,7 +52,7 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     }
     let digest = browser.run("return raftworks.digest()")?;
     let state = browser.state()?;
-    browser.click("[data-does=share]")?;
+    browser.click("[data-command=share]")?;
     browser.wait(
         "the link",
         "return document.querySelector('[data-part=link]')?.value.includes('do=')",
@@ -140,18 +140,19 @@ fn tab_link(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let now = browser.run("return raftworks.digest()")?;
     check_eq("the digest after switching tabs", now, digest.clone())?;
     browser.press(&["f"])?;
-    let url = "return location.hash.includes('lecture=1') && location.href";
+    let url = "return location.hash.includes('present=1') && location.href";
     let url = browser.wait("the presentation mode URL", url)?;
     browser.navigate("about:blank")?;
     browser.navigate(url.as_str().unwrap_or_default())?;
-    let presentation = "return !!document.querySelector('.player.lecture') && raftworks.digest()";
+    let presentation =
+        "return !!document.querySelector('.player.presenting') && raftworks.digest()";
     check_eq(
         "the digest in presentation mode",
         browser.wait("presentation mode", presentation)?,
         digest,
     )?;
     browser.run("location.hash = 'room=explore'")?;
-    let ended = "return !!document.querySelector('.player.explore:not(.lecture)')";
+    let ended = "return !!document.querySelector('.player.explore:not(.presenting)')";
     browser.wait("presentation mode to end", ended).map(drop)
 }
 

@@ -235,7 +235,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the trace to be displayed",
         &format!("return {CURRENT_OBSERVATION}?.includes('observation 1 of 6')"),
     )?;
-    let rows = "return [...document.querySelectorAll('[data-told]')].map(r => [r.dataset.told, r.querySelector('.term').textContent, r.querySelector('.role-letter').textContent])";
+    let rows = "return [...document.querySelectorAll('[data-trace-event]')].map(r => [r.dataset.traceEvent, r.querySelector('.term').textContent, r.querySelector('.role-letter').textContent])";
     check_eq(
         "the servers",
         browser.run(rows)?,
@@ -256,7 +256,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         json!([["anna", "1", "L"], ["bert", "1", "L"]]),
     )?;
     // One server has an entry from term 1; the other has three entries with unknown terms.
-    let cells = "return [...document.querySelectorAll('[data-told]')].map(r => [...r.querySelectorAll('td')].slice(0, 3).map(c => c.innerText.trim()).join(''))";
+    let cells = "return [...document.querySelectorAll('[data-trace-event]')].map(r => [...r.querySelectorAll('td')].slice(0, 3).map(c => c.innerText.trim()).join(''))";
     check_eq("the logs", browser.run(cells)?, json!(["1", "???"]))?;
     browser.press(&["Home"])?;
     browser.wait(

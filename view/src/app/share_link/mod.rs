@@ -306,11 +306,11 @@ pub fn requests_autoplay(fragment: &str) -> bool {
 }
 
 /// Fragment suffix that enables presentation mode.
-pub const PRESENTATION_SUFFIX: &str = "&lecture=1";
+pub const PRESENTATION_SUFFIX: &str = "&present=1";
 
 /// Returns whether the fragment enables presentation mode.
 pub fn is_presentation(fragment: &str) -> bool {
-    pairs(fragment).is_ok_and(|pairs| value(&pairs, "lecture") == Some("1"))
+    pairs(fragment).is_ok_and(|pairs| value(&pairs, "present") == Some("1"))
 }
 
 /// Returns a fragment that plays the linked run from the start in `tab`.
@@ -502,10 +502,10 @@ mod tests {
     #[test]
     fn presentation_parameter_is_found_in_any_position() {
         assert!(
-            is_presentation("lecture=1&room=learn")
+            is_presentation("present=1&room=learn")
                 && is_presentation(&format!("v=2{PRESENTATION_SUFFIX}"))
         );
-        assert!(!is_presentation("v=2&lecture=10") && !is_presentation("v=2"));
+        assert!(!is_presentation("v=2&present=10") && !is_presentation("v=2"));
     }
 
     proptest! {

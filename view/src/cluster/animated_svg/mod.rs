@@ -37,7 +37,7 @@ const MAX_CAPTION_CHARS: usize = 100;
 /// Identifies the selection outline, which recordings omit.
 const SELECTION_CLASS: &str = "class=\"mark\"";
 /// Identifies the election timeout ring.
-const TIMEOUT_RING_CLASS: &str = "class=\"patience\"";
+const TIMEOUT_RING_CLASS: &str = "class=\"election-timer\"";
 
 /// Options for [`record`].
 #[derive(Clone, Copy, Debug)]
@@ -391,7 +391,7 @@ impl Animation {
         });
         let _ = write!(
             text,
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"cluster film\" role=\"img\"{theme}><title>"
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"cluster animation\" role=\"img\"{theme}><title>"
         );
         text.push_str(&escape::xml(&self.alt_text()));
         let _ = writeln!(

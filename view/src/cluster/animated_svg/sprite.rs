@@ -258,7 +258,7 @@ impl AnimationSheet {
             return String::new();
         }
         let (name, seconds) = (self.name, Fixed(self.duration_ms / 1_000.0, 2));
-        let mut text = format!(":where(.film *){{animation:{seconds}s step-end infinite}}\n");
+        let mut text = format!(":where(.animation *){{animation:{seconds}s step-end infinite}}\n");
         for (rule, (frames, timing)) in self.rules.iter().enumerate() {
             let _ = writeln!(
                 text,
@@ -267,7 +267,7 @@ impl AnimationSheet {
         }
         let _ = writeln!(
             text,
-            "@media (prefers-reduced-motion:reduce){{.film *{{animation-play-state:paused;animation-delay:-{}s}}}}",
+            "@media (prefers-reduced-motion:reduce){{.animation *{{animation-play-state:paused;animation-delay:-{}s}}}}",
             Fixed(still_frame_ms / 1_000.0, 2)
         );
         text
