@@ -12,6 +12,7 @@ use raftworks_sim::{Run, Time};
 use raftworks_view::explain::counterexample::{CounterexampleStep, find_counterexample};
 use raftworks_view::explain::status::{ClusterStatus, cluster_status};
 use raftworks_view::i18n;
+use raftworks_view::markup::emphasis;
 use serde::Serialize;
 
 /// Number of maximum election timeouts after which an outage gets an explanation. A normal election
@@ -70,7 +71,7 @@ impl RunExplainer {
         {
             self.last_caption_number = caption.number;
             let before = self.statuses.len();
-            let text = caption.text.to_string();
+            let text = emphasis::plain(&caption.text);
             self.captions.push((before, world.now(), text));
         }
         match self.statuses.last_mut() {

@@ -7,6 +7,7 @@ use std::task::{Context, Poll, Waker};
 use raftworks_sim::{Run, Time};
 
 use crate::app::state::Panel;
+use crate::markup::emphasis;
 
 /// Maximum number of events that [`seek_caption`] simulates.
 const MAX_SEARCHED_EVENTS: u32 = 200_000;
@@ -76,7 +77,8 @@ pub fn find<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
     found.map(|(_, value)| *value)
 }
 
-/// Advances the run to the first caption that starts with `prefix` and returns its time.
+/// Advances the run to the first caption that starts with `prefix` and returns its time. The
+/// markers of bold terms are ignored.
 ///
 /// Returns `None` if the scenario ends first.
 pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
@@ -89,11 +91,12 @@ pub(crate) async fn seek_caption_with_pauses(
     prefix: &str,
     pause: &mut impl AsyncFnMut(),
 ) -> Option<Time> {
+    let prefix = emphasis::plain(prefix);
     for searched in 1..=MAX_SEARCHED_EVENTS {
         let world = run.world();
         if world
             .caption()
-            .is_some_and(|it| it.text.starts_with(prefix))
+            .is_some_and(|it| emphasis::plain(&it.text).starts_with(&prefix))
         {
             return Some(world.now());
         }

@@ -12,7 +12,8 @@ use raftworks_sim::{EventKind, Run, Term, World};
 
 use crate::describe::Sentence;
 use crate::explain::status::{Suggestion, cluster_status};
-use crate::i18n::localize;
+use crate::i18n::{localize, localize_marked};
+use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
 use crate::timeline::Playhead;
 use crate::timeline::caption_pacing::split_first_sentence;
@@ -33,7 +34,7 @@ pub enum CaptionPiece {
 /// The origin of a caption.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CaptionSource {
-    /// The scenario's script.
+    /// The scenario's script. Its text can contain [bold terms](emphasis).
     Scenario,
     /// A description of the last event.
     Event,
@@ -115,11 +116,8 @@ pub fn narration(
                 || is_new_caption
                 || (playhead.playing && !caption.remember && is_undisturbed) =>
         {
-            let text = localize(world, &caption.text);
-            let (headline, rest) = split_first_sentence(&text);
             narration.source = CaptionSource::Scenario;
-            headline.clone_into(&mut narration.headline);
-            narration.details = with_icons(world, &caption.text, rest);
+            (narration.headline, narration.details) = split_caption(world, &caption.text);
         }
         None if audience == Audience::Guest && !playhead.playing && is_undisturbed => {
             let scenario = world.scenario();
@@ -160,9 +158,29 @@ fn user_has_acted(run: &Run) -> bool {
         .is_some_and(|action| Some(action.time) >= caption_time)
 }
 
-/// Splits `rest_of_caption` into pieces, adding an icon after each term that the scenario uses for
-/// the first time. `original` is the whole untranslated caption.
-fn with_icons(world: &World, original: &str, rest_of_caption: &str) -> Vec<CaptionPiece> {
+/// Localizes a caption of the scenario, and splits it into its headline and its details.
+fn split_caption(world: &World, original: &str) -> (String, Vec<CaptionPiece>) {
+    let marked = localize_marked(world, original);
+    let plain = emphasis::plain(&marked);
+    let (headline, rest) = split_first_sentence(&plain);
+    let rest_offset = plain.len() - rest.len();
+    let (mut details, mut start) = (Vec::new(), rest_offset);
+    for (offset, icon) in icon_offsets(world, original, rest) {
+        let end = rest_offset + offset;
+        details.push(CaptionPiece::Text(emphasis::slice(&marked, start..end)));
+        details.push(CaptionPiece::Icon(icon));
+        start = end;
+    }
+    if start < plain.len() {
+        let text = emphasis::slice(&marked, start..plain.len());
+        details.push(CaptionPiece::Text(text));
+    }
+    (emphasis::slice(&marked, 0..headline.len()), details)
+}
+
+/// Returns the icons for the terms that the scenario uses for the first time, sorted by their offset
+/// in `rest_of_caption`. `original` is the whole untranslated caption.
+fn icon_offsets(world: &World, original: &str, rest_of_caption: &str) -> Vec<(usize, CaptionIcon)> {
     let earlier: Vec<String> = {
         // Skip the scenario's title and description.
         let texts = world.scenario().texts().skip(2);
@@ -173,8 +191,6 @@ fn with_icons(world: &World, original: &str, rest_of_caption: &str) -> Vec<Capti
     };
     // The leader icon has the color of one term, which would mislead if there are several leaders.
     let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
-    let mut pieces = Vec::new();
-    let mut rest = rest_of_caption;
     let mut found: Vec<(usize, CaptionIcon)> = icon_words()
         .into_iter()
         .filter(|(_, icon)| !(several_leaders && *icon == CaptionIcon::Leader))
@@ -182,17 +198,7 @@ fn with_icons(world: &World, original: &str, rest_of_caption: &str) -> Vec<Capti
         .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)))
         .collect();
     found.sort_by_key(|(offset, _)| *offset);
-    let mut before = 0;
-    for (offset, icon) in found {
-        let (text, after) = rest.split_at(offset - before);
-        pieces.push(CaptionPiece::Text(text.to_owned()));
-        pieces.push(CaptionPiece::Icon(icon));
-        (rest, before) = (after, offset);
-    }
-    if !rest.is_empty() {
-        pieces.push(CaptionPiece::Text(rest.to_owned()));
-    }
-    pieces
+    found
 }
 
 /// Returns the byte offset of the first whole-word occurrence of `word`.
@@ -330,6 +336,29 @@ mod tests {
         }
         run.step_forward();
         assert_eq!(at(&run, false).source, CaptionSource::Event);
+    }
+
+    #[test]
+    fn bold_terms_survive_the_split_and_plain_text_has_no_markers() {
+        let text = "servers 3\nat 0s say \"It is **elected.** The **leader** writes.\"\n";
+        let run = run_of(text, 1_000);
+        let playhead = Playhead {
+            time_us: 1_000,
+            playing: false,
+            speed: 1.0,
+        };
+        let shown = narration(&run, playhead, Audience::Learner);
+        assert_eq!(shown.headline, "It is **elected.**");
+        assert_eq!(
+            shown.details,
+            [
+                CaptionPiece::Text("The **leader**".to_owned()),
+                CaptionPiece::Icon(CaptionIcon::Leader),
+                CaptionPiece::Text(" writes.".to_owned()),
+            ]
+        );
+        let plain = caption(run.world()).text;
+        assert_eq!(plain.as_deref(), Some("It is elected. The leader writes."));
     }
 
     #[test]

@@ -84,8 +84,13 @@ macro_rules! translate {
 }
 
 /// Translates a text from the scenario into the current language, if the scenario provides a
-/// translation.
+/// translation. The result is plain text.
 pub fn localize(world: &World, text: &str) -> Arc<str> {
+    crate::markup::emphasis::plain(&localize_marked(world, text)).into()
+}
+
+/// Like [`localize`], but keeps the markers of bold terms.
+pub fn localize_marked(world: &World, text: &str) -> Arc<str> {
     let language = language().code();
     Arc::from(world.scenario().localize(language, text))
 }

@@ -1,10 +1,12 @@
 //! Low-level helpers for writing SVG, HTML and plain text.
 //!
+//! - `emphasis`: bold terms in a scenario's text.
 //! - `escape`: escaping of untrusted text.
 //! - `svg`: a minimal SVG writer.
 //! - `number`: fixed-precision numbers, independent of the language.
 //! - `term_colours`: the CSS class for each term.
 
+pub mod emphasis;
 pub mod escape;
 pub mod number;
 pub mod svg;

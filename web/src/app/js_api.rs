@@ -6,6 +6,7 @@ use js_sys::{Array, Error, Object, Reflect};
 use raftworks_sim::analysis::report::{ServerReport, ViolationReport};
 use raftworks_sim::scenario::{ParseError, parse_action};
 use raftworks_sim::{Action, EventKind, Time};
+use raftworks_view::markup::emphasis;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
@@ -164,7 +165,9 @@ fn state(player: &Player) -> ApiState {
                 .collect(),
             warnings: world.warnings().iter().map(ViolationReport::from).collect(),
             finding: world.abort_reason().map(ToString::to_string),
-            caption: world.caption().map(|caption| caption.text.to_string()),
+            caption: world
+                .caption()
+                .map(|caption| emphasis::plain(&caption.text)),
             last_action: run.actions().last().map(|action| action.action.to_string()),
         }
     })

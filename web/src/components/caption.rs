@@ -7,8 +7,9 @@ use raftworks_view::app::header;
 use raftworks_view::app::header::HeaderView;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::narration::{
-    Audience, CaptionIcon, CaptionPiece, Narration, narration,
+    Audience, CaptionIcon, CaptionPiece, CaptionSource, Narration, narration,
 };
+use raftworks_view::markup::emphasis;
 use raftworks_view::{command_name, describe, scenarios, t};
 use yew::prelude::*;
 
@@ -150,13 +151,25 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
 /// Renders a caption: the headline, the details and, for an event, its description in the paper's
 /// terms.
 pub fn caption(narration: &Narration) -> Html {
+    let is_marked = narration.source == CaptionSource::Scenario;
+    let text = |text: &str| {
+        if is_marked {
+            emphasized(text)
+        } else {
+            html! { { text } }
+        }
+    };
+    let piece = |piece: &CaptionPiece| match piece {
+        CaptionPiece::Text(piece) => text(piece),
+        CaptionPiece::Icon(shape) => inline_icon(*shape, &narration.term_class),
+    };
     html! {
         <div class="sentence" data-part="sentence" aria-live="polite">
-            { headline(&narration.headline) }
+            <h1 class={headline_class(&narration.headline)}>{ text(&narration.headline) }</h1>
             if !narration.details.is_empty() {
-                <p class="more">{ for narration.details.iter().map(|piece| render_piece(piece, &narration.term_class)) }</p>
+                <p class="more">{ for narration.details.iter().map(piece) }</p>
             }
-            if narration.source == raftworks_view::explain::narration::CaptionSource::Event {
+            if narration.source == CaptionSource::Event {
                 <p class="citation">{ &narration.paper }</p>
             }
         </div>
@@ -165,27 +178,36 @@ pub fn caption(narration: &Narration) -> Html {
 
 /// Renders the headline of a caption.
 pub fn headline(text: &str) -> Html {
-    let is_long = text.chars().count() > LONG_HEADLINE_CHARS;
-    html! { <h1 class={classes!("headline", is_long.then_some("is-long"))}>{ text }</h1> }
+    html! { <h1 class={headline_class(text)}>{ text }</h1> }
 }
 
-/// Renders a caption fragment: either text, or an inline icon for the term before it.
-fn render_piece(piece: &CaptionPiece, term_class: &str) -> Html {
-    match piece {
-        CaptionPiece::Text(text) => html! { { text } },
-        CaptionPiece::Icon(shape) => {
-            let class = classes!("shape", term_class.to_owned());
-            let glyph = match shape {
-                CaptionIcon::Leader => {
-                    html! { <path d="M8 .8 14.3 4.4v7.2L8 15.2 1.7 11.6V4.4Z" /> }
-                }
-                CaptionIcon::Write => html! { <circle cx="8" cy="8" r="7" /> },
-                CaptionIcon::Vote => html! { <circle cx="8" cy="8" r="5.5" /> },
-                CaptionIcon::Ring => html! {
-                    <><circle class="track" cx="8" cy="8" r="5.8" /><path class="election-timer" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
-                },
-            };
-            html! { <>{ " " }<svg {class} viewBox="0 0 16 16" aria-hidden="true">{ glyph }</svg></> }
+fn headline_class(text: &str) -> Classes {
+    let is_long = text.chars().count() > LONG_HEADLINE_CHARS;
+    classes!("headline", is_long.then_some("is-long"))
+}
+
+/// Renders a scenario's text with its `**terms**` in bold. The text is never parsed as HTML.
+pub fn emphasized(text: &str) -> Html {
+    let span = |(span, is_bold): (&str, bool)| {
+        if is_bold {
+            html! { <strong>{ span }</strong> }
+        } else {
+            html! { { span } }
         }
-    }
+    };
+    emphasis::spans(text).into_iter().map(span).collect()
+}
+
+/// Renders an icon that shows how the preceding word is drawn in the cluster view.
+fn inline_icon(shape: CaptionIcon, term_class: &str) -> Html {
+    let class = classes!("shape", term_class.to_owned());
+    let glyph = match shape {
+        CaptionIcon::Leader => html! { <path d="M8 .8 14.3 4.4v7.2L8 15.2 1.7 11.6V4.4Z" /> },
+        CaptionIcon::Write => html! { <circle cx="8" cy="8" r="7" /> },
+        CaptionIcon::Vote => html! { <circle cx="8" cy="8" r="5.5" /> },
+        CaptionIcon::Ring => html! {
+            <><circle class="track" cx="8" cy="8" r="5.8" /><path class="election-timer" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
+        },
+    };
+    html! { <>{ " " }<svg {class} viewBox="0 0 16 16" aria-hidden="true">{ glyph }</svg></> }
 }

@@ -9,6 +9,7 @@ use raftworks_view::{i18n, t};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use super::caption::emphasized;
 use super::{button, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
@@ -25,7 +26,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
             let caption = run.world().caption()?;
             let question = caption.question.clone()?;
             let chosen = player.answer(&question);
-            let localize = |text: &String| i18n::localize(run.world(), text);
+            let localize = |text: &String| i18n::localize_marked(run.world(), text);
             let choices: Vec<Arc<str>> = question.choices.iter().map(localize).collect();
             let explanation = localize(&question.explanation);
             // No Continue button is needed during playback, or if an invited action will resume it.
@@ -66,7 +67,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 <div role="status" class="verdict">
                     if let Some(chosen) = chosen {
                         <p data-part="verdict">
-                            <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }{ &**explanation }
+                            <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }{ emphasized(explanation) }
                         </p>
                     }
                 </div>
@@ -107,7 +108,7 @@ fn choice(
         <button type="button" key={index} {class} data-choice={index.to_string()}
             disabled={chosen.is_some()} aria-pressed={chosen.map(|_| is_chosen.to_string())} {onclick}>
             <span class="letter" aria-hidden="true">{ if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }</span>
-            <span>{ text.to_owned() }</span>
+            <span>{ emphasized(text) }</span>
             if is_chosen || (chosen.is_some() && is_correct) {
                 <span class="mine">{ answer_feedback::choice_note(is_chosen, is_correct) }</span>
             }

@@ -1,0 +1,64 @@
+//! Bold terms in a scenario's text, written as `**term**`.
+//!
+//! Markers pair up from left to right, and a marker without a partner is ordinary text. There is no
+//! other markup.
+
+use std::ops::Range;
+
+const MARKER: &str = "**";
+
+/// Splits `text` into spans without markers, each with whether it is bold.
+pub fn spans(text: &str) -> Vec<(&str, bool)> {
+    let (mut spans, mut rest) = (Vec::new(), text);
+    while let Some((before, opened)) = rest.split_once(MARKER)
+        && let Some((term, after)) = opened.split_once(MARKER)
+    {
+        spans.extend([(before, false), (term, true)]);
+        rest = after;
+    }
+    spans.push((rest, false));
+    spans.retain(|(span, _)| !span.is_empty());
+    spans
+}
+
+/// Returns `text` without markers.
+pub fn plain(text: &str) -> String {
+    spans(text).into_iter().map(|(span, _)| span).collect()
+}
+
+/// Returns a part of `text` with its markers. `range` is in bytes of the [`plain`] text. A term that
+/// is cut in two stays bold.
+pub fn slice(text: &str, range: Range<usize>) -> String {
+    let (mut part, mut offset) = (String::new(), 0);
+    for (span, is_bold) in spans(text) {
+        let within = |index: usize| index.saturating_sub(offset).min(span.len());
+        let kept = span.get(within(range.start)..within(range.end));
+        if let Some(kept) = kept.filter(|kept| !kept.is_empty()) {
+            let marker = if is_bold { MARKER } else { "" };
+            part.extend([marker, kept, marker]);
+        }
+        offset += span.len();
+    }
+    part
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_paired_markers_are_removed() {
+        assert_eq!(
+            spans("**A** quorum, 2 ** 3"),
+            [("A", true), (" quorum, 2 ** 3", false)]
+        );
+        assert_eq!(plain("a **b** c **d**, ****e*"), "a b c d, e*");
+    }
+
+    #[test]
+    fn slicing_a_term_keeps_both_halves_bold() {
+        let text = "Ä **split vote**.";
+        assert_eq!(slice(text, 0..8), "Ä **split**");
+        assert_eq!(slice(text, 9..99), "**vote**.");
+    }
+}
