@@ -119,7 +119,7 @@ pub(crate) fn wins_without_majority(
     let voters = all.filter(|&id| configuration.is_voter(id)).count();
     let granted = votes.iter().filter(|vote| vote.granted).count();
     let majority = granted > voters / 2;
-    let half = granted.saturating_mul(2) >= voters;
+    let half = granted >= (voters / 2).max(1);
     (half && !config.rule_enabled(Rule::StrictMajority))
         || (majority && !config.rule_enabled(Rule::CountVotersOnce))
         || (majority && !config.rule_enabled(Rule::BothMajorities))

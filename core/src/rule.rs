@@ -84,7 +84,8 @@ rules! {
         /// this rule, a duplicated message can elect a leader.
         CountVotersOnce = "count-voters-once",
         /// A candidate needs a strict majority: exactly half of the votes is not enough (§5.2).
-        /// Without this rule, each half of an even-sized cluster can elect its own leader.
+        /// Without this rule, half of the votes, rounded down, suffice, as with the common bug
+        /// `votes >= n / 2`. Each half of the cluster can then elect its own leader.
         StrictMajority = "strict-majority",
         /// During joint consensus, a candidate needs a majority of both the old and the new
         /// configuration (§6). Without this rule, a majority of the two combined is enough, and
