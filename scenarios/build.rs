@@ -10,7 +10,7 @@ const FOLDERS: [(&str, &str); 5] = [
     ("CHAPTERS", "chapters"),
     ("RULES", "rules"),
     ("ATTACKS", "attacks"),
-    ("WORLDS", "worlds"),
+    ("CRDT", "crdt"),
 ];
 
 fn main() -> io::Result<()> {

@@ -133,7 +133,7 @@ fn merge_combines_disjoint_ranges() {
         stdout(&gap)
     );
     let twice = merge(&[all[0], all[1], all[0], all[2]], &["--json"]);
-    assert_eq!(read(&twice)["repeated"], 3, "the lines of the first file");
+    assert_eq!(read(&twice)["duplicates"], 3, "the lines of the first file");
     assert_eq!(read(&twice)["digest"], whole["digest"]);
 
     // Overlapping ranges and results from a different source cannot be merged.

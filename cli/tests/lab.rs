@@ -379,9 +379,9 @@ fn crdt_prints_a_scenario_that_reproduces_the_result() {
     let file = crate::common::file("cart.raft", &raftworks(&ask("--print-scenario")).stdout);
     let link = stdout(&raftworks(&["link", &file]));
     let replayed = json(&["run", "--link", &link, "--json"]);
-    assert_eq!(replayed["worlds"], json(&ask("--json")));
-    assert_eq!(replayed["digest"], replayed["worlds"]["raft"]["digest"]);
-    assert_eq!(replayed["worlds"]["sides"][1]["servers"][3], 7);
+    assert_eq!(replayed["crdt"], json(&ask("--json")));
+    assert_eq!(replayed["digest"], replayed["crdt"]["raft"]["digest"]);
+    assert_eq!(replayed["crdt"]["sides"][1]["servers"][3], 7);
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn digests() -> String {
         let run = Run::new(app.scenario().expect("a scenario"), 1);
         let outcome = crdt::comparison(&run).expect("a short run");
         let [raft, crdt] = outcome.reports.map(|it| it.digest);
-        writeln!(lines, "worlds {} {raft} {crdt}", app.name()).expect("text");
+        writeln!(lines, "crdt {} {raft} {crdt}", app.name()).expect("text");
     }
     lines
 }

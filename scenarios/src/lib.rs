@@ -24,7 +24,7 @@ pub const RULES: Folder = Folder(tables::RULES);
 /// Network and Byzantine attacks.
 pub const ATTACKS: Folder = Folder(tables::ATTACKS);
 /// Workloads that compare Raft with CRDTs.
-pub const WORLDS: Folder = Folder(tables::WORLDS);
+pub const CRDT: Folder = Folder(tables::CRDT);
 
 impl Folder {
     /// Returns the text of the file `NAME.raft`.

@@ -267,7 +267,7 @@ impl FuzzTotals {
             "to": range.to,
             "seeds": self.seeds,
             "missing": gaps,
-            "repeated": self.duplicates,
+            "duplicates": self.duplicates,
             "events": self.events,
             "digest": format!("{:016x}", self.digest),
             "failing": self.failing,

@@ -38,7 +38,7 @@ struct RunReport<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     attack: Option<AttackReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    worlds: Option<serde_json::Value>,
+    crdt: Option<serde_json::Value>,
     skipped: &'a [SkippedStep],
     waiting: Vec<u32>,
     linearizability: LinearizabilityReport,
@@ -55,26 +55,26 @@ struct AttackReport {
     commands_read: u64,
     commands_hidden: u64,
     forged: u64,
-    repeated: u64,
-    too_old: u64,
-    too_many: u64,
-    convicted: Vec<u64>,
+    replayed: u64,
+    expired: u64,
+    rate_limited: u64,
+    equivocators: Vec<u64>,
 }
 
 impl AttackReport {
     fn from_world(world: &World) -> Option<AttackReport> {
-        let [forged, repeated, too_old, too_many] = world.rejected_message_counts();
+        let [forged, replayed, expired, rate_limited] = world.rejected_message_counts();
         let report = AttackReport {
             commands_read: world.commands_read(),
             commands_hidden: world.commands_hidden(),
             forged,
-            repeated,
-            too_old,
-            too_many,
-            convicted: world.proofs().iter().map(|it| it.culprit.0).collect(),
+            replayed,
+            expired,
+            rate_limited,
+            equivocators: world.proofs().iter().map(|it| it.culprit.0).collect(),
         };
         let is_protected = world.settings().options.protection != Protection::Off;
-        (is_protected || report.commands_read + report.commands_hidden + too_many > 0)
+        (is_protected || report.commands_read + report.commands_hidden + rate_limited > 0)
             .then_some(report)
     }
 }
@@ -201,7 +201,7 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             })
             .collect(),
         attack: AttackReport::from_world(world),
-        worlds: result.crdt.as_ref().map(crate::lab::crdt::as_json),
+        crdt: result.crdt.as_ref().map(crate::lab::crdt::as_json),
         skipped: &result.skipped,
         waiting: skipped_steps::untriggered_lines(world),
         linearizability: LinearizabilityReport::new(world),
@@ -379,7 +379,7 @@ fn add_attack(out: &mut String, world: &World) {
     let rejected = world.rejected_message_counts().into_iter().zip([
         "forged",
         "replayed",
-        "too old",
+        "expired",
         "over the rate limit",
     ]);
     for (count, reason) in rejected.filter(|(count, _)| *count > 0) {

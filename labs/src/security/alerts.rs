@@ -41,8 +41,8 @@ impl Alert {
     pub const fn name(self) -> &'static str {
         match self {
             Alert::Forged => "forged",
-            Alert::Replayed => "repeated",
-            Alert::Expired => "too-old",
+            Alert::Replayed => "replayed",
+            Alert::Expired => "expired",
             Alert::NoLeader => "no-leader",
             Alert::Equivocation => "contradiction",
         }

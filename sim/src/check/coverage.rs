@@ -35,8 +35,8 @@ const DELIVERY_OUTCOMES: [&str; 12] = [
     "link-full",
     "corrupt",
     "forged",
-    "repeated",
-    "too-old",
+    "replayed",
+    "expired",
     "too-many",
 ];
 

@@ -154,8 +154,8 @@ impl LossReason {
             LossReason::LinkFull => "link-full",
             LossReason::Corrupt => "corrupt",
             LossReason::Forged => "forged",
-            LossReason::Replayed => "repeated",
-            LossReason::TooOld => "too-old",
+            LossReason::Replayed => "replayed",
+            LossReason::TooOld => "expired",
             LossReason::RateLimited => "too-many",
         }
     }

@@ -28,7 +28,7 @@ impl ExampleApp {
             ExampleApp::Name => "name",
             ExampleApp::Configuration => "configuration",
         };
-        raftworks_scenarios::WORLDS.get(name).unwrap_or_default()
+        raftworks_scenarios::CRDT.get(name).unwrap_or_default()
     }
 
     /// Parses the application's built-in scenario.

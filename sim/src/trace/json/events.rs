@@ -145,8 +145,8 @@ fn reason_name(reason: LossReason) -> &'static str {
         LossReason::LinkFull => "link-full",
         LossReason::Corrupt => "corrupt",
         LossReason::Forged => "forged",
-        LossReason::Replayed => "repeated",
-        LossReason::TooOld => "too-old",
+        LossReason::Replayed => "replayed",
+        LossReason::TooOld => "expired",
         LossReason::RateLimited => "too-many",
     }
 }
