@@ -42,7 +42,7 @@ fn run_and_digest(key: &str, seed: u64) -> (u64, String) {
 fn runs_match_the_golden_digests() {
     let mut keys = BTreeSet::new();
     // The CRDT comparison is not part of the simulator.
-    for line in GOLDEN.lines().filter(|line| !line.starts_with("worlds ")) {
+    for line in GOLDEN.lines().filter(|line| !line.starts_with("crdt ")) {
         let words: Vec<&str> = line.split(' ').collect();
         let [key, seed, events, digest] = words[..] else {
             panic!("{line} is no name, seed, number of events and digest");
