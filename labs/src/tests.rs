@@ -136,21 +136,21 @@ fn invalid_lab_parameters_in_a_url_are_explained() {
     let run = crate::run_of("servers 3\n", 600_000);
     for (link, expected) in [
         (
-            "room=labs&ask=turned+9",
+            "tab=labs&ask=turned+9",
             "\u{201c}9\u{201d}; expected a number from 1 to 3",
         ),
-        ("room=labs&ask=voters+x", "a number from"),
-        ("room=labs&ask=quorums+2", "such as quorums 2 2"),
+        ("tab=labs&ask=voters+x", "a number from"),
+        ("tab=labs&ask=quorums+2", "such as quorums 2 2"),
         (
-            "room=labs&ask=nothing",
+            "tab=labs&ask=nothing",
             "one of turned, voters, leader, quorums",
         ),
-        ("room=elections&ask=disk+1min", "a time from 1"),
-        ("room=elections&before=disk", "a time from 1"),
-        ("room=speed&ask=speed", "one of latency"),
-        ("room=timeouts&ask=ping+5ms", "one of round-trip"),
+        ("tab=elections&ask=disk+1min", "a time from 1"),
+        ("tab=elections&before=disk", "a time from 1"),
+        ("tab=speed&ask=speed", "one of latency"),
+        ("tab=timeouts&ask=ping+5ms", "one of round-trip"),
         (
-            "room=threats&ask=forge-votes",
+            "tab=threats&ask=forge-votes",
             "one of replay-heartbeat keys",
         ),
     ] {

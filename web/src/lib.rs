@@ -103,21 +103,15 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
             ..with_tab(Tab::Explore)
         });
     }
+    url_sync::restore_explore_run(player, &fragment);
     let opened = (!fragment.is_empty()).then(|| url_sync::open(player, &fragment));
-    if let Some(Ok(())) = opened {
-        let (tab, lab_query) = url_sync::tab_and_lab_query(&fragment);
-        player.set_interactive(tab == Tab::Learn);
-        if let Some(branches) = platform::load_for_session(platform::BRANCHES_KEY) {
-            player.restore_branches(&branches);
-        }
-        if let Some(redo_stack) = platform::load_for_session(platform::REDO_KEY) {
-            player.restore_redo_stack(&redo_stack);
-        }
+    if let Some(Ok((tab, lab_query))) = opened {
+        url_sync::restore_explore_history(player);
         let mut state = with_tab(tab).with_change(&lab_query);
         state.is_presenting = share_link::is_presentation(&fragment);
         return Ok(state);
     }
-    tabs::learn::enter_tab(player, Tab::Learn);
+    tabs::enter(player, Tab::Learn);
     if let Some(Err(notice)) = opened {
         player.notify(notice);
     }

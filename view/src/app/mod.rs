@@ -6,6 +6,8 @@
 //! - `share_link`: the URL formats of share links and embeds.
 //! - `embedding`: settings of the embedded player.
 //! - `branches`: the tree of alternative runs, and the comparison of two.
+//! - `sandbox`: the runs that the Explore tab starts from.
+//! - `history`: the steps of Undo and Redo.
 //! - `counterexample_search`: the search for a failing run on the "Break it" tab.
 //! - `header`, `labels`: the page header, and the names of tabs and panels.
 
@@ -14,6 +16,8 @@ pub mod commands;
 pub mod counterexample_search;
 pub mod embedding;
 pub mod header;
+pub mod history;
 pub mod labels;
+pub mod sandbox;
 pub mod share_link;
 pub mod state;

@@ -14,7 +14,8 @@ use crate::app::embedding::{EmbedControls, Embedding};
 use crate::explain::confirmation::PreflightWarning;
 use crate::selection::Selection;
 
-/// A tab of the playground, or one of the labs within the *Labs* tab. Switching tabs keeps the run.
+/// A tab of the playground, or one of the labs within the *Labs* tab. Each tab has its own
+/// run, which the labs share.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Tab {
     /// The ten-chapter course.
@@ -54,6 +55,16 @@ impl Tab {
     /// Returns whether the header highlights `tab` while `self` is active.
     pub fn belongs_to(self, tab: Tab) -> bool {
         self == tab || (self.is_standalone_lab() && tab == Tab::Labs)
+    }
+
+    /// Returns the tab that the header highlights while `self` is active.
+    #[must_use]
+    pub fn in_header(self) -> Tab {
+        if self.is_standalone_lab() {
+            Tab::Labs
+        } else {
+            self
+        }
     }
 
     /// Returns whether this is a lab that replaces the cluster view.
@@ -305,7 +316,11 @@ impl AppState {
                     // The quorum lab takes its input from clicks on the servers in the ring.
                     next.main_view = MainView::Ring;
                 }
-                if tab != Tab::Explore {
+                if tab.in_header() != self.tab.in_header() {
+                    next.main_view = MainView::Ring;
+                    next.partition_side = None;
+                }
+                if tab != Tab::Explore || self.tab != Tab::Explore {
                     next.selection = Selection::Nothing;
                     next.panel = Panel::default();
                 }
@@ -432,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn switching_tabs_clears_selection_and_keeps_main_view() {
+    fn switching_tabs_resets_selection_and_main_view() {
         let server = Selection::Server(ServerId(2));
         let state = after([
             UiChange::SwitchTab(Tab::Explore),
@@ -441,7 +456,7 @@ mod tests {
             UiChange::SwitchTab(Tab::BreakIt),
         ]);
         assert_eq!(state.selection, Selection::Nothing);
-        assert_eq!(state.main_view, MainView::Sequence);
+        assert_eq!(state.main_view, MainView::Ring);
         for tab in HEADER_TABS {
             assert_eq!(Tab::from_key(tab.key(), &[]), Some(tab));
         }

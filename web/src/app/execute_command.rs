@@ -1,14 +1,14 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
-use std::cell::Cell;
 use std::rc::Rc;
 
-use raftworks_labs::crdt;
+use raftworks_labs::{crdt, quorum};
 use raftworks_view::app::commands::{ImageFormat, PlaybackCommand, UiCommand};
+use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{AppState, MainView, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::explain::confirmation::preflight;
-use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
+use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, next_speed};
 use raftworks_view::{i18n, selection};
 use yew::prelude::*;
 
@@ -16,14 +16,12 @@ use super::{StateStore, language};
 use crate::platform;
 use crate::player::Player;
 use crate::tabs::lazy::LazyModule;
-use crate::tabs::{lazy, learn};
+use crate::tabs::{self, lazy, learn};
 
-/// Executes a command. `active_tab` always holds the current tab, for commands that complete
-/// asynchronously.
+/// Executes a command.
 pub(super) fn execute_command(
     player: &Player,
     state: &AppState,
-    active_tab: &Rc<Cell<Tab>>,
     dispatcher: &UseReducerDispatcher<StateStore>,
     command: UiCommand,
 ) {
@@ -60,33 +58,50 @@ pub(super) fn execute_command(
         }
         UiCommand::Playback(command) => execute_playback_command(player, state, command),
         UiCommand::Ui(change) => {
-            if let UiChange::SwitchTab(tab) = change {
-                if state.tab == crdt::TAB && tab != state.tab {
-                    // Return to the user's own cluster.
-                    player.leave_application();
-                    player.set_playback_rate(PlaybackRate::Reading);
+            let next = quorum::reduce(state, &change);
+            if state.dialog.is_some() && next.dialog.is_none() {
+                player.resume();
+            }
+            if next.tab != state.tab || matches!(change, UiChange::SwitchTab(_)) {
+                tabs::enter(player, next.tab);
+                let has_app = player.with(|run, _| run.scenario().cluster.application.is_some());
+                if has_app && next.tab != crdt::TAB && next.tab.belongs_to(Tab::Labs) {
+                    // The other labs cannot show an application.
+                    player.open_new_cluster(DEFAULT_SERVERS);
+                    player.set_speed(DEFAULT_SPEED);
                 }
-                if state.tab == Tab::Learn && tab.belongs_to(Tab::Labs) {
-                    // Keep the chapter's script from crashing servers while a lab analyzes the
-                    // cluster.
-                    player.pause();
-                }
-                learn::enter_tab(player, tab);
             }
             dispatcher.dispatch(change);
         }
         UiCommand::OpenScenario(key) => {
             learn::open(player, key);
-            let is_chapter = raftworks_view::scenarios::chapter(key).is_some();
-            let tab = if is_chapter { Tab::Learn } else { Tab::Explore };
-            dispatcher.dispatch(UiChange::SwitchTab(tab));
+            dispatcher.dispatch(UiChange::SwitchTab(player.tab()));
+        }
+        UiCommand::NewCluster(servers) => {
+            tabs::enter(player, Tab::Explore);
+            player.open_new_cluster(servers);
+            player.set_playing(!platform::prefers_reduced_motion());
+            dispatcher.dispatch(UiChange::SwitchTab(Tab::Explore));
+            dispatcher.dispatch(UiChange::EndPartition);
+            dispatcher.dispatch(UiChange::Select(selection::Selection::Nothing));
+        }
+        UiCommand::OpenInExplore => {
+            let (handle, from) = (player.clone(), player.tab());
+            let open = move |lazy: LazyModule| {
+                // The user may have switched tabs during the download.
+                if handle.tab() == from {
+                    (lazy.open_in_explore)(&handle);
+                    handle.set_playing(!platform::prefers_reduced_motion());
+                }
+            };
+            lazy::when_loaded(player, open, Callback::noop());
         }
         UiCommand::DisableRule(rule) => {
-            let (handle, active_tab) = (player.clone(), Rc::clone(active_tab));
-            active_tab.set(Tab::BreakIt);
+            tabs::enter(player, Tab::BreakIt);
+            let handle = player.clone();
             let disable_rule = move |lazy: LazyModule| {
                 // The user may have switched tabs during the download.
-                if active_tab.get() == Tab::BreakIt {
+                if handle.tab() == Tab::BreakIt {
                     (lazy.disable_rule)(&handle, rule);
                 }
             };

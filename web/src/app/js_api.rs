@@ -279,13 +279,17 @@ fn methods() -> Vec<(&'static str, Method)> {
             "open",
             method(|player, source| {
                 let source = string_argument(source, "the scenario")?;
-                match source.split_once("#v=") {
-                    Some((base_url, moment)) if !base_url.contains('\n') => {
-                        let opened = player.open_link(&["v=", moment].concat());
+                let is_link = |(base_url, fragment): &(&str, &str)| {
+                    let has_version = fragment.split('&').any(|it| it.starts_with("v="));
+                    has_version && !base_url.contains('\n')
+                };
+                match source.split_once('#').filter(is_link) {
+                    Some((_, fragment)) => {
+                        let opened = player.open_link(fragment);
                         opened.map_err(|error| Error::new(&error.to_string()))?;
                         Ok(JsValue::NULL)
                     }
-                    _ => parse_result_to_js(player.open_text(&source)),
+                    None => parse_result_to_js(player.open_text(&source)),
                 }
             }),
         ),

@@ -20,7 +20,6 @@ mod playground;
 mod shortcuts;
 pub(crate) mod url_sync;
 
-use std::cell::Cell;
 use std::rc::Rc;
 
 use embedded::EmbeddedPlayer;
@@ -69,8 +68,6 @@ impl Reducible for StateStore {
 #[component]
 pub fn App(props: &AppProps) -> Html {
     let store = use_reducer_eq(|| StateStore(Rc::new(props.state.clone())));
-    let active_tab = use_memo((), |()| Cell::new(props.state.tab));
-    active_tab.set(store.0.tab);
     let run = {
         let (player, dispatcher, state) = (
             props.player.clone(),
@@ -78,7 +75,7 @@ pub fn App(props: &AppProps) -> Html {
             Rc::clone(&store.0),
         );
         use_callback(state, move |command: UiCommand, state| {
-            execute_command(&player, state, &active_tab, &dispatcher, command);
+            execute_command(&player, state, &dispatcher, command);
         })
     };
     let ui = UiContext {

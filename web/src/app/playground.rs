@@ -34,7 +34,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_shortcuts(ui);
     use_menu_dismissal();
     use_hover_highlighting(player);
-    use_application_tab(ui);
+    use_players_tab(ui);
     let dropped = use_dropped_file(ui);
     let is_not_ring = state.main_view != MainView::Ring;
     let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
@@ -109,17 +109,28 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     }
 }
 
-/// Switches to the Raft vs. CRDTs lab whenever a scenario with an application is loaded, from any
-/// source.
+/// Shows the tab in which the player has opened a run, whether that came from a link, a file, the
+/// editor or the JavaScript API. Only the Raft vs. CRDTs lab can show a run with an application.
 #[hook]
-fn use_application_tab(ui: &UiContext) {
-    let has_app = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        run.scenario().cluster.application.is_some()
-    });
+fn use_players_tab(ui: &UiContext) {
+    let player = &ui.player;
+    let tab = use_view_model(
+        player,
+        UpdateRate::EveryFrame,
+        player.clone(),
+        |player, run, _| match player.tab() {
+            Tab::Labs if run.scenario().cluster.application.is_some() => crdt::TAB,
+            tab => tab,
+        },
+    );
     let ui = ui.clone();
-    use_effect_with(*has_app, move |has_app| {
-        if *has_app && ui.state.tab != crdt::TAB {
-            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(crdt::TAB)));
+    use_effect_with(*tab, move |&tab| {
+        if !ui.state.tab.belongs_to(tab) {
+            ui.run.emit(UiCommand::Ui(UiChange::SwitchTab(tab)));
+            // The dialog that opened the run may still have something to report.
+            if let Some(dialog) = ui.state.dialog {
+                ui.run.emit(UiCommand::Ui(UiChange::OpenDialog(dialog)));
+            }
         }
     });
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use raftworks_labs::quorum::view::QuorumQuestion;
 use raftworks_labs::security::view::AttackCase;
-use raftworks_labs::{LAB_TABS, LabParameters};
+use raftworks_labs::{LAB_TABS, LabParameters, crdt};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
@@ -16,9 +16,9 @@ use yew::prelude::*;
 
 use crate::components::UiContext;
 use crate::platform;
-use crate::platform::{BRANCHES_KEY, Listener, REDO_KEY, TaskTimer};
+use crate::platform::{BRANCHES_KEY, EXPLORE_KEY, Listener, REDO_KEY, TaskTimer};
 use crate::player::{Notice, Player, UpdateRate};
-use crate::tabs::learn;
+use crate::tabs::{self, learn};
 
 /// Delay between a change and the URL update, in milliseconds.
 ///
@@ -37,30 +37,69 @@ struct LastUrl {
     fragment: String,
 }
 
-/// Returns the tab that a fragment names, and a state change that queues its lab query, if any, for
-/// parsing.
-pub(crate) fn tab_and_lab_query(fragment: &str) -> (Tab, UiChange) {
-    let tab = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Explore);
+/// Opens the tab and the run that a fragment describes, or returns a notice that explains why it is
+/// invalid. If it names only a tab, that tab keeps its run.
+///
+/// Returns the tab, and a state change that queues its lab query, if any, for parsing.
+pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), Notice> {
+    let named = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Explore);
+    let tab = if share_link::names_only_a_tab(fragment, &LAB_TABS) {
+        named
+    } else {
+        player.open_fragment(fragment)?;
+        if player.with(|run, _| run.scenario().cluster.application.is_some()) {
+            crdt::TAB
+        } else if named.belongs_to(player.tab()) {
+            named
+        } else {
+            player.tab()
+        }
+    };
+    tabs::enter(player, tab);
+    if share_link::requests_autoplay(fragment) {
+        player.after_replay(learn::start_playback);
+    }
     let lab_query = tab.belongs_to(Tab::Labs).then(|| fragment.into());
-    (tab, UiChange::SetPendingLabQuery(lab_query))
+    Ok((tab, UiChange::SetPendingLabQuery(lab_query)))
 }
 
-/// Opens the run that a fragment describes, or returns a notice that explains why it is invalid.
-///
-/// A fragment that names only a tab keeps the current run, or opens the tutorial if nothing has
-/// been simulated yet.
-pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
-    if !share_link::names_only_a_tab(fragment, &LAB_TABS) {
-        player.open_fragment(fragment)?;
-        if share_link::requests_autoplay(fragment) {
-            player.after_replay(learn::start_playback);
+/// Saves what a reload would lose: Explore's branches and redo stack, and its run while the URL
+/// describes another tab.
+fn save_session(player: &Player) {
+    let is_hidden = player.tab() != Tab::Explore;
+    player.in_explore(|player| {
+        let link = player.link();
+        let run = link
+            .split_once('#')
+            .filter(|_| is_hidden && player.is_visited());
+        let run = run.map(|(_, run)| [&platform::fragment(), "\n", run].concat());
+        platform::store_for_session(EXPLORE_KEY, run.as_deref());
+        platform::store_for_session(BRANCHES_KEY, player.save_branches().as_deref());
+        platform::store_for_session(REDO_KEY, player.save_redo_stack().as_deref());
+    });
+}
+
+/// Restores Explore's run if the page was unloaded at `fragment` while another tab was open.
+pub(crate) fn restore_explore_run(player: &Player, fragment: &str) {
+    let saved = platform::load_for_session(EXPLORE_KEY).unwrap_or_default();
+    if let Some((_, run)) = saved.split_once('\n').filter(|(at, _)| *at == fragment) {
+        player.in_explore(|player| player.restore_run(run));
+    }
+}
+
+/// Restores Explore's branches and redo stack, if they belong to its run.
+pub(crate) fn restore_explore_history(player: &Player) {
+    player.in_explore(|player| {
+        if !player.is_visited() {
+            return;
         }
-        return Ok(());
-    }
-    if player.with(|run, _| run.frontier() == 0) {
-        learn::enter_tab(player, Tab::Learn);
-    }
-    Ok(())
+        if let Some(branches) = platform::load_for_session(BRANCHES_KEY) {
+            player.restore_branches(&branches);
+        }
+        if let Some(redo_stack) = platform::load_for_session(REDO_KEY) {
+            player.restore_redo_stack(&redo_stack);
+        }
+    });
 }
 
 /// Updates the URL when the state changes, and updates the state when the user navigates back or
@@ -91,8 +130,7 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
                 *last_url.borrow_mut() = LastUrl::default();
                 timer.borrow().cancel();
                 match open(&player, &fragment) {
-                    Ok(()) => {
-                        let (tab, lab_query) = tab_and_lab_query(&fragment);
+                    Ok((tab, lab_query)) => {
                         let was_presenting = url_state.borrow().state.is_presenting;
                         if share_link::is_presentation(&fragment) != was_presenting {
                             run.emit(UiCommand::Ui(UiChange::TogglePresentation));
@@ -103,11 +141,7 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
                     Err(notice) => player.notify(notice),
                 }
             };
-            // The URL cannot hold other branches or the redo stack, so save them for a reload.
-            let on_page_hide = move |_: &web_sys::Event| {
-                platform::store_for_session(BRANCHES_KEY, to_save.save_branches().as_deref());
-                platform::store_for_session(REDO_KEY, to_save.save_redo_stack().as_deref());
-            };
+            let on_page_hide = move |_: &web_sys::Event| save_session(&to_save);
             let listeners = platform::window().map(|window| {
                 let follow = Listener::new(&window, "hashchange", follow);
                 (follow, Listener::new(&window, "pagehide", on_page_hide))
@@ -148,9 +182,12 @@ fn write_url(
     UrlState { state, lab_query }: &UrlState,
     last_url: &Rc<RefCell<LastUrl>>,
 ) {
-    // Do not overwrite the URL before the lab has parsed its query, or while a replay is still
-    // heading for the position that it names.
-    if state.pending_lab_query.is_some() || player.replay_progress().is_some() {
+    // Do not overwrite the URL before the lab has parsed its query, before the UI has followed the
+    // player to another tab, or while a replay is still heading for the position that it names.
+    if state.pending_lab_query.is_some()
+        || !state.tab.belongs_to(player.tab())
+        || player.replay_progress().is_some()
+    {
         return;
     }
     let link = player.link();

@@ -1,7 +1,7 @@
 //! The playground's modal dialogs, such as the command palette, the list of built-in scenarios and
 //! the scenario editor.
 //!
-//! Opening a dialog pauses playback.
+//! Playback pauses while a dialog is open.
 
 mod editor;
 mod help;
@@ -65,7 +65,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
                 return;
             };
             if shown.is_some() && !dialog.open() {
-                player.pause();
+                player.interrupt();
                 if !platform::has_visible_focus() {
                     // The browser would restore the focus to this button when the dialog closes.
                     platform::blur_focused_button();

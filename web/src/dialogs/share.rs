@@ -18,7 +18,7 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     // Embeds have no tabs, so their snippets use the link without one.
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
-        Some((base, fragment)) if ui.state.tab.belongs_to(Tab::Labs) => {
+        Some((base, fragment)) if ui.state.tab != Tab::Explore => {
             let fragment = with_tab(ui.state.tab, ui.state.lab_query(), fragment);
             [base, "#", &fragment].concat()
         }

@@ -16,8 +16,8 @@ use raftworks_labs::crdt::view::{
 };
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
 use raftworks_view::app::commands::UiCommand;
+use raftworks_view::t;
 use raftworks_view::timeline::playback_rate::{PlaybackRate, application_speed};
-use raftworks_view::{i18n, t};
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -67,13 +67,12 @@ impl ComparisonCache {
     }
 }
 
-/// Starts an application on a new branch.
+/// Starts an application on a copy of Explore's cluster.
 fn start_application(player: &Player, app: ExampleApp) {
-    let adapted = player.with(|run, _| app.adapt_to(run.world()));
+    let adapted = player.with_explore_run(|run, _| app.adapt_to(run.world()));
     let is_adapted = adapted.is_some();
     if let Some(scenario) = adapted.map(Arc::new).or_else(|| app.scenario().ok()) {
-        let title = scenario.localize(i18n::language().code(), &scenario.title);
-        player.open_on_new_branch((*scenario).clone(), title);
+        player.open_in_current_tab((*scenario).clone());
         // Start shortly before the network partition.
         player.seek_time(scenario.until.0 / 12);
         player.set_playing(!prefers_reduced_motion());
@@ -157,7 +156,6 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     let switch_app = {
         let player = player.clone();
         Callback::from(move |app: ExampleApp| {
-            player.leave_application();
             start_application(&player, app);
         })
     };

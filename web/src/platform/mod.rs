@@ -31,7 +31,8 @@ use js_sys::{Array, Reflect};
 pub use media_queries::{has_coarse_pointer, is_narrow, is_one_column, prefers_reduced_motion};
 pub use observers::{SizeWatcher, VisibilityWatcher};
 pub use storage::{
-    BRANCHES_KEY, CHAPTER_KEY, REDO_KEY, load, load_for_session, remove, store, store_for_session,
+    BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, load, load_for_session, remove, store,
+    store_for_session,
 };
 pub use url::{fragment, open_tab, playground_url, query, set_fragment, set_query};
 use wasm_bindgen::JsCast;

@@ -29,7 +29,9 @@ pub fn load(key: &str) -> Option<String> {
     storage()?.get_item(key).ok().flatten()
 }
 
-/// Session storage key for the branches of the run that was open when the page was unloaded.
+/// Session storage key for Explore's run, if another tab was open when the page was unloaded.
+pub const EXPLORE_KEY: &str = "raftworks-explore";
+/// Session storage key for the branches of Explore's run.
 pub const BRANCHES_KEY: &str = "raftworks-branches";
 /// Session storage key for the redo stack of that run.
 pub const REDO_KEY: &str = "raftworks-undone";

@@ -30,7 +30,8 @@ impl Player {
             return;
         };
         self.fork_if_in_past(first.to_string());
-        self.0.redo_stack.borrow_mut().clear();
+        self.clear_redo();
+        let before = self.with(|run, _| run.moment());
         if self.with(|run, _| takes_over(run.world(), &actions)) {
             self.apply_action(Action::TakeOver);
         }
@@ -44,6 +45,7 @@ impl Player {
                 None => done += 1,
             }
         }
+        self.group_actions_since(before);
         if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {
             self.notify(move || describe::skip_reason(&reason));
         }

@@ -12,7 +12,6 @@ use raftworks_view::app::branches::{Branch, BranchTree, SavedRun};
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 use raftworks_view::controls::SetupChange;
 use raftworks_view::panels::run_checks::{RecoveryOutcome, RecoveryView, check_recovery};
-use raftworks_view::scenarios::ScenarioFile;
 use raftworks_view::{markup, t};
 
 use super::Player;
@@ -39,7 +38,7 @@ impl Player {
         self.0.tree.borrow_mut().fork(shorten(name), moment, stored);
     }
 
-    fn to_saved_run(&self, run: &Run) -> SavedRun {
+    pub(super) fn to_saved_run(&self, run: &Run) -> SavedRun {
         SavedRun {
             run: run.fork(),
             source: self.0.source.borrow().clone(),
@@ -144,60 +143,12 @@ impl Player {
         self.seek_time(now);
     }
 
-    /// Opens `scenario` at its start on a new branch, keeping the current run.
+    /// Opens `scenario` at its start on a new branch of the current tab's run.
     pub fn open_on_new_branch(&self, scenario: Scenario, name: &str) {
-        let source = ScenarioSource::Text(scenario.to_string());
-        self.open_source_on_new_branch(scenario, source, name);
-    }
-
-    /// Opens a built-in scenario at its start on a new branch, keeping the current run.
-    pub fn open_file_on_new_branch(&self, file: &'static ScenarioFile) {
-        if let Ok(scenario) = Scenario::parse(file.text()) {
-            self.open_source_on_new_branch(
-                scenario,
-                ScenarioSource::BuiltIn(file.key),
-                file.title(),
-            );
-        }
-    }
-
-    /// Deletes the active branch and returns to its parent. Does nothing on the root branch.
-    pub fn discard_branch(&self) {
-        let before = self.with_tree(|tree| Some((tree.current(), tree.get(tree.current())?.fork?)));
-        let Some((discarded, fork)) = before else {
-            return;
-        };
-        let current = self.to_saved_run(&self.0.run.borrow());
-        let target = self.0.tree.borrow_mut().switch(fork.parent, current);
-        if let Ok(target) = target {
-            self.0.tree.borrow_mut().remove(discarded);
-            self.replace_run(target);
-            self.0.pacer.reset();
-            self.sync_playhead();
-        }
-    }
-
-    /// Returns whether the current scenario runs an application for the Raft vs. CRDTs lab.
-    pub fn has_application(&self) -> bool {
-        self.with(|run, _| run.scenario().cluster.application.is_some())
-    }
-
-    /// Returns to the run that preceded the application, deleting the branches on the way.
-    pub fn leave_application(&self) {
-        for _ in 0..self.with_tree(|tree| tree.branches().len()) {
-            if self.has_application() {
-                self.discard_branch();
-            }
-        }
-    }
-
-    fn open_source_on_new_branch(&self, scenario: Scenario, source: ScenarioSource, name: &str) {
-        let seed = scenario.seed;
+        let (seed, source) = (scenario.seed, ScenarioSource::Text(scenario.to_string()));
         let stored = self.to_saved_run(&self.0.run.borrow());
-        self.0
-            .tree
-            .borrow_mut()
-            .fork(shorten(name.to_owned()), 0, stored);
+        let name = shorten(name.to_owned());
+        self.0.tree.borrow_mut().fork(name, 0, stored);
         let run = Run::new(Arc::new(scenario), seed).with_event_index();
         self.replace_run(SavedRun::new(run, source));
         self.0.prompts.reset();
@@ -227,7 +178,7 @@ impl Player {
     }
 
     /// Replaces the current run, its source and its redo stack.
-    fn replace_run(&self, other: SavedRun) {
+    pub(super) fn replace_run(&self, other: SavedRun) {
         self.next_generation();
         *self.0.run.borrow_mut() = other.run;
         *self.0.source.borrow_mut() = other.source;
@@ -313,7 +264,7 @@ pub(super) mod tests {
         player.with(|run, _| {
             encode(&ShareLink::from_run(
                 run,
-                ScenarioSource::Text(TEXT.to_owned()),
+                player.0.source.borrow().clone(),
                 at,
             ))
         })
@@ -370,25 +321,6 @@ pub(super) mod tests {
         assert_eq!((down(&mirror), down(&player)), (0, 1));
         assert_eq!(mirror.playhead().time_us, 1_500_000);
         assert!(player.mirror(99).is_none());
-    }
-
-    #[test]
-    fn visiting_a_chapter_preserves_the_users_run() {
-        let player = player();
-        player.act(parse_action("crash 1").unwrap());
-        let own = digest(&player);
-        player.open_file_on_new_branch(raftworks_view::scenarios::chapter_file(1).unwrap());
-        assert_eq!(player.scenario_key(), Some("one-leader"));
-        assert_ne!(digest(&player), own);
-        player.discard_branch();
-        assert_eq!(
-            (digest(&player), player.playhead().time_us),
-            (own, 2_000_000)
-        );
-        assert_eq!(player.with_tree(|tree| tree.branches().len()), 1);
-        // Leaving the root branch does nothing.
-        player.discard_branch();
-        assert_eq!(digest(&player), own);
     }
 
     #[test]

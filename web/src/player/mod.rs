@@ -1,5 +1,6 @@
 //! `Player` plays a simulation run in the browser, much like a video player. It owns the run, the
-//! current position in it (the playhead), the playback speed and the animation loop.
+//! current position in it (the playhead), the playback speed and the animation loop. Each tab
+//! of the playground has a run of its own, and the player's methods apply to the current tab's.
 //!
 //! The simulation lives here, outside Yew, and views observe it in two ways. [`Player::on_change`]
 //! reports discrete changes, such as a new event, after which components re-render.
@@ -19,18 +20,17 @@ mod playback;
 mod prompts;
 mod replay;
 mod tab_captions;
+mod tabs;
 mod undo;
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
+use std::ops::Deref;
 use std::rc::{Rc, Weak};
-use std::sync::Arc;
 
 pub use event_search::SearchStatus;
 pub use module_downloads::Downloads;
-use raftworks_sim::{Run, RunAction, Scenario};
-use raftworks_view::app::branches::{BranchTree, SavedRun};
-use raftworks_view::app::share_link::ScenarioSource;
+use raftworks_sim::Run;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
 use yew::Callback;
@@ -63,15 +63,9 @@ struct ChangeListener {
 
 /// State shared by all clones of a [`Player`].
 struct Inner {
-    run: RefCell<Run>,
-    source: RefCell<ScenarioSource>,
-    tree: RefCell<BranchTree<SavedRun>>,
-    /// Redo stack, with the most recently undone action last.
-    redo_stack: RefCell<Vec<RunAction>>,
-    time_us: Cell<f64>,
-    playing: Cell<bool>,
-    playback_rate: Cell<raftworks_view::timeline::playback_rate::PlaybackRate>,
-    pacer: caption_pacing::CaptionPacer,
+    tabs: tabs::Tabs,
+    /// Whether the player is embedded in another page, where there are no tabs.
+    is_embed: Cell<bool>,
     /// Whether the page is visible and the player is in the viewport.
     visible: Cell<bool>,
     in_view: Cell<bool>,
@@ -87,20 +81,26 @@ struct Inner {
     listeners: RefCell<Vec<ChangeListener>>,
     sinks: RefCell<Vec<(u64, FrameSink)>>,
     script_ms: RefCell<VecDeque<f64>>,
-    notice: RefCell<Option<Notice>>,
     downloads: Cell<Downloads>,
     replay: RefCell<Option<replay::PendingReplay>>,
     replay_scheduler: TaskTimer,
     /// Generation and moment at which the last link opened.
     link_position: Cell<Option<(u64, u64)>>,
-    clipping: RefCell<clip::ClipState>,
     cues: RefCell<tab_captions::Cues>,
-    prompts: prompts::PromptState,
     search: event_search::SearchState,
     /// Incremented whenever the event history is replaced or rewritten.
     generation: Cell<u64>,
     frames: RefCell<Option<FrameScheduler>>,
     guards: RefCell<Vec<BrowserGuard>>,
+}
+
+/// Resolves per-tab fields, such as `run` and `playing`, to those of the current tab.
+impl Deref for Inner {
+    type Target = tabs::TabRun;
+
+    fn deref(&self) -> &tabs::TabRun {
+        self.tabs.current()
+    }
 }
 
 /// A browser subscription that lasts as long as the player.
@@ -142,23 +142,13 @@ impl Default for Player {
 }
 
 impl Player {
-    /// Creates a paused player with the default scenario.
+    /// Creates a paused player that shows the Explore tab's new cluster.
     ///
     /// The frame loop and its browser listeners are not set up until [`Player::start`].
     pub fn new() -> Player {
-        let scenario = Arc::new(Scenario::default());
-        let run = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
         Player(Rc::new(Inner {
-            run: RefCell::new(run),
-            source: RefCell::new(ScenarioSource::Text(String::new())),
-            tree: RefCell::new(BranchTree::new("")),
-            redo_stack: RefCell::default(),
-            time_us: Cell::new(0.0),
-            playing: Cell::new(false),
-            playback_rate: Cell::new(
-                raftworks_view::timeline::playback_rate::PlaybackRate::Reading,
-            ),
-            pacer: caption_pacing::CaptionPacer::default(),
+            tabs: tabs::Tabs::default(),
+            is_embed: Cell::new(false),
             visible: Cell::new(true),
             in_view: Cell::new(true),
             started: Cell::new(false),
@@ -172,14 +162,11 @@ impl Player {
             listeners: RefCell::default(),
             sinks: RefCell::default(),
             script_ms: RefCell::default(),
-            notice: RefCell::default(),
             downloads: Cell::default(),
             replay: RefCell::default(),
             replay_scheduler: TaskTimer::default(),
             link_position: Cell::default(),
-            clipping: RefCell::default(),
             cues: RefCell::default(),
-            prompts: prompts::PromptState::default(),
             search: event_search::SearchState::default(),
             generation: Cell::new(0),
             frames: RefCell::default(),

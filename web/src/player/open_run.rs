@@ -4,12 +4,15 @@
 
 use std::sync::Arc;
 
+use raftworks_labs::LAB_TABS;
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{Run, Scenario, Time};
-use raftworks_view::app::branches::BranchTree;
+use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::embedding::EmbedControls;
-use raftworks_view::app::share_link;
+use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::share_link::{EmbedSettings, LinkError, ScenarioSource, ShareLink};
+use raftworks_view::app::state::Tab;
+use raftworks_view::app::{sandbox, share_link};
 use raftworks_view::{scenarios, t};
 
 use super::replay::ReplayTarget;
@@ -18,52 +21,82 @@ use crate::platform;
 
 /// Loading runs and performing actions.
 impl Player {
-    /// Opens a built-in scenario at its start. An unknown key is ignored.
+    /// Opens a built-in scenario at its start, in the current tab. An unknown key is ignored.
     pub fn open_scenario(&self, key: &str) {
         let Some(file) = scenarios::find(key) else {
             return;
         };
         if let Ok(scenario) = Scenario::parse(file.text()) {
-            let seed = scenario.seed;
-            self.open(
-                ScenarioSource::BuiltIn(file.key),
-                Run::new(Arc::new(scenario), seed).with_event_index(),
-            );
+            let source = ScenarioSource::BuiltIn(file.key);
+            self.open(unplayed(scenario, source), HistoryStep::Open);
         }
     }
 
-    /// Parses and opens a scenario. On a parse error, the player is unchanged.
+    /// Opens `scenario` at its start, in the current tab.
+    pub fn open_in_current_tab(&self, scenario: Scenario) {
+        let source = ScenarioSource::Text(scenario.to_string());
+        self.open(unplayed(scenario, source), HistoryStep::Open);
+    }
+
+    /// Parses a scenario and opens it in Explore, or in Labs if it has an application. On a parse
+    /// error, the player is unchanged.
     pub fn open_text(&self, text: &str) -> Result<(), ParseError> {
         let scenario = Scenario::parse(text)?;
-        let seed = scenario.seed;
+        self.switch_to_tab_for(&scenario, Tab::Explore);
         let source = ScenarioSource::Text(text.to_owned());
-        self.open(
-            source,
-            Run::new(Arc::new(scenario), seed).with_event_index(),
-        );
+        self.open(unplayed(scenario, source), HistoryStep::Open);
         Ok(())
     }
 
-    /// Opens a share link, paused at the linked position. If the link is invalid, the player is
-    /// unchanged.
-    pub fn open_link(&self, fragment: &str) -> Result<(), LinkError> {
-        self.open_decoded_link(share_link::decode(fragment)?)
+    /// Opens a healthy, idle cluster in the current tab.
+    pub fn open_new_cluster(&self, servers: u64) {
+        self.open(sandbox::new_cluster(servers), HistoryStep::NewCluster);
     }
 
-    fn open_decoded_link(&self, link: ShareLink) -> Result<(), LinkError> {
+    /// Switches to Explore, and opens a copy of the current run there, up to the playhead and
+    /// without its script.
+    pub fn open_in_explore(&self) {
+        let copy = self.with(|run, _| sandbox::without_script(run));
+        let time_us = self.0.time_us.get();
+        self.switch_tab(Tab::Explore);
+        self.mark_visited();
+        self.open(copy, HistoryStep::OpenInExplore);
+        self.0.time_us.set(time_us);
+    }
+
+    /// Switches to `tab`, unless only a lab can show `scenario`.
+    fn switch_to_tab_for(&self, scenario: &Scenario, tab: Tab) {
+        let has_application = scenario.cluster.application.is_some();
+        if !self.0.is_embed.get() {
+            self.switch_tab(if has_application { Tab::Labs } else { tab });
+        }
+    }
+
+    /// Opens a share link in the tab that it names, or else in Explore, paused at the linked
+    /// position. If the link is invalid, the player is unchanged.
+    pub fn open_link(&self, fragment: &str) -> Result<(), LinkError> {
+        let link = share_link::decode(fragment)?;
+        let is_chapter = matches!(link.source, ScenarioSource::BuiltIn(key) if scenarios::chapter(key).is_some());
+        let tab = share_link::tab(fragment, &LAB_TABS);
+        let tab = tab.filter(|tab| *tab != Tab::Learn || is_chapter);
+        self.open_decoded_link(link, tab.unwrap_or(Tab::Explore))
+    }
+
+    fn open_decoded_link(&self, link: ShareLink, tab: Tab) -> Result<(), LinkError> {
         let run = link.unplayed_run()?;
+        self.switch_to_tab_for(run.scenario(), tab);
         self.cancel_replay();
         self.0.playing.set(false);
         // Keep the other branches when the user navigates back to a link into the same tree.
-        let mut tree = self.switch_to_linked_branch(&link);
-        // Open an application on a new branch, to preserve the user's own run.
-        let has_own = !self.has_application() && self.with(|own, _| own.frontier() > 0);
-        if !tree && has_own && run.scenario().cluster.application.is_some() {
-            self.open_on_new_branch(Scenario::clone(run.scenario()), &run.scenario().title);
-            tree = true;
+        let is_same_tree = self.switch_to_linked_branch(&link);
+        let tree = is_same_tree.then(|| self.0.tree.borrow().clone());
+        let is_same_run = is_same_tree && self.with(|own, _| own.actions() == link.actions);
+        let linked = SavedRun::new(run, link.source.clone());
+        if is_same_run {
+            self.load(linked);
+        } else {
+            self.open(linked, HistoryStep::Open);
         }
-        let tree = tree.then(|| self.0.tree.replace(BranchTree::new("")));
-        self.open(link.source.clone(), run);
         if let Some(tree) = tree {
             self.0.tree.replace(tree);
         }
@@ -71,6 +104,15 @@ impl Player {
             player.arrive_at(&link);
         });
         Ok(())
+    }
+
+    /// Restores a run from a link at once, in the current tab. An invalid link is ignored.
+    pub fn restore_run(&self, fragment: &str) {
+        if let Ok(link) = share_link::decode(fragment)
+            && let Ok(run) = link.run()
+        {
+            self.load(SavedRun::new(run, link.source));
+        }
     }
 
     /// Completes opening a link, once the run has reached the linked event.
@@ -97,17 +139,20 @@ impl Player {
             && caption_us == Some(self.playhead().time_us)
     }
 
-    /// Opens an existing run, paused at its current position. `text` is the source of its scenario.
+    /// Opens an existing run in Explore, paused at its current position. `text` is the source of its scenario.
     pub fn open_run(&self, text: String, run: Run) {
+        self.switch_to_tab_for(run.scenario(), Tab::Explore);
         self.0.playing.set(false);
-        self.open(ScenarioSource::from_text(text), run);
+        let source = ScenarioSource::from_text(text);
+        self.open(SavedRun::new(run, source), HistoryStep::Open);
     }
 
     /// Opens the scenario or link of an embed, and applies its settings.
     pub fn open_embed(&self, embed: &EmbedSettings) {
+        self.0.is_embed.set(true);
         // Errors can be ignored: the link or text was validated when the URL was decoded.
         match (&embed.link, &embed.source) {
-            (Some(link), _) => drop(self.open_decoded_link(link.clone())),
+            (Some(link), _) => drop(self.open_decoded_link(link.clone(), Tab::Explore)),
             (_, ScenarioSource::BuiltIn(key)) => self.open_scenario(key),
             (_, ScenarioSource::Text(text)) => drop(self.open_text(text)),
         }
@@ -148,18 +193,24 @@ impl Player {
         let fresh = Run::new(Arc::clone(run.scenario()), seed).with_event_index();
         drop(run);
         let source = self.0.source.borrow().clone();
-        self.open(source, fresh);
+        self.open(SavedRun::new(fresh, source), HistoryStep::Restart);
     }
 
-    fn open(&self, source: ScenarioSource, run: Run) {
-        debug_assert!(run.event_index().is_some(), "views draw the outline");
+    /// Replaces the current tab's run. In Explore, this is a step that the user can undo.
+    fn open(&self, saved: SavedRun, step: HistoryStep) {
+        self.record_replacement(step, saved.run.actions());
+        self.load(saved);
+    }
+
+    /// Replaces the current tab's run and its branches.
+    pub(super) fn load(&self, saved: SavedRun) {
+        debug_assert!(saved.run.event_index().is_some(), "views need the index");
         self.cancel_replay();
-        let now = run.world().now();
-        self.next_generation();
-        *self.0.run.borrow_mut() = run;
+        let now = saved.run.world().now();
+        self.replace_run(saved);
         *self.0.tree.borrow_mut() = BranchTree::new("");
-        self.0.redo_stack.borrow_mut().clear();
-        *self.0.source.borrow_mut() = source;
+        self.0.is_unused.set(false);
+        self.0.is_interrupted.set(false);
         *self.0.notice.borrow_mut() = None;
         self.0.clipping.take();
         self.0.prompts.reset();
@@ -200,4 +251,13 @@ impl Player {
             Box::new(move || share_link::errors::invalid_link_notice(&error)) as Notice
         })
     }
+}
+
+/// Returns a run of `scenario` with its own seed, before the first event.
+fn unplayed(scenario: Scenario, source: ScenarioSource) -> SavedRun {
+    let seed = scenario.seed;
+    SavedRun::new(
+        Run::new(Arc::new(scenario), seed).with_event_index(),
+        source,
+    )
 }

@@ -34,6 +34,19 @@ impl Player {
         self.set_playing(false);
     }
 
+    /// Pauses playback until [`Player::resume`], while a dialog covers the run.
+    pub fn interrupt(&self) {
+        self.0.is_interrupted.set(self.0.playing.get());
+        self.pause();
+    }
+
+    /// Continues playback if it was interrupted.
+    pub fn resume(&self) {
+        if self.0.is_interrupted.take() {
+            self.play();
+        }
+    }
+
     /// Toggles playback.
     ///
     /// If the scenario is waiting for the user to perform an action, resuming lets the scenario

@@ -107,8 +107,11 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
         .map(|(counterexample, ..)| (player.generation(), counterexample.failed_at()));
     {
         let player = player.clone();
-        use_effect_with(failure, move |failure| {
-            if let Some((_, event)) = failure.filter(|_| player.playhead().playing) {
+        let last_tab = use_mut_ref(|| player.tab());
+        use_effect_with((player.tab(), failure), move |(tab, failure)| {
+            // A violation is not new if the user has merely returned to its tab.
+            let is_new = last_tab.replace(*tab) == *tab;
+            if let Some((_, event)) = failure.filter(|_| is_new && player.playhead().playing) {
                 player.pause_after_event(event);
             }
         });

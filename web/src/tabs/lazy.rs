@@ -65,6 +65,8 @@ pub(crate) struct LazyModule {
     pub(crate) crdt_lab: fn(&UiContext) -> Html,
     /// Performs a request inside a Web Worker.
     pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
+    /// Copies the current run into Explore.
+    pub(crate) open_in_explore: fn(&Player),
     /// Exports an image.
     pub(crate) export_image: fn(&Player, ImageSubject, ImageFormat),
 }
@@ -97,6 +99,7 @@ fn entry_points() -> LazyModule {
         crdt_lab: labs::crdt::render,
         standalone_lab: labs::page,
         serve_request: crate::platform::serve_request,
+        open_in_explore: Player::open_in_explore,
         export_image: panels::export_image,
     }
 }

@@ -3,7 +3,7 @@
 //! Each chapter is a narrated scenario. The user places bets, performs the actions that it asks
 //! for, and finishes with a one-sentence takeaway.
 
-use raftworks_sim::{MarkKind, Rule, Run, World};
+use raftworks_sim::{Rule, World};
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
@@ -17,41 +17,16 @@ use crate::platform;
 use crate::platform::CHAPTER_KEY;
 use crate::player::{Player, UpdateRate};
 
-/// Prepares the player for a switch to the given tab.
-///
-/// The Learn tab always shows a chapter: the current one, or else the last one reached. The user's
-/// own run is kept as a branch, and is restored on a switch to Explore if the chapter has barely
-/// started.
-pub fn enter_tab(player: &Player, tab: Tab) {
-    player.set_interactive(tab == Tab::Learn);
-    let is_chapter = player.scenario_key().and_then(chapter).is_some();
-    if tab == Tab::Learn && !is_chapter {
-        let file = saved_chapter();
-        if player.with(|run, _| run.frontier() == 0) {
-            return open(player, file.key);
-        }
-        player.open_file_on_new_branch(file);
-        start_playback(player);
-    } else if tab == Tab::Explore && is_chapter && player.with(|run, _| has_just_begun(run)) {
-        player.discard_branch();
-    }
-}
-
 /// Returns the chapter that the user last reached, or the first one.
 pub fn saved_chapter() -> &'static ScenarioFile {
     let saved = platform::load(CHAPTER_KEY).and_then(|key| chapter(&key));
     saved.and_then(chapter_file).unwrap_or(&scenarios::LIST[0])
 }
 
-/// Returns whether the run has no user actions and is not past its first caption.
-fn has_just_begun(run: &Run) -> bool {
-    let captions = run.marks().filter(|mark| mark.kind == MarkKind::Caption);
-    let captions = captions.take_while(|mark| mark.number < run.moment());
-    run.actions().is_empty() && captions.count() <= 1
-}
-
-/// Opens and starts a built-in scenario. For a chapter, also records the user's progress.
+/// Opens and starts a built-in scenario: a chapter in Learn, any other in Explore. For a chapter,
+/// also records the user's progress.
 pub fn open(player: &Player, key: &str) {
+    player.switch_tab(chapter(key).map_or(Tab::Explore, |_| Tab::Learn));
     player.open_scenario(key);
     player.set_interactive(chapter(key).is_some());
     if chapter(key).is_some() {

@@ -5,3 +5,25 @@ pub(crate) mod counterexample;
 pub mod explore;
 pub(crate) mod lazy;
 pub mod learn;
+
+use raftworks_view::app::state::Tab;
+use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
+
+use crate::platform;
+use crate::player::Player;
+
+/// Switches the player to a tab's run. On the first visit, Learn starts a chapter, and the other
+/// tabs start their cluster.
+pub fn enter(player: &Player, tab: Tab) {
+    player.switch_tab(tab);
+    player.set_interactive(tab == Tab::Learn);
+    if !player.mark_visited() {
+        return;
+    }
+    if tab == Tab::Learn {
+        learn::open(player, learn::saved_chapter().key);
+    } else {
+        player.set_speed(DEFAULT_SPEED);
+        player.set_playing(!platform::prefers_reduced_motion());
+    }
+}

@@ -15,7 +15,7 @@ use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, TestResult, check_eq};
 use crate::server::TestServer;
 
-const PLAYGROUND: &str = "unprotected/index.html#room=explore";
+const PLAYGROUND: &str = "unprotected/index.html#tab=explore";
 
 pub(super) const TESTS: &[BrowserTest] = &[
     chromium_only(test(
@@ -99,7 +99,7 @@ fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     const SCRIPT: &str = "
         const [text, scenario, seed] = arguments;
         const open = (fields) => { location.hash = new URLSearchParams({ v: 2, ...fields }); };
-        open({ text: scenario, seed, room: 'explore' });
+        open({ text: scenario, seed, tab: 'explore' });
         await until(() => raftworks.state().seed === String(seed));
         let found = null;
         const look = async () => { await frame(); await frame(); found ??= injected(document); };
@@ -148,7 +148,7 @@ fn settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const title = scenario.match(/\\ntitle \"([^\\n]*)/)[1].replace(/[;,]/g, '');
         const label = `title \"${index} `;
         const text = 'servers 1\\nuntil 30ms\\nelection-timeout 2ms..3ms\\nheartbeat 1ms\\nclient pause 5ms';
-        location.hash = new URLSearchParams({ v: 2, text, room: 'speed', with: label + title });
+        location.hash = new URLSearchParams({ v: 2, text, tab: 'speed', with: label + title });
         await until(() => [...document.querySelectorAll('svg text')].some(it => it.textContent.includes(label)));";
     for (index, (text, scenario)) in cases()?.iter().enumerate() {
         assert_clean(

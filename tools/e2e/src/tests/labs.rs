@@ -195,7 +195,7 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_controls_did_not_move(browser)?;
     browser.click("[data-command=use-them]")?;
     let used =
-        "return location.hash.includes('room=explore') && location.hash.includes('latency+1ms')";
+        "return location.hash.includes('tab=explore') && location.hash.includes('latency+1ms')";
     browser
         .wait("the best settings to be applied", used)
         .map(drop)
@@ -320,13 +320,13 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.explore [data-key=server-1]') && raftworks.state().servers.some(it => !it.up) && !raftworks.state().playing")?;
     browser.wait(
         "the URL to name the Explore tab",
-        "return location.hash.includes('room=explore')",
+        "return location.hash.includes('tab=explore')",
     )?;
     browser.run("history.back()")?;
     browser.wait("the experiment to be restored from the history", quick)?;
     check_eq("the median failover time", browser.run(median)?, before)?;
     // An invalid setting in the URL shows a notice and leaves the lab usable.
-    browser.run("location.hash = 'v=2&scenario=votes&room=elections&ask=disk+1min'")?;
+    browser.run("location.hash = 'v=2&scenario=votes&tab=elections&ask=disk+1min'")?;
     browser.wait("the notice about the invalid setting", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')").map(drop)
 }
 
@@ -380,7 +380,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-nav=explore]")?;
     browser.wait("the user's cluster to be restored again", own)?;
     // The share link and the embed both show the comparison for the same run.
-    for page in ["index.html#room=worlds&", "embed.html?autoplay=0#"] {
+    for page in ["index.html#tab=worlds&", "embed.html?autoplay=0#"] {
         browser.navigate("about:blank")?;
         browser.navigate(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
         browser.wait(

@@ -15,7 +15,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
     )),
     chromium_only(test(
         "a_link_selects_the_tab_and_presentation_mode",
-        "index.html#room=labs",
+        "index.html#tab=labs",
         tab_link,
     )),
     test(
@@ -134,7 +134,7 @@ fn tab_link(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the lab", quorums)?;
     browser.run("raftworks.pause()")?;
     let digest = browser.run("return raftworks.digest()")?;
-    browser.run("location.hash = 'room=break-it'")?;
+    browser.run("location.hash = 'tab=break-it'")?;
     let rules = "return !!document.querySelector('[data-part=rules] [data-rule]')";
     browser.wait("the rules", rules)?;
     let now = browser.run("return raftworks.digest()")?;
@@ -151,7 +151,7 @@ fn tab_link(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.wait("presentation mode", presentation)?,
         digest,
     )?;
-    browser.run("location.hash = 'room=explore'")?;
+    browser.run("location.hash = 'tab=explore'")?;
     let ended = "return !!document.querySelector('.player.explore:not(.presenting)')";
     browser.wait("presentation mode to end", ended).map(drop)
 }

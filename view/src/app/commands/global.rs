@@ -4,6 +4,7 @@
 use raftworks_sim::Action;
 
 use super::{CommandCategory, CommandItem, ImageFormat, PlaybackCommand, UiCommand};
+use crate::app::sandbox::DEFAULT_SERVERS;
 use crate::app::state::{Dialog, MainView, Panel, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
 use crate::command_name;
@@ -43,6 +44,16 @@ pub fn global_commands() -> Vec<CommandItem> {
             &command_name!("command-redo"),
             "Shift+U",
             UiCommand::Playback(PlaybackCommand::Redo),
+        ),
+        view_item(
+            &command_name!("command-new-cluster"),
+            "",
+            UiCommand::NewCluster(DEFAULT_SERVERS),
+        ),
+        view_item(
+            &command_name!("command-open-in-explore"),
+            "",
+            UiCommand::OpenInExplore,
         ),
         action_item(
             &command_name!("command-links"),

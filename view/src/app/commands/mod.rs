@@ -36,6 +36,11 @@ pub enum UiCommand {
     Ui(UiChange),
     /// Opens the built-in scenario with this key.
     OpenScenario(&'static str),
+    /// Replaces Explore's run with a new cluster of this many servers.
+    NewCluster(u64),
+    /// Replaces Explore's run with a copy of the current tab's, up to the playhead and without its
+    /// script. The label for buttons is the message `command-open-in-explore`.
+    OpenInExplore,
     /// Disables a Raft rule to show what goes wrong without it.
     DisableRule(Rule),
     /// Restarts the scenario from the beginning.

@@ -289,10 +289,10 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
     })
 }
 
-/// Returns the tab that the fragment's `room` parameter names, if any. `labs` lists the known labs.
+/// Returns the tab that the fragment's `tab` parameter names, if any. `labs` lists the known labs.
 pub fn tab(fragment: &str, labs: &[Tab]) -> Option<Tab> {
     let pairs = pairs(fragment).ok()?;
-    Tab::from_key(value(&pairs, "room")?, labs)
+    Tab::from_key(value(&pairs, "tab")?, labs)
 }
 
 /// Returns the language that a URL's query string requests, if any.
@@ -340,7 +340,7 @@ pub fn names_only_a_tab(fragment: &str, labs: &[Tab]) -> bool {
 /// Builds a fragment from a tab, a lab's query parameters and an encoded link. Empty parts are
 /// omitted.
 pub fn with_tab(tab: Tab, lab_query: &str, encoded_link: &str) -> String {
-    let parts = [&["room=", tab.key()].concat(), lab_query, encoded_link];
+    let parts = [&["tab=", tab.key()].concat(), lab_query, encoded_link];
     let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
     parts.join("&")
 }
@@ -488,11 +488,11 @@ mod tests {
     #[test]
     fn fragment_may_name_only_a_tab() {
         let names_only_a_tab = |fragment| names_only_a_tab(fragment, &[Tab::Lab("speed")]);
-        assert!(names_only_a_tab("room=labs") && names_only_a_tab("room=speed&ask=speed+latency"));
+        assert!(names_only_a_tab("tab=labs") && names_only_a_tab("tab=speed&ask=speed+latency"));
         for other in [
             "",
-            "room=cellar",
-            "room=labs&v=2&scenario=welcome",
+            "tab=cellar",
+            "tab=labs&v=2&scenario=welcome",
             "v=2&scenario=welcome",
         ] {
             assert!(!names_only_a_tab(other), "{other}");
@@ -502,7 +502,7 @@ mod tests {
     #[test]
     fn presentation_parameter_is_found_in_any_position() {
         assert!(
-            is_presentation("present=1&room=learn")
+            is_presentation("present=1&tab=learn")
                 && is_presentation(&format!("v=2{PRESENTATION_SUFFIX}"))
         );
         assert!(!is_presentation("v=2&present=10") && !is_presentation("v=2"));

@@ -1,0 +1,136 @@
+//! Creates the runs that the Explore tab starts from: a new cluster, or a copy of another tab's
+//! run. In neither does anything happen unless the user causes it.
+
+use std::sync::Arc;
+
+use raftworks_sim::scenario::{Directive, parse_action};
+use raftworks_sim::{Action, EventKind, Run, Scenario, Selector, Time, World};
+
+use crate::app::branches::SavedRun;
+use crate::app::share_link::ScenarioSource;
+
+/// Number of servers in the cluster that Explore opens with.
+pub const DEFAULT_SERVERS: u64 = 5;
+/// The cluster sizes that the "New cluster" menu offers.
+pub const CLUSTER_SIZES: [u64; 6] = [1, 3, 4, 5, 7, 9];
+/// Time at which a new cluster is handed to the user. Every server has applied the writes by then.
+const READY: Time = Time(600_000);
+
+/// Returns a healthy, idle cluster that has a leader and has committed three writes.
+pub fn new_cluster(servers: u64) -> SavedRun {
+    let text = format!(
+        "title \"My cluster\"\nin de \"Mein Cluster\"\nservers {servers}\nseed 3\n\n\
+         when leader write x=1 to leader\n\
+         then when reply write x=2\n\
+         then when reply write x=3\n"
+    );
+    let scenario = Scenario::parse(&text).unwrap_or_default();
+    let seed = scenario.seed;
+    let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
+    run.seek_time(READY);
+    SavedRun::new(run, ScenarioSource::Text(text))
+}
+
+/// Copies `run` up to the playhead, without its script.
+///
+/// The copy's scenario only describes the cluster. What the script has done so far becomes a list
+/// of user actions, so the copy rewinds and replays like the original, but without captions.
+pub fn without_script(run: &Run) -> SavedRun {
+    let scenario = Scenario {
+        description: String::new(),
+        seed: run.seed(),
+        steps: Vec::new(),
+        expectations: Vec::new(),
+        ..Scenario::clone(run.scenario())
+    };
+    let source = ScenarioSource::Text(scenario.to_string());
+    let mut copy = Run::new(Arc::new(scenario), run.seed()).with_event_index();
+    let mut cursor = run.cursor_at(0);
+    while cursor.moment() < run.moment()
+        && let Some(world) = cursor.step(run)
+        && let Some(event) = world.last_event()
+    {
+        match &event.kind {
+            EventKind::Narrated
+            | EventKind::Acted {
+                action: Action::TakeOver,
+                ..
+            } => None,
+            EventKind::Acted { action, .. } => copy.act(event.time, without_names(action, world)),
+            _ => copy.step_forward(),
+        };
+    }
+    SavedRun::new(copy, source)
+}
+
+/// Replaces the names that the script has bound with the servers that they stand for.
+fn without_names(action: &Action, world: &World) -> Action {
+    let is_name = |word: &str| {
+        let mut directives = world.scenario().steps.iter().map(|step| &step.directive);
+        directives.any(|it| matches!(it, Directive::Name { name, .. } if name == word))
+    };
+    let resolve = |word: &str| {
+        if !is_name(word) {
+            return word.to_owned();
+        }
+        let servers = world.resolve(&Selector::Named(word.to_owned()));
+        Selector::Several(servers.into_iter().map(Selector::Server).collect()).to_string()
+    };
+    // Selectors can be nested in faults and attacks. The text form reaches all of them.
+    let text = action.to_string();
+    let words: Vec<String> = text.split(' ').map(resolve).collect();
+    parse_action(&words.join(" ")).unwrap_or_else(|_| action.clone())
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::analysis::report::ServerReport;
+    use raftworks_sim::{Index, MarkKind, Rule};
+
+    use super::*;
+    use crate::app::share_link::{ShareLink, decode, encode};
+    use crate::scenarios::{self, rule_examples};
+
+    #[test]
+    fn new_cluster_is_healthy_and_stays_idle() {
+        for servers in CLUSTER_SIZES {
+            let mut run = new_cluster(servers).run;
+            let world = run.world();
+            assert_eq!(world.hosts().len() as u64, servers);
+            assert!(world.leader().is_some() && !world.has_script(), "{servers}");
+            for host in world.hosts() {
+                assert_eq!(host.committed(), Index(4), "{servers}");
+                assert_eq!(host.store().get("x"), Some("3"), "{servers}");
+            }
+            let marks = run.marks().count();
+            run.seek_time(Time(60_000_000));
+            assert_eq!(run.marks().count(), marks, "{servers}");
+        }
+    }
+
+    fn state(run: &Run) -> String {
+        let world = run.world();
+        let servers: Vec<_> = world.hosts().iter().map(ServerReport::from).collect();
+        let messages: Vec<_> = world.in_flight_messages().map(|it| it.id).collect();
+        format!("{servers:?} {messages:?} {}", world.violations().len())
+    }
+
+    #[test]
+    fn copy_has_the_same_state_and_no_script() {
+        let examples = Rule::all().into_iter().map(rule_examples::example);
+        let texts = scenarios::LIST.iter().map(scenarios::ScenarioFile::text);
+        for text in texts.chain(examples) {
+            let until_us = Scenario::parse(text).unwrap().until.0.min(4_000_000);
+            for time_us in [until_us / 3, until_us] {
+                let run = crate::run_of(text, time_us);
+                let copy = without_script(&run);
+                assert_eq!(state(&copy.run), state(&run), "{text}");
+                assert!(!copy.run.world().has_script());
+                assert!(copy.run.marks().all(|mark| mark.kind != MarkKind::Caption));
+                let link = encode(&ShareLink::from_run(&copy.run, copy.source, time_us));
+                let shared = decode(&link).unwrap().run().unwrap();
+                assert_eq!(shared.world().digest(), copy.run.world().digest(), "{text}");
+            }
+        }
+    }
+}
